@@ -61,12 +61,14 @@ TEST_CASE_METHOD(ProcessCalls, "process.run starts in the project with the envir
 
 TEST_CASE_METHOD(ProcessCalls, "A failed command says what, how and with which last lines",
                  "[modules]") {
-  const Error error = error_of("run", argv({"sh", "-c", "seq 1 30 >&2; echo unimportant; exit 3"}));
+  // Two pipes that are written at the same moment have no order.
+  const Error error =
+      error_of("run", argv({"sh", "-c", "seq 1 30 >&2; sleep 0.1; echo unimportant; exit 3"}));
   CHECK(error.code == Code::process_failed);
   CHECK(error.effect == EffectDone::none);
   CHECK_FALSE(error.transient);
   CHECK(error.detail.at("exit") == 3);
-  CHECK(error.detail.at("command") == "sh -c 'seq 1 30 >&2; echo unimportant; exit 3'");
+  CHECK(error.detail.at("command") == "sh -c 'seq 1 30 >&2; sleep 0.1; echo unimportant; exit 3'");
   const auto lines = error.detail.at("lines").get<std::vector<std::string>>();
   CHECK(lines.size() == 20);
   CHECK(std::ranges::count(lines, "30") == 1);

@@ -1,7 +1,7 @@
 // Nodes of the stand-in, as tests start them: with ports and a folder of their own.
 import { spawn, spawnSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -21,6 +21,11 @@ const isFree = (port) =>
     const server = createServer()
       .on('error', () => resolve(false))
       .listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
+  });
+/// Connects: to ask isFree() would take the port from a server that is about to open it.
+const isOpen = (port) =>
+  new Promise((resolve) => {
+    const socket = connect(port, '127.0.0.1', () => socket.destroy() && resolve(true)).on('error', () => resolve(false));
   });
 const given = new Set();
 
@@ -147,7 +152,7 @@ export async function startDependencies(t) {
     }
     rmSync(folder, { recursive: true });
   });
-  for (const port of [kafka, aerospike, postgres]) await eventually(`port ${port}`, async () => !(await isFree(port)));
+  for (const port of [kafka, aerospike, postgres]) await eventually(`port ${port}`, () => isOpen(port));
   return {
     settings: {
       'KAFKA_SCHEMA.dev': 'kafka',

@@ -16,11 +16,14 @@ test('"Services blocked in IDLE never open ports"; "T11 answers HTTP 200 even wh
   const node = await Node.begin(t);
   const all = await node.start();
   assert.equal(await node.state(), 'IDLE');
-  const answer = await fetch(`http://127.0.0.1:${all.health}/health/readiness`);
-  const body = await answer.json();
-  assert.deepEqual([answer.status, body.status], [200, '503']);
-  const ill = body.services.filter(({ status }) => status === '503').map(({ service }) => service);
   const waiting = ['P2P', 'Asset', 'SubtreeValidation', 'BlockValidation', 'Validator', 'Propagation'];
+  const { answer, body, ill } = await eventually('the services that do not wait have begun', async () => {
+    const answer = await fetch(`http://127.0.0.1:${all.health}/health/readiness`);
+    const body = await answer.json();
+    const ill = body.services.filter(({ status }) => status === '503').map(({ service }) => service);
+    return ill.length <= waiting.length && { answer, body, ill };
+  });
+  assert.deepEqual([answer.status, body.status], [200, '503']);
   assert.deepEqual(ill, waiting);
   await assert.rejects(node.asset('/api/v1/fsm/state'));
   assert.match(
