@@ -40,6 +40,8 @@ Json parse_json(std::string_view text, std::string_view what);
 /// Returns the value on one line, its keys sorted. Throws Error(json_invalid), which names the
 /// string that is not UTF-8.
 std::string dump_json(const Json& value);
+/// Appends what dump_json() returns for a string of this text, and throws as that does.
+void append_json_string(std::string& out, std::string_view text);
 /// Returns the object with its own keys passed through `rename`. If two become one, one is lost.
 Json rename_keys(Json object, const std::function<std::string(std::string_view key)>& rename);
 /// Returns the value with each string in it passed through `change`, keys included.

@@ -1,5 +1,6 @@
 #include "engine/base/valid_text.h"
 
+#include "engine/base/error.h"
 #include "engine/base/utf8.h"
 
 namespace runbook {
@@ -15,7 +16,11 @@ std::string valid_text(std::string_view text) {
 }
 
 RawJson valid_json(const Json& value) {
-  return RawJson(value.dump(-1, ' ', false, Json::error_handler_t::replace));
+  try {
+    return RawJson(dump_json(value));
+  } catch (const Error&) {  // a string is not UTF-8
+    return RawJson(value.dump(-1, ' ', false, Json::error_handler_t::replace));
+  }
 }
 
 }  // namespace runbook

@@ -77,13 +77,13 @@ std::optional<ChildrenRecord::PreviousCommands> ChildrenRecord::left() const {
 
 void ChildrenRecord::write(std::string_view description,
                            const std::vector<WatchedCommand>& commands) {
-  Json listed = Json::array();
+  std::string listed;
   for (const WatchedCommand& command : commands) {
-    listed.push_back(command.to_json());
+    listed += (listed.empty() ? "" : ",") + command.to_text();
   }
-  const Json record{{"boot", boot_id()}, {"written", ticks_since_boot()}, {"commands", listed}};
-  const std::string text = fmt::format("{}\n{}\n", description,
-                                       record.dump(-1, ' ', false, Json::error_handler_t::replace));
+  const std::string text =
+      fmt::format("{}\n{{\"boot\":{},\"commands\":[{}],\"written\":{}}}\n", description,
+                  dump_json(boot_id()), listed, ticks_since_boot());
   if (text_.empty()) {
     posix_fallocate(file_.get(), 0, kUsualSize);
   }

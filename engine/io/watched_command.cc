@@ -1,12 +1,14 @@
 #include "engine/io/watched_command.h"
 
 #include <errno.h>
+#include <fmt/format.h>
 #include <string.h>
 #include <sys/uio.h>
 
 #include <memory>
 #include <span>
 
+#include "engine/base/valid_text.h"
 #include "engine/io/program.h"
 
 namespace runbook {
@@ -14,6 +16,13 @@ namespace runbook {
 namespace {
 
 constexpr std::size_t kLongestText = std::size_t{64} << 10;
+
+/// Returns the text in quotes. Bytes that are not UTF-8 become U+FFFD.
+std::string json_string(std::string_view text) {
+  std::string quoted;
+  append_json_string(quoted, valid_text(text));
+  return quoted;
+}
 
 // Puts descriptors beside a message. REQUIRES: `room` has CMSG_SPACE of them, and outlives it.
 void attach(msghdr& message, std::span<char> room, std::span<const int> descriptors) {
@@ -50,23 +59,18 @@ WatchedCommand WatchedCommand::of(const ProcessSpec& spec) {
   return command;
 }
 
-Json WatchedCommand::to_json() const {
-  return {{"group", group},
-          {"announced", announced},
-          {"program", program},
-          {"call", origin.call},
-          {"log", origin.log.string()},
-          {"logs_out", origin.logs_out},
-          {"grace_ms", grace.count()},
-          {"one_signal", one_signal},
-          {"had", static_cast<int>(had)},
-          {"signalled", signalled},
-          {"pipes", pipes},
-          {"apart", apart}};
-}
-
+// Without a tree of JSON: the reaper writes all commands that run, whenever there is news of one.
 std::string WatchedCommand::to_text() const {
-  return to_json().dump(-1, ' ', false, Json::error_handler_t::replace);
+  std::string pairs;
+  for (const auto& [pid, start] : apart) {
+    pairs += fmt::format("{}[{},{}]", pairs.empty() ? "" : ",", pid, start);
+  }
+  return fmt::format(
+      R"({{"announced":{},"apart":[{}],"call":{},"grace_ms":{},"group":{},"had":{},"log":{},)"
+      R"("logs_out":{},"one_signal":{},"pipes":[{}],"program":{},"signalled":{}}})",
+      announced, pairs, json_string(origin.call), grace.count(), group, static_cast<int>(had),
+      json_string(origin.log.native()), origin.logs_out, one_signal, fmt::join(pipes, ","),
+      json_string(program), signalled);
 }
 
 WatchedCommand WatchedCommand::from_json(const Json& json) {

@@ -36,11 +36,9 @@ struct WatchedCommand {
 
   /// Returns what is known of a command before its launch: no `group`, `announced` or `pipes` yet.
   static WatchedCommand of(const ProcessSpec& spec);
-  /// Returns it as children.lock has it.
-  Json to_json() const;
-  /// Returns the same as one line.
+  /// Returns it as children.lock has it: one line of JSON.
   std::string to_text() const;
-  /// Reads what to_json() returns. Throws nlohmann's exceptions.
+  /// Reads what to_text() returns, once that is parsed. Throws nlohmann's exceptions.
   static WatchedCommand from_json(const Json& json);
 };
 

@@ -51,6 +51,25 @@ TEST_CASE("Equal values have equal text", "[json]") {
         "{\"a\":[true,null],\"b\":1}");
 }
 
+// Fingerprints of calls in stores that exist were made of what nlohmann writes.
+TEST_CASE("A value is written byte for byte as nlohmann writes it", "[json]") {
+  Json values = parse_json(R"([null, true, false, 0, -1, 9223372036854775807, 1.0, -0.0, 0.1, 1e300,
+      -9223372036854775808, 18446744073709551615, "", "grüß €", [], {}, [[], {}], {"b": [1, {}]}])",
+                           "values");
+  for (int c = 0; c < 0x80; ++c) {
+    const std::string text{'a', static_cast<char>(c)};
+    values.push_back(text);
+    values.push_back({{text, text}, {"z", 1}});
+    std::string quoted;
+    append_json_string(quoted, text);
+    CHECK(quoted == Json(text).dump());
+  }
+  for (const Json& value : values) {
+    CHECK(dump_json(value) == value.dump());
+  }
+  CHECK(dump_json(values) == values.dump());
+}
+
 TEST_CASE("A string that is not UTF-8 is named by its path", "[json]") {
   const Json value = {{"list", Json::array({"fine", "\xff"})}};
   const Error error = expect_error(Code::json_invalid, [&] { dump_json(value); });

@@ -351,3 +351,21 @@ TEST_CASE_METHOD(ReaperFixture, "A group whose leader began after it was told is
   }
   collect_children();
 }
+
+TEST_CASE("A command is read back as it was written down, whatever its texts hold", "[reaper]") {
+  WatchedCommand command{.group = 7, .announced = 8, .program = "a \"b\"\n\\ €"};
+  command.origin = {.call = "f.1000 {}", .log = "/x/\xff.log", .logs_out = false};
+  command.grace = 1500ms;
+  command.one_signal = true;
+  command.had = StopLevel::terminate;
+  command.signalled = 9;
+  command.pipes = {10, 11};
+  command.apart = {{12, 13}, {14, 15}};
+  const Json written = parse_json(command.to_text(), "a command");
+  CHECK(written == parse_json(R"({"group": 7, "announced": 8, "program": "a \"b\"\n\\ €",
+      "call": "f.1000 {}", "log": "/x/\ufffd.log", "logs_out": false, "grace_ms": 1500,
+      "one_signal": true, "had": 2, "signalled": 9, "pipes": [10, 11],
+      "apart": [[12, 13], [14, 15]]})",
+                              "what is expected"));
+  CHECK(WatchedCommand::from_json(written).to_text() == command.to_text());
+}
