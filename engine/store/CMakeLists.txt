@@ -1,4 +1,15 @@
-runbook_library(runbook_store
-  SOURCES store.cc sqlite.cc sqlite_version.cc sqlite_migration.cc sqlite_schema.cc sqlite_shared.cc sqlite_store.cc store_files.cc memory_store.cc lock_holder.cc
+runbook_library(runbook_sqlite
+  SOURCES sqlite.cc sqlite_version.cc sqlite_migration.cc sqlite_schema.cc lock_holder.cc
   LINK runbook_base)
-target_link_libraries(runbook_store PRIVATE dependency_sqlite)
+target_link_libraries(runbook_sqlite PRIVATE dependency_sqlite)
+
+add_executable(write_empty_database write_empty_database.cc)
+target_link_libraries(write_empty_database PRIVATE runbook_sqlite)
+runbook_warnings(write_empty_database)
+set(empty ${CMAKE_CURRENT_BINARY_DIR}/empty.db)
+add_custom_command(OUTPUT ${empty} COMMAND write_empty_database ${empty} DEPENDS write_empty_database VERBATIM)
+runbook_embed(new_store_source new_store_files ${CMAKE_CURRENT_BINARY_DIR} ${empty})
+
+runbook_library(runbook_store
+  SOURCES store.cc sqlite_shared.cc sqlite_store.cc store_files.cc memory_store.cc ${new_store_source}
+  LINK runbook_sqlite)

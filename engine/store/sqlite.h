@@ -8,8 +8,10 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <unordered_map>
 
 #include "engine/base/hash.h"
@@ -72,6 +74,18 @@ class Database {
     Rows rows = query(sql, values...);
     while (rows.next()) {
     }
+  }
+  /// Runs a statement that has the values of several rows, one row after the other. `values_of`
+  /// returns those of a row as a tuple. REQUIRES: as query().
+  template <typename Row, typename ValuesOf>
+  void run_for(const char* sql, std::span<const Row> rows, ValuesOf values_of) {
+    sqlite3_stmt* statement = prepared(sql);
+    int index = 0;
+    for (const Row& row : rows) {
+      std::apply([&](const auto&... values) { (bind(statement, ++index, values), ...); },
+                 values_of(row));
+    }
+    Rows(*this, statement).next();
   }
   /// Runs a statement without values, such as a pragma or the schema, and does not cache it.
   void execute(const char* sql);

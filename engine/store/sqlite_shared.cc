@@ -57,6 +57,8 @@ bool SqliteShared::prepare(OpenMode mode) {
   // Any limit makes SQLite empty the WAL when the store is closed: the next one to open it need not
   // read old frames. The file itself stays (keep_wal).
   database_.execute("PRAGMA synchronous = FULL; PRAGMA journal_size_limit = 67108864");
+  // In KiB. A journal is read and written from its beginning to its end: few pages are used twice.
+  database_.execute("PRAGMA cache_size = -512");
   return true;
 }
 

@@ -64,6 +64,17 @@ void read_event(const Rows& rows, StoredEvent& event) {
   event.payload.assign(rows.text(9));
 }
 
+/// Returns the statement that inserts so many events. A failure ends the whole transaction, so
+/// SQLite need not be able to take back this statement alone.
+std::string insert_of_events(std::size_t count) {
+  std::string sql = "INSERT OR ROLLBACK INTO event VALUES ";
+  for (std::size_t row = 0; row < count; ++row) {
+    sql += row == 0 ? "" : ",";
+    sql += "(?,?,?,?,?,?,?,?,?,?)";
+  }
+  return sql;
+}
+
 struct HeldFile final : RunLock {
   explicit HeldFile(FileLock held) : lock(std::move(held)) {}
   FileLock lock;
@@ -228,10 +239,24 @@ class SqliteStore final : public SqliteShared {
       throw Error(Code::journal_conflict,
                   fmt::format("run {} is no longer at event {}", append.run, append.expected_head));
     }
-    for (const StoredEvent& event : append.events) {
-      database_.run("INSERT INTO event VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)",
-                    event_id(number, event.sequence), event.time, event.type, event.state,
-                    event.kind, event.attempt, event.body, event.link, event.step, event.payload);
+    insert_events(number, append.events);
+  }
+
+  // SQLite inserts many rows sooner by one statement than by one for each.
+  void insert_events(std::int64_t number, std::span<const StoredEvent> events) {
+    constexpr std::size_t kMany = 32;
+    static const std::string kInsertOne = insert_of_events(1);
+    static const std::string kInsertMany = insert_of_events(kMany);
+    while (!events.empty()) {
+      const std::size_t count = events.size() >= kMany ? kMany : 1;
+      database_.run_for((count == kMany ? kInsertMany : kInsertOne).c_str(), events.first(count),
+                        [number](const StoredEvent& event) {
+                          return std::tuple(event_id(number, event.sequence), event.time,
+                                            event.type, event.state, event.kind, event.attempt,
+                                            event.body, event.link, std::string_view(event.step),
+                                            std::string_view(event.payload));
+                        });
+      events = events.subspan(count);
     }
   }
 

@@ -14,12 +14,15 @@
 #include <string_view>
 #include <system_error>
 
+#include "engine/base/embedded.h"
 #include "engine/base/error.h"
 #include "engine/base/file.h"
 #include "engine/base/id.h"
-#include "engine/store/sqlite_schema.h"
 
 namespace runbook {
+
+std::span<const EmbeddedFile> new_store_files();  // generated: what write_empty_database writes
+
 namespace {
 
 [[noreturn]] void refuse_place(const std::string& why) {
@@ -68,7 +71,7 @@ std::optional<bool> link_database(const std::filesystem::path& path) {
   TemporaryFile temporary{path};
   temporary.path += "." + new_uuid() + ".tmp";
   const FileDescriptor file = create(temporary.path, O_EXCL);
-  write_all(file, empty_database(), path);
+  write_all(file, new_store_files().front().text, path);
   if (::fsync(file.get()) != 0) {
     fail(path);
   }

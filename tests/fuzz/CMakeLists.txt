@@ -6,7 +6,7 @@ if(NOT RUNBOOK_FUZZ)
   return()
 endif()
 
-foreach(library base io store journal step service sandbox lua stdlib recipe view)
+foreach(library base io sqlite store journal step service sandbox lua stdlib recipe view)
   if(TARGET runbook_${library})
     target_compile_options(runbook_${library} PRIVATE -fsanitize=fuzzer-no-link)
   endif()

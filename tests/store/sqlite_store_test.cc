@@ -364,5 +364,20 @@ TEST_CASE("A store is read on a disk without a free block, however it was closed
   CHECK(open_store(state, OpenMode::read_only)->find_run("a")->head == 1);
 }
 
+TEST_CASE("A long commit of which one row is refused keeps none", "[store]") {
+  const TemporaryFolder folder;
+  const std::unique_ptr<Store> store = open_store(folder.path(), OpenMode::create);
+  store->create_run(run_row("a"));
+  std::vector<StoredEvent> events;
+  for (Sequence sequence = 1; sequence <= 100; ++sequence) {
+    events.push_back(stored_event(sequence == 50 ? 49 : sequence));
+  }
+  expect_error(Code::journal_unwritable, [&] { store->append(append_of("a", 0, events)); });
+  CHECK(events_of(*store, "a").empty());
+  CHECK(store->find_run("a")->head == 0);
+  store->append(append_of("a", 0, {stored_event(1)}));
+  CHECK(events_of(*store, "a").size() == 1);
+}
+
 }  // namespace
 }  // namespace runbook

@@ -374,5 +374,18 @@ TEST_CASE("What was signed with a nonce is kept beyond the end of its call", "[s
   CHECK_FALSE(f.store->payment_before("eth/x", 7));
 }
 
+TEST_CASE("A commit of any length keeps each event in its place", "[store]") {
+  Fixture f;
+  f.store->create_run(run_row("a"));
+  const auto count = GENERATE(as<Sequence>(), 31, 32, 33, 20'000);
+  std::vector<StoredEvent> events;
+  for (Sequence sequence = 1; sequence <= count; ++sequence) {
+    events.push_back(stored_event(sequence, std::to_string(sequence)));
+  }
+  f.store->append(append_of("a", 0, events));
+  CHECK(std::ranges::equal(events_of(*f.store, "a"), events, {}, &StoredEvent::step,
+                           &StoredEvent::step));
+}
+
 }  // namespace
 }  // namespace runbook
