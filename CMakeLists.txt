@@ -76,6 +76,13 @@ runbook_warnings(runbook)
 if(NOT RUNBOOK_SANITIZE)
   # It starts sooner, and on machines that have an older one.
   target_link_options(runbook PRIVATE -static-libstdc++ -static-libgcc)
+  # A start reads fewer pages. Packed relocations need binutils 2.38 and glibc 2.36.
+  include(CheckCSourceRuns)
+  set(CMAKE_REQUIRED_LINK_OPTIONS LINKER:-z,pack-relative-relocs,--fatal-warnings)
+  check_c_source_runs("int n, *p = &n; int main(void) { return *p; }" RUNBOOK_PACKS_RELOCATIONS)
+  unset(CMAKE_REQUIRED_LINK_OPTIONS)
+  target_link_options(runbook PRIVATE LINKER:--gc-sections
+    $<$<BOOL:${RUNBOOK_PACKS_RELOCATIONS}>:LINKER:-z,pack-relative-relocs>)
 endif()
 add_subdirectory(engine/packages)
 

@@ -20,7 +20,9 @@ runbook_dependency(sqlite sqlite3.h sqlite3)
 target_link_libraries(dependency_sqlite INTERFACE Threads::Threads ${CMAKE_DL_LIBS} m)
 runbook_dependency(json nlohmann/json.hpp "")
 runbook_dependency(boost boost/unordered/unordered_flat_set.hpp "")  # since 1.81
-target_compile_definitions(dependency_boost INTERFACE BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_SEPARATE_COMPILATION)
+# Asio keeps two frames of coroutines for reuse, and a step needs more. malloc's own cache keeps several of each size.
+target_compile_definitions(dependency_boost INTERFACE
+  BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_SEPARATE_COMPILATION BOOST_ASIO_DISABLE_AWAITABLE_FRAME_RECYCLING)
 target_link_libraries(dependency_boost INTERFACE Threads::Threads)
 runbook_dependency(yaml yaml-cpp/yaml.h yaml-cpp)
 runbook_dependency(toml toml++/toml.h "")

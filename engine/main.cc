@@ -7,18 +7,11 @@
 
 #include "engine/cli/cli.h"
 #include "engine/io/reaper_process.h"
-#include "engine/lua/module.h"
 #include "engine/service/supervisor.h"
 #include "engine/testing/tested_run.h"
 #include "modules/modules.h"
 
 namespace {
-
-/// Returns what all modules declare. It is made once, when a command needs it.
-const std::vector<runbook::Module>& declared_modules() {
-  static const std::vector<runbook::Module> modules = runbook::all_modules();
-  return modules;
-}
 
 /// A standard stream that is closed would be the number of the next file opened, such as the store,
 /// and progress would be written into it.
@@ -43,7 +36,8 @@ int main(int argc, char* argv[]) {
     return runbook::supervisor_main({arguments.begin() + 1, arguments.end()});
   }
   if (!arguments.empty() && arguments[0] == "__tested") {
-    return runbook::tested_main({arguments.begin() + 1, arguments.end()}, declared_modules);
+    return runbook::tested_main({arguments.begin() + 1, arguments.end()},
+                                runbook::builtin_modules());
   }
-  return runbook::cli_main(arguments, declared_modules);
+  return runbook::cli_main(arguments, runbook::builtin_modules());
 }

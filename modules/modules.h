@@ -3,15 +3,17 @@
 
 #include <vector>
 
-namespace runbook {
+#include "engine/lua/module_list.h"
 
-struct Module;
+namespace runbook {
 
 #define RUNBOOK_MODULE(name) Module name##_module();
 #include "modules/modules.def"
 #undef RUNBOOK_MODULE
 
-/// Returns all modules: those of modules.def in its order, then those in Lua alone.
+/// Returns the modules of the program: those of modules.def in its order, then those in Lua alone.
+ModuleList builtin_modules();
+/// Returns the same, all of them declared.
 std::vector<Module> all_modules();
 
 }  // namespace runbook

@@ -1,12 +1,27 @@
 # Lua in the binary. What lies in core/ is the engine's own, and in test/ the stand-ins of `runbook test`; the rest can
 # be required by name.
-runbook_embed(stdlib_source stdlib_files ${CMAKE_CURRENT_SOURCE_DIR}
+set(at_start
   core/coroutine.lua core/declared.lua core/globals.lua core/handles.lua core/probe.lua core/require.lua core/xpcall.lua
-  param.lua
+  param.lua)
+runbook_embed(stdlib_source stdlib_files ${CMAKE_CURRENT_SOURCE_DIR}
+  ${at_start}
   test/answers.lua test/compare.lua test/crash.lua test/failure.lua test/recording.lua test/suspects.lua test/test.lua test/tested_run.lua
   test/data.lua test/files.lua test/cluster.lua test/chain.lua test/nodes.lua
   test/cluster/asking.lua test/cluster/changes.lua test/cluster/comparing.lua test/cluster/defaults.lua test/cluster/kinds.lua
   test/cluster/merging.lua test/cluster/pods.lua test/cluster/quotas.lua test/cluster/redaction.lua test/cluster/rules.lua
   test/cluster/running.lua test/cluster/selection.lua test/cluster/waiting.lua test/cluster/world.lua
   test/chain/ledger.lua test/chain/signatures.lua test/nodes/keys.lua)
-runbook_library(runbook_stdlib SOURCES ${stdlib_source} LINK runbook_base)
+
+# What every session runs is there as bytecode, too: to compile it would take a tenth of a short run.
+set(compiled ${CMAKE_CURRENT_BINARY_DIR}/bytecode)
+file(MAKE_DIRECTORY ${compiled}/core)
+list(TRANSFORM at_start REPLACE "\\.lua$" "")
+foreach(name ${at_start})
+  add_custom_command(OUTPUT ${compiled}/${name}
+    COMMAND compile_lua ${CMAKE_CURRENT_SOURCE_DIR}/${name}.lua =stdlib/${name} ${compiled}/${name}
+    DEPENDS compile_lua ${name}.lua VERBATIM)
+endforeach()
+list(TRANSFORM at_start PREPEND ${compiled}/)
+runbook_embed(stdlib_bytecode stdlib_bytecode ${compiled} ${at_start})
+
+runbook_library(runbook_stdlib SOURCES ${stdlib_source} ${stdlib_bytecode} LINK runbook_base)

@@ -96,18 +96,18 @@ Digest hmac_sha256(std::string_view key, std::string_view bytes) {
 }
 
 std::string to_hex(std::string_view bytes) {
-  std::string text;
-  text.reserve(bytes.size() * 2);
+  std::string text(bytes.size() * 2, '0');
+  char* out = text.data();
   for (const char c : bytes) {
     const auto byte = static_cast<unsigned char>(c);
-    text += kHexDigits[byte >> 4U];
-    text += kHexDigits[byte & 0x0FU];
+    *out++ = kHexDigits[byte >> 4U];
+    *out++ = kHexDigits[byte & 0x0FU];
   }
   return text;
 }
 
 std::string to_hex(const Digest& digest) {
-  return to_hex(bytes_of(digest));
+  return to_hex(std::string_view(reinterpret_cast<const char*>(digest.data()), digest.size()));
 }
 
 std::string from_hex(std::string_view text) {

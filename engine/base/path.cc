@@ -67,7 +67,13 @@ std::string key_segment(std::string_view key) {
 }
 
 std::string join_path(std::string_view parent, std::string_view segment) {
-  return parent.empty() ? std::string(segment) : fmt::format("{}/{}", parent, segment);
+  if (parent.empty()) {
+    return std::string(segment);
+  }
+  std::string path;
+  path.reserve(parent.size() + 1 + segment.size());
+  path.append(parent).append(1, '/').append(segment);
+  return path;
 }
 
 std::string_view parent_path(std::string_view path) {

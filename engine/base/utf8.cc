@@ -8,16 +8,14 @@ bool is_tail(char c) {
   return (static_cast<unsigned char>(c) & 0xC0) == 0x80;
 }
 
-/// Length of the well-formed sequence at `i`, or 0. Table 3-7 of the Unicode standard.
+/// Returns the length of the well-formed sequence of several bytes at `i`, or 0. Table 3-7 of the
+/// Unicode standard.
 std::size_t sequence_length(std::string_view text, std::size_t i) {
   const auto at = [&](std::size_t k) {
     return i + k < text.size() ? static_cast<unsigned char>(text[i + k]) : 0U;
   };
   const unsigned first = at(0);
   const unsigned second = at(1);
-  if (first < 0x80) {
-    return 1;
-  }
   if (first < 0xC2 || first > 0xF4 || (second & 0xC0) != 0x80) {
     return 0;
   }
@@ -41,7 +39,8 @@ std::size_t sequence_length(std::string_view text, std::size_t i) {
 
 std::size_t invalid_utf8(std::string_view text) {
   for (std::size_t i = 0; i < text.size();) {
-    const std::size_t length = sequence_length(text, i);
+    const bool is_ascii = static_cast<unsigned char>(text[i]) < 0x80;
+    const std::size_t length = is_ascii ? 1 : sequence_length(text, i);
     if (length == 0) {
       return i;
     }

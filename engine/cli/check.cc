@@ -112,7 +112,7 @@ void print(Context& context, const std::vector<Mistake>& mistakes, std::size_t r
 }
 
 int check(Context& context) {
-  const std::vector<Module>& modules = context.modules();
+  const std::vector<Module>& modules = context.modules.all();
   const Project project = project_of(context.arguments);
   const std::vector<fs::path> recipes = chosen_recipes(context, project, modules);
   std::vector<Module> modules_of_tests = modules;

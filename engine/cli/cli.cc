@@ -82,7 +82,7 @@ const Command& chosen_command(std::vector<std::string>& arguments) {
 
 /// Tells `state_option` as soon as it is known: also the error that is thrown needs it.
 int dispatch(std::vector<std::string> arguments, Clock& clock, TextStream& out, TextStream& err,
-             ModuleList modules, StateOption& state_option) {
+             const ModuleList& modules, StateOption& state_option) {
   const Arguments none;
   Context bare{none, clock, out, err, modules};
   if (arguments.empty()) {
@@ -133,7 +133,7 @@ int report(const std::exception& error, TextStream& err, const StateOption& stat
 
 }  // namespace
 
-int cli_main(const std::vector<std::string>& arguments, ModuleList modules) {
+int cli_main(const std::vector<std::string>& arguments, const ModuleList& modules) {
   leave_first_process();
   // A reader that went away must not end a run: writes fail instead, and switch the view off.
   std::signal(SIGPIPE, SIG_IGN);

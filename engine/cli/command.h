@@ -8,13 +8,11 @@
 #include <vector>
 
 #include "engine/base/clock.h"
+#include "engine/lua/module_list.h"
 #include "engine/view/state_option.h"
 #include "engine/view/text_stream.h"
 
 namespace runbook {
-
-struct Module;
-using ModuleList = const std::vector<Module>& (*)();  ///< made when a command needs it, not before
 
 struct CommandParameter {
   /// `many` is any number, also none.
@@ -56,7 +54,7 @@ struct Context {
   Clock& clock;
   TextStream& out;
   TextStream& err;
-  ModuleList modules;
+  const ModuleList& modules;
   StateOption state_option = {};  ///< for commands that are suggested
 };
 

@@ -80,7 +80,7 @@ Candidates services(Context& context, const std::string& /*word*/) {
 Candidates recipes(Context& context, const std::string& /*word*/) {
   Candidates found{{}, true};
   const Project project = project_of(context.arguments);
-  for (const CatalogueEntry& entry : read_catalogue(project, context.modules())) {
+  for (const CatalogueEntry& entry : read_catalogue(project, context.modules.all())) {
     found.list.push_back({entry.recipe, entry.header ? entry.header->summary : ""});
   }
   // Without their summaries: to read so many headers takes longer than one waits for Tab.
@@ -129,7 +129,7 @@ Candidates parameters(Context& context, const std::string& word) {
   const Project project = project_of(context.arguments);
   const auto path =
       find_recipe(project, std::filesystem::current_path(), context.arguments.text("recipe"));
-  const RecipeFile file = read_recipe_file(project.root, path, context.modules());
+  const RecipeFile file = read_recipe_file(project.root, path, context.modules);
   return settings(file.header.value_or(Header()).parameters, word);
 }
 
@@ -148,7 +148,7 @@ Candidates fields(Context& context, const std::string& word) {
 
 Candidates topics(Context& context, const std::string& /*word*/) {
   Candidates found;
-  for (const Module& module : context.modules()) {
+  for (const Module& module : context.modules.all()) {
     found.list.push_back({std::string(module.name), std::string(module.summary)});
     for (const Function& function : module.functions) {
       found.list.push_back(
@@ -163,7 +163,7 @@ Candidates topics(Context& context, const std::string& /*word*/) {
 
 Candidates prefixes(Context& context, const std::string& /*word*/) {
   Candidates found;
-  for (const std::string& name : primitive_names(context.modules())) {
+  for (const std::string& name : primitive_names(context.modules.all())) {
     found.list.push_back({name, ""});
   }
   return found;
@@ -171,7 +171,7 @@ Candidates prefixes(Context& context, const std::string& /*word*/) {
 
 Candidates families(Context& context, const std::string& /*word*/) {
   Candidates found;
-  for (const Module& module : context.modules()) {
+  for (const Module& module : context.modules.all()) {
     found.list.push_back({std::string(module.name), std::string(module.summary)});
   }
   return found;

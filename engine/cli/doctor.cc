@@ -58,7 +58,7 @@ int doctor(Context& context) {
   look_at_state(project, findings);
   look_at_store(project, findings);
   look_at_host(context.arguments, findings);
-  const std::vector<Module>& modules = context.modules();
+  const std::vector<Module>& modules = context.modules.all();
   context.arguments.has("recipe")
       ? look_at_recipe(modules, project, context.arguments.text("recipe"),
                        context.arguments.all("param"), findings)

@@ -85,7 +85,7 @@ std::string everything(const std::vector<Module>& modules) {
 
 /// The modules to look in: those of the project's libraries too, unless a built-in one is meant.
 std::vector<Module> asked_modules(Context& context, const std::string& topic) {
-  std::vector<Module> modules = context.modules();
+  std::vector<Module> modules = context.modules.all();
   const std::string_view name = std::string_view(topic).substr(0, topic.find('.'));
   const bool is_builtin = std::ranges::find(modules, name, &Module::name) != modules.end();
   return is_builtin || language_page(topic)

@@ -44,7 +44,7 @@ std::string unfinished_lines(const Context& context, const Project& project) {
 
 std::string recipe_lines(const Context& context, const Project& project) {
   std::vector<CatalogueEntry> entries =
-      listing_of(read_catalogue(project, context.modules())).recipes;
+      listing_of(read_catalogue(project, context.modules.all())).recipes;
   const std::size_t count = entries.size();
   entries.resize(std::min(count, kShown));
   return catalogue_lines(entries, "  ", columns_of(context.out)) +

@@ -122,7 +122,7 @@ std::string journal_page(const RunState& state, const StepState& step, bool driv
   Rows rows = {{"kind", std::string(kind_name(step.kind))},
                {"attempts", std::to_string(step.attempts)}};
   if (!step.site.empty()) {
-    rows.emplace_back("recipe", step.site);
+    rows.emplace_back("recipe", step.site.text());
   }
   if (step.started_time != 0) {
     rows.emplace_back("started", date_and_time(step.started_time));
@@ -133,7 +133,7 @@ std::string journal_page(const RunState& state, const StepState& step, bool driv
                                                   step.finished_time - step.started_time))));
   }
   if (!step.waiting_for.empty()) {
-    rows.emplace_back("waiting", one_line(step.waiting_for));
+    rows.emplace_back("waiting", one_line(step.waiting_for.text()));
   }
   if (step.handled) {
     rows.emplace_back("handled", "the recipe went on after this failure");

@@ -78,8 +78,8 @@ std::string page(std::vector<CatalogueEntry> entries, const Context& context) {
 /// many each folder has.
 std::string installed_page(const Context& context, const Project& project, bool has_own) {
   if (!has_own) {
-    const std::string lines = catalogue_lines(read_installed_catalogue(project, context.modules()),
-                                              "  ", columns_of(context.out));
+    const std::string lines = catalogue_lines(
+        read_installed_catalogue(project, context.modules.all()), "  ", columns_of(context.out));
     return lines.empty() ? "" : "Installed with runbook\n" + lines;
   }
   std::map<std::string, std::size_t> counts;
@@ -96,7 +96,7 @@ std::string installed_page(const Context& context, const Project& project, bool 
 
 /// All of the project, or those below the folder that was typed.
 std::vector<CatalogueEntry> chosen_entries(const Context& context, const Project& project) {
-  const std::vector<Module>& modules = context.modules();
+  const std::vector<Module>& modules = context.modules.all();
   if (!context.arguments.has("folder")) {
     return read_catalogue(project, modules);
   }

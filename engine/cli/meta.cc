@@ -39,7 +39,7 @@ void write_folder(const std::filesystem::path& folder, const std::vector<Module>
 }
 
 int meta(Context& context) {
-  std::vector<Module> modules = context.modules();
+  std::vector<Module> modules = context.modules.all();
   modules.push_back(test_reference());
   if (context.arguments.has("write")) {
     const std::filesystem::path folder = std::filesystem::absolute(context.arguments.text("write"));

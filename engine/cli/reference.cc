@@ -68,7 +68,7 @@ std::string reference_page(const Module& module) {
 }
 
 int reference(Context& context) {
-  const std::vector<Module>& modules = context.modules();
+  const std::vector<Module>& modules = context.modules.all();
   if (!context.arguments.has("family")) {
     context.out.write("# Primitives\n\n" + primitive_table(modules));
     for (const Module& module : modules) {

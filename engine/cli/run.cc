@@ -48,7 +48,7 @@ std::optional<Error> refusal_of_resume(Context& context, const Project& project,
         fmt::format("an undo of it has begun; runbook undo {} goes on with that", resumed.run));
   }
   Header header =
-      read_recipe_file(resumed.root, resumed.recipe, context.modules()).header.value_or(Header());
+      read_recipe_file(resumed.root, resumed.recipe, context.modules).header.value_or(Header());
   allow_changes(header, state, resumed);
   Redactor redactor;
   SecretVault vault(resumed.run, redactor);
@@ -284,7 +284,7 @@ int run(Context& context) {
   const Project project = project_of(arguments);
   RunOptions options = session_options(arguments, project);
   options.recipe = find_recipe(project, std::filesystem::current_path(), arguments.text("recipe"),
-                               context.modules());
+                               context.modules);
   options.beside_others = arguments.has("fresh");
   make_state_folder(project.state);
   const std::unique_ptr<Store> store = open_store(project.state, OpenMode::create);

@@ -7,7 +7,6 @@
 #include "engine/base/error.h"
 #include "engine/base/installed.h"
 #include "engine/cli/terminal.h"
-#include "engine/lua/module.h"
 #include "engine/recipe/runner.h"
 #include "engine/view/github.h"
 #include "engine/view/github_command.h"
@@ -143,8 +142,7 @@ RunReport report_session(Context& context, const Project& project, Store& store,
     view->redactor->tell(
         [&context](std::string_view value) { context.err.write_unmasked(github_mask(value)); });
   }
-  const std::vector<Module>& modules = context.modules();
-  RunReport report = drive(context.clock, store, modules, std::move(options), *view);
+  RunReport report = drive(context.clock, store, context.modules, std::move(options), *view);
   if (!hides || !hides(report)) {
     view->end(report);
   }

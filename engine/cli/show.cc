@@ -79,7 +79,7 @@ std::optional<FinishedRun> last_finished(const Project& project, Store* store,
 int show_recipe(Context& context, const Project& project, Store* store,
                 const std::filesystem::path& path) {
   ShownRecipe shown{recipe_name(project, path), path,
-                    read_recipe_file(project.root, path, context.modules()), std::nullopt};
+                    read_recipe_file(project.root, path, context.modules), std::nullopt};
   shown.last = last_finished(project, store, shown.name);
   if (output_format(context.arguments, false) == OutputFormat::json) {
     context.out.write(json_line(recipe_json(shown)));
@@ -118,7 +118,7 @@ int show_named(Context& context, const Project& project, Store* store, const std
   if (store != nullptr && names_a_run(*store, name)) {
     return show_run(context, project, *store, name, "");
   }
-  if (const auto recipe = recipe_called(project, name, context.modules())) {
+  if (const auto recipe = recipe_called(project, name, context.modules.all())) {
     return show_recipe(context, project, store, *recipe);
   }
   if (store != nullptr && has_step_meant(read_run_state(*store, choose_run(*store, "").id), name)) {

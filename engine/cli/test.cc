@@ -285,7 +285,7 @@ std::vector<TestFile> chosen_files(const Context& context, const Project& projec
     }
   }
   for (const std::string& name : named) {
-    const fs::path file = find_recipe(project, fs::current_path(), name, context.modules());
+    const fs::path file = find_recipe(project, fs::current_path(), name, context.modules);
     files.push_back({is_test_file(file) ? file : make_test(folder, file, context.arguments),
                      recipe_name(project, file)});
   }
@@ -302,7 +302,7 @@ void end_services(Clock& clock, const fs::path& state_folder) {
 int test(Context& context) {
   const Project project = project_of(context.arguments);
   const TestFolder folder;
-  std::vector<Module> modules = context.modules();
+  std::vector<Module> modules = context.modules.all();
   const Json settings = settings_of(context, project, modules);
   modules.push_back(test_module());
   TestReporter reporter(context);

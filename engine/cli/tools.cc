@@ -64,7 +64,7 @@ std::string page(const std::vector<Primitive>& chosen, std::size_t columns) {
 
 int tools(Context& context) {
   const OutputFormat format = output_format(context.arguments, false);
-  const std::vector<Module>& modules = context.modules();
+  const std::vector<Module>& modules = context.modules.all();
   const std::string prefix =
       context.arguments.has("prefix") ? context.arguments.text("prefix") : "";
   const std::vector<Primitive> chosen = primitives(modules, prefix);

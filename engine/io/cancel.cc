@@ -8,13 +8,13 @@ namespace runbook {
 
 Cancel::~Cancel() {
   if (parent_) {
-    parent_->children_.erase(position_);
+    parent_->children_.erase(parent_->children_.iterator_to(*this));
   }
 }
 
 std::shared_ptr<Cancel> Cancel::child() {
-  auto node = std::shared_ptr<Cancel>(new Cancel(shared_from_this()));
-  node->position_ = children_.insert(children_.end(), node.get());
+  auto node = std::make_shared<Cancel>(Key(), shared_from_this());
+  children_.push_back(*node);
   node->requested_ = requested_;
   node->reason_ = reason_;
   node->level_ = level_;
@@ -35,8 +35,8 @@ void Cancel::request(CancelReason reason, StopLevel level) {
   // A callback may end the last user of a child: hold them all while going through them.
   std::vector<std::shared_ptr<Cancel>> children;
   children.reserve(children_.size());
-  for (Cancel* child : children_) {
-    children.push_back(child->shared_from_this());
+  for (Cancel& child : children_) {
+    children.push_back(child.shared_from_this());
   }
   for (const std::shared_ptr<Cancel>& child : children) {
     child->request(reason_, level_);

@@ -6,6 +6,8 @@
 #include <list>
 #include <memory>
 
+#include <boost/intrusive/list.hpp>
+
 namespace runbook {
 
 enum class CancelReason {
@@ -18,10 +20,14 @@ enum class CancelReason {
 enum class StopLevel { none = 0, interrupt = 1, terminate = 2, kill = 3 };
 
 /// A node of the tree. Each keeps those above it alive.
-class Cancel : public std::enable_shared_from_this<Cancel> {
+class Cancel : public std::enable_shared_from_this<Cancel>,
+               public boost::intrusive::list_base_hook<> {
+  struct Key {};  ///< only root() and child() can make a node
+
  public:
+  Cancel(Key /*key*/, std::shared_ptr<Cancel> parent) : parent_(std::move(parent)) {}
   /// Returns a node that nothing is above.
-  static std::shared_ptr<Cancel> root() { return std::shared_ptr<Cancel>(new Cancel(nullptr)); }
+  static std::shared_ptr<Cancel> root() { return std::make_shared<Cancel>(Key(), nullptr); }
   ~Cancel();
   Cancel(const Cancel&) = delete;
   Cancel& operator=(const Cancel&) = delete;
@@ -57,17 +63,15 @@ class Cancel : public std::enable_shared_from_this<Cancel> {
   [[nodiscard]] Registration on_change(std::function<void()> fn);
 
  private:
-  explicit Cancel(std::shared_ptr<Cancel> parent) : parent_(std::move(parent)) {}
   void notify();
 
-  const std::shared_ptr<Cancel> parent_;   ///< null for a root; kept alive by what lies under it
-  std::list<Cancel*>::iterator position_;  ///< in the parent's children; valid if there is a parent
+  const std::shared_ptr<Cancel> parent_;  ///< null for a root; kept alive by what lies under it
   bool requested_ = false;
   CancelReason reason_ = CancelReason::stop;
   StopLevel level_ = StopLevel::none;
   std::list<std::function<void()>> callbacks_;
-  int notifying_ = 0;            ///< depth of notify(): meanwhile callbacks are emptied, not erased
-  std::list<Cancel*> children_;  ///< each removes itself
+  int notifying_ = 0;  ///< depth of notify(): meanwhile callbacks are emptied, not erased
+  boost::intrusive::list<Cancel> children_;  ///< each removes itself
 };
 
 using CancelPtr = std::shared_ptr<Cancel>;  ///< null only where a comment allows it

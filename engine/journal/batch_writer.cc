@@ -11,8 +11,8 @@ namespace {
 
 constexpr auto kLongestWait = std::chrono::milliseconds(5);
 constexpr std::size_t kMostPending = 20'000;
-constexpr std::chrono::microseconds kLookOut{50};
-constexpr std::chrono::microseconds kQuickCommit{200};
+constexpr std::chrono::microseconds kLookOut{200};
+constexpr std::chrono::milliseconds kQuickCommit{1};
 
 /// A store that can no longer be written or trusted ends the run; any other error of a job is its
 /// own.
@@ -49,9 +49,7 @@ BatchWriter::BatchWriter(Store& store, std::string run, Sequence head, const Dig
       after_commit_(std::move(after_commit)),
       head_(head),
       head_hash_(head_hash),
-      committed_(head) {
-  pending_.run = run_;
-}
+      committed_(head) {}
 
 BatchWriter::~BatchWriter() {
   stop();
@@ -62,7 +60,7 @@ void BatchWriter::start(std::function<void()> notify) {
   thread_ = std::thread([this] { run(); });
 }
 
-void BatchWriter::push(StoredEvent event, Append* effects) {
+void BatchWriter::push(Event&& event, StoredEvent&& stored, Append* effects) {
   std::unique_lock lock(mutex_);
   if (pending_.events.size() >= kMostPending && thread_.joinable()) {
     requested_ = true;
@@ -73,8 +71,9 @@ void BatchWriter::push(StoredEvent event, Append* effects) {
     std::rethrow_exception(failure_);
   }
   if (effects != nullptr) {
-    merge_effects(pending_, *effects);
+    merge_effects(pending_.append, *effects);
   }
+  pending_.append.events.push_back(std::move(stored));
   pending_.events.push_back(std::move(event));
   if (dozing_) {
     wake_.notify_one();
@@ -83,19 +82,15 @@ void BatchWriter::push(StoredEvent event, Append* effects) {
 
 void BatchWriter::push_blob(std::string content) {
   const std::lock_guard lock(mutex_);
-  pending_.blobs.push_back(std::move(content));
-}
-
-void BatchWriter::keep_events(bool keep) {
-  const std::lock_guard lock(mutex_);
-  keep_events_ = keep;
+  pending_.append.blobs.push_back(std::move(content));
 }
 
 bool BatchWriter::has_pending() const {
-  return !pending_.events.empty() || !pending_.blobs.empty();
+  return !pending_.events.empty() || !pending_.append.blobs.empty();
 }
 
 void BatchWriter::commit() {
+  requested_at_ = std::chrono::steady_clock::now();
   std::unique_lock lock(mutex_);
   if (thread_.joinable()) {
     requested_ = true;
@@ -109,6 +104,7 @@ void BatchWriter::submit(std::shared_ptr<Job> job) {
   std::unique_lock lock(mutex_);
   jobs_.push_back(std::move(job));
   if (thread_.joinable()) {
+    requested_ = true;
     wake_.notify_one();
   } else {
     write_pending(lock);
@@ -120,6 +116,7 @@ void BatchWriter::stop() {
   {
     std::unique_lock lock(mutex_);
     stopping_ = true;
+    requested_ = true;
     wake_.notify_one();
     if (!thread_.joinable()) {
       write_pending(lock);
@@ -145,6 +142,16 @@ std::exception_ptr BatchWriter::failure() const {
 BatchWriter::Progress BatchWriter::take_progress() {
   const std::lock_guard lock(mutex_);
   return std::exchange(progress_, {});
+}
+
+void BatchWriter::reuse(Batch batch) {
+  batch.events.clear();
+  batch.append.events.clear();
+  batch.append = {.events = std::move(batch.append.events)};
+  const std::lock_guard lock(mutex_);
+  if (batch.events.capacity() > spare_.events.capacity()) {
+    spare_ = std::move(batch);
+  }
 }
 
 // True when there is something to write or to run. Between two commits in quick succession the
@@ -173,12 +180,9 @@ void BatchWriter::look_for_request() const {
   }
 }
 
-void BatchWriter::look_for_commit(Sequence event) const {
-  const auto until = std::chrono::steady_clock::now() + kQuickCommit;
-  while (committed() < event && is_quick_.load(std::memory_order_relaxed) &&
-         std::chrono::steady_clock::now() < until) {
-    std::this_thread::yield();
-  }
+bool BatchWriter::will_commit_soon() const {
+  return is_quick_.load(std::memory_order_relaxed) &&
+         std::chrono::steady_clock::now() - requested_at_ < kQuickCommit;
 }
 
 void BatchWriter::run() {
@@ -203,27 +207,22 @@ void BatchWriter::write_pending(std::unique_lock<std::mutex>& lock) {
   if (!has_pending()) {
     return;
   }
-  Append batch = std::exchange(pending_, Append{.run = run_});
-  pending_.events.reserve(batch.events.size());  // mostly the next one is as long
+  Batch batch = std::exchange(pending_, std::exchange(spare_, {}));
   if (failure_) {
     return;
   }
-  const bool are_kept = keep_events_;
   lock.unlock();
   std::exception_ptr failure;
-  std::vector<Event> events;
   try {
     const auto begun = std::chrono::steady_clock::now();
-    link_events(batch, head_, head_hash_);
-    store_.append(batch);
+    batch.append.run = run_;
+    link_events(batch.append, head_, head_hash_);
+    store_.append(batch.append);
     is_quick_ = std::chrono::steady_clock::now() - begun < kQuickCommit;
     head_ += batch.events.size();
-    head_hash_ = batch.head_hash;
+    head_hash_ = batch.append.head_hash;
     for (std::size_t i = 0; after_commit_ && i < batch.events.size(); ++i) {
-      after_commit_(batch.events[i].sequence);
-    }
-    for (std::size_t i = 0; are_kept && i < batch.events.size(); ++i) {
-      events.push_back(decode(std::move(batch.events[i])));
+      after_commit_(batch.append.events[i].sequence);
     }
   } catch (...) {  // rethrown by whatever is asked of the journal next
     failure = std::current_exception();
@@ -233,7 +232,9 @@ void BatchWriter::write_pending(std::unique_lock<std::mutex>& lock) {
     failure_ = failure;
     progress_.failure = failure;
   }
-  move_all(progress_.events, events);
+  if (!failure) {
+    progress_.batches.push_back(std::move(batch));
+  }
   committed_.store(head_, std::memory_order_release);  // whoever sees it finds the events, too
 }
 

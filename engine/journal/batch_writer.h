@@ -6,6 +6,7 @@
 // is written after it.
 
 #include <atomic>
+#include <chrono>
 #include <condition_variable>
 #include <exception>
 #include <functional>
@@ -27,9 +28,15 @@ class BatchWriter {
     std::function<void(Store&)> work;
     std::exception_ptr error;  ///< what it threw; null if nothing
   };
+  /// The events of one commit. They go back to the caller's thread, which has allocated them:
+  /// to free memory on another thread is slow.
+  struct Batch {
+    Append append;
+    std::vector<Event> events;  ///< those of `append`, as observers get them
+  };
   /// What happened since the last call of take_progress().
   struct Progress {
-    std::vector<Event> events;               ///< durable, in order; only if they are kept
+    std::vector<Batch> batches;              ///< durable, in order
     std::vector<std::shared_ptr<Job>> jobs;  ///< run, or given up after a failure
     std::exception_ptr failure;              ///< null if there was none
   };
@@ -43,13 +50,11 @@ class BatchWriter {
   /// Starts the thread. `notify` is called on it whenever there is progress.
   void start(std::function<void()> notify);
 
-  /// Adds the next event, which has its number, and moves what else it changes out of `effects`
+  /// Adds the next event in both of its forms, and moves what else it changes out of `effects`
   /// (null: nothing). Waits when the thread is far behind. Throws failure(), if there is one.
-  void push(StoredEvent event, Append* effects);
+  void push(Event&& event, StoredEvent&& stored, Append* effects);
   /// Adds a content that the next commit keeps. After a failure it is dropped without an error.
   void push_blob(std::string content);
-  /// Decides whether take_progress() returns durable events, from now on.
-  void keep_events(bool keep);
   /// Asks for a commit now (thread), or makes it (no thread). Throws nothing: failure() has it.
   void commit();
   /// Runs the job after what is pending is durable: on the thread, or now if there is none. After a
@@ -61,13 +66,14 @@ class BatchWriter {
   void fail(std::exception_ptr failure);
   /// Returns the last event that is durable; at first `head`.
   Sequence committed() const { return committed_.load(std::memory_order_acquire); }
-  /// Waits until the event is durable, 0.2 ms at most, and not at all after a slow commit: a quick
-  /// disk is quicker than a thread that has to sleep and to wake.
-  void look_for_commit(Sequence event) const;
+  /// Returns true for a millisecond after commit(), unless the last commit took longer than that.
+  bool will_commit_soon() const;
   /// Returns the failure that ended the writing; null if there is none.
   std::exception_ptr failure() const;
   /// Returns what happened since the last call.
   Progress take_progress();
+  /// Empties a batch of take_progress(), and keeps its room for a later one.
+  void reuse(Batch batch);
 
  private:
   void run();
@@ -86,15 +92,17 @@ class BatchWriter {
   Sequence head_;
   Digest head_hash_;
 
+  std::chrono::steady_clock::time_point requested_at_;  ///< used by the caller
+
   std::atomic<Sequence> committed_;
   std::atomic<bool> requested_ = false;  ///< written under the mutex
   std::atomic<bool> is_quick_ = true;    ///< the last commit was
   mutable std::mutex mutex_;
   // Under the mutex.
-  Append pending_;
+  Batch pending_;
+  Batch spare_;
   std::vector<std::shared_ptr<Job>> jobs_;
   Progress progress_;
-  bool keep_events_ = false;
   bool stopping_ = false;
   bool dozing_ = false;  ///< the thread waits without a time limit
   std::exception_ptr failure_;

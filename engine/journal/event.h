@@ -29,7 +29,7 @@
 namespace runbook {
 
 /// The states of a step.
-enum class State : int {
+enum class State : std::uint8_t {
   pending = 0,
   running = 1,
   ok = 2,
@@ -61,7 +61,7 @@ std::string_view state_name(State state);
 std::string_view phase_name(RunPhase phase);
 
 /// Which function of a recipe made the step.
-enum class Kind : int {
+enum class Kind : std::uint8_t {
   step = 1,
   item = 2,  ///< an item of each or parallel: its parent prefix is a fan-out, its siblings are
              ///< concurrent

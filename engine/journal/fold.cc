@@ -19,7 +19,7 @@ bool has_option(const Json& options, const char* name) {
 
 class Fold {
  public:
-  Fold(RunState& state, Event& event) : state_(state), event_(event) {}
+  Fold(RunState& state, const Event& event) : state_(state), event_(event) {}
 
   void operator()(event::RunCreated& created) {
     state_.created = std::move(created);
@@ -27,7 +27,8 @@ class Fold {
   }
 
   void operator()(event::SessionStarted& session) {
-    for (StepState& step : state_.steps) {
+    for (; state_.running_from < state_.steps.size(); ++state_.running_from) {
+      StepState& step = state_.steps[state_.running_from];
       if (step.state == State::running) {
         step.state = State::interrupted;
       }
@@ -73,18 +74,17 @@ class Fold {
     }
     record_body(state_, step, started);
     step.kind = started.kind;
-    step.body = started.body;
-    step.site = std::move(started.site);
     if (!started.inputs.empty()) {
       state_.inputs[step.path] = std::move(started.inputs);
     }
     step.state = State::running;
+    note_change(step);
     step.attempts = event_.attempt;
     step.handled = false;
     step.marked = false;
     step.has_undo = started.has_undo;
     step.value = {};
-    step.waiting_for.clear();
+    step.waiting_for = {};
     step.is_moved = false;
     step.started = event_.sequence;
     step.started_time = event_.time;
@@ -122,7 +122,7 @@ class Fold {
     StepState& step = begun_step();
     note_end(state_, step.path, retrying.error);
     step.state = State::waiting;
-    step.waiting_for = "the next attempt";
+    step.waiting_for = SharedText("the next attempt");
     if (__builtin_add_overflow(event_.time, retrying.delay_ms, &step.waiting_until)) {
       contradicts("the delay has no end");
     }
@@ -134,12 +134,13 @@ class Fold {
     if (only_waits(step.kind)) {
       step.state = State::waiting;
     }
-    step.waiting_for = std::move(waiting.why);
+    step.waiting_for = SharedText(std::move(waiting.why));
     step.waiting_until = waiting.until;
   }
 
   void operator()(event::StepMarked& marked) {
     const bool as_in_0_1_0 = event_.attempt == 0;  // whose renames have no attempt
+    state_.running_from = 0;  // a step that runs may get the place of an earlier one
     if (!marked.renamed_from.empty() &&
         rename_step(state_, marked.renamed_from, event_.step, as_in_0_1_0)) {
       return;
@@ -302,7 +303,7 @@ class Fold {
 
   StepState& find_or_add() {
     StepState* step = state_.steps.find(event_.step);
-    return step == nullptr ? state_.steps.add(std::move(event_.step)) : *step;
+    return step == nullptr ? state_.steps.add(event_.step) : *step;
   }
 
   StepState& begin_attempt() {
@@ -311,19 +312,11 @@ class Fold {
     if (event_.attempt != attempts + 1) {
       contradicts(fmt::format("attempt {} follows attempt {}", event_.attempt, attempts));
     }
-    return step == nullptr ? state_.steps.add(std::move(event_.step)) : *step;
-  }
-
-  // Mostly the one that began last.
-  StepState* find_step() {
-    if (!state_.steps.empty() && state_.steps.back().path == event_.step) {
-      return &state_.steps.back();
-    }
-    return state_.steps.find(event_.step);
+    return step == nullptr ? state_.steps.add(event_.step) : *step;
   }
 
   StepState& begun_step() {
-    StepState* step = find_step();
+    StepState* step = state_.steps.find(event_.step);
     if (step == nullptr) {
       contradicts("the step never began");
     }
@@ -334,11 +327,16 @@ class Fold {
     return *step;
   }
 
+  void note_change(const StepState& step) {
+    state_.running_from = std::min<std::size_t>(state_.running_from, step.index);
+  }
+
   void finish(StepState& step, State end, RawJson value) {
     step.state = end;
+    note_change(step);
     step.is_moved = false;
     step.value = std::move(value);
-    step.waiting_for.clear();
+    step.waiting_for = {};
     step.finished = event_.sequence;
     step.finished_time = event_.time;
   }
@@ -357,33 +355,37 @@ class Fold {
   // A step that was unknown for its open calls is merely cut off once they are all settled.
   void settle_unknown(const std::string& path) {
     StepState& step = *state_.steps.find(path);
-    const bool open = !std::ranges::all_of(state_.open_calls_of(path), &CallState::forgotten);
-    if (step.state == State::unknown && !open) {
+    if (step.state == State::unknown &&
+        std::ranges::all_of(state_.open_calls_of(path), &CallState::forgotten)) {
       step.state = State::interrupted;
     }
   }
 
   RunState& state_;
-  Event& event_;
+  const Event& event_;  ///< all but its payload, which each operator() gets and may empty
 };
 
-}  // namespace
-
-void apply(RunState& state, Event&& event) {
+/// Changes the state by `event`, and takes what it keeps out of `payload`, which is that of the
+/// event or a copy.
+void fold(RunState& state, const Event& event, Payload&& payload) {
   if (event.sequence != state.last + 1) {
     throw Error(Code::journal_corrupt,
                 fmt::format("event {} follows event {}", event.sequence, state.last), {},
                 Json{{"sequence", event.sequence}});
   }
-  const Sequence sequence = event.sequence;
-  const Timestamp time = event.time;
-  std::visit(Fold(state, event), event.payload);
-  state.last = sequence;
-  state.updated = time;
+  std::visit(Fold(state, event), payload);
+  state.last = event.sequence;
+  state.updated = event.time;
+}
+
+}  // namespace
+
+void apply(RunState& state, Event&& event) {
+  fold(state, event, std::move(event.payload));
 }
 
 void apply(RunState& state, const Event& event) {
-  apply(state, Event(event));
+  fold(state, event, Payload(event.payload));
 }
 
 }  // namespace runbook

@@ -22,7 +22,7 @@ void forget_step(RunState& state, StepState& step, bool calls_too) {
   step.finished = 0;
   step.finished_time = 0;
   step.waiting_until = 0;
-  step.waiting_for.clear();
+  step.waiting_for = {};
   if (calls_too) {
     for (const std::uint32_t index : step.calls) {
       state.calls[index].forgotten = true;
@@ -183,17 +183,23 @@ bool rename_step(RunState& state, std::string_view from, std::string_view to, bo
   return true;
 }
 
-void record_body(RunState& state, const StepState& step, const event::StepStarted& started) {
-  if (started.body == 0 || (step.body == started.body && step.site == started.site)) {
+void record_body(RunState& state, StepState& step, const event::StepStarted& started) {
+  if (step.body == started.body && step.site == started.site) {
+    return;
+  }
+  step.body = started.body;
+  if (started.body == 0) {
+    step.site = SharedText(started.site);
     return;
   }
   std::vector<RunState::BodyUse>& uses = state.bodies[started.body];
-  const auto use = std::ranges::find(uses, started.site, &RunState::BodyUse::site);
+  auto use = std::ranges::find_if(
+      uses, [&](const RunState::BodyUse& other) { return other.site == started.site; });
   if (use == uses.end()) {
-    uses.push_back({.site = started.site, .steps = 1, .first = step.index});
-  } else {
-    ++use->steps;
+    use = uses.insert(use, {.site = SharedText(started.site), .first = step.index});
   }
+  ++use->steps;
+  step.site = use->site;
 }
 
 }  // namespace runbook

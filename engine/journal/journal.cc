@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -60,7 +61,7 @@ struct Journal::Impl : std::enable_shared_from_this<Journal::Impl> {
     Resume resume;
   };
 
-  Sequence append(Payload payload, std::string step, std::uint32_t attempt);
+  Sequence append(Payload&& payload, std::string&& step, std::uint32_t attempt);
   void flush();
   void deliver();
   void call_hook(const std::function<void(Sequence)>& hook, Sequence sequence);
@@ -100,7 +101,7 @@ void Journal::Impl::throw_failure() const {
   }
 }
 
-Sequence Journal::Impl::append(Payload payload, std::string step, std::uint32_t attempt) {
+Sequence Journal::Impl::append(Payload&& payload, std::string&& step, std::uint32_t attempt) {
   RB_CHECK(!stopped);
   const Sequence sequence = state.last + 1;
   call_hook(hooks.before_append, sequence);
@@ -113,11 +114,11 @@ Sequence Journal::Impl::append(Payload payload, std::string step, std::uint32_t 
   if (has_effects(event.payload)) {
     Append effects{.run = run};
     collect_effects(effects, event, state);
-    apply(state, std::move(event));
-    writer.push(std::move(stored), &effects);
+    apply(state, event);
+    writer.push(std::move(event), std::move(stored), &effects);
   } else {
-    apply(state, std::move(event));
-    writer.push(std::move(stored), nullptr);
+    apply(state, event);
+    writer.push(std::move(event), std::move(stored), nullptr);
   }
   if (hooks.commit_each) {
     writer.commit();
@@ -141,10 +142,13 @@ void Journal::Impl::flush() {
 // and comes before anything that the resumed coroutines append.
 void Journal::Impl::deliver() {
   BatchWriter::Progress progress = writer.take_progress();
-  for (const Event& event : progress.events) {
-    for (std::size_t i = 0; i < observers.size(); ++i) {
-      observers[i](event);
+  for (BatchWriter::Batch& batch : progress.batches) {
+    for (const Event& event : batch.events) {
+      for (std::size_t i = 0; i < observers.size(); ++i) {
+        observers[i](event);
+      }
     }
+    writer.reuse(std::move(batch));
   }
   const Sequence committed = writer.committed();
   const bool failed = writer.failure() != nullptr;
@@ -214,11 +218,13 @@ bool Journal::is_durable() const {
   return impl_->writer.committed() >= impl_->state.last;
 }
 
+// To sleep and to wake takes a third of the time of a commit on a quick disk. So the loop stays
+// awake for such a commit, and goes on looking after pipes, sockets and signals meanwhile.
 void Journal::flush() {
   impl_->flush();
-  if (impl_->threaded && !impl_->waiters.empty()) {
-    impl_->writer.look_for_commit(impl_->waiters.front().target);
-    impl_->deliver();
+  if (!impl_->waiters.empty() && impl_->writer.will_commit_soon()) {
+    std::this_thread::yield();
+    asio::post(impl_->loop.context(), [] {});
   }
 }
 
@@ -269,7 +275,6 @@ Task<void> Journal::on_store(std::function<void(Store&)> work) {
 
 void Journal::observe(std::function<void(const Event&)> observer) {
   impl_->observers.push_back(std::move(observer));
-  impl_->writer.keep_events(true);
 }
 
 void Journal::on_failure(std::function<void(const Error&)> handler) {

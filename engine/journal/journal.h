@@ -48,7 +48,8 @@ class Journal {
   Task<void> durable();
   /// Returns whether everything appended so far is on the disk.
   bool is_durable() const;
-  /// Asks for a commit of what is pending, and waits a moment if it is awaited. Throws nothing.
+  /// Asks for a commit of what is pending. Keeps the loop awake for a moment if that is awaited.
+  /// Throws nothing.
   void flush();
   /// Runs `work` with the store, on the writer's thread, once everything appended so far is
   /// durable, and rethrows what it throws.

@@ -7,11 +7,8 @@
 namespace runbook {
 namespace {
 
-bool is_plain(std::string_view text) {
-  return std::ranges::all_of(text, [](char c) {
-    return static_cast<unsigned char>(c) >= 0x20 && static_cast<unsigned char>(c) < 0x7f &&
-           c != '"' && c != '\\';
-  });
+bool is_space(char c) {
+  return c == ' ' || c == '\t' || c == '\r' || c == '\n';
 }
 
 /// Length of the string that begins at text[0] == '"', quotes included; 0 if it does not end.
@@ -54,9 +51,16 @@ std::size_t bracketed_length(std::string_view text) {
 }  // namespace
 
 void MemberWriter::begin(std::string_view name) {
-  out_ += out_.empty() ? "{\"" : ",\"";
+  constexpr std::size_t kUsual = 100;  // so that most objects are allocated once
+  const bool is_first = out_.empty();
+  if (is_first) {
+    out_.reserve(kUsual);
+  }
+  out_ += is_first ? '{' : ',';
+  out_ += '"';
   out_ += name;
-  out_ += "\":";
+  out_ += '"';
+  out_ += ':';
 }
 
 void MemberWriter::raw(std::string_view name, std::string_view json) {
@@ -65,14 +69,8 @@ void MemberWriter::raw(std::string_view name, std::string_view json) {
 }
 
 void MemberWriter::string(std::string_view name, std::string_view text) {
-  if (!is_plain(text)) {
-    raw(name, dump_json(Json(text)));
-    return;
-  }
   begin(name);
-  out_ += '"';
-  out_ += text;
-  out_ += '"';
+  append_json_string(out_, text);
 }
 
 std::string MemberWriter::finish() {
@@ -83,8 +81,9 @@ std::string MemberWriter::finish() {
 }
 
 void MemberReader::skip_space() {
-  const std::size_t first = rest_.find_first_not_of(" \t\r\n");
-  rest_.remove_prefix(std::min(first, rest_.size()));
+  while (!rest_.empty() && is_space(rest_.front())) {
+    rest_.remove_prefix(1);
+  }
 }
 
 bool MemberReader::take(char expected) {

@@ -23,7 +23,7 @@ namespace {
               Json{{"run", run}, {"sequence", sequence}});
 }
 
-constexpr std::size_t kBatch = 512;
+constexpr std::size_t kBatch = 256;
 constexpr std::size_t kMostBatches = 4;
 
 /// Ends the work of a thread when nobody wants the rest.
@@ -138,6 +138,7 @@ void load_long_run(Store& store, const RunRow& row, bool driving, LoadedRun& loa
   EventsAhead read([&store, &row](EventsAhead& out) {
     std::vector<StoredEvent> batch;
     store.read_events(row.id, 0, [&](StoredEvent& event) {
+      batch.reserve(kBatch);
       batch.push_back(std::move(event));
       if (batch.size() == kBatch) {
         out.hand_over(batch);

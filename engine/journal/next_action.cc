@@ -51,7 +51,7 @@ const StepState* find_old_name(const RunState& state, const SessionView& view,
   const StepState* found = nullptr;
   for (const RunState::BodyUse& use : uses->second) {
     const StepState& step = state.steps[use.first];
-    const bool alone = use.steps == 1 && step.body == request.body && step.site == use.site;
+    const bool alone = use.steps == 1 && step.body == request.body && step.site == use.site.text();
     if (!alone || !can_be_renamed(step.kind) || step.state != State::ok ||
         parent_path(step.path) != parent_path(request.path) ||
         view.requested.contains(&step, step.path) || is_listed(view, step)) {
@@ -77,7 +77,8 @@ Refuse refuse_rename(const StepState& old, const StepRequest& request) {
 std::vector<std::string> old_paths(const StepRequest& request) {
   std::vector<std::string> paths;
   if (!request.renamed_from.empty()) {
-    paths = {join_path(parent_path(request.path), request.renamed_from), request.renamed_from};
+    paths = {join_path(parent_path(request.path), request.renamed_from),
+             std::string(request.renamed_from)};
     std::erase(paths, request.path);
   }
   return paths;

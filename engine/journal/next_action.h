@@ -16,13 +16,13 @@
 
 namespace runbook {
 
-/// A step that the recipe asks for.
+/// A step that the recipe asks for. Its texts must outlive it.
 struct StepRequest {
-  std::string path;
+  std::string_view path;
   Kind kind = Kind::step;
-  std::int64_t body = 0;     ///< 0 = no hash
-  std::string site;          ///< "file:line"
-  std::string renamed_from;  ///< as written: the old name in the same scope, or a whole path
+  std::int64_t body = 0;          ///< 0 = no hash
+  std::string_view site;          ///< "file:line"
+  std::string_view renamed_from;  ///< as written: the old name in the same scope, or a whole path
 };
 
 /// Where the recipe's sources have the name of a step.

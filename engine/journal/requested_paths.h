@@ -1,10 +1,12 @@
 #pragma once
 // Paths that a recipe has asked for.
 
+#include <bitset>
 #include <cstdint>
 #include <string>
 #include <string_view>
 
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <boost/unordered/unordered_flat_set.hpp>
 
 #include "engine/journal/run_state.h"
@@ -13,7 +15,7 @@ namespace runbook {
 
 using PathSet = boost::unordered_flat_set<std::string, PathHash, std::equal_to<>>;
 
-/// A set of paths. It knows a step of the run by its number, since a resume may ask for hundreds of
+/// A set of paths. For a step of the run it keeps one bit, since a session may ask for hundreds of
 /// thousands.
 class RequestedPaths {
  public:
@@ -22,14 +24,25 @@ class RequestedPaths {
     if (step == nullptr) {
       return others_.emplace(path).second;
     }
-    return !others_.contains(path) && steps_.insert(step->index).second;
+    const bool is_new = !contains(step, path);
+    steps_[step->index / kBits].set(step->index % kBits);
+    return is_new;
+  }
+  /// Saves memory: if the path was added before its step began, the step's bit replaces the text.
+  void compact(const StepState& step) {
+    if (others_.erase(step.path) != 0) {
+      insert(&step, step.path);
+    }
   }
   bool contains(const StepState* step, std::string_view path) const {
-    return (step != nullptr && steps_.contains(step->index)) || others_.contains(path);
+    const auto bits = step == nullptr ? steps_.end() : steps_.find(step->index / kBits);
+    return (bits != steps_.end() && bits->second.test(step->index % kBits)) ||
+           (!others_.empty() && others_.contains(path));
   }
 
  private:
-  boost::unordered_flat_set<std::uint32_t> steps_;
+  static constexpr std::uint32_t kBits = 64;
+  boost::unordered_flat_map<std::uint32_t, std::bitset<kBits>> steps_;
   PathSet others_;
 };
 

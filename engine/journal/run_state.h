@@ -11,6 +11,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include <boost/unordered/unordered_flat_map.hpp>
+
 #include "engine/journal/event.h"
 #include "engine/journal/step_list.h"
 
@@ -82,8 +84,10 @@ struct RunState {
   Sequence last = 0;
 
   StepList steps;
+  /// No step below this index is `running`: a session that starts need not look at those.
+  std::size_t running_from = 0;
   std::deque<CallState> calls;
-  std::unordered_map<Sequence, std::uint32_t> call_index;
+  boost::unordered_flat_map<Sequence, std::uint32_t> call_index;
   std::vector<std::uint32_t>
       open_calls;  ///< indexes of calls without an end, whatever happened to their step
 
@@ -106,7 +110,7 @@ struct RunState {
 
   /// Which functions served which steps, by body hash: a function is known by its site.
   struct BodyUse {
-    std::string site;
+    SharedText site;
     std::uint32_t steps = 0;  ///< how many steps it served
     std::uint32_t first = 0;  ///< index of the first of them
   };

@@ -1,34 +1,31 @@
 #include "engine/journal/step_list.h"
 
 #include <algorithm>
-#include <bit>
-#include <functional>
 #include <utility>
 
 namespace runbook {
-namespace {
 
-constexpr std::uint32_t kFree = 0;
-constexpr std::uint32_t kGone = ~std::uint32_t{0};  // of a step that has another path now
-constexpr std::size_t kFewest = 16;
-constexpr std::size_t kPlacesOfStep = 3;
-
-}  // namespace
-
-/// Returns the place of the step, or the free one where the search for it ended.
-std::size_t StepList::place_of(std::string_view path) const {
-  const std::size_t mask = places_.size() - 1;
-  std::size_t place = std::hash<std::string_view>()(path) & mask;
-  while (places_[place] != kFree &&
-         (places_[place] == kGone || steps_[places_[place] - 1].path != path)) {
-    place = (place + 1) & mask;
+StepList::StepList(const StepList& other) : steps_(other.steps_) {
+  for (const StepState& step : steps_) {
+    by_path_.insert(&step);
   }
-  return place;
 }
 
+// Mostly the same step is asked for again, or a resume asks for the next one. Those two lie in the
+// processor's cache, and the set of a long run does not.
 const StepState* StepList::find(std::string_view path) const {
-  const std::uint32_t found = places_.empty() ? kFree : places_[place_of(path)];
-  return found == kFree ? nullptr : &steps_[found - 1];
+  for (std::size_t index = latest_; index < std::min(latest_ + 2, steps_.size()); ++index) {
+    if (const StepState& step = steps_[index]; step.path == path) {
+      latest_ = index;
+      return &step;
+    }
+  }
+  const auto found = by_path_.find(path);
+  if (found == by_path_.end()) {
+    return nullptr;
+  }
+  latest_ = (*found)->index;
+  return *found;
 }
 
 StepState* StepList::find(std::string_view path) {
@@ -36,34 +33,18 @@ StepState* StepList::find(std::string_view path) {
 }
 
 StepState& StepList::add(std::string path) {
-  reserve(used_ + 1);
+  latest_ = steps_.size();
   StepState& step = steps_.emplace_back();
   step.path = std::move(path);
-  step.index = static_cast<std::uint32_t>(steps_.size() - 1);
-  places_[place_of(step.path)] = step.index + 1;
-  ++used_;
+  step.index = static_cast<std::uint32_t>(latest_);
+  by_path_.insert(&step);
   return step;
 }
 
 void StepList::rename(StepState& step, std::string path) {
-  reserve(used_ + 1);
-  places_[place_of(step.path)] = kGone;
+  by_path_.erase(&step);
   step.path = std::move(path);
-  places_[place_of(step.path)] = step.index + 1;
-  ++used_;
-}
-
-/// Keeps two thirds of the places free: a search that passes a step has to look at its path, which
-/// lies anywhere in memory.
-void StepList::reserve(std::size_t count) {
-  if (count * kPlacesOfStep <= places_.size()) {
-    return;
-  }
-  places_.assign(std::max(kFewest, std::bit_ceil(count * kPlacesOfStep)), kFree);
-  for (const StepState& step : steps_) {
-    places_[place_of(step.path)] = step.index + 1;
-  }
-  used_ = steps_.size();
+  by_path_.insert(&step);
 }
 
 }  // namespace runbook

@@ -2,44 +2,55 @@
 // The steps of a run, as they follow from its events.
 
 #include <cstdint>
-#include <deque>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include <boost/container/deque.hpp>
+#include <boost/unordered/unordered_flat_set.hpp>
+
+#include "engine/base/shared_text.h"
 #include "engine/journal/event.h"
 
 namespace runbook {
 
+/// A run may have hundreds of thousands of steps, so the members are small and leave no gaps.
 struct StepState {
   std::string path;
-  std::uint32_t index = 0;  ///< its place in the order of first starts, from 0
-  Kind kind = Kind::step;
-  State state = State::pending;
+  std::uint32_t index = 0;     ///< its place in the order of first starts, from 0
   std::uint32_t attempts = 0;  ///< how many began, in all sessions
   std::uint32_t session = 0;   ///< in which session it last started
-  bool handled = false;        ///< it failed, and the recipe went on: a replay raises the error
-  bool marked = false;         ///< its state was set by hand after its last attempt
-  bool has_undo = false;       ///< its latest attempt came with an undo function
-  bool is_new = false;         ///< a person let it begin as a new one (--accept-new)
-  bool is_moved = false;       ///< another step has its history now, which had begun already
+  Kind kind = Kind::step;
+  State state = State::pending;
+  bool handled = false;   ///< it failed, and the recipe went on: a replay raises the error
+  bool marked = false;    ///< its state was set by hand after its last attempt
+  bool has_undo = false;  ///< its latest attempt came with an undo function
+  bool is_new = false;    ///< a person let it begin as a new one (--accept-new)
+  bool is_moved = false;  ///< another step has its history now, which had begun already
   std::int64_t body = 0;
-  std::string site;
+  SharedText site;
   RawJson value;  ///< result (ok, skipped) or error (failed, cancelled, unknown, interrupted)
   Sequence started = 0, finished = 0;  ///< events of the latest attempt
   Sequence first_started = 0;
   Timestamp started_time = 0, finished_time = 0;
   Timestamp first_started_time = 0;
   Timestamp waiting_until = 0;  ///< when the wait ends or gives up; 0: nobody knows
-  std::string waiting_for;
+  SharedText waiting_for;
   std::vector<std::uint32_t>
       calls;  ///< indexes into RunState::calls, in order, forgotten ones included
 };
 
 /// The steps of a run in the order of their first start. Each is found by its path, of which there
-/// is no copy: a run may have hundreds of thousands. A step stays where it is in memory.
+/// is no copy. A step stays where it is in memory. One thread at a time, also to read.
 class StepList {
  public:
+  StepList() = default;
+  ~StepList() = default;
+  StepList(const StepList& other);
+  StepList& operator=(const StepList& other) { return *this = StepList(other); }
+  StepList(StepList&&) = default;
+  StepList& operator=(StepList&&) = default;
+
   /// Returns null if there is no such step.
   const StepState* find(std::string_view path) const;
   StepState* find(std::string_view path);
@@ -48,7 +59,7 @@ class StepList {
   /// Gives a step another path. REQUIRES: no step has that.
   void rename(StepState& step, std::string path);
   /// Makes room for so many steps in all.
-  void reserve(std::size_t count);
+  void reserve(std::size_t count) { by_path_.reserve(count); }
 
   const StepState& operator[](std::size_t index) const { return steps_[index]; }
   StepState& operator[](std::size_t index) { return steps_[index]; }
@@ -65,13 +76,22 @@ class StepList {
   auto rend() const { return steps_.rend(); }
 
  private:
-  std::size_t place_of(std::string_view path) const;
+  /// Hashes and compares steps by their paths.
+  struct ByPath {
+    using is_transparent = void;
+    static std::string_view path(std::string_view text) { return text; }
+    static std::string_view path(const StepState* step) { return step->path; }
+    std::size_t operator()(const auto& key) const {
+      return std::hash<std::string_view>()(path(key));
+    }
+    bool operator()(const auto& left, const auto& right) const { return path(left) == path(right); }
+  };
 
-  std::deque<StepState> steps_;
-  /// A hash table with open addressing: 1 + the index of a step, kFree or kGone. Its size is a
-  /// power of two.
-  std::vector<std::uint32_t> places_;
-  std::size_t used_ = 0;  ///< places that are not free
+  /// In large blocks: many functions go through all steps, which std::deque would scatter.
+  using Blocks = boost::container::deque_options_t<boost::container::block_size<128>>;
+  boost::container::deque<StepState, void, Blocks> steps_;
+  boost::unordered_flat_set<const StepState*, ByPath, ByPath> by_path_;
+  mutable std::size_t latest_ = 0;  ///< index of the step that was found or added last
 };
 
 }  // namespace runbook

@@ -62,27 +62,16 @@ bool handles_error(lua_State* L, const Scope& scope) {
   return retries != nullptr && retries->options.retry.attempts > 1 && is_in_pcall(L);
 }
 
-Primitives by_name(const std::vector<Module>& modules) {
-  Primitives primitives;
-  for (const Module& module : modules) {
-    for (const Function& function : module.functions) {
-      const std::string name = fmt::format("{}.{}", module.name, function.name);
-      primitives[name] = {&module, &function, name};
-    }
-  }
-  return primitives;
-}
-
 }  // namespace
 
 struct Adapter::Impl {
-  Impl(Scheduler& s, Session& session_in, Host& host_in, const std::vector<Module>& modules_in,
+  Impl(Scheduler& s, Session& session_in, Host& host_in, ModuleList modules_in,
        std::string secret_file)
       : scheduler(s),
         session(session_in),
         host(host_in),
-        modules(modules_in),
-        primitives(by_name(modules)),
+        modules(std::move(modules_in)),
+        primitives(modules),
         secrets(session, std::move(secret_file)),
         effects(scheduler, session, host, primitives, secrets) {}
 
@@ -98,8 +87,8 @@ struct Adapter::Impl {
   Scheduler& scheduler;
   Session& session;
   Host& host;
-  const std::vector<Module>& modules;
-  const Primitives primitives;
+  const ModuleList modules;
+  Primitives primitives;
   std::deque<Primitive> of_libraries;  ///< that lib/NAME.lua declares
   std::deque<ToldCall> bodies;         ///< of functions in Lua that a test has made for real
   MadeSecrets secrets;
@@ -220,8 +209,8 @@ Task<Json> Adapter::Impl::wait_for(Scope& scope, const Primitive& primitive, Jso
   return effects.perform(scope, primitive, std::move(options), caller);
 }
 
-Adapter::Adapter(Scheduler& scheduler, Session& session, Host& host,
-                 const std::vector<Module>& modules, std::string secret_file)
+Adapter::Adapter(Scheduler& scheduler, Session& session, Host& host, const ModuleList& modules,
+                 std::string secret_file)
     : impl_(std::make_unique<Impl>(scheduler, session, host, modules, std::move(secret_file))) {}
 
 Adapter::~Adapter() = default;
@@ -236,18 +225,17 @@ void Adapter::keep_secret(const std::string& name, const std::string& value) {
 
 void Adapter::push_primitive(lua_State* L, const Module& module, const Function& function) {
   const std::string name = fmt::format("{}.{}", module.name, function.name);
-  const auto known = impl_->primitives.find(name);
-  const bool is_known = known != impl_->primitives.end() && known->second.function == &function;
+  const Primitive* known = impl_->primitives.find(name);
+  const bool is_known = known != nullptr && known->function == &function;
   const Primitive& primitive =
-      is_known ? known->second
-               : impl_->of_libraries.emplace_back(Primitive{&module, &function, name});
+      is_known ? *known : impl_->of_libraries.emplace_back(Primitive{&module, &function, name});
   lua_pushlightuserdata(L, impl_.get());
   lua_pushlightuserdata(L, const_cast<Primitive*>(&primitive));
   lua_pushcclosure(L, guarded<Impl::call>, 2);
   impl_->scheduler.make_raising(L);
 }
 
-const std::vector<Module>& Adapter::modules() const {
+const ModuleList& Adapter::modules() const {
   return impl_->modules;
 }
 

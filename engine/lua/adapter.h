@@ -4,9 +4,9 @@
 
 #include <memory>
 #include <string>
-#include <vector>
 
 #include "engine/lua/module.h"
+#include "engine/lua/module_list.h"
 #include "engine/lua/permissions.h"
 #include "engine/lua/scheduler.h"
 #include "engine/step/session.h"
@@ -17,7 +17,7 @@ class Adapter {
  public:
   /// Keeps the secrets that the run makes in `secret_file`; in memory if that is empty. Everything
   /// that this refers to must outlive it. Fails as read_secret_file() does.
-  Adapter(Scheduler& scheduler, Session& session, Host& host, const std::vector<Module>& modules,
+  Adapter(Scheduler& scheduler, Session& session, Host& host, const ModuleList& modules,
           std::string secret_file);
   ~Adapter();
 
@@ -25,7 +25,7 @@ class Adapter {
   /// adapter.
   void push_primitive(lua_State* L, const Module& module, const Function& function);
   /// Returns the modules that it was given.
-  const std::vector<Module>& modules() const;
+  const ModuleList& modules() const;
 
   /// Returns what the primitive's probe says of a cut-off call; nullopt if it has none, and
   /// cannot_tell if the call has a secret without a value. Throws what the probe throws.

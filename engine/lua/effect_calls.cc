@@ -126,9 +126,9 @@ Json probed_options(const SecretVault& vault, const Function& function, const Js
   return unescape_keys(vault.reveal(options));
 }
 
-void refuse_taken(const std::string& name, const Primitives& primitives) {
-  const auto other = primitives.find(name);
-  if (other != primitives.end() && !other->second.function->in_lua) {
+void refuse_taken(const std::string& name, Primitives& primitives) {
+  const Primitive* other = primitives.find(name);
+  if (other != nullptr && !other->function->in_lua) {
     refuse(Code::option_invalid, fmt::format("as = \"{}\" is the name of another primitive", name));
   }
 }
@@ -147,8 +147,8 @@ struct EffectCalls::Asked {
   ToldCall told{};
 };
 
-EffectCalls::EffectCalls(Scheduler& scheduler, Session& session, Host& host,
-                         const Primitives& primitives, MadeSecrets& secrets)
+EffectCalls::EffectCalls(Scheduler& scheduler, Session& session, Host& host, Primitives& primitives,
+                         MadeSecrets& secrets)
     : session_(session),
       host_(host),
       primitives_(primitives),
@@ -167,14 +167,14 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   spec.is_handled = caller.handles_error;
   spec.effect = function.effect_of != nullptr ? function.effect_of(options) : function.effect;
   const std::string name = spec.effect == Effect::once ? options.value("as", "") : "";
-  const Json known = options.value("intent", Json::object());
+  const Json known = name.empty() ? Json() : options.value("intent", Json::object());
   options.erase("as");
   options.erase("intent");
   const SecretVault& vault = session_.vault;
   spec.primitive = name.empty() ? primitive.name : name;
   spec.arguments = recordable(vault, function.takes_tagged ? options : escape_keys(options));
   const auto asked = std::make_shared<Asked>(
-      Asked{.scope = scope, .primitive = primitive, .options = vault.reveal(options)});
+      Asked{.scope = scope, .primitive = primitive, .options = vault.reveal(std::move(options))});
   asked->is_named = !name.empty();
   tell_test(*asked, spec.effect, caller.is_real);
   if (asked->is_named && known.contains("identity")) {
@@ -197,7 +197,7 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
     refuse_taken(name, primitives_);
     co_await probes_.watch(scope, spec, known);
   }
-  const Json result = co_await make_call(session_, scope, std::move(spec));
+  Json result = co_await make_call(session_, scope, std::move(spec));
   throw_unusable(result);
   co_return result;
 }
@@ -329,10 +329,10 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
 }
 
 Task<std::optional<Outcome>> EffectCalls::probe(const CallState& call, CancelPtr cancel) {
-  const auto known = primitives_.find(call.primitive);
-  const bool is_named = known == primitives_.end() || known->second.function->in_lua;
+  const Primitive* known = primitives_.find(call.primitive);
+  const bool is_named = known == nullptr || known->function->in_lua;
   const bool is_probed =
-      is_named ? is_probed_in_lua(call.intents) : known->second.function->probe != nullptr;
+      is_named ? is_probed_in_lua(call.intents) : known->function->probe != nullptr;
   if (CallAnswers* answers = host_.answers) {
     const ToldCall told{.name = call.primitive,
                         .step = call.step,
@@ -356,7 +356,7 @@ Task<std::optional<Outcome>> EffectCalls::probe(const CallState& call, CancelPtr
     const bool is_real = host_.answers != nullptr && host_.answers->makes_real(call.primitive);
     co_return co_await probes_.settle(call, is_real, std::move(cancel));
   }
-  const Function& function = *known->second.function;
+  const Function& function = *known->function;
   CallSpec::Amend amend_call = [this, begun = call.begun, step = call.step,
                                 attempt = call.attempt](Json intent) {
     return amend(begun, step, attempt, std::move(intent));
@@ -365,7 +365,7 @@ Task<std::optional<Outcome>> EffectCalls::probe(const CallState& call, CancelPtr
     const SecretVault& vault = session_.vault;
     LiveCall live(session_, nullptr, host_, probed_options(vault, function, call.arguments),
                   std::move(cancel), readable(vault, call.intents), std::move(amend_call));
-    live.set_net_check(net_check(known->second));
+    live.set_net_check(net_check(*known));
     live.set_leases(leases_);
     Task<Outcome> work = function.probe(live);
     Outcome outcome = co_await with_log(live, std::move(work));

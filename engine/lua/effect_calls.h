@@ -27,7 +27,7 @@ struct Caller {
 class EffectCalls {
  public:
   /// Refers to all that it is given, which must outlive it.
-  EffectCalls(Scheduler& scheduler, Session& session, Host& host, const Primitives& primitives,
+  EffectCalls(Scheduler& scheduler, Session& session, Host& host, Primitives& primitives,
               MadeSecrets& secrets);
 
   /// Refuses from now on what recipe{ allow = } does not list.
@@ -62,7 +62,7 @@ class EffectCalls {
 
   Session& session_;
   Host& host_;
-  const Primitives& primitives_;
+  Primitives& primitives_;
   MadeSecrets& secrets_;
   ModuleProbes probes_;
   Leases leases_;

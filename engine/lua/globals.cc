@@ -77,25 +77,27 @@ Json Globals::stored(lua_State* L, int index, const std::string& what) {
   return recordable(session.vault, to_json(L, index, what));
 }
 
+Task<Json> Globals::call_function(Ref function, Scope& scope, Scheduler::Push arguments) {
+  Json result;
+  Scheduler::Take take = [&result](lua_State* L, int count) {
+    if (count > 0) {
+      result = to_json(L, lua_gettop(L) - count + 1, "result");
+    }
+  };
+  co_await scheduler.run(std::move(function), scope, std::move(arguments), std::move(take));
+  co_return result;
+}
+
 Body Globals::body(Ref function, Scheduler::Push arguments) {
-  return [this, function = std::move(function),
-          arguments = std::move(arguments)](Scope& scope) -> Task<Json> {
-    Json result;
-    Scheduler::Take take = [&result](lua_State* L, int count) {
-      if (count > 0) {
-        result = to_json(L, lua_gettop(L) - count + 1, "result");
-      }
-    };
-    co_await scheduler.run(function, scope, arguments, std::move(take));
-    co_return result;
+  return [this, function = std::move(function), arguments = std::move(arguments)](Scope& scope) {
+    return call_function(function, scope, arguments);
   };
 }
 
 Task<Json> Globals::look(Ref function, Scope& scope, Scheduler::Push arguments) {
   Scope looking = scope.looking();
-  const Body work = body(std::move(function), std::move(arguments));
   try {
-    co_return co_await work(looking);
+    co_return co_await call_function(std::move(function), looking, std::move(arguments));
   } catch (const Error& error) {
     if (session.settings.replay_only) {
       throw SessionStop(RunPhase::failed, error);  // the record knows nothing of it

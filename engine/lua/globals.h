@@ -69,7 +69,9 @@ struct Globals {
   /// Returns the value at `index` as the journal may hold it. Throws Error if it is no data; `what`
   /// names it.
   Json stored(lua_State* L, int index, const std::string& what);
-  /// Returns a step's body that calls a Lua function. Its result is the function's first, or null.
+  /// Calls a Lua function, and returns its first result, or null. Throws as Scheduler::run() does.
+  Task<Json> call_function(Ref function, Scope& scope, Scheduler::Push arguments);
+  /// Returns a step's body that calls the function by call_function().
   Body body(Ref function, Scheduler::Push arguments = {});
   /// Calls a Lua function that may only read, and returns its result. Throws what it raises; where
   /// the session only replays, that is a SessionStop, which the recipe cannot catch.

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <iterator>
 #include <span>
 
 #include <luajit-2.1/lua.hpp>
@@ -23,6 +22,7 @@
 
 namespace runbook {
 std::span<const EmbeddedFile> stdlib_files();
+std::span<const EmbeddedFile> stdlib_bytecode();
 std::span<const EmbeddedFile> module_parts();
 }  // namespace runbook
 
@@ -123,7 +123,7 @@ Loader::Loader(State& state, std::filesystem::path root, const std::filesystem::
   lua_pushcclosure(L, guarded<&Natives::recipe_file>, 1);
   state_.set_global("recipe_file");
   push_slot(L, kModules);
-  for (const std::string& name : builtin_names()) {
+  for (const std::string& name : host_.modules.names()) {
     lua_pushboolean(L, 1);
     lua_setfield(L, -2, name.c_str());
   }
@@ -202,20 +202,7 @@ const Module* Loader::find_builtin(std::string_view name) const {
   if (name.starts_with(kBuiltinPrefix)) {
     name.remove_prefix(kBuiltinPrefix.size());
   }
-  if (host_.modules == nullptr) {
-    return nullptr;
-  }
-  const auto module = std::ranges::find(*host_.modules, name, &Module::name);
-  return module == host_.modules->end() ? nullptr : &*module;
-}
-
-std::vector<std::string> Loader::builtin_names() const {
-  std::vector<std::string> names;
-  if (host_.modules != nullptr) {
-    std::ranges::transform(*host_.modules, std::back_inserter(names),
-                           [](const Module& module) { return std::string(module.name); });
-  }
-  return names;
+  return host_.modules.find(name);
 }
 
 /// Pushes three tables: the module's functions in C++, the options of all its primitives, and those
@@ -300,7 +287,7 @@ void Loader::report(const std::string& path, const std::string& content) {
 }
 
 int Loader::refuse_module(lua_State* L, const std::string& name) {
-  const std::set<std::string> known = known_modules(root_, recipe_, builtin_names());
+  const std::set<std::string> known = known_modules(root_, recipe_, host_.modules.names());
   const std::string suggestion =
       did_you_mean(name, std::vector<std::string>(known.begin(), known.end()));
   const std::string file = (library_folders(recipe_).front() / library_file(name)).generic_string();
@@ -317,9 +304,8 @@ std::optional<std::string_view> stdlib_source(std::string_view name) {
 
 void run_stdlib(State& state, std::string_view name, int arguments) {
   lua_State* L = state.main();
-  const std::optional<std::string_view> source = stdlib_source(name);
-  RB_CHECK(source.has_value());
-  state.compile(L, *source, fmt::format("=stdlib/{}", name));
+  const std::optional<std::string_view> code = text_of(stdlib_bytecode(), name);
+  RB_CHECK(code && luaL_loadbufferx(L, code->data(), code->size(), "=stdlib", "b") == 0);
   lua_insert(L, -(arguments + 1));
   state.call(L, arguments, 1);
 }

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "engine/lua/module.h"
+#include "engine/lua/module_list.h"
 #include "engine/lua/ref.h"
 
 struct lua_State;
@@ -27,8 +28,7 @@ namespace runbook::lua {
 class State;
 
 struct LoaderHost {
-  /// The built-in modules, which must outlive the loader. Null: there are none.
-  const std::vector<Module>* modules = nullptr;
+  ModuleList modules;  ///< the built-in ones
   /// Pushes a primitive as Lua calls it; empty only if there are none. If its body is Lua, pushes
   /// `take` of core/declared.lua: false and options for the body, or true and a result without it.
   std::function<void(lua_State* L, const Module& module, const Function& function)> push_primitive;
@@ -66,7 +66,6 @@ class Loader {
   std::optional<Library> find_library(std::string_view name) const;
   bool compares_null(const std::string& source, std::set<std::string>& seen) const;
   int push_module(lua_State* L, const std::string& name);
-  std::vector<std::string> builtin_names() const;
   const Module* find_builtin(std::string_view name) const;
   int push_functions(lua_State* L, const Module& module);
   int push_builtin(lua_State* L, const std::string& name);
@@ -87,8 +86,8 @@ class Loader {
 /// "core/globals". Returns nullopt if there is none.
 std::optional<std::string_view> stdlib_source(std::string_view name);
 /// Runs a module of the standard library with the `arguments` values on top of State::main(), and
-/// leaves the first value that it returns in their place. Throws as State::call(). REQUIRES: there
-/// is such a module, and it does not wait.
+/// leaves the first value that it returns in their place. Throws as State::call(). REQUIRES: it is
+/// "param" or lies in core/, and it does not wait.
 void run_stdlib(State& state, std::string_view name, int arguments);
 
 }  // namespace runbook::lua

@@ -3,8 +3,11 @@
 
 #include <map>
 #include <string>
+#include <string_view>
+#include <utility>
 
 #include "engine/lua/module.h"
+#include "engine/lua/module_list.h"
 
 namespace runbook::lua {
 
@@ -14,6 +17,17 @@ struct Primitive {
   std::string name;  ///< "kubectl.apply"
 };
 
-using Primitives = std::map<std::string, Primitive, std::less<>>;
+/// The primitives of the built-in modules.
+class Primitives {
+ public:
+  explicit Primitives(ModuleList modules) : modules_(std::move(modules)) {}
+
+  /// Returns null if no module has it. What it returns lives as long as this.
+  const Primitive* find(std::string_view name);
+
+ private:
+  ModuleList modules_;
+  std::map<std::string, Primitive, std::less<>> found_;
+};
 
 }  // namespace runbook::lua

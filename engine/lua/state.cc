@@ -111,7 +111,7 @@ void* State::allocate(void* self, void* block, std::size_t old_size, std::size_t
     state.refused_at_ = where(state.running_);
     return nullptr;
   }
-  void* moved = std::realloc(block, new_size);
+  void* moved = block == nullptr ? std::malloc(new_size) : std::realloc(block, new_size);
   if (moved != nullptr) {
     state.used_ += new_size - old_size;
     state.pace_collector();

@@ -46,8 +46,7 @@ StepUndo undo_of(Globals& globals, Ref function) {
       push_lazy(L, result);
       return 1;
     };
-    Body work = globals.body(function, std::move(arguments));
-    co_return co_await work(scope);
+    co_return co_await globals.call_function(function, scope, std::move(arguments));
   };
 }
 

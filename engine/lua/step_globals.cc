@@ -22,31 +22,67 @@ namespace {
 /// What each and parallel have beside the options of a step.
 const std::vector<std::string_view> kFanOutOptions{"key", "jobs", "keep_going"};
 
-/// Lets the item's functions know which item they are called for.
-void tell_item(Globals& globals, FanOutItem& item, Situation situation) {
-  const auto told = std::make_shared<const Situation>(std::move(situation));
-  if (item.step.options.undo) {
-    item.step.options.undo = [undo = std::move(item.step.options.undo), told](
-                                 Scope& scope, RawJson result) -> Task<Json> {
-      scope.situation = told;
-      co_return co_await undo(scope, std::move(result));
+void push_element(lua_State* L, const Ref& list, int index) {
+  list.push(L);
+  lua_rawgeti(L, -1, index);
+  lua_remove(L, -2);
+}
+
+/// What Lua gave an each or a parallel. All of its items share it.
+struct FanOutLists {
+  Globals& globals;
+  Ref keys;
+  Ref values;    ///< the items of an each, or the functions of a parallel
+  Ref function;  ///< of an each
+
+  Ref element(const Ref& list, int index) const {
+    lua_State* L = globals.scheduler.state().main();
+    push_element(L, list, index);
+    Ref found = globals.ref(L, -1);
+    lua_pop(L, 1);
+    return found;
+  }
+  /// Returns what situation() says of an item.
+  Situation situation(int index) const {
+    return {.item = function ? element(values, index) : Ref(), .key = element(keys, index)};
+  }
+};
+using FanOutListsPtr = std::shared_ptr<const FanOutLists>;
+
+/// Calls the function of an item. Its errors are remembered with the item, for on_fail and finally.
+Task<Json> call_item(const FanOutLists& lists, int index, Scope& scope) {
+  Globals& globals = lists.globals;
+  Scheduler::Push arguments;
+  if (lists.function) {
+    arguments = [&lists, index](lua_State* L) {
+      push_element(L, lists.values, index);
+      push_element(L, lists.keys, index);
+      return 2;
     };
   }
-  if (item.step.options.probe) {
-    item.step.options.probe = [probe = std::move(item.step.options.probe), told](
-                                  Scope& scope, Json intents) -> Task<Outcome> {
-      scope.situation = told;
-      co_return co_await probe(scope, std::move(intents));
+  Ref function = lists.function ? lists.function : lists.element(lists.values, index);
+  try {
+    co_return co_await globals.call_function(std::move(function), scope, std::move(arguments));
+  } catch (const Error&) {
+    globals.failed_items[scope.path] = lists.situation(index);
+    throw;
+  }
+}
+
+/// Lets the undo and the probe of an item know which item they are called for.
+void tell_item(StepOptions& options, const FanOutListsPtr& lists, int index) {
+  if (options.undo) {
+    options.undo = [undo = std::move(options.undo), lists, index](Scope& scope, RawJson result) {
+      scope.situation = std::make_shared<const Situation>(lists->situation(index));
+      return undo(scope, std::move(result));
     };
   }
-  item.body = [&globals, work = std::move(item.body), told](Scope& scope) -> Task<Json> {
-    try {
-      co_return co_await work(scope);
-    } catch (const Error&) {
-      globals.failed_items[scope.path] = *told;
-      throw;
-    }
-  };
+  if (options.probe) {
+    options.probe = [probe = std::move(options.probe), lists, index](Scope& scope, Json intents) {
+      scope.situation = std::make_shared<const Situation>(lists->situation(index));
+      return probe(scope, std::move(intents));
+    };
+  }
 }
 
 int global_step(Globals& globals, lua_State* L) {
@@ -136,6 +172,9 @@ int global_fan_out(Globals& globals, lua_State* L) {
   const int count = static_cast<int>(lua_objlen(L, 5));
   std::vector<FanOutItem> items;
   std::vector<std::string> keys;
+  items.reserve(static_cast<std::size_t>(count));
+  const auto lists = std::make_shared<const FanOutLists>(FanOutLists{
+      globals, globals.ref(L, 5), globals.ref(L, 6), shared ? globals.ref(L, 7) : Ref()});
   Json data;
   StepSpec pattern;
   lua_pushlstring(L, fan.segment.data(), fan.segment.size());
@@ -145,34 +184,20 @@ int global_fan_out(Globals& globals, lua_State* L) {
     lua_rawgeti(L, 5, index);
     lua_rawgeti(L, 6, index);
     keys.emplace_back(lua_tostring(L, -2));
-    FanOutItem item;
+    FanOutItem& item = items.emplace_back();
     item.step = pattern;
     item.step.kind = Kind::item;
     item.step.segment = key_segment(keys.back());
     if (old.is_array()) {
       item.step.options.renamed_from = old[static_cast<std::size_t>(index) - 1].get<std::string>();
     }
-    if (shared) {
-      item.body = globals.body(globals.ref(L, 7),
-                               [value = globals.ref(L, lua_gettop(L)),
-                                key = globals.ref(L, lua_gettop(L) - 1)](lua_State* state) {
-                                 value.push(state);
-                                 key.push(state);
-                                 return 2;
-                               });
-    } else {
+    if (!shared) {
       require_function(L, lua_gettop(L),
                        fmt::format("parallel(\"{}\"): {}", fan.segment, keys.back()));
       read_source(globals, L, lua_gettop(L), item.step);
-      item.body = globals.body(globals.ref(L, lua_gettop(L)));
     }
-    Situation situation;
-    situation.key = globals.ref(L, lua_gettop(L) - 1);
-    if (shared) {
-      situation.item = globals.ref(L, lua_gettop(L));
-    }
-    tell_item(globals, item, std::move(situation));
-    items.push_back(std::move(item));
+    item.body = [lists, index](Scope& scope) { return call_item(*lists, index, scope); };
+    tell_item(item.step.options, lists, index);
     lua_pop(L, 2);
   }
   return globals.scheduler.await(

@@ -233,32 +233,37 @@ Json to_json(lua_State* L, int index, std::string_view what, Form form) {
 
 namespace {
 
-/// The same value with the keys of all objects in it passed through `rename`.
-Json with_keys(Json value, const std::function<std::string(std::string_view)>& rename) {
-  if (value.is_structured()) {
-    for (Json& item : value) {
-      item = with_keys(std::move(item), rename);
-    }
+/// Passes the keys of all objects in the value through `rename`, which may change only those that
+/// begin with a dollar.
+void rename_dollar_keys(Json& value, std::string (*rename)(std::string_view)) {
+  if (!value.is_structured()) {
+    return;
   }
-  if (value.is_object()) {
-    return rename_keys(std::move(value), rename);
+  bool has_such_key = false;
+  for (auto item = value.begin(); item != value.end(); ++item) {
+    rename_dollar_keys(*item, rename);
+    has_such_key = has_such_key || (value.is_object() && item.key().starts_with('$'));
   }
-  return value;
+  if (has_such_key) {
+    value = rename_keys(std::move(value), rename);
+  }
 }
 
 }  // namespace
 
 Json escape_keys(Json plain) {
-  return with_keys(std::move(plain), [](std::string_view key) {
+  rename_dollar_keys(plain, [](std::string_view key) {
     std::string name(key.starts_with('$') ? "$" : "");
     return name += key;
   });
+  return plain;
 }
 
 Json unescape_keys(Json stored) {
-  return with_keys(std::move(stored), [](std::string_view key) {
+  rename_dollar_keys(stored, [](std::string_view key) {
     return std::string(key.starts_with("$$") ? key.substr(1) : key);
   });
+  return stored;
 }
 
 std::string text_at(lua_State* L, int index) {

@@ -57,7 +57,7 @@ struct Primitive {
 class HeaderPass {
  public:
   HeaderPass(Loop& loop, const std::filesystem::path& root, const std::filesystem::path& recipe,
-             const std::vector<Module>& modules, SourceReader source)
+             const ModuleList& modules, SourceReader source)
       : loop_(loop),
         processes_(loop, nullptr, {}),
         http_(loop),
@@ -80,10 +80,10 @@ class HeaderPass {
   }
 
  private:
-  lua::LoaderHost loader_host(const std::vector<Module>& modules, SourceReader source) {
+  lua::LoaderHost loader_host(const ModuleList& modules, SourceReader source) {
     lua::LoaderHost host;
     host.source = std::move(source);
-    host.modules = &modules;
+    host.modules = modules;
     host.push_primitive = [this](lua_State* L, const Module& module, const Function& function) {
       push_primitive(L, module, function);
     };
@@ -214,7 +214,7 @@ class HeaderPass {
 }  // namespace
 
 RecipeFile read_recipe_file(const std::filesystem::path& root, const std::filesystem::path& recipe,
-                            const std::vector<Module>& modules, SourceReader source) {
+                            const ModuleList& modules, SourceReader source) {
   SystemClock clock;
   Loop loop(clock);
   HeaderPass pass(loop, root, recipe, modules, std::move(source));

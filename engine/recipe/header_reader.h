@@ -10,11 +10,10 @@
 #include <string>
 #include <vector>
 
+#include "engine/lua/module_list.h"
 #include "engine/recipe/header.h"
 
 namespace runbook {
-
-struct Module;
 
 struct RecipeFile {
   std::optional<Header> header;  ///< absent: it has none, or something before it needs a run
@@ -30,6 +29,6 @@ using SourceReader = std::function<std::optional<std::string>(const std::string&
 /// Error(recipe_not_found), recipe_header_invalid, which names the field, and recipe_syntax,
 /// module_not_found, lua_error …, which name file and line. REQUIRES: `root` is absolute.
 RecipeFile read_recipe_file(const std::filesystem::path& root, const std::filesystem::path& recipe,
-                            const std::vector<Module>& modules, SourceReader source = {});
+                            const ModuleList& modules, SourceReader source = {});
 
 }  // namespace runbook

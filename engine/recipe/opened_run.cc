@@ -29,7 +29,7 @@ void check_tools(const RunContext& context, const RunOptions& options, const Hea
     return;  // a test answers instead of the tools
   }
   check_needs(needs_with(header.needs, parameters),
-              modules_of_recipe(options.root, options.recipe, context.modules), options.root,
+              modules_of_recipe(options.root, options.recipe, context.modules.all()), options.root,
               typed_recipe(options), again);
 }
 
@@ -91,8 +91,7 @@ void let_in(const RunContext& context, const RunOptions& options, OpenedRun& run
 }
 
 /// Returns the parameters of a recipe; none if it is broken.
-std::vector<Parameter> declared_parameters(const std::vector<Module>& modules,
-                                           const RunOptions& options) {
+std::vector<Parameter> declared_parameters(const ModuleList& modules, const RunOptions& options) {
   try {
     return read_recipe_file(options.root, options.recipe, modules)
         .header.value_or(Header())

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/journal/journal.h"
+#include "engine/lua/module_list.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/recipe/inputs.h"
 #include "engine/recipe/run_options.h"
@@ -16,13 +17,11 @@
 
 namespace runbook {
 
-struct Module;
-
 /// What all sessions of one command work with. All of it outlives them.
 struct RunContext {
   Clock& clock;
   Store& store;
-  const std::vector<Module>& modules;
+  const ModuleList& modules;
   RunReporter& reporter;
   const JournalHooks& hooks;
   Journal::Writer writer;

@@ -102,7 +102,7 @@ lua::LoaderHost PreparedRun::loader_host() {
   if (!opened.recorded.empty()) {
     host.source = source_of(opened.recorded);
   }
-  host.modules = &parts.adapter.modules();
+  host.modules = parts.adapter.modules();
   host.push_primitive = [this](lua_State* L, const Module& module, const Function& function) {
     parts.adapter.push_primitive(L, module, function);
   };

@@ -157,12 +157,12 @@ fs::path find_recipe(const Project& project, const fs::path& directory, const st
 }
 
 fs::path find_recipe(const Project& project, const fs::path& directory, const std::string& name,
-                     const std::vector<Module>& modules) {
+                     const ModuleList& modules) {
   std::vector<fs::path> tried;
   if (const auto file = find_file(project_folders(project, directory), name, tried)) {
     return *file;
   }
-  const std::vector<std::string> files = files_named(project, name, modules);
+  const std::vector<std::string> files = files_named(project, name, modules.all());
   if (files.empty()) {
     if (const std::optional<fs::path> file = find_file(installed_folders(), name, tried)) {
       return *file;

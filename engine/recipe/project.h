@@ -6,11 +6,10 @@
 #include <string>
 #include <vector>
 
+#include "engine/lua/module_list.h"
 #include "engine/store/store.h"
 
 namespace runbook {
-
-struct Module;
 
 struct Project {
   std::filesystem::path root;   ///< absolute: relative paths of a recipe start here
@@ -34,7 +33,7 @@ std::filesystem::path find_recipe(const Project& project, const std::filesystem:
 /// Returns the same, but prefers the project's recipe with this recipe{ name = } to what came with
 /// runbook. Throws Error(recipe_not_found) also if several have it, and lists their files.
 std::filesystem::path find_recipe(const Project& project, const std::filesystem::path& directory,
-                                  const std::string& name, const std::vector<Module>& modules);
+                                  const std::string& name, const ModuleList& modules);
 /// Returns the folder that a user means by `name`, absolute and canonical: relative to `directory`,
 /// else to the root, else one of those that came with runbook, where "recipes/" may be left out.
 /// Returns nullopt if there is none.

@@ -32,7 +32,7 @@ void add_text(std::vector<std::string>& lines, const std::string& text) {
 /// Who is waited for, the text, and what is shown.
 std::vector<std::string> described(const StepState& step, const Question& question, Timestamp now) {
   std::vector<std::string> lines = {
-      fmt::format("{} waits for {}{}", step.path, step.waiting_for, expiry(question, now))};
+      fmt::format("{} waits for {}{}", step.path, step.waiting_for.text(), expiry(question, now))};
   add_text(lines, question.asked.text);
   const Json& shown = question.asked.shown;
   if (shown.is_object() && !shown.empty()) {
@@ -171,8 +171,8 @@ Error input_needed(const RunState& state, const std::string& run, Timestamp now)
         !found->second.is_open(now)) {
       continue;
     }
-    message +=
-        fmt::format("{}{} waits for {}", message.empty() ? "" : "; ", step.path, step.waiting_for);
+    message += fmt::format("{}{} waits for {}", message.empty() ? "" : "; ", step.path,
+                           step.waiting_for.text());
     flags += " " + flags_for(step.path, found->second);
     hint += command_for(run, step.path, found->second) + ", then ";
     open.push_back({{"step", step.path},

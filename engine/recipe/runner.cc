@@ -128,7 +128,7 @@ SessionResult run_session(const RunContext& context, RunOptions options, Previou
 
 }  // namespace
 
-RunReport drive(Clock& clock, Store& store, const std::vector<Module>& modules, RunOptions options,
+RunReport drive(Clock& clock, Store& store, const ModuleList& modules, RunOptions options,
                 RunObserver& observer, JournalHooks hooks, Journal::Writer writer) {
   RunReporter reporter(observer);
   const RunContext context{clock, store, modules, reporter, hooks, writer};

@@ -5,17 +5,16 @@
 
 #include "engine/journal/journal.h"
 #include "engine/journal/run_observer.h"
+#include "engine/lua/module_list.h"
 #include "engine/recipe/run_options.h"
 
 namespace runbook {
-
-struct Module;
 
 /// Drives the run until it ends, fails, or waits for somebody who is not there. That takes more
 /// than one session if a person decides at the terminal that it goes on, or if it is cancelled
 /// meanwhile. Returns how the last session ended: an Error is in the report, and not thrown.
 /// `store` is used by nobody else meanwhile. `hooks` and `writer` are for tests.
-RunReport drive(Clock& clock, Store& store, const std::vector<Module>& modules, RunOptions options,
+RunReport drive(Clock& clock, Store& store, const ModuleList& modules, RunOptions options,
                 RunObserver& observer, JournalHooks hooks = {},
                 Journal::Writer writer = Journal::Writer::thread);
 

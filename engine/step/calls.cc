@@ -34,20 +34,26 @@ void refuse_wrong_place(const Scope& scope, const CallSpec& spec) {
 /// grace time. A stop reaches it at once.
 class Shield {
  public:
-  Shield(Loop& loop, const CancelPtr& outer, std::chrono::milliseconds grace)
-      : node_(Cancel::root()) {
-    registration_ = outer->on_change([this, &loop, outer, grace] {
-      if (outer->reason() != CancelReason::sibling || outer->level() != StopLevel::none) {
-        node_->request(outer->reason(), outer->level());
-      } else if (!deadline_) {
-        deadline_.emplace(loop, grace, node_);
-      }
-    });
+  /// `outer` must outlive it.
+  Shield(Loop& loop, Cancel& outer, std::chrono::milliseconds grace)
+      : loop_(loop), outer_(outer), grace_(grace) {
+    registration_ = outer.on_change([this] { pass_on(); });
   }
   const CancelPtr& node() const { return node_; }
 
  private:
-  CancelPtr node_;
+  void pass_on() {
+    if (outer_.reason() != CancelReason::sibling || outer_.level() != StopLevel::none) {
+      node_->request(outer_.reason(), outer_.level());
+    } else if (!deadline_) {
+      deadline_.emplace(loop_, grace_, node_);
+    }
+  }
+
+  Loop& loop_;
+  Cancel& outer_;
+  std::chrono::milliseconds grace_;
+  CancelPtr node_ = Cancel::root();
   std::optional<Deadline> deadline_;
   Cancel::Registration registration_;
 };
@@ -159,7 +165,7 @@ const CallState* CallRunner::find_former(const CallRequest& request) const {
 
 /// Does what a durable intent says, and records the end; none if nobody knows whether it happened.
 Task<Json> CallRunner::act(Sequence call, std::vector<Json> intents) {
-  const Shield shield(session.loop, scope.cancel, session.settings.grace);
+  const Shield shield(session.loop, *scope.cancel, session.settings.grace);
   CallSpec::Amend amend = [&of = session, call, path = scope.attempt->path,
                            number = scope.attempt->number](Json intent) -> Task<void> {
     Json recorded = recordable(of.vault, intent);
@@ -199,14 +205,14 @@ Task<Json> CallRunner::act(Sequence call, std::vector<Json> intents) {
 /// Returns the result as the recipe may see it.
 Json CallRunner::record_end(Sequence call, Json result) const {
   result = session.vault.conceal(std::move(result));
-  std::string text = valid_json(session.vault.to_references(result)).text();
-  if (text.size() > kInlineResult) {
-    const std::string hash = session.journal.put_blob(std::move(text));
-    text = Json{{"$blob", hash}}.dump();
+  RawJson recorded =
+      session.vault.empty() ? valid_json(result) : valid_json(session.vault.to_references(result));
+  if (recorded.text().size() > kInlineResult) {
+    recorded = RawJson::of({{"$blob", session.journal.put_blob(recorded.text())}});
   }
   session.journal.append(
       event::CallEnded{
-          .call = call, .result = RawJson(std::move(text)), .error = nullptr, .settled = {}},
+          .call = call, .result = std::move(recorded), .error = nullptr, .settled = {}},
       scope.attempt->path, scope.attempt->number);
   return result;
 }

@@ -5,7 +5,9 @@
 namespace runbook {
 
 std::string fingerprint(const Json& arguments) {
-  return to_hex(sha256(dump_json(arguments))).substr(0, 32);
+  std::string digits = to_hex(sha256(dump_json(arguments)));
+  digits.resize(32);
+  return digits;
 }
 
 }  // namespace runbook

@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include <boost/unordered/unordered_flat_map.hpp>
+
 #include "engine/base/error.h"
 #include "engine/base/normal_form.h"
 #include "engine/base/path.h"
@@ -11,8 +13,8 @@ namespace runbook {
 
 namespace {
 
-[[noreturn]] void refuse_pair(std::string_view scope, const std::string& first,
-                              const std::string& second) {
+[[noreturn]] void refuse_pair(std::string_view scope, std::string_view first,
+                              std::string_view second) {
   refuse(Code::step_name_taken,
          first == second ? fmt::format("the name \"{}\" is used twice", join_path(scope, first))
                          : fmt::format("\"{}\" has one item twice: as \"{}\" and as \"{}\"", scope,
@@ -33,7 +35,7 @@ ItemNames::ItemNames(const RunState& state) {
 
 void ItemNames::settle(const RunState& state, std::string_view scope,
                        std::vector<FanOutItem>& items) {
-  std::unordered_map<std::string, std::string> spellings;
+  boost::unordered_flat_map<std::string, std::string_view> spellings(items.size());
   for (FanOutItem& item : items) {
     std::string& segment = item.step.segment;
     const auto [first, is_new] = spellings.emplace(shared_spelling(segment), segment);
@@ -49,10 +51,11 @@ void ItemNames::settle(const RunState& state, std::string_view scope,
 }
 
 void ItemNames::settle(const RunState& state, std::string_view scope, std::string& segment) {
-  if (state.find_step(join_path(scope, segment)) != nullptr) {
+  const std::string shared = shared_spelling(segment);
+  const bool has_no_other_spelling = shared == segment && segments_.empty();
+  if (has_no_other_spelling || state.find_step(join_path(scope, segment)) != nullptr) {
     return;
   }
-  const std::string shared = shared_spelling(segment);
   if (state.find_step(join_path(scope, shared)) != nullptr) {
     segment = shared;
   } else if (shared != segment) {

@@ -174,8 +174,8 @@ Task<void> AttemptRunner::pause(const Error& error) const {
 
 /// Runs the body again and again, until an attempt ends the step for good or only the next session
 /// can go on with it. Returns the result as it is recorded, and throws as run_step() does.
-Task<RawJson> run_attempts(Session& session, const Scope& outer, std::string path, StepSpec spec,
-                           Body body) {
+Task<RawJson> run_attempts(Session& session, const Scope& outer, const std::string& path,
+                           const StepSpec& spec, const Body& body) {
   AttemptRunner runner{session, outer, path, spec, body};
   for (;;) {
     if (session.before_attempt) {
@@ -186,7 +186,9 @@ Task<RawJson> run_attempts(Session& session, const Scope& outer, std::string pat
       }
     }
     runner.number = record_begin(session, path, spec);
-    session.view.requested.insert(session.state().find_step(path), path);
+    const StepState& step = *session.state().find_step(path);
+    session.view.requested.insert(&step, path);
+    outer.attempt->names.compact(step);
     AttemptEnd ended = co_await runner.run_once();
     if (ended.value) {
       co_return std::move(*ended.value);
@@ -309,8 +311,7 @@ Task<RawJson> run_step(Session& session, Scope& outer, StepSpec spec, Body body)
   if (const StepState* known = session.state().find_step(path)) {
     session.view.requested.insert(known, path);
   }
-  co_return co_await run_attempts(session, outer, std::move(path), std::move(spec),
-                                  std::move(body));
+  co_return co_await run_attempts(session, outer, path, spec, body);
 }
 
 std::optional<RawJson> replay_step(Session& session, Scope& outer, const StepSpec& spec) {
@@ -340,9 +341,7 @@ Scope open_group(Session& session, Scope& outer, const std::string& segment,
       record_rename(session, scope.path, *old);
     }
   }
-  if (session.settings.resumed) {
-    session.view.scopes.insert(scope.path);
-  }
+  session.view.scopes.insert(scope.path);
   return scope;
 }
 

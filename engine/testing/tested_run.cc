@@ -181,8 +181,7 @@ Json ending(const RunReport& report, Store& store, const RunOptions& options, Cl
 
 }  // namespace
 
-int tested_main(const std::vector<std::string>& arguments,
-                const std::vector<Module>& (*modules)()) {
+int tested_main(const std::vector<std::string>& arguments, const ModuleList& modules) {
   Link link(arguments.at(0));
   link.say({{"pid", ::getpid()}});
   const Json told = link.hear();
@@ -193,8 +192,7 @@ int tested_main(const std::vector<std::string>& arguments,
   RunOptions options = options_of(told, *store);
   options.call_answers = &answers;
   LinkedObserver observer(link);
-  const std::vector<Module>& declared = modules();
-  const RunReport report = drive(clock, *store, declared, options, observer,
+  const RunReport report = drive(clock, *store, modules, options, observer,
                                  deadly_hooks(told.value("cut", Json())), Journal::Writer::on_loop);
   link.say(ending(report, *store, options, clock));
   return 0;

@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
+#include "engine/lua/module_list.h"
+
 namespace runbook {
 
-struct Module;
-
 /// main() of the hidden command `runbook __tested SOCKET`: drives one session of the run that the
-/// test describes, then tells how it ended, and returns 0. `modules` returns the built-in ones.
+/// test describes, then tells how it ended, and returns 0. `modules` are the built-in ones.
 /// Throws Error(internal) once the test is gone, and as open_store().
 ///
 /// The run says its `pid`. Then the test says, all paths absolute:
@@ -22,6 +22,6 @@ struct Module;
 /// The run says `kind`: begun, with its id; log; call, settle, begins and ends, with a call
 /// (call_answers.h) and the time; in the end ended. It waits for an answer to call: { result } or
 /// { error, unknown }; to settle: { done }, { not_done } or {}; to begins: { takes_time }; to ends.
-int tested_main(const std::vector<std::string>& arguments, const std::vector<Module>& (*modules)());
+int tested_main(const std::vector<std::string>& arguments, const ModuleList& modules);
 
 }  // namespace runbook

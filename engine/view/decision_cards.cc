@@ -102,7 +102,7 @@ void add_question(Card& card, const CardFacts& facts, const StepState& step,
                   const Question& question) {
   card.exact("step", step.path);
   card.block("waits",
-             "for " + one_line(step.waiting_for) + until(question.asked.expires, facts.now));
+             "for " + one_line(step.waiting_for.text()) + until(question.asked.expires, facts.now));
   if (!question.asked.text.empty()) {
     card.block("", question.asked.text);
   }

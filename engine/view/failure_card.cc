@@ -122,7 +122,7 @@ std::string site_of(const Json& detail, const StepState* step) {
   if (detail.is_object() && detail.contains("file") && detail.contains("line")) {
     return fmt::format("{}:{}", value_text(detail["file"]), value_text(detail["line"]));
   }
-  return step == nullptr ? "" : step->site;
+  return step == nullptr ? "" : std::string(step->site.text());
 }
 
 std::string error_lines(const Error& error, const StateOption& state_option) {

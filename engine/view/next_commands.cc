@@ -216,7 +216,7 @@ std::string busy_steps(const RunState& state, Timestamp now) {
     text += fmt::format("{}{} since {}", text.empty() ? "" : "; ", step->path,
                         ago(step->started_time, now));
     if (!step->waiting_for.empty()) {
-      text += ", waiting: " + one_line(step->waiting_for);
+      text += ", waiting: " + one_line(step->waiting_for.text());
     }
   }
   return text.empty() ? "between two steps" : text;

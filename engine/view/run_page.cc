@@ -22,7 +22,7 @@ constexpr std::size_t kItemsShown = 12;
 
 std::string step_remark(const StepState& step, State state) {
   if (state == State::waiting || (state == State::running && !step.waiting_for.empty())) {
-    return one_line(step.waiting_for) +
+    return one_line(step.waiting_for.text()) +
            (step.waiting_until == 0 ? "" : " until " + date_and_time(step.waiting_until));
   }
   const bool failed = state == State::failed || state == State::unknown ||

@@ -97,8 +97,8 @@ Figure cold_run() {
   return measure(
       timed("a run of one step, in an empty folder", 15, 10,
             "posix_spawn of /bin/true, a new SQLite database and one commit",
-            "ten syncs (the store's files, the run's row, two commits, the checkpoint), linking, "
-            "Lua"),
+            "eight syncs (the store's files, the run's row, a commit, the checkpoint), and the "
+            "first touch of each page of the program"),
       kProgramsRounds,
       [] {
         const Project project(kOneStep, 1);

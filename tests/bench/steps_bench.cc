@@ -111,9 +111,8 @@ Figure one_by_one() {
                 .goal = 0.8,
                 .limit_is = "commits of one row, SQLite, WAL, FULL",
                 .held_by =
-                    "four chained events and the run's row a commit instead of one row, 20 us of "
-                    "Lua and JSON, "
-                    "and a thread woken each way"};
+                    "four chained events and the run's row a commit instead of one row, and the "
+                    "step itself"};
   return measure(
       std::move(figure), kStepsRounds, [] { return one_by_one_per_second(kSequential); },
       [] { return bare_commits_per_second(kSequential, 1); });
@@ -152,7 +151,7 @@ Figure at_once() {
       .goal = 50'000,
       .limit_is = "the rows of as many steps, 64 steps a commit",
       .held_by =
-          "the loop's thread: a quarter of it malloc, the rest Lua, coroutines, JSON and the fold"};
+          "the loop's thread: a third of it malloc, the rest Lua, coroutines, JSON and the fold"};
   std::vector<double> sequential;
   figure = measure(
       std::move(figure), kStepsRounds,

@@ -167,7 +167,7 @@ class Stage {
     host.source = [](const std::string& path) {
       return path == "lib/name.lua" ? std::optional<std::string>("") : std::nullopt;
     };
-    host.modules = &modules_;
+    host.modules = modules_;
     host.push_primitive = [this](lua_State* L, const Module& module, const Function& function) {
       calls_.push_back(std::make_unique<Declared>(
           Declared{function, std::string(module.name) + "." + std::string(function.name)}));

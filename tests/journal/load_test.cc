@@ -68,7 +68,7 @@ TEST_CASE("A run reads back as it was", "[load]") {
   CHECK(state.last == 6);
   CHECK(state.steps.size() == 2);
   CHECK(state.find_step("b")->value.parse()["n"] == 1);
-  CHECK(state.find_step("b")->site == "r.lua:1");
+  CHECK(state.find_step("b")->site.text() == "r.lua:1");
   CHECK(state.notes.size() == 1);
 }
 

@@ -214,7 +214,7 @@ TEST_CASE("A rerun item opens its fan-out again", "[next]") {
 
 // --- renamed steps -----------------------------------------------------------------------------
 
-StepRequest renamed(const std::string& path) {
+StepRequest renamed(std::string_view path) {
   return {.path = path, .kind = Kind::step, .body = 7, .site = "r.lua:9"};
 }
 SessionView resumed() {

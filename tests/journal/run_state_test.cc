@@ -49,7 +49,7 @@ TEST_CASE("A step runs from its start to its end", "[fold]") {
   CHECK(h.step("a").state == State::running);
   CHECK(h.step("a").attempts == 1);
   CHECK(h.step("a").body == 7);
-  CHECK(h.step("a").site == "r.lua:3");
+  CHECK(h.step("a").site.text() == "r.lua:3");
   CHECK(h.step("a").started == 3);
   h.ok("a", {{"x", 1}});
   CHECK(h.step("a").state == State::ok);
@@ -101,7 +101,7 @@ TEST_CASE("A step whose call waits for something is running, and says why", "[fo
   h.session().start("deploy");
   h.add(event::StepWaiting{.why = "pod web-1: no image", .until = 99'000}, "deploy", 1);
   CHECK(h.step("deploy").state == State::running);
-  CHECK(h.step("deploy").waiting_for == "pod web-1: no image");
+  CHECK(h.step("deploy").waiting_for.text() == "pod web-1: no image");
   h.add(event::StepWaiting{}, "deploy", 1);
   CHECK(h.step("deploy").waiting_for.empty());
   h.crash();

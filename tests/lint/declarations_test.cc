@@ -86,6 +86,7 @@ TEST_CASE("Modules are named, summarised and not empty", "[lint]") {
     CHECK(names.insert(module.name).second);
   }
   CHECK(names.size() >= 8);
+  CHECK(std::ranges::equal(builtin_modules().names(), all_modules(), {}, {}, &Module::name));
 }
 
 TEST_CASE("Every primitive says what it does, returns, and how it fails", "[lint]") {

@@ -25,7 +25,7 @@ struct Project {
 
   LoaderHost host() {
     LoaderHost host;
-    host.modules = &modules;
+    host.modules = modules;
     host.push_primitive = [](lua_State* L, const Module&, const Function&) {
       lua_pushstring(L, "raw");
     };

@@ -211,7 +211,7 @@ TEST_CASE("an open question that others may answer now is asked anew") {
   run.session(by("ada"));
   run.session(by("@sre"));
   CHECK(run.state().questions.at("gate").asked.by == std::vector<std::string>{"@sre"});
-  CHECK(run.state().find_step("gate")->waiting_for == "an approval by @sre");
+  CHECK(run.state().find_step("gate")->waiting_for.text() == "an approval by @sre");
 }
 
 TEST_CASE("an answered gate that shows something else asks again if nothing began after it") {

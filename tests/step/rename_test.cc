@@ -218,6 +218,21 @@ TEST_CASE("a new group with the old name of another one keeps what is its own") 
   CHECK(run.world == std::map<std::string, int>{{"ada", 1}, {"bob", 1}});
 }
 
+TEST_CASE("a group does not take over from one that the same session has asked for") {
+  StepRun run;
+  const StepRun::Recipe recipe = [&run](Session& session) -> Task<void> {
+    Scope crew = open_group(session, session.root, "crew");
+    Body ada = calls(session, [&] { return run.call("ada"); });
+    co_await run_step(session, crew, named("pay"), ada);
+    Scope team = open_group(session, session.root, "team", "crew");
+    Body bob = calls(session, [&] { return run.call("bob"); });
+    co_await run_step(session, team, named("pay"), bob);
+  };
+  CHECK(run.session(recipe).phase == RunPhase::ok);
+  CHECK(run.world == std::map<std::string, int>{{"ada", 1}, {"bob", 1}});
+  CHECK(run.state_of("crew/pay") == "ok");
+}
+
 TEST_CASE("a payment is not made again for an item that a corrected list names in another way") {
   StepRun run;
   const bool is_payment = GENERATE(true, false);

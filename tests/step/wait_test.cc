@@ -61,7 +61,7 @@ TEST_CASE("a call that waits says each reason once, and that it goes on") {
       session.show_wait(scope, "pod web-1: no image", 99'000);
       session.show_wait(scope, "pod web-1: no image", 99'000);
       CHECK(session.state().find_step("roll out")->state == State::running);
-      CHECK(session.state().find_step("roll out")->waiting_for == "pod web-1: no image");
+      CHECK(session.state().find_step("roll out")->waiting_for.text() == "pod web-1: no image");
       session.show_wait(scope, "", 0);
       co_return nullptr;
     };

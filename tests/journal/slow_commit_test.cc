@@ -1,0 +1,60 @@
+// The loop stays awake for a quick commit. A slow one must cost it nothing.
+
+#include <ctime>
+#include <future>
+
+#include "engine/journal/journal.h"
+#include "engine/store/memory_store.h"
+#include "tests/catch.h"
+#include "tests/store/faulty_store.h"
+#include "tests/store/rows.h"
+
+namespace runbook {
+namespace {
+
+/// Its first commit is quick. The second one lasts until `go_on` is set.
+class StallingStore final : public FaultyStore {
+ public:
+  explicit StallingStore(Store& store) : FaultyStore(store, static_cast<std::size_t>(-1)) {}
+
+  void append(const Append& append) override {
+    if (append.expected_head == 1) {
+      go_on.get_future().wait();
+    }
+    FaultyStore::append(append);
+  }
+
+  std::promise<void> go_on;
+};
+
+Task<void> commit_twice(Journal& journal, Loop& loop) {
+  for (int i = 0; i < 2; ++i) {
+    journal.append(event::NoteAdded{.text = "n"});
+    co_await journal.durable();
+  }
+  loop.stop();
+}
+
+Task<void> end_stall(Loop& loop, StallingStore& store, std::chrono::milliseconds after) {
+  co_await loop.sleep(after, nullptr);
+  store.go_on.set_value();
+}
+
+TEST_CASE("While a commit stalls, the loop serves its timers and else sleeps", "[journal]") {
+  SystemClock clock;
+  Loop loop(clock);
+  const std::unique_ptr<Store> memory = make_memory_store();
+  memory->create_run(run_row("a"));
+  StallingStore store(*memory);
+  Journal journal(loop, store, "a", Journal::Writer::thread);
+  loop.on_idle([&journal] { journal.flush(); });
+  loop.spawn(commit_twice(journal, loop));
+  loop.spawn(end_stall(loop, store, std::chrono::milliseconds(400)));
+  const std::clock_t before = std::clock();
+  loop.run();
+  CHECK(std::clock() - before < CLOCKS_PER_SEC / 10);
+  CHECK(memory->find_run("a")->head == 2);
+}
+
+}  // namespace
+}  // namespace runbook
