@@ -151,7 +151,7 @@ Figure at_once() {
       .goal = 50'000,
       .limit_is = "the rows of as many steps, 64 steps a commit",
       .held_by =
-          "the loop's thread: a third of it malloc, the rest Lua, coroutines, JSON and the fold"};
+          "the loop's thread: a quarter of it malloc, the rest Lua, coroutines, JSON and the fold"};
   std::vector<double> sequential;
   figure = measure(
       std::move(figure), kStepsRounds,
