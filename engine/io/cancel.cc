@@ -13,12 +13,12 @@ Cancel::~Cancel() {
 }
 
 std::shared_ptr<Cancel> Cancel::child() {
-  auto node = std::make_shared<Cancel>(Key(), shared_from_this());
-  children_.push_back(*node);
-  node->requested_ = requested_;
-  node->reason_ = reason_;
-  node->level_ = level_;
-  return node;
+  auto made = std::make_shared<Cancel>(Key(), shared_from_this());
+  children_.push_back(*made);
+  made->requested_ = requested_;
+  made->reason_ = reason_;
+  made->level_ = level_;
+  return made;
 }
 
 void Cancel::request(CancelReason reason, StopLevel level) {

@@ -10,6 +10,7 @@
 #include "engine/base/duration.h"
 #include "engine/base/path.h"
 #include "engine/lua/lazy.h"
+#include "engine/lua/state.h"
 #include "engine/lua/step_arguments.h"
 #include "engine/lua/values.h"
 #include "engine/step/fan_out.h"
