@@ -57,11 +57,12 @@ void write_again(const runbook::Event& event) {
 }
 
 void ask(const runbook::RunState& state, const runbook::Event& event) {
+  const std::string other = event.step + "x";
   runbook::StepRequest request{.path = event.step};
   if (const auto* started = std::get_if<runbook::event::StepStarted>(&event.payload)) {
     request.body = started->body;
     request.site = started->site;
-    request.path += "x";
+    request.path = other;
   }
   static_cast<void>(runbook::next_action(state, {.resumed = true}, request));
   static_cast<void>(state.open_calls_of(event.step));

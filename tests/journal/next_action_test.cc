@@ -2,6 +2,7 @@
 
 #include "engine/journal/next_action.h"
 
+#include "tests/catch.h"
 #include "tests/journal/history.h"
 
 namespace runbook {
