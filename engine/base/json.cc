@@ -232,24 +232,31 @@ bool append_plain_string(std::string& out, std::string_view text) {
   return is_plain;
 }
 
+void append_value(std::string& out, const Json& value);
+
+/// Appends an object or an array.
+void append_items(std::string& out, const Json& items) {
+  out += items.is_object() ? '{' : '[';
+  for (auto item = items.begin(); item != items.end(); ++item) {
+    if (item != items.begin()) {
+      out += ',';
+    }
+    if (items.is_object()) {
+      if (!append_plain_string(out, item.key())) {
+        out += Json(item.key()).dump();
+      }
+      out += ':';
+    }
+    append_value(out, *item);
+  }
+  out += items.is_object() ? '}' : ']';
+}
+
 /// Appends what value.dump() returns, and throws as that does. To set nlohmann's writer up costs
 /// more than to write a small value, so it only gets what is difficult: escapes and fractions.
 void append_value(std::string& out, const Json& value) {
   if (value.is_structured()) {
-    out += value.is_object() ? '{' : '[';
-    for (auto item = value.begin(); item != value.end(); ++item) {
-      if (item != value.begin()) {
-        out += ',';
-      }
-      if (value.is_object()) {
-        if (!append_plain_string(out, item.key())) {
-          out += Json(item.key()).dump();
-        }
-        out += ':';
-      }
-      append_value(out, *item);
-    }
-    out += value.is_object() ? '}' : ']';
+    append_items(out, value);
   } else if (value.is_number_integer()) {
     const fmt::format_int digits = value.is_number_unsigned()
                                        ? fmt::format_int(value.get<std::uint64_t>())

@@ -11,6 +11,12 @@ StepList::StepList(const StepList& other) : steps_(other.steps_) {
   }
 }
 
+StepList& StepList::operator=(StepList other) noexcept {
+  steps_.swap(other.steps_);
+  by_path_.swap(other.by_path_);
+  return *this;
+}
+
 // Mostly the same step is asked for again, or a resume asks for the next one. Those two lie in the
 // processor's cache, and the set of a long run does not.
 const StepState* StepList::find(std::string_view path) const {

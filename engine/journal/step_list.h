@@ -47,9 +47,8 @@ class StepList {
   StepList() = default;
   ~StepList() = default;
   StepList(const StepList& other);
-  StepList& operator=(const StepList& other) { return *this = StepList(other); }
   StepList(StepList&&) = default;
-  StepList& operator=(StepList&&) = default;
+  StepList& operator=(StepList other) noexcept;
 
   /// Returns null if there is no such step.
   const StepState* find(std::string_view path) const;

@@ -245,11 +245,11 @@ class SqliteStore final : public SqliteShared {
   // SQLite inserts many rows sooner by one statement than by one for each.
   void insert_events(std::int64_t number, std::span<const StoredEvent> events) {
     constexpr std::size_t kMany = 32;
-    static const std::string kInsertOne = insert_of_events(1);
-    static const std::string kInsertMany = insert_of_events(kMany);
+    static const std::string insert_one = insert_of_events(1);
+    static const std::string insert_many = insert_of_events(kMany);
     while (!events.empty()) {
       const std::size_t count = events.size() >= kMany ? kMany : 1;
-      database_.run_for((count == kMany ? kInsertMany : kInsertOne).c_str(), events.first(count),
+      database_.run_for((count == kMany ? insert_many : insert_one).c_str(), events.first(count),
                         [number](const StoredEvent& event) {
                           return std::tuple(event_id(number, event.sequence), event.time,
                                             event.type, event.state, event.kind, event.attempt,
