@@ -107,8 +107,7 @@ void BatchWriter::submit(std::shared_ptr<Job> job) {
     requested_ = true;
     wake_.notify_one();
   } else {
-    write_pending(lock);
-    run_jobs(lock);
+    write_and_run_jobs(lock);
   }
 }
 
@@ -191,8 +190,7 @@ void BatchWriter::run() {
     if (!wait_for_work(lock)) {
       continue;
     }
-    write_pending(lock);
-    run_jobs(lock);
+    write_and_run_jobs(lock);
     caught_up_.notify_all();
     lock.unlock();
     notify_();
@@ -238,8 +236,10 @@ void BatchWriter::write_pending(std::unique_lock<std::mutex>& lock) {
   committed_.store(head_, std::memory_order_release);  // whoever sees it finds the events, too
 }
 
-void BatchWriter::run_jobs(std::unique_lock<std::mutex>& lock) {
-  std::vector<std::shared_ptr<Job>> jobs = std::exchange(jobs_, {});
+// A job that comes during the commit waits for the next one: that has the events before the job.
+void BatchWriter::write_and_run_jobs(std::unique_lock<std::mutex>& lock) {
+  const std::vector<std::shared_ptr<Job>> jobs = std::exchange(jobs_, {});
+  write_pending(lock);
   for (const std::shared_ptr<Job>& job : jobs) {
     job->error = failure_;
     if (!job->error) {

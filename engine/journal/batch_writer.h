@@ -81,7 +81,7 @@ class BatchWriter {
   void look_for_request() const;
   bool wait_for_work(std::unique_lock<std::mutex>& lock);
   void write_pending(std::unique_lock<std::mutex>& lock);
-  void run_jobs(std::unique_lock<std::mutex>& lock);
+  void write_and_run_jobs(std::unique_lock<std::mutex>& lock);
 
   Store& store_;
   const std::string run_;

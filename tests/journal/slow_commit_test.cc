@@ -1,4 +1,4 @@
-// The loop stays awake for a quick commit. A slow one must cost it nothing.
+// What happens while a commit takes long.
 
 #include <ctime>
 #include <future>
@@ -19,12 +19,13 @@ class StallingStore final : public FaultyStore {
 
   void append(const Append& append) override {
     if (append.expected_head == 1) {
+      stalls.set_value();
       go_on.get_future().wait();
     }
     FaultyStore::append(append);
   }
 
-  std::promise<void> go_on;
+  std::promise<void> stalls, go_on;
 };
 
 Task<void> commit_twice(Journal& journal, Loop& loop) {
@@ -54,6 +55,31 @@ TEST_CASE("While a commit stalls, the loop serves its timers and else sleeps", "
   loop.run();
   CHECK(std::clock() - before < CLOCKS_PER_SEC / 10);
   CHECK(memory->find_run("a")->head == 2);
+}
+
+Task<void> look_during_stall(Journal& journal, StallingStore& store, Sequence& seen) {
+  journal.append(event::NoteAdded{.text = "quick"});
+  co_await journal.durable();
+  journal.append(event::NoteAdded{.text = "stalls"});
+  journal.flush();
+  store.stalls.get_future().wait();
+  journal.append(event::NoteAdded{.text = "before the work"});
+  std::function<void(Store&)> look = [&seen](Store& in) { seen = in.find_run("a")->head; };
+  co_await journal.on_store(std::move(look));
+}
+
+TEST_CASE("Work that is given during a commit sees what was appended before it", "[journal]") {
+  SystemClock clock;
+  Loop loop(clock);
+  const std::unique_ptr<Store> memory = make_memory_store();
+  memory->create_run(run_row("a"));
+  StallingStore store(*memory);
+  Journal journal(loop, store, "a", Journal::Writer::thread);
+  Sequence seen = 0;
+  loop.spawn(look_during_stall(journal, store, seen));
+  loop.spawn(end_stall(loop, store, std::chrono::milliseconds(100)));
+  loop.run();
+  CHECK(seen == 3);
 }
 
 }  // namespace
