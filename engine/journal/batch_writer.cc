@@ -236,7 +236,7 @@ void BatchWriter::write_pending(std::unique_lock<std::mutex>& lock) {
   committed_.store(head_, std::memory_order_release);  // whoever sees it finds the events, too
 }
 
-// A job that comes during the commit waits for the next one: that has the events before the job.
+// A job that comes during the commit waits for the next commit, which writes the events before it.
 void BatchWriter::write_and_run_jobs(std::unique_lock<std::mutex>& lock) {
   const std::vector<std::shared_ptr<Job>> jobs = std::exchange(jobs_, {});
   write_pending(lock);

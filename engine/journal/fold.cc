@@ -327,6 +327,7 @@ class Fold {
     return *step;
   }
 
+  /// Makes the next session look whether this step was left running.
   void note_change(const StepState& step) {
     state_.running_from = std::min<std::size_t>(state_.running_from, step.index);
   }

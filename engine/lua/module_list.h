@@ -1,5 +1,5 @@
 #pragma once
-// The modules that recipes can require. To declare all of them takes longer than a short run, so
+// The modules that recipes can require. To declare all of them would slow every start down, so
 // each is declared when somebody asks for it. One thread at a time.
 
 #include <memory>

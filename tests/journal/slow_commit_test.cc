@@ -28,6 +28,21 @@ class StallingStore final : public FaultyStore {
   std::promise<void> stalls, go_on;
 };
 
+std::unique_ptr<Store> store_with_run() {
+  std::unique_ptr<Store> store = make_memory_store();
+  store->create_run(run_row("a"));
+  return store;
+}
+
+/// The journal of a run whose second commit stalls.
+struct StallingRun {
+  SystemClock clock;
+  Loop loop{clock};
+  const std::unique_ptr<Store> memory = store_with_run();
+  StallingStore store{*memory};
+  Journal journal{loop, store, "a", Journal::Writer::thread};
+};
+
 Task<void> commit_twice(Journal& journal, Loop& loop) {
   for (int i = 0; i < 2; ++i) {
     journal.append(event::NoteAdded{.text = "n"});
@@ -41,14 +56,9 @@ Task<void> end_stall(Loop& loop, StallingStore& store, std::chrono::milliseconds
   store.go_on.set_value();
 }
 
-TEST_CASE("While a commit stalls, the loop serves its timers and else sleeps", "[journal]") {
-  SystemClock clock;
-  Loop loop(clock);
-  const std::unique_ptr<Store> memory = make_memory_store();
-  memory->create_run(run_row("a"));
-  StallingStore store(*memory);
-  Journal journal(loop, store, "a", Journal::Writer::thread);
-  loop.on_idle([&journal] { journal.flush(); });
+TEST_CASE_METHOD(StallingRun, "While a commit stalls, the loop serves its timers and else sleeps",
+                 "[journal]") {
+  loop.on_idle([this] { journal.flush(); });
   loop.spawn(commit_twice(journal, loop));
   loop.spawn(end_stall(loop, store, std::chrono::milliseconds(400)));
   const std::clock_t before = std::clock();
@@ -68,13 +78,8 @@ Task<void> look_during_stall(Journal& journal, StallingStore& store, Sequence& s
   co_await journal.on_store(std::move(look));
 }
 
-TEST_CASE("Work that is given during a commit sees what was appended before it", "[journal]") {
-  SystemClock clock;
-  Loop loop(clock);
-  const std::unique_ptr<Store> memory = make_memory_store();
-  memory->create_run(run_row("a"));
-  StallingStore store(*memory);
-  Journal journal(loop, store, "a", Journal::Writer::thread);
+TEST_CASE_METHOD(StallingRun, "Work that is given during a commit sees what was appended before it",
+                 "[journal]") {
   Sequence seen = 0;
   loop.spawn(look_during_stall(journal, store, seen));
   loop.spawn(end_stall(loop, store, std::chrono::milliseconds(100)));
