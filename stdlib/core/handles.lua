@@ -100,6 +100,17 @@ return function(declared, in_lua)
       or problem
   end
 
+  local SIGNALS = { [129] = 'SIGHUP', [130] = 'SIGINT', [137] = 'SIGKILL', [143] = 'SIGTERM' }
+
+  --- The signal that interrupted a command which runs elsewhere (on a host, in a container), where only its exit status
+  --- is visible; nil if the command exited on its own. The outcome of an interrupted command is unknown, not failed.
+  --- 141 (SIGPIPE) is an ordinary failure of a pipeline.
+  --- @param status integer?
+  --- @return string?
+  function M.interrupting_signal(status)
+    return SIGNALS[status]
+  end
+
   --- What a method was given, over the options of its handle: one table, or values by position.
   --- @param options table
   --- @return table
