@@ -1,21 +1,20 @@
 #!/bin/sh
-# Installs what parts of the second tier need beyond tests/run.sh, each once:
+# Installs the real tools that the integration tests need, each once:
 #   sh tests/real/setup.sh [--seconds] [TOOL|GROUP]…     without a name: all
-# clang is for the sanitizers and the fuzz targets; the others go into a cache outside the tree (RUNBOOK_REAL_CACHE,
-# ~/.cache/runbook-real): programs into bin/, in there also the Kubernetes control plane of kubernetes/go.mod
-# (control_plane.sh), and beside it hardhat/ with the packages of package.json, providers/ for terraform and tofu, python/
-# with aws and moto, and debian/ with unpacked packages, such as the daemons that docker_daemon.sh and ssh_server.sh start.
-# Fails if a tool is not to be had, and says why.
-# --seconds: about how long it will take, 0 if it is there.
-# To add a tool: have_NAME, fetch_NAME, and a line in seconds_for; a program written in Go also has a tools/PROGRAM.mod.
+# Tools come from conda-forge (conda-packages.txt) or Debian where either has them. The rest are built with Go
+# (tools/*.mod) or installed with npm and pip. Except for clang they go into a cache outside the tree
+# (RUNBOOK_REAL_CACHE, default ~/.cache/runbook-real), whose bin/ has the programs. Debian packages are unpacked there,
+# not installed. Fails with the reason if a tool is unavailable.
+# --seconds: prints the estimated installation time, 0 if everything is installed.
+# To add a tool: a line in conda-packages.txt; or have_NAME, fetch_NAME and a line in seconds_for.
 set -eu
 
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
-terraform_version=1.5.7  # the last one under an open-source licence
-all='age arm64 aws aws_provider cfssl clang compose consul crane cue debian docker geth hardhat helm helm3 kubernetes nginx nix
-nomad provider registry sops ssh terraform terraform012 tofu vault'
+all='age arm64 aws aws1 aws_provider cfssl clang compose consul crane cue debian docker geth hardhat helm helm3 kubernetes
+lua_language_server nginx nix nomad nomad16 provider registry sops ssh terraform terraform012 terraform15
+terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
 lack() {
@@ -23,6 +22,9 @@ lack() {
   exit 1
 }
 need() { command -v "$1" >/dev/null 2>&1 || lack "$2" "$1 is not installed"; }
+
+# shellcheck source-path=SCRIPTDIR
+. "$top/tests/real/conda.sh"
 
 have_clang() { command -v clang++-14 >/dev/null 2>&1; }
 fetch_clang() { sh "$top/examples/setup.sh" real && have_clang || lack clang 'apt does not install it'; }
@@ -33,14 +35,6 @@ fetch_geth() {
   need go geth
   GOBIN=$cache/bin GOFLAGS=-mod=mod go install "github.com/ethereum/go-ethereum/cmd/geth@v$geth_version" >&2 ||
     lack geth 'go install failed'
-}
-
-have_terraform() { "$cache/bin/terraform" version 2>/dev/null | grep -q "^Terraform v$terraform_version"; }
-
-fetch_terraform() {
-  need go terraform
-  CGO_ENABLED=0 GOBIN=$cache/bin GOFLAGS=-mod=mod go install -ldflags '-s -w' \
-    "github.com/hashicorp/terraform@v$terraform_version" >&2 || lack terraform 'go install failed'
 }
 
 # kwok leaves the stdin of a command open, so that `cat` would not end, and keeps its exit code to itself.
@@ -56,29 +50,19 @@ mend_kwok() {
   grep -q 'inPipe.Close' kwok/pkg/utils/exec/exec.go && grep -q withExitCode kwok/pkg/kwok/server/debugging_exec.go
 }
 
-# Without its version an API server cannot be understood by kubectl.
-build_kubernetes() {
-  version=$(sed -n 's|^\tk8s.io/kubernetes \(v.*\)|\1|p' go.mod)
-  CGO_ENABLED=0 go build -mod=mod -ldflags "-s -w -X k8s.io/component-base/version.gitVersion=$version" -o "$cache/bin/" \
-    k8s.io/kubernetes/cmd/kube-apiserver k8s.io/kubernetes/cmd/kube-controller-manager \
-    k8s.io/kubernetes/cmd/kube-scheduler k8s.io/kubernetes/cmd/kubectl \
-    go.etcd.io/etcd/server/v3 sigs.k8s.io/kwok/cmd/kwok && mv "$cache/bin/server" "$cache/bin/etcd"
-}
+have_kwok() { cat "$top/tests/real/kubernetes"/* | cmp -s - "$cache/go/kwok/complete"; }
 
-have_kubernetes() { cat "$top/tests/real/kubernetes"/* | cmp -s - "$cache/kubernetes/complete"; }
-
-fetch_kubernetes() {
+fetch_kwok() {
   here=$top/tests/real/kubernetes
-  there=$cache/kubernetes
-  need go Kubernetes
+  there=$cache/go/kwok
+  need go kwok
   rm -rf "$there"
   mkdir -p "$there"
   cp "$here/go.mod" "$there"
-  if (cd "$there" && mend_kwok "$here" && build_kubernetes) >&2; then
-    cat "$here"/* >"$there/complete"
-  else
-    lack Kubernetes 'go build failed'
-  fi
+  (cd "$there" && mend_kwok "$here" &&
+    CGO_ENABLED=0 go build -mod=mod -ldflags '-s -w' -o "$cache/bin/" sigs.k8s.io/kwok/cmd/kwok) >&2 ||
+    lack kwok 'go build failed'
+  cat "$here"/* >"$there/complete"
 }
 
 have_hardhat() {
@@ -103,7 +87,7 @@ version_of() { awk '/^(require|\t)[^()]* v/ { print $NF; exit }' "$top/tests/rea
 
 have_program() { [ -x "$cache/bin/$1" ] && cmp -s "$top/tests/real/tools/$1.mod" "$cache/go/$1/complete"; }
 
-# build_program PROGRAM PACKAGE [FLAGS OF THE LINKER [SETTING OF GO]]: as tools/PROGRAM.mod says.
+# build_program PROGRAM PACKAGE: as tools/PROGRAM.mod says.
 build_program() {
   module=$top/tests/real/tools/$1.mod
   there=$cache/go/$1
@@ -111,59 +95,16 @@ build_program() {
   rm -rf "$there"
   mkdir -p "$there"
   cp "$module" "$there/go.mod"
-  (cd "$there" && env "${4:-CGO_ENABLED=0}" go build -mod=mod -ldflags "-s -w ${3:-}" -o "$cache/bin/$1" "$2") >&2 ||
+  (cd "$there" && CGO_ENABLED=0 go build -mod=mod -ldflags '-s -w' -o "$cache/bin/$1" "$2") >&2 ||
     lack "$1" 'go build failed'
   cp "$module" "$there/complete"
 }
 
-have_helm() { have_program helm; }
-fetch_helm() {
-  build_program helm helm.sh/helm/v4/cmd/helm "-X helm.sh/helm/v4/internal/version.version=$(version_of helm)"
-}
-
-have_helm3() { have_program helm3; }
-fetch_helm3() {
-  build_program helm3 helm.sh/helm/v3/cmd/helm "-X helm.sh/helm/v3/internal/version.version=$(version_of helm3)"
-}
-
-have_tofu() { have_program tofu; }
-fetch_tofu() {
-  build_program tofu github.com/opentofu/opentofu/cmd/tofu '-X github.com/opentofu/opentofu/version.dev=no'
-}
-
-# Part of its runc is C.
-have_nomad() { have_program nomad; }
-fetch_nomad() { build_program nomad github.com/hashicorp/nomad '' CGO_ENABLED=1; }
-
 have_consul() { have_program consul; }
 fetch_consul() { build_program consul github.com/hashicorp/consul; }
 
-# No released sdk fits it: of the nearest, one check that ends vault at its start is left out.
-have_vault() { have_program vault; }
-fetch_vault() {
-  need go vault
-  sdk=$cache/go/vault-sdk
-  version=$(sed -n 's|^\tgithub.com/hashicorp/vault/sdk ||p' "$top/tests/real/tools/vault.mod")
-  (cd / && go mod download "github.com/hashicorp/vault/sdk@$version") >&2 || lack vault 'go mod download failed'
-  rm -rf "$sdk"
-  mkdir -p "$cache/go"
-  cp -r "$(go env GOMODCACHE)/github.com/hashicorp/vault/sdk@$version" "$sdk"
-  chmod -R u+w "$sdk"
-  sed -i 's/if p.ExistenceCheck == nil {/if false {/' "$sdk/framework/backend.go"
-  build_program vault github.com/hashicorp/vault
-}
-
 have_cue() { have_program cue; }
 fetch_cue() { build_program cue cuelang.org/go/cmd/cue; }
-
-have_sops() { have_program sops; }
-fetch_sops() { build_program sops github.com/getsops/sops/v3/cmd/sops; }
-
-have_compose() { have_program docker-compose; }
-fetch_compose() {
-  build_program docker-compose github.com/docker/compose/v2/cmd \
-    "-X github.com/docker/compose/v2/internal.Version=$(version_of docker-compose)"
-}
 
 # terraform and tofu find it with TF_CLI_CONFIG_FILE=CACHE/providers/config, each under the registry that it asks.
 have_provider() { have_program terraform-provider-local && [ -f "$cache/providers/config" ]; }
@@ -179,14 +120,13 @@ fetch_provider() {
   printf 'provider_installation {\n  filesystem_mirror { path = "%s" }\n}\n' "$cache/providers" >"$cache/providers/config"
 }
 
-# The terraform that older repositories pin. It finds the providers local and null beside itself.
-have_terraform012() { have_program terraform-0.12 && [ -x "$cache/bin/terraform-provider-null_v1.0.0" ]; }
-fetch_terraform012() {
-  build_program terraform-0.12 github.com/hashicorp/terraform
-  build_program terraform-provider-null github.com/terraform-providers/terraform-provider-null
-  have_provider || fetch_provider
+# terraform 0.12 looks for providers in the directory of its executable.
+have_terraform012_providers() { [ -x "$cache/conda/terraform012/bin/terraform-provider-null_v1.0.0" ]; }
+fetch_terraform012_providers() {
+  have_program terraform-provider-null ||
+    build_program terraform-provider-null github.com/terraform-providers/terraform-provider-null
   for program in terraform-provider-local terraform-provider-null; do
-    ln -f "$cache/bin/$program" "$cache/bin/${program}_$(version_of "$program")"
+    ln -f "$cache/bin/$program" "$cache/conda/terraform012/bin/${program}_$(version_of "$program")"
   done
 }
 
@@ -275,17 +215,18 @@ EOF
   chmod +x "$cache/bin/nix"
 }
 
-# The AWS CLI, and moto_server, which answers it as AWS does.
+# Version 1 of the AWS CLI, as aws1, and moto_server, a mock of AWS.
 aws_packages='awscli==1.46.3 moto[server]==5.2.7'
-have_aws() { [ "$(cat "$cache/python/complete" 2>/dev/null)" = "$aws_packages" ]; }
-fetch_aws() {
-  need python3 aws
+have_aws1() { [ "$(cat "$cache/python/complete" 2>/dev/null)" = "$aws_packages" ]; }
+fetch_aws1() {
+  need python3 aws1
   rm -rf "$cache/python"
   # shellcheck disable=SC2086  # one word per package
   if ! { python3 -m venv "$cache/python" && "$cache/python/bin/pip" install -q $aws_packages; } >&2; then
-    lack aws 'pip install failed'
+    lack aws1 'pip install failed'
   fi
-  ln -sf ../python/bin/aws ../python/bin/moto_server "$cache/bin"
+  ln -sf ../python/bin/aws "$cache/bin/aws1"
+  ln -sf ../python/bin/moto_server "$cache/bin"
   printf '%s\n' "$aws_packages" >"$cache/python/complete"
 }
 
@@ -295,10 +236,6 @@ fetch_aws_provider() {
   need go aws_provider
   RUNBOOK_REAL_CACHE=$cache sh "$top/tests/bitte/provider.sh" || lack aws_provider 'go build failed'
 }
-
-# What pushes images without a daemon.
-have_crane() { have_program crane; }
-fetch_crane() { build_program crane github.com/google/go-containerregistry/cmd/crane; }
 
 # A registry of images, for loopback.
 have_registry() { [ -f "$cache/debian/registry/complete" ]; }
@@ -324,48 +261,44 @@ EOF
 
 seconds_for() {
   case $1 in
-    age | cfssl | nix) echo 5 ;;
-    arm64) echo 60 ;;
-    aws) echo 100 ;;
-    aws_provider) echo 70 ;;
-    clang | crane) echo 40 ;;
-    compose) echo 130 ;;
-    consul) echo 220 ;;
-    cue) echo 40 ;;
-    debian) echo 60 ;;
+    age | cfssl | nginx | nix | registry | ssh) echo 5 ;;
     docker) echo 20 ;;
-    geth) echo 90 ;;
-    hardhat) echo 60 ;;
-    helm | helm3) echo 150 ;;
-    kubernetes) echo 330 ;;
-    nomad | tofu) echo 240 ;;
-    provider) echo 70 ;;
-    nginx | registry | ssh) echo 5 ;;
-    sops) echo 130 ;;
-    terraform) echo 120 ;;
-    terraform012) echo 200 ;;
-    vault) echo 310 ;;
-    *) return 1 ;;
+    clang | cue) echo 40 ;;
+    arm64 | debian | hardhat) echo 60 ;;
+    aws_provider | provider | terraform012_providers) echo 70 ;;
+    aws1 | geth | kwok) echo 100 ;;
+    consul) echo 220 ;;
+    *) conda_row "$1" >/dev/null && echo 10 ;;
   esac
 }
 
-# A part of the second tier names one tool, or one of these groups.
+# A part of the integration tests names one tool, or one of these groups.
 members_of() {
   case $1 in
-    accounts) echo aws docker ;;
-    chains) echo kubernetes geth ;;
-    clusters) echo aws aws_provider cfssl consul cue docker nix nomad sops ssh terraform012 tofu vault ;;
+    accounts) echo aws aws1 docker ;;
+    chains) echo control_plane kwok geth ;;
+    clusters)
+      echo aws aws1 aws_provider cfssl consul cue docker nix nomad provider sops ssh terraform012 terraform012_providers tofu vault
+      ;;
     containers) echo docker compose ;;
-    deployments) echo age aws_provider cue docker nix nomad provider sops ssh terraform terraform012 vault ;;
+    deployments)
+      echo age aws_provider cue docker nix nomad provider sops ssh terraform terraform012 terraform012_providers vault
+      ;;
     images) echo arm64 crane registry ssh ;;
     hosts) echo compose docker hardhat nginx ssh ;;
-    infrastructure) echo terraform tofu provider ;;
+    infrastructure) echo terraform terraform15 tofu provider ;;
+    kubernetes) echo control_plane kwok ;;
     packages) echo debian docker ;;
-    releases) echo kubernetes helm helm3 ;;
+    releases) echo control_plane kwok helm helm3 ;;
     secrets) echo age sops ;;
-    tokens) echo aws vault ;;
+    tokens) echo aws aws1 vault ;;
     *) echo "$1" ;;
   esac
+}
+
+# for_tool have|fetch TOOL
+for_tool() {
+  if conda_row "$2" >/dev/null; then "$1_conda_tool" "$2"; else "$1_$2"; fi
 }
 
 seconds=
@@ -381,13 +314,13 @@ for name in "$@"; do
       say "there is no tool $tool"
       exit 2
     fi
-    if "have_$tool"; then continue; fi
+    if for_tool have "$tool"; then continue; fi
     if [ -n "$seconds" ]; then
       seconds=$((seconds + takes))
     else
       say "getting $tool (about $takes seconds, once)"
       mkdir -p "$cache/bin"
-      "fetch_$tool"
+      for_tool fetch "$tool"
     fi
   done
 done
