@@ -15,6 +15,7 @@
 #include <system_error>
 
 #include "engine/base/error.h"
+#include "engine/base/file_owner.h"
 #include "engine/base/id.h"
 
 namespace runbook {
@@ -270,6 +271,7 @@ void write_file_atomically(const fs::path& path, std::string_view content, int m
   const fs::path folder = folder_of(target);
   Temporary temporary(temporary_name(target));
   FileDescriptor file = create(temporary.path(), path);
+  inherit_owner(file.get(), target);
   write_synced(file.get(), content, mode, path);
   if (::close(file.release()) != 0 || ::rename(temporary.path().c_str(), target.c_str()) != 0) {
     fail(Code::file_unwritable, path, "writing", errno);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "engine/base/session_masking.h"
+
 namespace runbook {
 
 namespace {
@@ -89,7 +91,8 @@ std::string plain_text(std::string_view text) {
 }
 
 std::string one_line(std::string_view text, std::size_t limit) {
-  std::string line = plain_text(text);
+  // Twice: a secret may contain control characters, and a tool may print colour codes inside one.
+  std::string line = mask_session_secrets(plain_text(mask_session_secrets(text)));
   while (!line.empty() && line.back() == '\n') {
     line.pop_back();
   }

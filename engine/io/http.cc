@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "engine/base/session_masking.h"
 #include "engine/io/http_curl.h"
 #include "engine/io/http_multi.h"
 #include "engine/io/http_transfer.h"
@@ -117,9 +118,10 @@ bool is_transient_status(int status) {
 
 std::string body_excerpt(std::string_view body) {
   constexpr std::size_t kLimit = 1000;
-  const Json checked(std::string(body.substr(0, kLimit)));
+  const std::string masked = mask_session_secrets(body);
+  const Json checked(masked.substr(0, kLimit));
   std::string text = Json::parse(checked.dump(-1, ' ', false, Json::error_handler_t::ignore));
-  return body.size() > kLimit ? text + "…" : text;
+  return masked.size() > kLimit ? text + "…" : text;
 }
 
 const std::string* HttpResponse::header(std::string_view lower_case_name) const {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "engine/base/secret.h"
+#include "engine/base/session_masking.h"
 #include "engine/io/http.h"
 #include "engine/io/process.h"
 #include "engine/io/reaper.h"
@@ -29,6 +30,7 @@ struct EngineParts {
   std::filesystem::path run_folder;
   Terminal terminal;  ///< its settings, which are put back before the watchdog ends the process
   Redactor& redactor;
+  const SessionMasking masking{redactor};
   SecretVault& vault;
   lua::State state;
   Loop loop;

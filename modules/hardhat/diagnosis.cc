@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/base/session_masking.h"
 #include "engine/base/utf8.h"
 #include "modules/tool.h"
 
@@ -87,7 +88,7 @@ std::string points(std::string_view text) {
 
 std::string one_line(std::string_view text) {
   std::string line;
-  for (const char c : text) {
+  for (const char c : mask_session_secrets(text)) {
     const bool is_space = c == ' ' || c == '\n' || c == '\t';
     if (!is_space) {
       line += c;
