@@ -8,6 +8,7 @@
 #include "engine/base/unusable.h"
 #include "engine/base/yaml_reader.h"
 #include "modules/declaration.h"
+#include "modules/interruption.h"
 
 namespace runbook::tool {
 namespace {
@@ -85,8 +86,9 @@ Task<Json> pass(Call& call, const Tool& tool, Command command) {
     if (error.code == Code::tool_failed && !error.detail.is_array()) {
       error.detail["exit"] = ran.exit;  // it ran, so it may have acted: no retry unasked
     }
-    if (call.is_probed()) {
-      error.with_effect(EffectDone::unknown);  // what a client's end says of its server: ask
+    // Neither a client's failure nor an interruption tells whether the server acted.
+    if (call.is_probed() || !interrupting_signal(ran.exit).empty()) {
+      error.with_effect(EffectDone::unknown);
     }
     throw error;
   }

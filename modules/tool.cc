@@ -8,11 +8,13 @@
 #include <cstdlib>
 #include <sstream>
 
+#include "engine/base/session_masking.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/utf8.h"
 #include "engine/io/line_splitter.h"
 #include "engine/io/program.h"
 #include "modules/declaration.h"
+#include "modules/interruption.h"
 
 namespace runbook::tool {
 
@@ -51,7 +53,7 @@ class ToolLog {
       return;
     }
     const std::string plain = plain_output(std::string(line));
-    call_.log(stream, command_.as_logged ? command_.as_logged(plain) : plain);
+    call_.log(stream, command_.as_logged ? command_.as_logged(mask_session_secrets(plain)) : plain);
   }
 
  private:
@@ -83,10 +85,14 @@ void judge(Call& call, const Tool& tool, const Command& command, const ProcessRe
   }
   const int exit = result.exit.value_or(-1);
   if (std::ranges::find(command.accepted, exit) == command.accepted.end()) {
-    throw tool.diagnose({.command = name,
-                         .out = text_of(call, result, result.out),
-                         .err = text_of(call, result, result.err),
-                         .exit = exit});
+    Error error = tool.diagnose({.command = name,
+                                 .out = text_of(call, result, result.out),
+                                 .err = text_of(call, result, result.err),
+                                 .exit = exit});
+    if (!interrupting_signal(exit).empty()) {
+      error.effect = EffectDone::unknown;
+    }
+    throw Error(std::move(error));
   }
 }
 
@@ -300,7 +306,7 @@ std::string plain_output(const std::string& text) {
 }
 
 std::string without_middle(std::string_view text, std::size_t limit) {
-  const std::string line = one_line(text, text.size());
+  const std::string line = one_line(text, std::string::npos);
   if (line.size() <= limit) {
     return line;
   }
@@ -312,13 +318,14 @@ std::string without_middle(std::string_view text, std::size_t limit) {
 }
 
 std::string last_line(const std::string& text) {
-  const std::size_t end = text.find_last_not_of(" \t\n");
+  const std::string masked = mask_session_secrets(text);  // a secret may span lines
+  const std::size_t end = masked.find_last_not_of(" \t\n");
   if (end == std::string::npos) {
     return "";
   }
-  const std::size_t before = text.rfind('\n', end);
+  const std::size_t before = masked.rfind('\n', end);
   const std::size_t begin = before == std::string::npos ? 0 : before + 1;
-  return without_middle(std::string_view(text).substr(begin, end + 1 - begin), 400);
+  return without_middle(std::string_view(masked).substr(begin, end + 1 - begin), 400);
 }
 
 Error unclassified(const Failure& failure) {

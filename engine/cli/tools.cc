@@ -19,7 +19,7 @@ OrderedJson primitive_json(const Primitive& primitive) {
   json["primitive"] = primitive.name();
   json["class"] = effect_name(function.effect);
   json["class_depends_on_options"] = function.effect_of != nullptr;
-  json["probe"] = function.probe != nullptr;
+  json["probe"] = function.probe != nullptr || function.probed_in_lua;
   json["summary"] = function.summary;
   json["options"] = OrderedJson::array();
   for (const Option& option : function.options) {

@@ -5,15 +5,19 @@
 namespace runbook {
 
 void LastLines::add(std::string_view line) {
-  constexpr std::size_t kMostLines = 20;
   constexpr std::size_t kMostOfLine = 1000;
   if (line.size() > kMostOfLine) {
     line = line.substr(0, whole_length_(line.substr(0, kMostOfLine)));
   }
-  if (lines_.size() == kMostLines) {
-    lines_.erase(lines_.begin());
+  ring_[added_++ % kCapacity].assign(line);
+}
+
+std::vector<std::string> LastLines::lines() const {
+  std::vector<std::string> lines;
+  for (std::size_t i = added_ > kCapacity ? added_ - kCapacity : 0; i < added_; ++i) {
+    lines.push_back(valid_text(ring_[i % kCapacity]));
   }
-  lines_.push_back(valid_text(line));
+  return lines;
 }
 
 }  // namespace runbook

@@ -2,6 +2,7 @@
 // The end of what a command prints, in the order in which it came, for the error that it may
 // become.
 
+#include <array>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -17,13 +18,17 @@ class LastLines {
   explicit LastLines(std::function<std::size_t(std::string_view)> whole_length)
       : whole_length_(std::move(whole_length)) {}
 
-  /// Adds a line, cut to 1000 bytes and made valid UTF-8. Drops the first if there are too many.
+  /// Adds a line, cut to 1000 bytes. Drops the oldest line if there are too many.
   void add(std::string_view line);
-  const std::vector<std::string>& lines() const { return lines_; }
+  /// Returns the lines as valid UTF-8, the oldest first.
+  std::vector<std::string> lines() const;
 
  private:
+  static constexpr std::size_t kCapacity = 20;
+
   std::function<std::size_t(std::string_view)> whole_length_;
-  std::vector<std::string> lines_;
+  std::array<std::string, kCapacity> ring_;
+  std::size_t added_ = 0;
 };
 
 }  // namespace runbook

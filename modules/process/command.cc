@@ -13,6 +13,7 @@
 #include "engine/base/valid_text.h"
 #include "engine/io/last_lines.h"
 #include "engine/io/line_splitter.h"
+#include "modules/interruption.h"
 #include "modules/passed_command.h"
 
 namespace runbook::command {
@@ -102,6 +103,14 @@ Error bad_status(const Ended& ended) {
   if (const int line = ended.script == nullptr ? 0 : ended.script->number(); line > 0) {
     message += fmt::format(" in line {}", line);
   }
+  // Only a shell, or the client of a remote command, reports a signal as an exit status.
+  const std::string_view signal = tool::interrupting_signal(ended.result.exit.value_or(0));
+  if (!signal.empty() && (ended.script != nullptr || ended.call.flag("remote"))) {
+    message += fmt::format(": a command was interrupted by {}", signal);
+    return failure(Code::process_failed, message, ended,
+                   std::string(code_info(Code::process_signalled).hint))
+        .with_effect(EffectDone::unknown);
+  }
   message += ended.was_silent() ? "; it printed nothing" : "";
   return failure(Code::process_failed, message, ended, hint_for_status(ended))
       .with_effect(ended.call.is_probed() ? EffectDone::unknown : EffectDone::none);
@@ -112,7 +121,9 @@ Error bad_status(const Ended& ended) {
 // its server is another matter: where there is a probe, it is asked.
 void judge(const Ended& ended, std::chrono::milliseconds timeout) {
   const ProcessResult& result = ended.result;
-  if (result.exit == 0) {
+  // A signalled client may exit 0 while its remote command is still running, as docker exec does.
+  const bool was_detached = result.signalled && ended.call.flag("remote");
+  if (result.exit == 0 && !was_detached) {
     return;
   }
   if (result.timed_out) {
@@ -129,7 +140,7 @@ void judge(const Ended& ended, std::chrono::milliseconds timeout) {
                   fmt::format("{} was ended by {}", ended.name(), signal_text(*result.signal)),
                   ended);
   }
-  if (ended.call.flag("check")) {
+  if (result.exit != 0 && ended.call.flag("check")) {
     throw bad_status(ended);
   }
 }
@@ -139,7 +150,9 @@ void judge(const Ended& ended, std::chrono::milliseconds timeout) {
 class LineLog {
  public:
   explicit LineLog(Call& call)
-      : call_(call), last_([&call](std::string_view text) { return call.whole_length(text); }) {}
+      : call_(call),
+        is_quiet_(call.flag("quiet")),
+        last_([&call](std::string_view text) { return call.whole_length(text); }) {}
 
   void write(Stream stream, std::string_view line) {
     std::string& held = stream == Stream::out ? held_out_ : held_err_;
@@ -162,17 +175,18 @@ class LineLog {
     }
   }
 
-  const std::vector<std::string>& last_lines() const { return last_.lines(); }
+  std::vector<std::string> last_lines() const { return last_.lines(); }
 
  private:
   void take(Stream stream, std::string_view line) {
-    if (!call_.flag("quiet")) {
+    if (!is_quiet_) {
       call_.log(stream, line);
     }
     last_.add(line);
   }
 
   Call& call_;
+  bool is_quiet_;
   std::string held_out_, held_err_;
   LastLines last_;
 };
@@ -309,7 +323,8 @@ Task<Json> execute(Call& call, ProcessSpec spec, std::string shown, const Failed
   if (result.truncated) {
     drop_cut_secrets(call, capture, result);
   }
-  const Ended ended{call, result, shown, is_seen ? &log.last_lines() : nullptr, script};
+  const std::vector<std::string> last_lines = log.last_lines();
+  const Ended ended{call, result, shown, is_seen ? &last_lines : nullptr, script};
   judge(ended, timeout);
   std::optional<Error> unreadable;
   Json value{{"code", result.exit.value_or(-1)}, {"value", nullptr}};

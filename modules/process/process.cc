@@ -142,6 +142,31 @@ Task<Json> sh(Call& call) {
   co_return co_await execute_marked(call, std::move(spec), std::move(shown), &line);
 }
 
+// `remote` affects only how a status is judged, so adding it must not make another call.
+Json identity(Call& call) {
+  if (!call.has("remote")) {
+    return nullptr;
+  }
+  Json options = call.options();
+  options.erase("remote");
+  return options;
+}
+
+Json quote(Call& call) {
+  std::string word = "'";
+  for (const char c : call.text("text")) {
+    if (c == '\0') {
+      refuse(Code::option_invalid, "process.quote: a shell argument cannot contain a NUL byte");
+    }
+    if (c == '\'') {
+      word += "'\\''";
+    } else {
+      word += c;
+    }
+  }
+  return word + "'";
+}
+
 const Option kCwd{"cwd", Type::path, Required::no, "working directory; default: the project root"};
 const Option kEnv{"env", Type::table, Required::no,
                   "variables added to the environment; false removes one"};
@@ -172,6 +197,13 @@ const Option kInteractive{"interactive", Type::boolean, Required::no,
                           "it gets the terminal itself; nothing is captured or logged"};
 const Option kQuiet{"quiet", Type::boolean, Required::no,
                     "its lines are in the result and in an error, not in the step's log"};
+
+const Option kRemote{
+    .name = "remote",
+    .type = Type::boolean,
+    .help =
+        "the program passes on the exit status of another command, as ssh and docker exec do: 129, "
+        "130, 137 and 143 mean that the command was interrupted, and its outcome is unknown"};
 
 Result output() {
   return table_with(
@@ -232,9 +264,11 @@ Module process_module() {
                        kIntentOption,
                        kKeep,
                        kQuiet,
-                       kInteractive},
+                       kInteractive,
+                       kRemote},
            .returns = output(),
            .errors = run_errors,
+           .identity = identity,
            .run = run,
            .prepare = prepare,
            .probe = probe},
@@ -255,6 +289,14 @@ Module process_module() {
            .run = sh,
            .prepare = prepare,
            .probe = probe},
+          {.name = "quote",
+           .summary = "Quotes a string as one argument for a POSIX shell. The quoted form of a "
+                      "secret is a secret.",
+           .options = {positional({"text", Type::string, Required::yes, "may contain secrets"})},
+           .returns = {"string", "in single quotes"},
+           .errors = {Code::option_invalid},
+           .reveals = true,
+           .compute = quote},
       }};
 }
 
