@@ -11,8 +11,9 @@
 
 namespace runbook {
 
-/// Writes what commands printed as it is; to a terminal, without what would steer it.
-void write_log(TextStream& out, const std::string& lines);
+/// Copies a log to `out` in blocks of whole lines, so a log of any size needs little memory. On a
+/// terminal, control characters are removed. Throws Error(file_unreadable).
+void print_log(TextStream& out, const std::filesystem::path& log);
 
 /// Prints what is new each time it looks.
 class LogFollower {

@@ -7,7 +7,6 @@
 #include <thread>
 
 #include "engine/base/error.h"
-#include "engine/base/file.h"
 #include "engine/cli/chosen_run.h"
 #include "engine/cli/log_follower.h"
 #include "engine/cli/named_step.h"
@@ -55,7 +54,7 @@ void print_all(Context& context, const fs::path& logs, const std::vector<const S
     if (is_there(file)) {
       printed = true;
       context.out.write(fmt::format("== {} (attempt {})\n", step->path, step->attempts));
-      write_log(context.out, read_file(file));
+      print_log(context.out, file);
     }
   }
   if (!printed) {
@@ -66,7 +65,7 @@ void print_all(Context& context, const fs::path& logs, const std::vector<const S
 void print_one(Context& context, const fs::path& logs, const StepState& step) {
   const fs::path file = log_of(logs, step, wanted_attempt(context.arguments, step));
   if (is_there(file)) {
-    write_log(context.out, read_file(file));
+    print_log(context.out, file);
   } else {
     context.err.write(fmt::format("{} printed nothing in that attempt\n", step.path));
   }

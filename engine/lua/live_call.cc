@@ -47,8 +47,11 @@ LiveCall::LiveCall(Session& session, Scope* scope, Host& host, Json options, Can
 LiveCall::~LiveCall() = default;
 
 void LiveCall::end_log() {
-  log_masked(Stream::out, out_.finish());
-  log_masked(Stream::err, err_.finish());
+  if (scope_ != nullptr) {
+    flush_log();
+    session_.log_output(*scope_, "out", out_.finish());
+    session_.log_output(*scope_, "err", err_.finish());
+  }
 }
 
 void LiveCall::check_net(const std::string& url) const {
@@ -73,19 +76,37 @@ CommandOrigin LiveCall::origin() const {
 }
 
 void LiveCall::log(Stream stream, std::string_view line) {
-  if (scope_ != nullptr) {
-    std::string text(line);
-    text += '\n';
-    log_masked(stream, (stream == Stream::out ? out_ : err_).write(text));
+  constexpr std::size_t kMostUnwritten = std::size_t{32} << 10;
+  if (scope_ == nullptr) {
+    return;
+  }
+  if (stream != unwritten_stream_ || unwritten_.size() >= kMostUnwritten) {
+    flush_log();
+  }
+  unwritten_stream_ = stream;
+  unwritten_.append(line).push_back('\n');
+  if (scheduled_flush_ == nullptr) {
+    scheduled_flush_ = std::make_shared<LiveCall*>(this);
+    session_.loop.spawn(flush_log_soon(session_.loop, scheduled_flush_));
   }
 }
 
-void LiveCall::log_masked(Stream stream, std::string_view text) {
-  while (!text.empty()) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    session_.log(*scope_, stream == Stream::out ? "out" : "err", line);
-    text.remove_prefix(std::min(text.size(), line.size() + 1));
+Task<void> LiveCall::flush_log_soon(Loop& loop, std::weak_ptr<LiveCall*> weak_call) {
+  co_await loop.sleep(std::chrono::milliseconds(0), nullptr);
+  if (const std::shared_ptr<LiveCall*> call = weak_call.lock()) {
+    (*call)->scheduled_flush_.reset();
+    (*call)->flush_log();
   }
+}
+
+void LiveCall::flush_log() {
+  if (unwritten_.empty()) {
+    return;
+  }
+  const bool is_out = unwritten_stream_ == Stream::out;
+  const std::string masked = (is_out ? out_ : err_).write(unwritten_);
+  unwritten_.clear();
+  session_.log_output(*scope_, is_out ? "out" : "err", masked);
 }
 
 void LiveCall::waits(const std::string& why, Timestamp until) {

@@ -41,7 +41,8 @@ class LiveCall final : public Call {
   /// Sets what own_bytes() returns.
   void set_own_bytes(std::string bytes) { own_bytes_ = std::move(bytes); }
   std::string own_bytes() const override { return own_bytes_; }
-  /// Holds back a line whose end may be the beginning of a secret, until the next one.
+  /// Lines that arrive within one turn of the loop are masked and written together. A line whose
+  /// end may be the beginning of a secret is held back until the next line arrives.
   void log(Stream stream, std::string_view line) override;
   /// Logs what was held back. The destructor does not: a call may outlive the session.
   void end_log();
@@ -59,7 +60,8 @@ class LiveCall final : public Call {
   void state_put(std::string key, Json value) override;
 
  private:
-  void log_masked(Stream stream, std::string_view text);
+  void flush_log();
+  static Task<void> flush_log_soon(Loop& loop, std::weak_ptr<LiveCall*> weak_call);
 
   Session& session_;
   Scope* scope_;
@@ -72,6 +74,9 @@ class LiveCall final : public Call {
   Leases* holder_ = nullptr;
   std::vector<std::shared_ptr<Leases::Held>> held_;
   Redactor::Stream out_, err_;  ///< secrets may go on from one line to the next
+  std::string unwritten_;       ///< lines of `unwritten_stream_` that wait for flush_log()
+  Stream unwritten_stream_ = Stream::out;
+  std::shared_ptr<LiveCall*> scheduled_flush_;  ///< null unless flush_log_soon() is waiting
 };
 
 }  // namespace runbook::lua

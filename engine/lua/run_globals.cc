@@ -211,7 +211,7 @@ int global_log(Globals& globals, lua_State* L) {
   return globals.scheduler.at_once(L, [&](lua_State*) {
     if (!globals.session.is_replaying()) {
       Scope& scope = globals.scheduler.scope();
-      globals.session.log(scope, "log", text);
+      globals.session.log(scope, text);
       if (globals.hooks.log) {
         globals.hooks.log(scope.attempt->path, text);
       }

@@ -33,13 +33,26 @@ Task<void> Session::prepare_to_act() {
   return first_action.prepare(settings.resumed ? before_first_action : nullptr, root.cancel);
 }
 
-void Session::log(const Scope& scope, std::string_view stream, std::string_view line) {
+void Session::log(const Scope& scope, std::string_view line) {
   const Attempt& attempt = *scope.attempt;
   if (const StepState* step = state().find_step(attempt.path)) {
-    logs.write(step->index + 1, attempt.path, attempt.number, stream, line);
+    logs.write(step->index + 1, attempt.path, attempt.number, "log", line);
   }
-  if (output && stream != "log") {
-    output(attempt.path, line);
+}
+
+void Session::log_output(const Scope& scope, std::string_view stream, std::string_view lines) {
+  if (lines.empty()) {
+    return;
+  }
+  const Attempt& attempt = *scope.attempt;
+  if (const StepState* step = state().find_step(attempt.path)) {
+    logs.write_masked(step->index + 1, attempt.path, attempt.number, stream, lines);
+  }
+  if (output) {
+    if (lines.ends_with('\n')) {
+      lines.remove_suffix(1);
+    }
+    output(attempt.path, lines.substr(lines.rfind('\n') + 1));
   }
 }
 

@@ -67,9 +67,12 @@ struct Session {
   /// Does what is due before the first action, once; throws as FirstAction::prepare() does.
   Task<void> prepare_to_act();
 
-  /// Writes a line into the log of the scope's step, with secrets masked; outside of a step there
-  /// is none. `stream` is out, err or log; what is not log goes to `output`, too.
-  void log(const Scope& scope, std::string_view stream, std::string_view line);
+  /// Writes a line of the recipe into the log of the scope's step, with secrets masked. Outside a
+  /// step there is no log.
+  void log(const Scope& scope, std::string_view line);
+  /// Writes masked lines of a command into that log, and passes the last one to `output`. `stream`
+  /// is "out" or "err".
+  void log_output(const Scope& scope, std::string_view stream, std::string_view lines);
   /// Returns the file that log() writes; empty if none is written.
   std::filesystem::path log_file(const Scope& scope) const;
   /// Records why a call in the scope's step is not done yet, and when it gives up (0: nobody
@@ -97,7 +100,7 @@ struct Session {
   /// Called before each attempt of a step: may wait, skip the step, or stop the session. `cancel`:
   /// what is around the step ends.
   std::function<Task<void>(const std::string& path, Kind kind, CancelPtr cancel)> before_attempt;
-  /// Receives each line that a child of the step prints, not redacted.
+  /// Receives the latest line that a command of the step has printed.
   std::function<void(const std::string& path, std::string_view line)> output;
   /// Receives sentences for the operator. Never empty.
   std::function<void(const std::string& sentence)> notice = [](const std::string& /*sentence*/) {};

@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <fstream>
 
 #include "engine/base/log.h"
@@ -33,6 +34,11 @@ StepLogs::StepLogs(std::filesystem::path folder, const Redactor& redactor, Clock
 
 void StepLogs::write(std::size_t ordinal, std::string_view path, std::uint32_t attempt,
                      std::string_view stream, std::string_view line) {
+  write_masked(ordinal, path, attempt, stream, redactor_.redact(line) + '\n');
+}
+
+void StepLogs::write_masked(std::size_t ordinal, std::string_view path, std::uint32_t attempt,
+                            std::string_view stream, std::string_view lines) {
   if (folder_.empty()) {
     return;
   }
@@ -43,8 +49,14 @@ void StepLogs::write(std::size_t ordinal, std::string_view path, std::uint32_t a
     log = {attempt,
            FileDescriptor(::open(name.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600))};
   }
-  const std::string text =
-      fmt::format("{} {} {}\n", format_timestamp(clock_.now()), stream, redactor_.redact(line));
+  const std::string prefix = fmt::format("{} {} ", format_timestamp(clock_.now()), stream);
+  std::string text;
+  text.reserve(2 * lines.size());
+  while (!lines.empty()) {
+    const std::string_view line = lines.substr(0, lines.find('\n'));
+    text.append(prefix).append(line).push_back('\n');
+    lines.remove_prefix(std::min(lines.size(), line.size() + 1));
+  }
   if (::write(log.file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) &&
       !complained_) {
     complained_ = true;

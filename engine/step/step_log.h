@@ -32,6 +32,10 @@ class StepLogs {
   /// made.
   void write(std::size_t ordinal, std::string_view path, std::uint32_t attempt,
              std::string_view stream, std::string_view line);
+  /// Like write(), for several lines that are masked already. Each line ends with a newline, which
+  /// the last one may lack. They share one timestamp and one system call.
+  void write_masked(std::size_t ordinal, std::string_view path, std::uint32_t attempt,
+                    std::string_view stream, std::string_view lines);
   /// Closes the log of the step's latest attempt, if it is open.
   void close(std::size_t ordinal);
   /// Returns the file that write() writes; empty if it writes none.

@@ -1,6 +1,6 @@
 # One executable with a table of benches; not run by ctest, judged by the second tier. Figures stand beside a bare
 # limit measured in the same run: absolute numbers of a shared machine say little.
-add_executable(runbook_bench main.cc measure.cc bare_sqlite.cc program.cc programs_bench.cc steps_bench.cc
+add_executable(runbook_bench main.cc measure.cc bare_sqlite.cc program.cc programs_bench.cc steps_bench.cc logs_bench.cc
                              processes_bench.cc http_bench.cc screen_bench.cc signatures_bench.cc abi_bench.cc rpc_server.cc
                              chains_bench.cc ../modules/eth/node.cc ../cli/program.cc ../io_http/http_server.cc)
 target_link_libraries(runbook_bench PRIVATE module_eth module_fs runbook_recipe runbook_io runbook_base dependency_boost dependency_curl

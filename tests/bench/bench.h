@@ -28,6 +28,7 @@ std::vector<Figure> bench_memory();
 std::vector<Figure> bench_programs();
 std::vector<Figure> bench_steps();
 std::vector<Figure> bench_processes();
+std::vector<Figure> bench_logs();
 std::vector<Figure> bench_http();
 std::vector<Figure> bench_screen();
 std::vector<Figure> bench_signatures();
