@@ -3,8 +3,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <sstream>
 
+#include "engine/base/shown_text.h"
 #include "engine/base/suggestion.h"
 
 namespace runbook::lua {
@@ -104,6 +106,28 @@ void check_word(const std::string& name, const Option& option, std::string_view 
   }
 }
 
+/// Resolves a relative path against the project's root, and one that starts with ~/ against HOME.
+std::string absolute_path(const std::string& name, const std::string& path,
+                          const std::filesystem::path& root) {
+  if (!path.starts_with("~/")) {
+    return (root / path).lexically_normal().string();
+  }
+  const char* home = std::getenv("HOME");
+  if (home == nullptr || *home != '/') {
+    refuse(Code::option_invalid,
+           fmt::format("{}: {} starts with ~/, but HOME is not an absolute path", name, path),
+           "set the environment variable HOME, or give an absolute path");
+  }
+  std::error_code absent;
+  if (std::filesystem::is_directory(root / "~", absent)) {
+    refuse(Code::option_invalid,
+           fmt::format("{}: {} is ambiguous: the project has a directory named ~", name, path),
+           fmt::format("write ./{} to use that directory, or rename it: mv {} {}", path,
+                       shell_word((root / "~").string()), shell_word((root / "tilde").string())));
+  }
+  return std::filesystem::path(home + path.substr(1)).lexically_normal().string();
+}
+
 Json check_value(const std::string& name, const Option& option, Json value,
                  const std::filesystem::path& root) {
   if (option.type == Type::strings && value.is_array()) {
@@ -130,7 +154,7 @@ Json check_value(const std::string& name, const Option& option, Json value,
     }
   }
   if (option.type == Type::path) {
-    value = (root / value.get<std::string>()).lexically_normal().string();
+    value = absolute_path(name, value.get<std::string>(), root);
   }
   return value;
 }

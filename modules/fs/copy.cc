@@ -2,12 +2,15 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <system_error>
+#include <vector>
 
 #include "engine/base/file.h"
+#include "engine/base/file_owner.h"
 #include "engine/base/id.h"
 #include "modules/fs/change.h"
 #include "modules/fs/look.h"
@@ -51,14 +54,59 @@ void sync(const fs::path& path) {
   }
 }
 
-void place_file(const fs::path& from, const fs::path& to) {
-  Beside beside(to);
-  std::error_code failed;
-  fs::copy_file(from, beside.path(), failed);  // with its mode
-  if (failed) {
-    fail(Code::file_unwritable, to, fmt::format("copying {} to", from.string()), failed.value());
+/// Returns false, with errno set, if reading or writing fails.
+bool copy_content(int from, int to) {
+  std::vector<char> block(std::size_t{128} << 10);
+  for (;;) {
+    const ssize_t count = ::read(from, block.data(), block.size());
+    if (count <= 0) {
+      return count == 0;
+    }
+    for (ssize_t written = 0; written < count;) {
+      const ssize_t more =
+          ::write(to, block.data() + written, static_cast<std::size_t>(count - written));
+      if (more < 0) {
+        return false;
+      }
+      written += more;
+    }
   }
-  sync(beside.path());
+}
+
+/// The mode of a copy. A file that is replaced never becomes more readable or writable, and takes
+/// the source's execute bits for each class of users that may read it.
+mode_t mode_of_copy(mode_t source, const fs::path& to) {
+  struct stat old {};
+  if (::stat(to.c_str(), &old) != 0 || !S_ISREG(old.st_mode)) {
+    return source & 07777U;
+  }
+  const mode_t read_write = old.st_mode & source & 0666U;
+  const mode_t may_execute = (old.st_mode & 0444U) >> 2U | (old.st_mode & 0111U);
+  return read_write | (source & may_execute) | (old.st_mode & source & 07000U);
+}
+
+// The copy is private until it is complete.
+void place_file(const fs::path& from, const fs::path& to) {
+  const auto fail_copy = [&] {
+    const int reason = errno;
+    fail(Code::file_unwritable, to, fmt::format("copying {} to", from.string()), reason);
+  };
+  const FileDescriptor source(::open(from.c_str(), O_RDONLY | O_CLOEXEC));
+  struct stat status {};
+  if (!source.valid() || ::fstat(source.get(), &status) != 0) {
+    fail_copy();
+  }
+  Beside beside(to);
+  const FileDescriptor copy(
+      ::open(beside.path().c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+  if (!copy.valid() || !copy_content(source.get(), copy.get())) {
+    fail_copy();
+  }
+  inherit_owner(copy.get(), to);
+  if (::fchmod(copy.get(), mode_of_copy(status.st_mode, to)) != 0 ||
+      (::fsync(copy.get()) != 0 && errno != EINVAL)) {
+    fail_copy();
+  }
   beside.move_to(to);
   sync(to.parent_path());
 }
@@ -73,9 +121,24 @@ void place_link(const fs::path& from, const fs::path& to) {
   beside.move_to(to);
 }
 
-void place_folder(const fs::path& from, const fs::path& to) {
-  make_directory(to);
+void set_mode(const fs::path& path, fs::perms mode) {
   std::error_code failed;
+  fs::permissions(path, mode, failed);
+  if (failed) {
+    fail(Code::file_unwritable, path, "writing", failed.value());
+  }
+}
+
+// An existing directory keeps its mode. A new one takes the source's before it is filled, because
+// an attempt after an interruption will find it existing.
+void place_folder(const fs::path& from, const fs::path& to) {
+  std::error_code failed;
+  const fs::perms mode = fs::status(from, failed).permissions();
+  const bool is_new = !fs::exists(to, failed);
+  make_directory(to);
+  if (is_new) {
+    set_mode(to, mode | fs::perms::owner_all);
+  }
   for (fs::directory_iterator next(from, failed), end; !failed && next != end;
        next.increment(failed)) {
     copy_tree(next->path(), to / next->path().filename(), false);
@@ -83,10 +146,8 @@ void place_folder(const fs::path& from, const fs::path& to) {
   if (failed) {
     fail(Code::file_unreadable, from, "listing", failed.value());
   }
-  std::error_code unset;
-  fs::permissions(to, fs::status(from, unset).permissions(), failed);
-  if (failed) {
-    fail(Code::file_unwritable, to, "writing", failed.value());
+  if (is_new) {
+    set_mode(to, mode);
   }
 }
 

@@ -249,3 +249,53 @@ TEST_CASE("fs.make_directory and fs.temp make folders", "[fs]") {
   CHECK(first.starts_with(test.path("run/files/tmp-")));
   CHECK(fs::is_directory(second));
 }
+
+TEST_CASE("fs.copy never makes an existing file or directory more accessible", "[fs]") {
+  const FsTest test;
+  const auto put = [&](const std::string& name, int mode) {
+    test.put(name, name);
+    fs::permissions(test.root() / name, static_cast<fs::perms>(mode));
+  };
+  put("site/db.env", 0644);
+  put("www/db.env", 0600);
+  put("site/start", 0755);
+  put("www/start", 0640);
+  put("site/key", 0600);
+  put("www/key", 0644);
+  put("site/private/new", 0640);
+  fs::permissions(test.root() / "site", static_cast<fs::perms>(0700));
+  fs::permissions(test.root() / "site/private", static_cast<fs::perms>(0750));
+  fs::permissions(test.root() / "www", static_cast<fs::perms>(0755));
+
+  test("copy", {{"from", test.path("site")}, {"to", test.path("www")}});
+
+  CHECK(read_file(test.root() / "www/db.env") == "site/db.env");
+  CHECK(test.mode("www") == "0755");
+  CHECK(test.mode("www/db.env") == "0600");
+  CHECK(test.mode("www/start") == "0750");
+  CHECK(test.mode("www/key") == "0600");
+  CHECK(test.mode("www/private") == "0750");
+  CHECK(test.mode("www/private/new") == "0640");
+}
+
+TEST_CASE("fs.write and fs.copy keep the owner of a file that they replace", "[fs]") {
+  const FsTest test;
+  const uid_t owner = geteuid() == 0 ? 33 : geteuid();  // only root can give a file away
+  const gid_t group = geteuid() == 0 ? 34 : getegid();
+  test.put("source", "new");
+  for (const std::string name : {"written", "copied"}) {
+    test.put(name, "old");
+    REQUIRE(chown(test.path(name).c_str(), owner, group) == 0);
+  }
+
+  test("write", {{"path", test.path("written")}, {"content", "new"}});
+  test("copy", {{"from", test.path("source")}, {"to", test.path("copied")}});
+
+  for (const std::string name : {"written", "copied"}) {
+    struct stat status {};
+    REQUIRE(stat(test.path(name).c_str(), &status) == 0);
+    CHECK(read_file(test.root() / name) == "new");
+    CHECK(status.st_uid == owner);
+    CHECK(status.st_gid == group);
+  }
+}
