@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "engine/base/error.h"
 #include "engine/base/utf8.h"
 
@@ -10,6 +12,7 @@ namespace runbook {
 namespace {
 
 constexpr std::size_t kLongestSegment = 200;
+constexpr int kDeepestPath = 1000;
 constexpr std::size_t kLongestSlug = 60;
 
 [[noreturn]] void refuse_name(std::string_view name, std::string_view rule) {
@@ -69,6 +72,11 @@ std::string key_segment(std::string_view key) {
 std::string join_path(std::string_view parent, std::string_view segment) {
   if (parent.empty()) {
     return std::string(segment);
+  }
+  if (parent.size() > kDeepestPath && std::ranges::count(parent, '/') + 1 >= kDeepestPath) {
+    refuse(Code::step_name_invalid,
+           fmt::format("steps and groups are nested more than {} levels deep", kDeepestPath),
+           "look for a step that calls itself; use a loop or wait_until instead");
   }
   std::string path;
   path.reserve(parent.size() + 1 + segment.size());

@@ -3,13 +3,16 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 #include <sstream>
 #include <string>
+#include <vector>
 
 #include <toml++/toml.h>
 
 #include "engine/base/error.h"
+#include "engine/base/input_size.h"
 #include "engine/base/text_file.h"
 
 namespace runbook {
@@ -79,9 +82,56 @@ Json to_json(std::string_view name, const toml::node& node) {
   return nullptr;
 }
 
+/// Returns the length of the string or comment at the start of the text.
+std::size_t opaque_length(std::string_view text) {
+  if (text.front() == '#') {
+    return std::min(text.find('\n'), text.size());
+  }
+  const std::string triple(3, text.front());
+  const std::string_view quote = text.substr(0, text.starts_with(triple) ? 3 : 1);
+  std::size_t at = quote.size();
+  while (at < text.size() && !text.substr(at).starts_with(quote)) {
+    at += text[at] == '\\' && text.front() == '"' ? 2U : 1U;
+  }
+  at += quote.size();
+  while (quote.size() == 3 && at < text.size() && text[at] == text.front()) {
+    ++at;  // a multi-line string may end with quotes of its own
+  }
+  return std::min(at, text.size());
+}
+
+/// toml++ limits nested values but not dotted keys, and overflows the stack on a long one.
+void check_nesting(std::string_view text, std::string_view what) {
+  constexpr std::size_t kMostLevels = 512;
+  std::vector<std::size_t> open{0};  // the depth inside each bracket that is open
+  std::size_t depth = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    if (c == '"' || c == '\'' || c == '#') {
+      at += opaque_length(text.substr(at)) - 1;
+    } else if (c == '.') {
+      ++depth;
+    } else if (c == '[' || c == '{') {
+      open.push_back(++depth);
+    } else if ((c == ']' || c == '}') && open.size() > 1) {
+      open.pop_back();
+    } else if (c == ',' || c == '\n') {
+      depth = open.back();
+    }
+    if (depth > kMostLevels) {
+      const auto line = std::ranges::count(text.substr(0, at), '\n') + 1;
+      const std::string reason = fmt::format("nested deeper than {} levels", kMostLevels);
+      refuse(Code::toml_invalid, fmt::format("{}:{}: {}", what, line, reason), {},
+             {{"line", line}, {"reason", reason}});
+    }
+  }
+}
+
 }  // namespace
 
 Json parse_toml(std::string_view text, std::string_view what) {
+  check_input_size(text, what, Code::toml_invalid);
+  check_nesting(text, what);
   try {
     return table_to_json(what, toml::parse(text));
   } catch (const toml::parse_error& error) {

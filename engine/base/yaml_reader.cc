@@ -15,6 +15,7 @@
 #include <yaml-cpp/parser.h>
 
 #include "engine/base/error.h"
+#include "engine/base/input_size.h"
 #include "engine/base/text_file.h"
 #include "engine/base/utf8.h"
 #include "engine/base/yaml_quote.h"
@@ -95,7 +96,7 @@ struct AnchoredNode {
 
 class Reader final : public YAML::EventHandler {
  public:
-  explicit Reader(std::string_view what) : what_(what) {}
+  Reader(std::string_view text, std::string_view what) : text_(text), what_(what) {}
 
   std::vector<Json> take_documents() { return std::move(documents_); }
   std::size_t count() const { return documents_.size(); }
@@ -148,6 +149,7 @@ class Reader final : public YAML::EventHandler {
     }
     Json value = scalar(mark, tag, text);
     if (wants_key()) {
+      check_colon_after_key(mark, text);
       if (value.is_null()) {
         refuse(mark, "a key is null");
       }
@@ -167,9 +169,10 @@ class Reader final : public YAML::EventHandler {
   }
   void OnSequenceEnd() override { close(); }
   void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
-                  YAML::EmitterStyle::value) override {
+                  YAML::EmitterStyle::value style) override {
     check_tag(mark, tag, "map");
     open(mark, Json::object(), anchor);
+    open_.back().is_block = style == YAML::EmitterStyle::Block;
   }
   void OnMapEnd() override { close(); }
 
@@ -186,10 +189,25 @@ class Reader final : public YAML::EventHandler {
     YAML::anchor_t anchor;
     Size size;
     std::optional<std::string> key;
+    bool is_block = false;
   };
 
   bool wants_key() const {
     return !open_.empty() && open_.back().value.is_object() && !open_.back().key;
+  }
+
+  /// yaml-cpp reads a last line such as "replicas:3" as a key without a value.
+  void check_colon_after_key(const YAML::Mark& mark, const std::string& key) const {
+    const auto begin = std::min(static_cast<std::size_t>(mark.pos), text_.size());
+    if (!open_.back().is_block || key.empty() || !text_.substr(begin).starts_with(key)) {
+      return;  // quoted, tagged or anchored
+    }
+    const std::size_t before = text_.substr(0, begin).find_last_not_of(" \t\r\n");
+    const bool is_explicit = before != std::string_view::npos && text_[before] == '?';
+    const std::size_t after = text_.find_first_not_of(" \t", begin + key.size());
+    if (!is_explicit && (after == std::string_view::npos || text_[after] != ':')) {
+      refuse(mark, "expected \"key: value\", with a space after the colon");
+    }
   }
 
   void set_key(const YAML::Mark& mark, const std::string& key) {
@@ -266,6 +284,7 @@ class Reader final : public YAML::EventHandler {
     }
   }
 
+  std::string_view text_;
   std::string_view what_;
   std::vector<Json> documents_;
   Json document_;
@@ -287,11 +306,12 @@ void check_last_quote(std::string_view text, const Reader& reader) {
 }  // namespace
 
 std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view what) {
+  check_input_size(text, what, Code::yaml_invalid);
   check_bytes(text, what);
   if (text.starts_with("\xef\xbb\xbf")) {
     text.remove_prefix(3);  // yaml-cpp does not count it
   }
-  Reader reader(what);
+  Reader reader(text, what);
   try {
     std::istringstream stream{std::string(text)};
     YAML::Parser parser(stream);
@@ -313,6 +333,10 @@ std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view w
       if (const std::string_view reason = left_from_page(text, near); !reason.empty()) {
         refuse_at(what, near, 1, reason);
       }
+    }
+    const auto at = static_cast<std::size_t>(error.mark.pos);
+    if (error.msg == YAML::ErrorMsg::UNKNOWN_TOKEN && at < text.size() && text[at] == '?') {
+      reader.refuse(error.mark, "inside [ ] or { }, put quotes around a value that contains \"?\"");
     }
     reader.refuse(error.mark, error.msg, Quotes::text);
   }

@@ -19,6 +19,7 @@
 #include "engine/lua/registry.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
+#include "engine/lua/watchdog.h"
 
 namespace runbook::lua {
 
@@ -146,6 +147,7 @@ int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
       if (refused) {
         throw *refused;
       }
+      const Watchdog::InPrimitive running(primitive.name.c_str());
       push_result(state, compute(scheduler.scope(), function, options),
                   function.tagged ? Form::stored : Form::plain);
       return 1;

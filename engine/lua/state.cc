@@ -201,9 +201,12 @@ Error State::failure(lua_State* thread) {
 
 Error State::failure(lua_State* thread, int status) {
   if (watchdog_->fired()) {
-    return failure_at(
-        watchdog_->where(), Code::runaway,
-        fmt::format("computed for more than {} without waiting", format_duration(time_)));
+    std::string message = fmt::format("computed for more than {} without waiting (limits.lua_time)",
+                                      format_duration(time_));
+    if (const char* primitive = watchdog_->slow_primitive()) {
+      message += fmt::format("; the limit was reached in {}", primitive);
+    }
+    return failure_at(watchdog_->where(), Code::runaway, message);
   }
   const bool is_text = lua_type(thread, -1) == LUA_TSTRING;
   const std::string text = is_text ? text_at(thread, -1) : std::string();

@@ -1,5 +1,6 @@
 #include "engine/lua/watchdog.h"
 
+#include <fmt/core.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/eventfd.h>
@@ -8,10 +9,10 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <string_view>
 
 #include <luajit-2.1/lua.hpp>
 
+#include "engine/base/duration.h"
 #include "engine/lua/error_value.h"
 
 namespace runbook::lua {
@@ -20,6 +21,7 @@ namespace {
 // Ignored by default, so a late one harms nothing; nobody else in the process uses it.
 constexpr int kSignal = SIGURG;
 constexpr int kQuietRounds = 20;
+constexpr std::int64_t kPrimitiveGraceMs = 60'000;
 
 // What the handler acts on. Per thread: a signal meant for another thread's Lua finds null.
 thread_local Watchdog* t_inside = nullptr;
@@ -56,6 +58,18 @@ Watchdog::~Watchdog() {
     wake();
     thread_.join();
     close(wake_);
+  }
+}
+
+Watchdog::InPrimitive::InPrimitive(const char* name) {
+  if (t_inside != nullptr) {
+    t_inside->primitive_.store(name, std::memory_order_relaxed);
+  }
+}
+
+Watchdog::InPrimitive::~InPrimitive() {
+  if (t_inside != nullptr) {
+    t_inside->primitive_.store(nullptr, std::memory_order_relaxed);
   }
 }
 
@@ -117,9 +131,14 @@ void Watchdog::watch() {
     if (now != seen) {
       seen = now;
       begin = processor_milliseconds(watched_);
+      slow_primitive_ = nullptr;
     }
     const std::int64_t spent = processor_milliseconds(watched_) - begin;
-    if (spent >= limit + grace_ms_ && stretch_ == seen) {
+    if (spent >= limit && overdue_ != seen) {
+      slow_primitive_ = primitive_.load(std::memory_order_relaxed);
+    }
+    const std::int64_t grace = slow_primitive_ != nullptr ? kPrimitiveGraceMs : grace_ms_;
+    if (spent >= limit + grace && stretch_ == seen) {
       give_up();
     }
     if (spent >= limit) {
@@ -147,10 +166,13 @@ void Watchdog::give_up() const {
   if (before_exit_) {
     before_exit_();
   }
-  constexpr std::string_view kLine =
-      "error RB0304: the recipe computes without end inside one function (a text pattern?) and "
-      "cannot be interrupted; the state is saved: runbook resume\n";
-  if (write(STDERR_FILENO, kLine.data(), kLine.size()) < 0) {
+  const char* primitive = slow_primitive_;
+  const std::string line = fmt::format(
+      "error RB0304: {} ran for longer than limits.lua_time ({}) and cannot be interrupted. The "
+      "run is saved: correct the recipe or raise the limit, then runbook resume\n",
+      primitive != nullptr ? primitive : "a library function (a string pattern?)",
+      format_duration(std::chrono::milliseconds(limit_ms_.load())));
+  if (write(STDERR_FILENO, line.data(), line.size()) < 0) {
     _exit(70);  // nobody can be told
   }
   _exit(70);

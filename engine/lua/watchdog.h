@@ -37,6 +37,19 @@ class Watchdog {
   void leave();
   bool fired() const { return fired_.load(std::memory_order_relaxed); }
   const std::string& where() const { return where_; }  ///< if fired(): "file:line" or ""
+  /// If fired(): the primitive that was running when the limit was reached, or null.
+  const char* slow_primitive() const { return slow_primitive_.load(); }
+
+  /// Marks a pure primitive as running on this thread while the object exists. Its input is
+  /// limited, so the watchdog waits much longer than `grace` for it to return.
+  class InPrimitive {
+   public:
+    /// `name` must outlive the watchdog.
+    explicit InPrimitive(const char* name);
+    ~InPrimitive();
+    InPrimitive(const InPrimitive&) = delete;
+    InPrimitive& operator=(const InPrimitive&) = delete;
+  };
 
  private:
   void start();
@@ -58,6 +71,8 @@ class Watchdog {
   std::atomic<bool> stop_{false};
   std::atomic<bool> fired_{false};
   std::atomic<bool> armed_{false};
+  std::atomic<const char*> primitive_{nullptr};
+  std::atomic<const char*> slow_primitive_{nullptr};
   std::string where_;
   int wake_ = -1;
   pthread_t watched_{};

@@ -6,10 +6,13 @@
 
 #include <algorithm>
 #include <charconv>
+#include <sstream>
 
 #include <kainjow/mustache.hpp>
 
 #include "engine/base/error.h"
+#include "engine/base/input_size.h"
+#include "engine/base/utf8.h"
 
 namespace runbook::templates {
 
@@ -20,6 +23,7 @@ using Component = km::component<std::string>;
 using Tag = km::tag_type;
 
 constexpr int kDeepestPartial = 32;
+constexpr int kDeepestSection = 100;
 
 class Source {
  public:
@@ -39,6 +43,8 @@ class Source {
 
   /// The tree of tags.
   Component parse() const {
+    check_input_size(text_, name_, Code::template_invalid);
+    check_nesting();
     km::context<std::string> none;
     km::context_internal<std::string> state(none);
     Component root;
@@ -55,9 +61,48 @@ class Source {
   }
 
  private:
+  /// The parser copies the text of each section, so deep nesting takes quadratic memory.
+  void check_nesting() const {
+    std::string open = "{{";
+    std::string close = "}}";
+    int depth = 0;
+    for (std::size_t at = text_.find(open); at != std::string::npos;) {
+      const std::size_t begin = at + open.size();
+      const std::size_t end = text_.find(close, begin);
+      if (end == std::string::npos) {
+        return;  // the parser reports it
+      }
+      const std::string_view tag = trimmed(std::string_view(text_).substr(begin, end - begin));
+      const std::size_t next = end + close.size();
+      if (tag.starts_with('#') || tag.starts_with('^')) {
+        ++depth;
+      } else if (tag.starts_with('/')) {
+        --depth;
+      } else if (tag.size() > 2 && tag.starts_with('=')) {
+        std::istringstream(std::string(tag.substr(1, tag.size() - 2))) >> open >> close;
+      }
+      if (depth > kDeepestSection) {
+        refuse(at, fmt::format("sections are nested deeper than {} levels", kDeepestSection));
+      }
+      at = text_.find(open, next);
+    }
+  }
+
   const std::string& text_;
   std::string name_;
 };
+
+/// Returns the text with `indentation` before each line but the first. Empty lines stay empty.
+std::string indented(std::string_view text, std::string_view indentation) {
+  std::string result;
+  for (const char c : text) {
+    if (result.ends_with('\n') && c != '\n' && c != '\r') {
+      result += indentation;
+    }
+    result += c;
+  }
+  return result;
+}
 
 std::string escaped_html(const std::string& text) {
   std::string out;
@@ -111,6 +156,11 @@ class Renderer {
   }
 
   void render(const Source& source, const Component& part) {
+    if (out_.size() + line_.size() > kLargestInput) {
+      source.refuse(part.position,
+                    fmt::format("the result is larger than {} MiB", kLargestInput >> 20),
+                    "render it in several parts");
+    }
     if (part.is_newline()) {
       end_line(part.text);
       return;
@@ -183,9 +233,11 @@ class Renderer {
     if (depth_ == kDeepestPartial) {
       source.refuse(part.position, fmt::format("the partial \"{}\" includes itself", name));
     }
+    const bool starts_line = line_.find_first_not_of(" \t") == std::string::npos;
     line_has_value_ = true;
     ++depth_;
-    const auto& text = options_.partials[name].get_ref<const std::string&>();
+    const std::string text =
+        indented(options_.partials[name].get_ref<const std::string&>(), starts_line ? line_ : "");
     const Source inner(text, name);
     render_children(inner, inner.parse());
     --depth_;

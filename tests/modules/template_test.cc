@@ -104,3 +104,27 @@ TEST_CASE("template.render_file names the file", "[template]") {
     test.call(template_module(), "render_file", {{"file", test.path("absent")}});
   });
 }
+
+TEST_CASE("Every line of an indented partial is indented, but not the lines of its values",
+          "[template]") {
+  const Json options = {
+      {"partials", {{"limits", "cpu: 1\n\nmore:\n  {{>more}}"}, {"more", "a: {{a}}\nb: 2"}}}};
+  CHECK(render("limits:\n  {{>limits}}\nname: x\n", {{"a", "1\n1"}}, options) ==
+        "limits:\n  cpu: 1\n\n  more:\n    a: 1\n1\n    b: 2\nname: x\n");
+  CHECK(render("x: {{>more}}", {{"a", 1}}, options) == "x: a: 1\nb: 2");
+}
+
+TEST_CASE("Sections may be nested 100 levels deep, with any delimiters", "[template]") {
+  const auto nested = [](int depth, const std::string& open, const std::string& close) {
+    std::string text = "x";
+    for (int level = 0; level < depth; ++level) {
+      text = open + "#a" + close + text + open + "/a" + close;
+    }
+    return text;
+  };
+  const Json values = {{"a", true}};
+  CHECK(render(nested(100, "{{", "}}") + nested(100, "{{", "}}"), values) == "xx");
+  CHECK_THAT(refusal(nested(101, "{{", "}}"), values), ContainsSubstring("deeper than 100"));
+  CHECK_THAT(refusal("{{=<% %>=}}" + nested(101, "<%", "%>"), values),
+             ContainsSubstring("deeper than 100"));
+}

@@ -41,3 +41,26 @@ TEST_CASE("toml.decode names line and column of what is wrong", "[toml]") {
     CHECK(error.detail["line"].get<int>() >= 1);
   }
 }
+
+TEST_CASE("Only the dots and brackets of TOML's structure count as nesting", "[toml]") {
+  const std::string dots(2000, '.');
+  std::string numbers;
+  for (int i = 0; i < 2000; ++i) {
+    numbers += "{ a.b = 0.5 }, ";
+  }
+  const Json read = decode("# " + dots + "\na = \"\\\"" + dots + "\"\nb = '''it's\n" + dots +
+                           "''''\nc = '" + dots + "\\'\nd = [" + numbers + "]\n");
+  CHECK(read["a"] == "\"" + dots);
+  CHECK(read["b"] == "it's\n" + dots + "'");
+  CHECK(read["c"] == dots + "\\");
+  CHECK(read["d"].size() == 2000);
+
+  std::string key;
+  for (int i = 0; i < 100'000; ++i) {
+    key += "a.";
+  }
+  for (const std::string& deep : {key + "b = 1", "[" + key + "b]", "x = { " + key + "b = 1 }"}) {
+    CHECK(expect_error(Code::toml_invalid, [&] { decode("s = '#'\n" + deep); }).message ==
+          "x.toml:2: nested deeper than 512 levels");
+  }
+}

@@ -26,3 +26,20 @@ TEST_CASE("yaml.encode_all writes what decode_all reads", "[yaml]") {
   CHECK(test.call(yaml_module(), "decode_all", {{"text", text}}) == documents);
   CHECK(test.call(yaml_module(), "encode", {{"value", documents[0]}}) == "a: \"no\"\n");
 }
+
+TEST_CASE("yaml.decode rejects a missing space after a colon, and explains a ? in a flow list",
+          "[yaml]") {
+  const PrimitiveTest test;
+  const auto decode = [&](const std::string& text) {
+    return test.call(yaml_module(), "decode", {{"text", text}});
+  };
+  const auto message = [&](const std::string& text) {
+    return expect_error(Code::yaml_invalid, [&] { decode(text); }).message;
+  };
+  for (const std::string text : {"name: é\nreplicas:3", "name: é\nreplicas:3\n"}) {
+    CHECK(message(text) == "text:2:1: expected \"key: value\", with a space after the colon");
+  }
+  CHECK(decode("a : 1\nb:\n? c\n'd': {e, f}") ==
+        Json{{"a", 1}, {"b", nullptr}, {"c", nullptr}, {"d", {{"e", nullptr}, {"f", nullptr}}}});
+  CHECK_THAT(message("test: [curl, http://x/health?ready=1]"), ContainsSubstring("put quotes"));
+}
