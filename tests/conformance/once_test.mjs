@@ -1,0 +1,60 @@
+// No once primitive repeats its side effect after an interruption, unless a probe has evidence or a person says so.
+import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import test from 'node:test';
+
+import { checkInterruption, interruptions, pressCtrlC } from './interruptions.mjs';
+import { Project, declarations } from './project.mjs';
+
+const WITHOUT_ROW = {
+  'eth.random_key': 'it links one local file, so no trap can hold it; tests/modules/eth/key_file_test.cc tests its probe',
+  'eth.keystore_write': 'it links one local file, like eth.random_key',
+};
+const FULL_MATRIX = ['process.run', 'ssh.run', 'docker.run', 'kubectl.run', 'http.post'];
+const FAULTS = ['a signal to the command', 'a server fault', 'loss of the evidence'];
+
+const systems = {};
+for (const file of readdirSync(new URL('systems', import.meta.url))) {
+  systems[file.replace('.mjs', '')] = await import(`./systems/${file}`);
+}
+const once = new Map(declarations().filter((one) => one.class === 'once').map((one) => [one.primitive, one]));
+
+test('every once primitive has a row, or a reason why it cannot', () => {
+  const covered = Object.values(systems).flatMap((system) => Object.keys(system.rows));
+  assert.deepEqual(new Set([...covered, ...Object.keys(WITHOUT_ROW)]), new Set(once.keys()));
+});
+
+/** The names of the interruptions that a primitive gets. */
+function casesOf(primitive) {
+  const names = Object.keys(interruptions);
+  return FULL_MATRIX.includes(primitive) ? [...names, 'Ctrl-C', ...FAULTS] : names;
+}
+
+async function check(t, system, shared, primitive, name) {
+  // A busy machine may need a longer timeout to get as far as the side effect.
+  const timeouts = name === 'a timeout' ? [1, 3, 9, 27].map((factor) => factor * (system.seconds ?? 1)) : [undefined];
+  for (const seconds of timeouts) {
+    const project = new Project(t, shared.env);
+    const row = await system.rows[primitive](project, shared);
+    const interrupt = { ...interruptions, 'Ctrl-C': pressCtrlC, ...row.faults }[name];
+    assert.ok(interrupt, `the row needs the fault "${name}"`);
+    if (await checkInterruption(project, once.get(primitive), row, interrupt, seconds)) return;
+  }
+  assert.fail('the call never reached its side effect');
+}
+
+// CONFORMANCE names the systems to test. By default, those that need nothing from tests/real/setup.sh.
+const chosen = process.env.CONFORMANCE?.split(' ') ?? Object.keys(systems).filter((name) => !systems[name].isReal);
+const only = new RegExp(process.env.CONFORMANCE_CASES ?? '');
+
+for (const system of chosen.map((name) => ({ name, ...systems[name] }))) {
+  test(system.name, { concurrency: system.concurrency ?? 6 }, async (t) => {
+    const shared = (await system.start?.(new Project(t))) ?? {};
+    const cases = Object.keys(system.rows).flatMap((primitive) => casesOf(primitive).map((name) => [primitive, name]));
+    await Promise.all(
+      cases
+        .filter((one) => only.test(one.join(': ')))
+        .map(([primitive, name]) => t.test(`${primitive}: ${name}`, (own) => check(own, system, shared, primitive, name))),
+    );
+  });
+}

@@ -1,0 +1,117 @@
+// A scratch project that runs the real program, and the servers that tests start for it.
+import { execFileSync, spawn } from 'node:child_process';
+import * as fs from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+
+export const top = fileURLToPath(new URL('../..', import.meta.url));
+export const runbook = process.env.RUNBOOK_BINARY ?? join(top, 'build/runbook');
+export const cache = process.env.RUNBOOK_REAL_CACHE ?? join(homedir(), '.cache/runbook-real');
+
+/** The declarations of all primitives, from `runbook tools`. */
+export function declarations() {
+  return JSON.parse(execFileSync(runbook, ['tools', '--output', 'json'], { maxBuffer: 1 << 26 }));
+}
+
+/** Polls until `condition` returns a truthy value, and returns that value; returns false after `seconds`. */
+export async function waitUntil(condition, seconds = 120) {
+  const deadline = Date.now() + seconds * 1000;
+  while (Date.now() < deadline) {
+    const value = await condition();
+    if (value) return value;
+    await sleep(15);
+  }
+  return false;
+}
+
+/** Starts a program. `output` collects both streams, and `ended` resolves to { code, stdout, output }. */
+function start(argv, options) {
+  const child = spawn(argv[0], argv.slice(1), { stdio: ['ignore', 'pipe', 'pipe'], ...options });
+  const started = { child, stdout: '', output: '', hasEnded: false };
+  child.stdout.on('data', (text) => (started.stdout += text));
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (started.output += text));
+  started.ended = new Promise((resolve, reject) => {
+    child.on('error', reject).on('exit', () => (started.hasEnded = true));
+    child.on('close', (code) => resolve({ code, stdout: started.stdout, output: started.output }));
+  });
+  return started;
+}
+
+export class Project {
+  #cleanups = [];
+
+  /** Creates a directory that is removed when test `t` ends. Programs in its bin/ come first on PATH. */
+  constructor(t, env = {}) {
+    this.root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'rb-')));
+    this.id = this.root.slice(this.root.lastIndexOf('/') + 1).toLowerCase();
+    const PATH = `${this.path('bin')}:${env.PATH ?? process.env.PATH}`;
+    this.env = { HOME: this.root, LANG: 'C.UTF-8', RUNBOOK_REAL_CACHE: cache, ...env, PATH };
+    t.after(async () => {
+      for (const cleanup of this.#cleanups.reverse()) await cleanup();
+      fs.rmSync(this.root, { recursive: true, maxRetries: 10 });
+    });
+  }
+
+  /** Registers a function that runs before the directory is removed. */
+  defer(cleanup) {
+    this.#cleanups.push(cleanup);
+  }
+
+  path(name) {
+    return join(this.root, name);
+  }
+
+  exists(name) {
+    return fs.existsSync(this.path(name));
+  }
+
+  /** Returns the content of a file, or an empty string if the file does not exist. */
+  read(name) {
+    return this.exists(name) ? fs.readFileSync(this.path(name), 'utf8') : '';
+  }
+
+  lines(name) {
+    return this.read(name).split('\n').filter(Boolean);
+  }
+
+  write(name, content, mode = 0o644) {
+    fs.mkdirSync(dirname(this.path(name)), { recursive: true });
+    fs.writeFileSync(this.path(name), content, { mode });
+  }
+
+  /** Puts a shell script on PATH. */
+  install(name, script) {
+    this.write(`bin/${name}`, `#!/bin/sh\n${script}\n`, 0o755);
+  }
+
+  start(...argv) {
+    return start(argv, { cwd: this.root, env: this.env });
+  }
+
+  runbook(...args) {
+    return this.start(runbook, ...args).ended;
+  }
+
+  /** Runs a shell command that must succeed, and returns its standard output. */
+  async sh(command) {
+    const { code, stdout, output } = await this.start('sh', '-ec', command).ended;
+    if (code !== 0) throw new Error(`${command}\nexited with ${code}:\n${output}`);
+    return stdout.trim();
+  }
+
+  /** Starts a server that ends with the project, even if the test is killed. Returns the first truthy `ready(server)`. */
+  async serve(argv, ready) {
+    const server = this.start('setpriv', '--pdeathsig', 'TERM', ...argv);
+    this.defer(() => server.child.kill() && server.ended);
+    const value = await waitUntil(() => server.hasEnded || ready(server));
+    if (!value || server.hasEnded) throw new Error(`${argv.join(' ')} did not start:\n${server.output}`);
+    return value;
+  }
+
+  /** Starts a server by its script in tests/real, in this directory. */
+  serveReal(script) {
+    return this.serve(['sh', join(top, 'tests/real', script), this.root], () => this.exists('ready'));
+  }
+}

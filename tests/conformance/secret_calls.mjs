@@ -1,0 +1,104 @@
+// Builds, from the declarations, one call for each option of each primitive that accepts a secret.
+// The Lua expressions may use `s`, the secret, and `url`, the address of the mock server.
+
+/** The options that carry a secret besides those of type `secret`, and their values. */
+const CARRIERS = {
+  env: '{ VALUE = s }',
+  stdin: 's',
+  script: `'echoing ' .. require('process').quote(s) .. ' <<<' .. require('process').quote(s)`,
+  json: '{ value = s }',
+  body: 's',
+  form: '{ value = s }',
+  query: '{ value = s }',
+  headers: `{ ['X-Value'] = s }`,
+  basic: `{ user = 'u', password = s }`,
+  params: '{ s }',
+  content: 's',
+  values: '{ value = s }',
+  vars: '{ value = s }',
+  variables: '{ value = s }',
+  input: '{ Value = s }',
+  login: `{ username = 'u', password = s }`,
+  logins: `{ ['registry.test'] = { user = 'u', password = s } }`,
+  secrets: '{ value = s }',
+  objects: `{ { apiVersion = 'v1', kind = 'ConfigMap', metadata = { name = 'a' }, data = { value = s } } }`,
+  patch: '{ data = { value = s } }',
+};
+
+/** Carriers whose option name means something else in other primitives. */
+const OWN_CARRIERS = {
+  'consul.put': { value: 's' },
+  'vault.put': { data: '{ value = s }' },
+  'sops.encrypt': { data: '{ value = s }' },
+  'kubectl.create_secret': { data: '{ value = s }' },
+  'chainlink.create_job': { toml: `'name = "a"\\ntype = "cron"\\nvalue = ' .. require('json').encode(s)` },
+};
+
+/** Options that have a carrier's name, but take no secret. */
+const NOT_CARRIERS = ['hardhat.run json', 'hardhat.task json', 'hardhat.run script', 'eth.encode_arguments values'];
+
+const ADDRESS = `'0x${'1'.repeat(40)}'`;
+const KEY = `'0x${'1'.repeat(64)}'`;
+
+/** Values for required options, by name. Other required options get the string 'a'. */
+const REQUIRED = {
+  url: 'url',
+  address: 'url',
+  bridge_url: 'url',
+  method: `'POST'`,
+  argv: `'echoing'`,
+  list: `'echoing'`,
+  script: `'echoing'`,
+  object: `'pod/a'`,
+  calls: `{ { method = 'a' } }`,
+  may_lose: `{ '*' }`,
+  data: `{ value = 'a' }`,
+};
+
+const CLUSTER = { context: `'test'`, namespace: `'test'` };
+
+/** Options that a module or a primitive needs, where the primitive declares them. */
+const NEEDED = {
+  aws: { region: `'eu-west-1'`, list: `'ec2', 'run-instances'` },
+  chainlink: {
+    email: `'a@example.test'`, password: `'password'`, chain_type: `'evm'`, id: '1', job: '1', block: '1', chain_id: '1',
+    from: ADDRESS, to: ADDRESS, value: '1', toml: `'name = "a"\\ntype = "cron"'`,
+  },
+  compose: { project: `'a'` },
+  consul: { address: 'url' },
+  devspace: CLUSTER,
+  eth: {
+    address: ADDRESS, to: ADDRESS, hash: KEY, key: `secret('key', { env = 'KEY' })`, value: '1', target: '1', slot: '1', from_block: '1',
+    chain_id: '1', nonce: '1', data: `'0x'`, recorded: '{ chain_id = 1 }', artifact: `{ abi = {}, bytecode = '0x00' }`,
+  },
+  hardhat: { script: `'script.js'` },
+  helm: { ...CLUSTER, chart: `'oci://registry.test/a'` },
+  kubectl: CLUSTER,
+  nomad: { text: `'variable "value" { default = "" }\\njob "a" {}'`, path: `'/v1/a'` },
+  ssh: { host: `'web'` },
+  template: { text: `'{{value}}{{#value}}'`, file: `'template'` },
+  terraform: { create: 'true' },
+  vault: { address: 'url', path: `'secret/a'` },
+};
+
+function call(declaration, carrier, value) {
+  const [module, name] = declaration.primitive.split('.');
+  const fields = declaration.options.flatMap((option) => {
+    const isList = option.name === 'argv' || option.name === 'list';
+    let given = NEEDED[module]?.[option.name];
+    if (option.required || isList) given ??= REQUIRED[option.name] ?? `'a'`;
+    if (option.name === carrier) given = value;
+    if (given === undefined) return [];
+    return isList ? given : `${option.name} = ${given}`;
+  });
+  return `require('${module}').${name} { ${fields.join(', ')} }`;
+}
+
+/** Returns { name, lua } for each option of the primitive that accepts a secret. */
+export function secretCalls(declaration) {
+  const carriers = { ...CARRIERS, ...OWN_CARRIERS[declaration.primitive] };
+  return declaration.options
+    .map((option) => ({ ...option, value: option.type === 'a secret' ? 's' : carriers[option.name] }))
+    .map((option) => ({ name: `${declaration.primitive} ${option.name}`, lua: option.value && call(declaration, option.name, option.value) }))
+    .filter(({ name, lua }) => lua && !NOT_CARRIERS.includes(name));
+}
