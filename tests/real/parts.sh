@@ -7,6 +7,8 @@
 
 parts() {
   cat <<'END'
+linters | 120 | 120 | linters | modules stdlib recipes tests .clang-tidy .luarc.json
+conformance | 420 | 140 | conformance | modules stdlib/core tests/conformance
 campaign | 240 | 60 | | modules/eth tests/campaign tests/modules/eth
 geth | 45 | 45 | geth | modules/eth tests/modules/eth tests/contracts
 random_kills | 240 | 30 | | tests/crash examples
@@ -79,6 +81,16 @@ kill_recipes() {
   seconds=$(($1 * RUNBOOK_SHARE / 100))
   shift
   build/runbook test --crash --seed "$(($(date +%s) % 1000000))" --timeout "${seconds}s" --filter 'through crashes' "$@"
+}
+
+prove_linters() { sh tests/real/linters.sh; }
+
+# The systems that need a real tool; some of them if there is no time for all, others each time.
+prove_conformance() {
+  systems=$(grep -l '^export const isReal' tests/conformance/systems/*.mjs | sed 's|.*/||; s|\.mjs$||' | shuf)
+  count=$(printf '%s\n' "$systems" | wc -l)
+  systems=$(printf '%s\n' "$systems" | head -n $(((count * RUNBOOK_SHARE + 99) / 100)) | paste -s -d ' ' -)
+  alone env CONFORMANCE="$systems" node tests/conformance/once_test.mjs
 }
 
 prove_campaign() {

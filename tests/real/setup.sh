@@ -26,7 +26,7 @@ need() { command -v "$1" >/dev/null 2>&1 || lack "$2" "$1 is not installed"; }
 # shellcheck source-path=SCRIPTDIR
 . "$top/tests/real/conda.sh"
 
-have_clang() { command -v clang++-14 >/dev/null 2>&1; }
+have_clang() { command -v clang++-14 >/dev/null 2>&1 && command -v clang-tidy-14 >/dev/null 2>&1; }
 fetch_clang() { sh "$top/examples/setup.sh" real && have_clang || lack clang 'apt does not install it'; }
 
 have_geth() { "$cache/bin/geth" version 2>/dev/null | grep -q "^Version: $geth_version"; }
@@ -280,6 +280,7 @@ members_of() {
     clusters)
       echo aws aws1 aws_provider cfssl consul cue docker nix nomad provider sops ssh terraform012 terraform012_providers tofu vault
       ;;
+    conformance) echo aws aws1 compose control_plane docker hardhat helm kwok nix nomad ssh terraform vault ;;
     containers) echo docker compose ;;
     deployments)
       echo age aws_provider cue docker nix nomad provider sops ssh terraform terraform012 terraform012_providers vault
@@ -288,6 +289,7 @@ members_of() {
     hosts) echo compose docker hardhat nginx ssh ;;
     infrastructure) echo terraform terraform15 tofu provider ;;
     kubernetes) echo control_plane kwok ;;
+    linters) echo clang lua_language_server ;;
     packages) echo debian docker ;;
     releases) echo control_plane kwok helm helm3 ;;
     secrets) echo age sops ;;
