@@ -9,6 +9,7 @@
 #include "engine/journal/failures.h"
 #include "engine/journal/given_up.h"
 #include "engine/journal/history.h"
+#include "engine/journal/moved_calls.h"
 
 namespace runbook {
 namespace {
@@ -220,6 +221,11 @@ class Fold {
   void operator()(event::ValueRecorded& recorded) {
     if (recorded.function != "secret") {  // that is of the run, wherever it is declared
       note_progress(state_, event_.step, Progress::recorded);
+    }
+    if (recorded.function == kMovedCall) {
+      if (!move_call(state_, begun_step(), recorded)) {
+        contradicts("the moved call never began");
+      }
     }
     const auto [entry, added] = state_.values.insert_or_assign(
         value_key(event_.step, recorded.function, recorded.key), std::move(recorded.value));

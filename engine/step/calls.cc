@@ -68,7 +68,9 @@ struct CallRunner {
   Task<Json> run_again();
   Task<Json> run_once();
   CallAction decide(const CallRequest& request) const;
+  bool is_said_to_be_new(const CallRequest& request) const;
   const CallState* find_former(const CallRequest& request) const;
+  CallAction take_moved(const CallRequest& request) const;
   Task<Json> act(Sequence call, std::vector<Json> intents);
   Json record_end(Sequence call, Json result) const;
   void record_failure(Sequence call, const Error& error) const;
@@ -94,6 +96,7 @@ Task<Json> CallRunner::run_once() {
   const CallRequest request = next_call_request(scope, spec);
   CallAction action = decide(request);
   if (const auto* claim = std::get_if<Claim>(&action)) {
+    session.moved_calls.note_replayed(*claim->call);
     co_return co_await recorded_result(session, scope, *claim->call);
   }
   if (auto* stuck = std::get_if<Stuck>(&action)) {
@@ -131,9 +134,12 @@ Task<Json> CallRunner::run_once() {
 CallAction CallRunner::decide(const CallRequest& request) const {
   const RunState& state = session.state();
   CallAction action = next_call_action(state, request, scope.attempt->claimed);
-  const CallState* former = std::holds_alternative<Act>(action) ? find_former(request) : nullptr;
-  if (former == nullptr) {
+  if (!std::holds_alternative<Act>(action) || is_said_to_be_new(request)) {
     return action;
+  }
+  const CallState* former = find_former(request);
+  if (former == nullptr) {
+    return take_moved(request);
   }
   if (!is_named(state.said_same, request.step)) {
     stop_at(request.step,
@@ -148,15 +154,40 @@ CallAction CallRunner::decide(const CallRequest& request) const {
   return next_call_action(state, request, scope.attempt->claimed);
 }
 
-/// Returns the equal call of a step that the recipe no longer asks for; null if there is none, or a
-/// person has said that this step is a new one.
-const CallState* CallRunner::find_former(const CallRequest& request) const {
+/// Returns whether the step's calls need not be compared with those of other steps.
+bool CallRunner::is_said_to_be_new(const CallRequest& request) const {
   const RunState& state = session.state();
   const StepState* step = state.find_step(request.step);
-  if (!session.settings.resumed || session.settings.accept_new || step == nullptr || step->is_new ||
-      is_named(state.said_new, request.step)) {
-    return nullptr;
+  return !session.settings.resumed || session.settings.accept_new || step == nullptr ||
+         step->is_new || is_named(state.said_new, request.step);
+}
+
+/// Stops the session if an edit may have moved the call here from another step. After --same, takes
+/// that call over; if it is still open, throws CutShort so that it is examined.
+CallAction CallRunner::take_moved(const CallRequest& request) const {
+  const RunState& state = session.state();
+  const CallState* moved = session.moved_calls.find(state, session.view, request);
+  if (moved == nullptr) {
+    return Act{};
   }
+  if (!is_named(state.said_same, request.step)) {
+    stop_at(request.step, looks_moved(request.step, *moved));
+  }
+  session.journal.append(event::ValueRecorded{.function = std::string(kMovedCall),
+                                              .key = std::to_string(moved->begun),
+                                              .value = request.occurrence},
+                         request.step, scope.attempt->number);
+  if (moved->end == CallState::End::open) {
+    throw CutShort(Error(
+        Code::cancelled,
+        fmt::format("{} was interrupted before it was moved to this step", moved->primitive)));
+  }
+  return Claim{moved};
+}
+
+/// Returns the equal call of a step that the recipe no longer asks for; null if there is none.
+const CallState* CallRunner::find_former(const CallRequest& request) const {
+  const RunState& state = session.state();
   if (!session.former_calls || session.former_calls->is_outdated(state)) {
     session.former_calls.emplace(state);
   }

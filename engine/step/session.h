@@ -18,6 +18,7 @@
 #include "engine/io/loop.h"
 #include "engine/journal/former_steps.h"
 #include "engine/journal/journal.h"
+#include "engine/journal/moved_calls.h"
 #include "engine/journal/next_action.h"
 #include "engine/step/first_action.h"
 #include "engine/step/item_names.h"
@@ -110,9 +111,10 @@ struct Session {
   SessionView view;
   FirstAction first_action;
   ReplayedSteps replayed;
-  std::map<std::string, StepUndo> undos;              ///< with collect_undos: by path
-  std::unordered_set<std::string> above_undos;        ///< paths under which there are steps to undo
-  std::optional<FormerCalls> former_calls;            ///< once a resumed session makes a call
+  std::map<std::string, StepUndo> undos;        ///< with collect_undos: by path
+  std::unordered_set<std::string> above_undos;  ///< paths under which there are steps to undo
+  std::optional<FormerCalls> former_calls;      ///< once a resumed session makes a call
+  MovedCalls moved_calls;
   std::optional<ItemNames> item_names;                ///< once there are items
   std::chrono::steady_clock::time_point last_turn{};  ///< when the loop last had its turn
 };

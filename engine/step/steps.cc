@@ -98,6 +98,12 @@ Task<AttemptEnd> AttemptRunner::run_once() {
   } else if (thrown) {
     ended = end_by(thrown, deadline && deadline->passed());
   } else {
+    for (const Sequence call : dropped_calls(session.state(), path, attempt.claimed)) {
+      session.journal.append(
+          event::ValueRecorded{
+              .function = std::string(kDroppedCall), .key = std::to_string(call), .value = true},
+          path, number);
+    }
     ended.value = record_result(session, path, number, std::move(result));
   }
   co_return ended;

@@ -180,6 +180,11 @@ std::vector<NextStep> steps_for_renamed(const RunState& state, const std::string
   const Json detail = detail_of(state);
   const std::string step = shell_word(text_in(detail, "step"));
   const std::string_view old = text_in(detail, "renamed_from");
+  if (detail.contains("moved_call")) {
+    return {{command_text("resume", {run}, "--same " + step),
+             fmt::format("the call was moved from \"{}\": does not repeat it", old)},
+            {command_text("resume", {run}, "--new " + step), "it is another call: makes it"}};
+  }
   return {{command_text("resume", {run}, "--same " + step),
            fmt::format("it is what \"{}\" was: keeps what that did", old)},
           {command_text("resume", {run}, "--new " + step), "it is another one: does it as well"}};

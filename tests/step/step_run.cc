@@ -26,7 +26,7 @@ void append_event(Store& store, Clock& clock, const std::string& step, std::uint
   append_directly(store, kRun, clock, {event});
 }
 
-void start(Journal& journal, bool resumed) {
+void start(Journal& journal, bool resumed, const Json& options) {
   if (!resumed) {
     event::RunCreated created;
     created.recipe = created.name = "test";
@@ -34,6 +34,7 @@ void start(Journal& journal, bool resumed) {
   }
   event::SessionStarted started;
   started.resumed = resumed;
+  started.options = options;
   journal.append(std::move(started));
 }
 
@@ -99,7 +100,7 @@ StepRun::End StepRun::session(const Recipe& recipe, SessionSettings settings) {
   session.before_first_action = before_first_action;
   session.notice = [this](const std::string& sentence) { notices.push_back(sentence); };
   current = &session;
-  start(journal, sessions_ > 0);
+  start(journal, sessions_ > 0, options);
   ++sessions_;
 
   End end;

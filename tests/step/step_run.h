@@ -83,6 +83,7 @@ class StepRun {
   Body fails_at_first();
 
   // Given to every session.
+  Json options;  ///< of session.started, such as {"same": ["pay"]}
   CallProbe probe_call;
   std::function<Task<void>()> before_first_action;
   std::function<Task<void>(const std::string& path, CancelPtr cancel)> ask;
