@@ -27,6 +27,7 @@ std = 'luajit'
 files['stdlib'] = { read_globals = { 'recipe_file', 'recipe_folder', 'target' } }
 files['stdlib/test'] = { read_globals = { 'bigint', 'each', 'now' } }
 files['modules'] = { read_globals = { 'bigint', 'outcome', 'target', 'uuid' } }
+files['modules/eth/eth.lua'] = { read_globals = { 'log' } }
 files['modules/*/examples'] = { std = 'recipe', ignore = { '211' } } -- what an example gets, its reader uses
 files['examples'] = { std = 'recipe' }
 files['recipes'] = { std = 'recipe' }

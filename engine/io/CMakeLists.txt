@@ -4,5 +4,6 @@ runbook_library(runbook_io
           watched_command.cc children_record.cc last_words.cc survivors.cc reaper.cc reaper_process.cc
           http.cc http_curl.cc http_headers.cc http_multi.cc http_sockets.cc http_transfer.cc http_url.cc jsonrpc.cc
           jsonrpc_methods.cc node_answer.cc tool_program.cc chain_genesis.cc first_process.cc http_text.cc last_lines.cc
+          chain_resets.cc
   LINK runbook_base dependency_boost)
 target_link_libraries(runbook_io PRIVATE dependency_curl ${CMAKE_DL_LIBS})

@@ -34,6 +34,7 @@ struct Target {
   std::string name;
   Ref read, verify;
   Scheduler::Push arguments;  ///< of read; for recipe{ target = } the parameters
+  Ref final_check{};          ///< like verify, but called before the run ends ok; may be empty
 };
 
 /// What the host's functions share in one session. Loop thread only. The recipe runner owns it, and

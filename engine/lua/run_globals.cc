@@ -97,7 +97,7 @@ int global_recipe(Globals& globals, lua_State* L) {
       });
 }
 
-// target(name, read, verify?)
+// target(name, read, verify?, final?)
 int global_target(Globals& globals, lua_State* L) {
   Target target;
   target.name = text_argument(L, 1, "target: the name");
@@ -106,6 +106,10 @@ int global_target(Globals& globals, lua_State* L) {
   if (!lua_isnoneornil(L, 3)) {
     require_function(L, 3, "target: verify");
     target.verify = globals.ref(L, 3);
+  }
+  if (!lua_isnoneornil(L, 4)) {
+    require_function(L, 4, "target: final");
+    target.final_check = globals.ref(L, 4);
   }
   return globals.scheduler.await(
       L, [&globals, target = std::move(target)](Scope& scope) -> Task<Scheduler::Push> {

@@ -44,6 +44,26 @@ Error target_error(const std::string& run, const std::string& name, const Json& 
   return error;
 }
 
+/// Calls a target's verify or final function with the recorded value and the finished once calls.
+Task<Json> call_check(Globals& globals, Ref function, Json recorded) {
+  Json calls = Json::array();
+  for (const CallState& call : globals.session.state().calls) {
+    if (call.end == CallState::End::ok && !call.forgotten) {
+      calls.push_back({{"step", call.step},
+                       {"primitive", call.primitive},
+                       {"arguments", call.arguments},
+                       {"intent", call.intents.back()},
+                       {"result", call.result.parse()}});
+    }
+  }
+  const Scheduler::Push arguments = [&](lua_State* L) {
+    push(L, recorded);
+    push(L, calls);
+    return 2;
+  };
+  co_return co_await globals.look(function, globals.session.root, arguments);
+}
+
 }  // namespace
 
 Task<void> declare_target(Globals& globals, Scope& scope, Target target) {
@@ -68,26 +88,25 @@ Task<void> check_target(Globals& globals, Target target) {
   const Json found = co_await globals.look(target.read, globals.session.root, target.arguments);
   Json same = found == recorded;
   if (target.verify) {
-    Json calls = Json::array();
-    for (const CallState& call : globals.session.state().calls) {
-      if (call.end == CallState::End::ok && !call.forgotten) {
-        calls.push_back({{"step", call.step},
-                         {"primitive", call.primitive},
-                         {"arguments", call.arguments},
-                         {"intent", call.intents.back()},
-                         {"result", call.result.parse()}});
-      }
-    }
-    const Scheduler::Push arguments = [&](lua_State* L) {
-      push(L, recorded);
-      push(L, calls);
-      return 2;
-    };
-    same = co_await globals.look(target.verify, globals.session.root, arguments);
+    same = co_await call_check(globals, target.verify, recorded);
   }
   if (same != true) {
     throw SessionStop(RunPhase::interrupted, target_error(globals.session.journal.run(),
                                                           target.name, recorded, found, same));
+  }
+}
+
+Task<void> check_target_finally(Globals& globals, Target target) {
+  Session& session = globals.session;
+  const Json recorded = session.vault.from_references(session.state().targets.at(target.name));
+  const Json found = co_await call_check(globals, target.final_check, recorded);
+  if (found.is_object() && found.contains("warning")) {
+    co_await session.journal.durable();  // the steps are shown first
+    session.notice(fmt::format("warning: {}: {}", target.name, value_text(found.at("warning"))));
+  } else if (found != true) {
+    const Json message = found == false || found.is_null() ? Json("its final check failed") : found;
+    throw SessionStop(RunPhase::interrupted, target_error(session.journal.run(), target.name,
+                                                          recorded, recorded, message));
   }
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <utility>
 
@@ -35,6 +36,11 @@ Task<void> check_targets_again(PreparedRun& run) {
       throw;
     }
   }
+}
+
+bool has_begun_finally(const RunState& state) {
+  return std::ranges::any_of(state.steps,
+                             [](const StepState& step) { return is_under(step.path, "finally"); });
 }
 
 constexpr Sequence kLongestRun = 5'000;
@@ -155,11 +161,8 @@ Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter) {
 // Once a `finally` began to tear down, nothing need be there. What is wrong outside is no failure
 // of the recipe.
 Task<void> look_before_done(PreparedRun& run) {
-  const bool has_begun_ending =
-      std::ranges::any_of(run.parts.journal.state().steps,
-                          [](const StepState& step) { return is_under(step.path, "finally"); });
   if (!run.opened.resumed || run.globals.targets.empty() || !run.parts.session.is_replaying() ||
-      has_begun_ending) {
+      has_begun_finally(run.parts.journal.state())) {
     co_return;
   }
   std::optional<Error> failure;  // a coroutine cannot wait inside a handler
@@ -171,6 +174,24 @@ Task<void> look_before_done(PreparedRun& run) {
   }
   if (failure) {
     throw SessionStop(RunPhase::failed, *failure);
+  }
+}
+
+Task<void> run_final_checks(PreparedRun& run) {
+  std::vector<lua::Target> targets;
+  std::ranges::copy_if(
+      run.globals.targets, std::back_inserter(targets),
+      [](const lua::Target& target) { return static_cast<bool>(target.final_check); });
+  if (targets.empty() || has_begun_finally(run.parts.journal.state())) {
+    co_return;
+  }
+  try {
+    for (const lua::Target& target : targets) {
+      co_await lua::check_target_finally(run.globals, target);
+    }
+  } catch (const Error& error) {
+    const bool is_open = error.code == Code::transaction_open;
+    throw SessionStop(is_open ? RunPhase::unknown : RunPhase::failed, error);
   }
 }
 

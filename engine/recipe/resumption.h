@@ -16,4 +16,8 @@ Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter);
 /// SessionStop if one of them is gone, or is another.
 Task<void> look_before_done(PreparedRun& run);
 
+/// Runs the final checks of the targets, unless a `finally` has begun. Called when the recipe has
+/// ended and no call is open. Throws SessionStop if the run must not end ok.
+Task<void> run_final_checks(PreparedRun& run);
+
 }  // namespace runbook

@@ -132,6 +132,7 @@ Task<void> RunningSession::run_recipe() {
     co_await run_->run_epilogue();
     co_await look_before_done(*run_);
     co_await settle_calls(parts_.session, OpenCalls::before_finally);
+    co_await run_final_checks(*run_);
   } catch (const Error& error) {
     result_.report = failed(error, parts_.journal.state());
   }

@@ -163,6 +163,7 @@ local function settled(call)
     genesis = intent.genesis,
     sender = intent.sender,
     nonce = intent.nonce,
+    resets = intent.resets,
     hash = result.hash,
     block = result.block,
     block_hash = result.block_hash,
@@ -170,16 +171,52 @@ local function settled(call)
   }
 end
 
+local handle_names = {}
+
+-- What verify looks at on a resume: all transactions but those of other handles, which may use a fork.
+local function resume_calls(name, ended)
+  local calls = {}
+  for _, call in ipairs(ended) do
+    local transaction = settled(call)
+    if transaction and (call.arguments.chain == name or not handle_names[call.arguments.chain]) then
+      calls[#calls + 1] = transaction
+    end
+  end
+  return calls
+end
+
+-- Before the run ends ok: are the transactions of this handle still on the chain?
+local function final_check(options, recorded, ended)
+  local calls = {}
+  for _, call in ipairs(ended) do
+    local transaction = settled(call)
+    if transaction and transaction.nonce and call.arguments.chain == options.chain then
+      calls[#calls + 1] = transaction
+    end
+  end
+  if #calls == 0 then
+    return true
+  end
+  local found = M.verify(over(options, { recorded = recorded, calls = calls, final = 'check' }))
+  if found == true or not found.waiting then
+    return found
+  end
+  log(found.message .. '; waiting until it is confirmed')
+  return M.verify(over(options, { recorded = recorded, calls = calls, final = 'wait' }))
+end
+
 --- The chain that a node serves, and who acts on it: a target of the run. Another chain or sender on
 --- resume is refused, and so is a chain on which what the run did is not there any more; another
---- node of the same chain is fine. Handles are told apart by their order, so make them outside steps.
---- Errors: RB1016 another chain · RB1209 another target
+--- node of the same chain is fine. Before the run ends ok, the handle's transactions are checked once
+--- more. Handles are told apart by their order, so make them outside steps.
+--- Errors: RB1012 a lost transaction is not confirmed again · RB1016 another chain · RB1209 another target
 --- @param options eth.ChainOptions
 --- @return eth.Chain
 function M.chain(options)
   local name
   name, options = handles.named('chain', options)
   options.chain = name
+  handle_names[name] = true
   local sends = options.key ~= nil or options.keystore ~= nil or options.account ~= nil
   local sender = options.sender
   if sends and sender == nil then
@@ -189,11 +226,9 @@ function M.chain(options)
   target(options.chain, function()
     return M.connect(options)
   end, function(recorded, ended)
-    local calls = {}
-    for _, call in ipairs(ended) do
-      calls[#calls + 1] = settled(call)
-    end
-    return M.verify(over(options, { recorded = recorded, calls = calls }))
+    return M.verify(over(options, { recorded = recorded, calls = resume_calls(name, ended) }))
+  end, function(recorded, ended)
+    return final_check(options, recorded, ended)
   end)
   return setmetatable({ name = options.chain, sender = sender, options = options }, Chain)
 end

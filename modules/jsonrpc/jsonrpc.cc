@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "engine/base/id.h"
+#include "engine/io/chain_resets.h"
 #include "engine/io/http_headers.h"
 #include "engine/io/jsonrpc_methods.h"
 #include "modules/declaration.h"
@@ -144,6 +145,14 @@ Task<Json> send_batch(HttpClient& http, const JsonRpcEndpoint& endpoint,
   co_return result;
 }
 
+/// Lets the eth module tell transactions that the run removed from those that the chain lost.
+/// evm_revert returns false for a snapshot that it does not know.
+void note_chain_reset(Call& call, const std::string& method, const Json& result) {
+  if (is_chain_reset(method) && result != false) {
+    record_chain_reset(call.host().run_folder, call.text("url"));
+  }
+}
+
 Task<Json> call_one(Call& call) {
   const JsonRpcEndpoint endpoint = read_endpoint(call);
   const JsonRpcCall request{call.text("method"), read_params(call.options())};
@@ -151,7 +160,9 @@ Task<Json> call_one(Call& call) {
   std::function<Task<Json>()> attempt = [&] {
     return send_call(call.host().http, endpoint, request, call.cancel());
   };
-  co_return co_await ask(call, retries, std::move(attempt));
+  Json result = co_await ask(call, retries, std::move(attempt));
+  note_chain_reset(call, request.method, result);
+  co_return result;
 }
 
 Task<Json> call_batch(Call& call) {
@@ -161,7 +172,11 @@ Task<Json> call_batch(Call& call) {
   std::function<Task<Json>()> attempt = [&] {
     return send_batch(call.host().http, endpoint, requests, call.cancel());
   };
-  co_return co_await ask(call, retries, std::move(attempt));
+  Json answers = co_await ask(call, retries, std::move(attempt));
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    note_chain_reset(call, requests[i].method, answers.at(i).value("result", Json(false)));
+  }
+  co_return answers;
 }
 
 Option url_option() {

@@ -610,6 +610,8 @@ G.recipe = host.recipe
 --- @param name string
 --- @param read fun(): any may only read
 --- @param verify? fun(recorded: any, ended_calls: table[]): boolean|string|table instead of comparing
+--- @param final? fun(recorded: any, ended_calls: table[]): boolean|string|table like verify, but called before the run
+--- ends ok, before `finally`; { warning = message } is shown and accepted
 G.target = host.target
 
 --- What a step's probe returns.

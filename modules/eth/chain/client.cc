@@ -26,6 +26,16 @@ constexpr std::chrono::milliseconds kBehindAtMost{60'000};
                      one_line(value.dump(-1, ' ', false, Json::error_handler_t::replace)), due));
 }
 
+std::string digest_of_path(std::string_view url) {
+  constexpr std::size_t kDigits = 8;
+  const std::size_t begin = url.find_first_of("/?", url.find("//") + 2);
+  std::string_view path = begin == std::string_view::npos ? "" : url.substr(begin);
+  if (path.ends_with('/')) {
+    path.remove_suffix(1);
+  }
+  return to_hex(sha256(path)).substr(0, kDigits);
+}
+
 /// What a gas costs, in wei. Fees that are made of such prices fit 256 bits.
 Bigint node_price(const Json& value) {
   return static_cast<std::int64_t>(node_number(value));
@@ -140,6 +150,7 @@ struct ChainClient::Impl {
        std::chrono::milliseconds patience)
       : loop(the_loop),
         shown(parse_origin(endpoint.url).shown()),
+        path_digest(digest_of_path(endpoint.url)),
         requests(std::make_shared<NodeRequests>(the_loop, http, endpoint, patience)),
         transactions(std::make_shared<NodeRequests>(the_loop, http, std::move(endpoint), patience,
                                                     NodeRequests::Order::kept)) {}
@@ -150,6 +161,7 @@ struct ChainClient::Impl {
 
   Loop& loop;
   const std::string shown;
+  const std::string path_digest;
   const std::shared_ptr<NodeRequests> requests;
   const std::shared_ptr<NodeRequests> transactions;  ///< on their way to the node
   std::optional<ChainIdentity> identity;
@@ -308,6 +320,10 @@ Task<void> ChainClient::tick(std::chrono::milliseconds interval, CancelPtr cance
 
 std::string ChainClient::shown_url() const {
   return impl_->shown;
+}
+
+std::string ChainClient::path_digest() const {
+  return impl_->path_digest;
 }
 
 }  // namespace runbook::eth

@@ -90,6 +90,9 @@ class ChainClient {
   Task<void> tick(std::chrono::milliseconds interval, CancelPtr cancel);
   /// Returns "http://127.0.0.1:8545/…", the URL without its path and credentials, for messages.
   std::string shown_url() const;
+  /// Returns 8 hex digits that distinguish URLs with the same shown_url(): the start of a hash of
+  /// the path and query, which may contain an API key.
+  std::string path_digest() const;
 
  private:
   struct Impl;

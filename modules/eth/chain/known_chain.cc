@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "engine/io/chain_resets.h"
 #include "engine/io/http_headers.h"
 #include "modules/eth/values/quantity.h"
 
@@ -21,17 +22,20 @@ void refuse_chain(const std::string& where, const std::string& found, const std:
   refuse(Code::chain_mismatch, fmt::format("{} serves {}, not {}", where, found, wanted));
 }
 
-/// Returns the session's client for the `url`, `headers` and timeouts of the call.
-ChainClient& client_of(Call& call) {
+/// Returns the session's client for the `url`, `headers` and timeouts of the call. A client waits
+/// for the highest block that it has seen, so a new one is used after a reset and for each
+/// `purpose`.
+ChainClient& client_of(Call& call, std::string_view purpose = {}) {
   ChainClients& clients = call.host().of_session<ChainClients>();
   JsonRpcEndpoint endpoint;
   endpoint.url = call.text("url");
   endpoint.headers = read_http_headers(call.options());
   endpoint.timeout = call.duration_or("request_timeout", kRequestTimeout);
   const std::chrono::milliseconds patience = call.duration_or("patience", kPatience);
-  const std::string key =
-      Json{endpoint.url, endpoint.headers, endpoint.timeout.count(), patience.count()}.dump(
-          -1, ' ', false, Json::error_handler_t::replace);
+  const std::uint64_t resets = count_chain_resets(call.host().run_folder, endpoint.url);
+  const std::string key = Json{endpoint.url,     endpoint.headers, endpoint.timeout.count(),
+                               patience.count(), resets,           purpose}
+                              .dump(-1, ' ', false, Json::error_handler_t::replace);
   std::unique_ptr<ChainClient>& client = clients.by_endpoint[key];
   if (client == nullptr) {
     client = std::make_unique<ChainClient>(call.host().loop, call.host().http, std::move(endpoint),
@@ -51,6 +55,13 @@ Task<KnownChain> chain_of(Call& call) {
                  fmt::format("chain {}", *wanted));
   }
   call.host().of_session<ChainClients>().by_chain[identity] = &client;
+  KnownChain known{client, std::move(identity)};
+  co_return known;
+}
+
+Task<KnownChain> chain_for_final_check(Call& call) {
+  ChainClient& client = client_of(call, "final check");
+  ChainIdentity identity = co_await client.identity(call.cancel());
   KnownChain known{client, std::move(identity)};
   co_return known;
 }

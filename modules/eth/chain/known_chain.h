@@ -17,8 +17,11 @@ struct KnownChain {
 /// Throws Error(Code::chain_mismatch) if the call's `chain_id` is another, and Error if the node
 /// does not say its chain.
 Task<KnownChain> chain_of(Call& call);
-/// Returns that client, which is never null, and asks which chain it serves only if the call has a
-/// `chain_id`. Throws likewise.
+/// Does the same with a client that remembers nothing of the session: the chain may have become
+/// shorter or been replaced, and a node that was stopped is given up on within seconds.
+Task<KnownChain> chain_for_final_check(Call& call);
+/// Returns the session's client, which is never null, and asks which chain it serves only if the
+/// call has a `chain_id`. Throws likewise.
 Task<ChainClient*> checked_client(Call& call);
 /// Returns the identity of a recorded call, with a client for that chain: one that this session has
 /// used for it, or that of the call's `url`. Throws as chain_of(), and Error(Code::chain_mismatch)

@@ -67,13 +67,17 @@ class AccountNonces {
   const SignedTransactions* paid_with(std::uint64_t nonce, const std::string& hash) const;
   /// Returns what the account `to`, 20 bytes, receives by nonces from `count` on.
   IncomingEther incoming(const std::string& to, std::uint64_t count) const;
+  /// Throws as wait_until_node_knows() if incoming() would count a transaction to `to` that may
+  /// have been signed for a fork.
+  Task<void> check_incoming(std::string to);
   /// Returns whether this run's transaction is in this state. REQUIRES: it is signed.
   bool has(SignedTransactions::State state, const TransactionIntent& intent) const;
 
   /// Sends, the lowest nonce first, what is open, paid or empty and no call of this session sees
   /// to, of nonces lower than `below`: nodes forget transactions, and a reorganisation takes
   /// finished payments away. Throws Error(Code::sender_busy) if the node refuses an open one of
-  /// another run.
+  /// another run, or does not know an open one that was signed for another URL, which is never
+  /// sent.
   Task<void> send_again(SenderQueue& queue, std::uint64_t below);
 
   /// Keeps these bytes from being sent again: another transaction has used up their nonce.
@@ -97,6 +101,8 @@ class AccountNonces {
 
   /// Reads from the store what calls that have ended had signed, for nonces from `from` on.
   Task<void> read_kept(std::uint64_t from);
+  /// Removes the entries that were signed for another URL and do not matter for this one.
+  void drop_other_urls();
   /// Returns whether this chain has the account's last payment below latest_. A fork made for a
   /// rehearsal, and a chain made anew, have the identity of the other.
   Task<bool> has_older_payment();

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/io/chain_resets.h"
+
 namespace runbook::eth {
 
 namespace {
@@ -159,8 +161,11 @@ void SenderQueue::wake() {
 
 std::shared_ptr<SenderQueue> queue_of(Call& call, const std::string& sender) {
   SenderQueues& queues = call.host().of_session<SenderQueues>();
-  std::shared_ptr<SenderQueue>& queue = queues.by_sender[call.text_or("chain", "chain") + "\n" +
-                                                         call.text_or("url", "") + "\n" + sender];
+  const std::string url = call.text_or("url", "");
+  const std::uint64_t resets = count_chain_resets(call.host().run_folder, url);  // frees nonces
+  std::shared_ptr<SenderQueue>& queue =
+      queues.by_sender[call.text_or("chain", "chain") + "\n" + url + "\n" + std::to_string(resets) +
+                       "\n" + sender];
   if (queue == nullptr) {
     queue = std::make_shared<SenderQueue>(call.host().loop);
   }

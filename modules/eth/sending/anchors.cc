@@ -14,8 +14,6 @@ namespace {
 
 constexpr std::chrono::milliseconds kWaitsForNode{60'000};
 constexpr std::chrono::milliseconds kLooksAgain{200};
-/// Blocks that a reorganisation takes at most; a chain that was made anew lacks more.
-constexpr std::uint64_t kMostLost = 128;
 
 std::string text_under(const Json& call, const char* key) {
   const Json text = call.value(key, Json());
@@ -58,12 +56,79 @@ bool all_true(const std::vector<Json>& answers) {
   return std::ranges::all_of(answers, [](const Json& answer) { return answer == true; });
 }
 
-/// One look at all that the run did.
-struct Missing {
-  std::vector<SettledCall> calls;  ///< without their effect, in the order of the run
-  std::uint64_t head = 0;
-  std::uint64_t newest_there = 0;  ///< the highest block of those that are there
-};
+/// Returns the receipt of any version of the transaction, or null: one with another fee may have
+/// been mined. Waits for a node that has not reached the block where the nonce was used.
+Task<Json> any_receipt(Call& call, ChainClient& client, TransactionIntent intent) {
+  const std::uint64_t used_up_by = client.seen_head();
+  const auto deadline =
+      call.host().loop.clock().steady() + call.duration_or("patience", kWaitsForNode);
+  std::vector<JsonRpcCall> calls = {{"eth_getBlockByNumber", Json::array({"latest", false})}};
+  for (const Alternative& alternative : intent.alternatives) {
+    calls.push_back({"eth_getTransactionReceipt", Json::array({alternative.hash})});
+  }
+  for (;;) {
+    const std::vector<JsonRpcAnswer> answers = co_await client.ask_all(calls, call.cancel());
+    const JsonRpcAnswer& head = answers.front();
+    const auto found =
+        std::find_if(answers.begin() + 1, answers.end(),
+                     [](const JsonRpcAnswer& answer) { return answer.result.is_object(); });
+    if (found != answers.end()) {
+      co_return found->result;
+    }
+    const bool all_know = std::ranges::all_of(
+        answers, [](const JsonRpcAnswer& answer) { return answer.error.is_null(); });
+    if (all_know && head.result.is_object() && client.take_head(head.result).number >= used_up_by) {
+      co_return Json();
+    }
+    if (call.host().loop.clock().steady() > deadline) {
+      client.throw_behind(used_up_by);
+    }
+    co_await client.tick(kLooksAgain, call.cancel());
+  }
+}
+
+/// Adds one missing transaction to `recovery`. `nonces` are those of its sender.
+Task<void> classify(Call& call, ChainClient& client, AccountNonces& nonces, GoneCall missing,
+                    Recovery& recovery) {
+  const SettledCall& one = missing.call;
+  const SignedTransactions* known = nonces.paid_with(*one.nonce, one.hash);
+  if (known != nullptr && *one.nonce >= nonces.latest()) {
+    recovery.sent_again.push_back(one);
+    co_return;
+  }
+  if (known != nullptr) {
+    const Json receipt = co_await any_receipt(call, client, known->intent);
+    missing.has_reverted = receipt.is_object() && receipt.value("status", Json()) == "0x0";
+    if (receipt.is_object() && !missing.has_reverted) {
+      co_return;
+    }
+    co_await nonces.forget(*known);
+  }
+  if (!recovery.gone) {
+    recovery.gone = missing;
+  }
+  if (std::ranges::count(recovery.gone->replaced, one.step) == 0) {
+    recovery.gone->replaced.push_back(one.step);
+  }
+}
+
+}  // namespace
+
+Task<bool> are_anchored(Call& call, ChainClient& client, std::vector<SettledCall> calls) {
+  std::vector<ChainRead> anchors;
+  std::set<std::string> blocks;  // that one is there says nothing of those before it
+  for (const SettledCall& one : calls) {
+    if (blocks.insert(one.block_hash).second) {
+      anchors.push_back(is_block(one));
+    }
+    if (!one.address.empty()) {
+      anchors.push_back(has_code(one));
+    }
+  }
+  const std::vector<Json> anchored =
+      co_await ask_all(call.host().loop, client, std::move(anchors), call.cancel());
+  co_return all_true(anchored);
+}
 
 Task<Missing> missing_now(Call& call, ChainClient& client, std::vector<SettledCall> calls) {
   std::vector<ChainRead> reads;
@@ -91,81 +156,40 @@ Task<Missing> missing_now(Call& call, ChainClient& client, std::vector<SettledCa
   co_return missing;
 }
 
-/// Whether one of the bytes that were signed for it is on the chain: a node may have mined those
-/// with another fee. One that is behind the block where their nonce was used up cannot say.
-Task<bool> is_mined(Call& call, ChainClient& client, TransactionIntent intent) {
-  const std::uint64_t used_up_by = client.seen_head();
-  const auto deadline =
-      call.host().loop.clock().steady() + call.duration_or("patience", kWaitsForNode);
-  std::vector<JsonRpcCall> calls = {{"eth_getBlockByNumber", Json::array({"latest", false})}};
-  for (const Alternative& alternative : intent.alternatives) {
-    calls.push_back({"eth_getTransactionReceipt", Json::array({alternative.hash})});
-  }
-  for (;;) {
-    const std::vector<JsonRpcAnswer> answers = co_await client.ask_all(calls, call.cancel());
-    const JsonRpcAnswer& head = answers.front();
-    if (std::any_of(answers.begin() + 1, answers.end(),
-                    [](const JsonRpcAnswer& answer) { return answer.result.is_object(); })) {
-      co_return true;
-    }
-    const bool all_know = std::ranges::all_of(
-        answers, [](const JsonRpcAnswer& answer) { return answer.error.is_null(); });
-    if (all_know && head.result.is_object() && client.take_head(head.result).number >= used_up_by) {
-      co_return false;
-    }
-    if (call.host().loop.clock().steady() > deadline) {
-      client.throw_behind(used_up_by);
-    }
-    co_await client.tick(kLooksAgain, call.cancel());
-  }
-}
-
-/// Sends again what has a free nonce; returns those that can never come back.
-Task<std::optional<GoneCall>> first_replaced(Call& call, KnownChain chain, Missing missing) {
-  std::map<std::string, std::uint64_t> lowest;  // by sender
+Task<Recovery> recover(Call& call, KnownChain chain, Missing missing) {
+  Recovery recovery;
+  std::map<std::string, std::set<std::uint64_t>> nonces_by_sender;
   for (const SettledCall& one : missing.calls) {
     if (!one.nonce) {
-      co_return GoneCall{one, missing.head, {}};
+      recovery.gone = GoneCall{one, missing.head, {}};
+      co_return recovery;
     }
-    const auto known = lowest.try_emplace(one.sender, *one.nonce).first;
-    known->second = std::min(known->second, *one.nonce);
+    nonces_by_sender[one.sender].insert(*one.nonce);
   }
-  std::optional<GoneCall> gone;
-  for (const auto& [sender, nonce] : lowest) {
+  for (const auto& [sender, lost] : nonces_by_sender) {
     AccountNonces nonces(call, chain, sender, std::nullopt);
-    co_await nonces.read(nonce);
+    co_await nonces.read(*lost.begin());
     for (const SettledCall& one : missing.calls) {
-      if (one.sender != sender) {
-        continue;
-      }
-      const SignedTransactions* known = nonces.paid_with(*one.nonce, one.hash);
-      if (known != nullptr &&
-          (*one.nonce >= nonces.latest() || co_await is_mined(call, chain.client, known->intent))) {
-        continue;
-      }
-      if (known != nullptr) {
-        co_await nonces.forget(*known);
-      }
-      gone = gone.value_or(GoneCall{one, missing.head, {}});
-      if (std::ranges::count(gone->replaced, one.step) == 0) {
-        gone->replaced.push_back(one.step);
+      if (one.sender == sender) {
+        GoneCall candidate{one, missing.head, {}};
+        co_await classify(call, chain.client, nonces, std::move(candidate), recovery);
       }
     }
     const std::shared_ptr<SenderQueue> queue = queue_of(call, sender);
-    co_await nonces.send_again(*queue, std::numeric_limits<std::uint64_t>::max());
+    co_await nonces.send_again(*queue, *lost.rbegin() + 1);
   }
-  co_return gone;
+  co_return recovery;
 }
 
-}  // namespace
-
-std::vector<SettledCall> settled_calls(const Json& calls, const ChainIdentity& chain) {
+std::vector<SettledCall> settled_calls(const Json& calls, const ChainIdentity& chain,
+                                       std::uint64_t resets) {
   std::vector<SettledCall> settled;
   for (const Json& call : calls) {
     const std::optional<std::uint64_t> block = count_option(call, "block");
     const ChainIdentity its_chain{.chain_id = count_option(call, "chain_id").value_or(0),
                                   .genesis = text_under(call, "genesis")};
-    if (block && may_be_same(its_chain, chain)) {
+    if (block && may_be_same(its_chain, chain) &&
+        count_option(call, "resets").value_or(0) >= resets) {
       settled.push_back({.step = text_under(call, "step"),
                          .hash = text_under(call, "hash"),
                          .block = *block,
@@ -188,19 +212,8 @@ Task<std::optional<GoneCall>> first_gone(Call& call, KnownChain chain,
     co_return std::nullopt;
   }
   Loop& loop = call.host().loop;
-  std::vector<ChainRead> anchors;
-  std::set<std::string> blocks;  // that one is there says nothing of those before it
-  for (const SettledCall& one : calls) {
-    if (blocks.insert(one.block_hash).second) {
-      anchors.push_back(is_block(one));
-    }
-    if (!one.address.empty()) {
-      anchors.push_back(has_code(one));
-    }
-  }
-  const std::vector<Json> anchored =
-      co_await ask_all(loop, chain.client, std::move(anchors), call.cancel());
-  if (all_true(anchored)) {
+  const bool is_anchored = co_await are_anchored(call, chain.client, calls);
+  if (is_anchored) {
     co_return std::nullopt;
   }
   Missing missing = co_await missing_now(call, chain.client, calls);
@@ -214,11 +227,13 @@ Task<std::optional<GoneCall>> first_gone(Call& call, KnownChain chain,
     co_return std::nullopt;
   }
   const bool is_behind = missing.head < newest_of(calls).block;
-  const std::uint64_t lost = newest_of(calls).block - missing.newest_there;
+  const std::uint64_t oldest = std::ranges::min(missing.calls, {}, &SettledCall::block).block;
+  const std::uint64_t lost = newest_of(calls).block - std::max(oldest, missing.newest_there);
   if (is_behind || lost > kMostLost) {
     co_return GoneCall{missing.calls.front(), missing.head, {}};
   }
-  std::optional<GoneCall> gone = co_await first_replaced(call, chain, missing);
+  const Recovery recovery = co_await recover(call, chain, missing);
+  const std::optional<GoneCall>& gone = recovery.gone;
   const auto is_created = [](const SettledCall& one) { return !one.address.empty(); };
   while (!gone && std::ranges::any_of(missing.calls, is_created) &&
          loop.clock().steady() < deadline) {  // what follows may call it

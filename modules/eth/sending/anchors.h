@@ -24,14 +24,41 @@ struct GoneCall {
   /// Steps whose nonces were used up by others, first that of `call`; all other steps are still
   /// there. Empty if the call is gone in another way.
   std::vector<std::string> replaced;
+  bool has_reverted = false;  ///< it was mined again, and reverted this time
 };
+
+/// The result of looking up all transactions of the run once.
+struct Missing {
+  std::vector<SettledCall> calls;  ///< without their effect, in the order of the run
+  std::uint64_t head = 0;
+  std::uint64_t newest_there = 0;  ///< the highest block of those that are there
+};
+
+/// What became of the missing transactions. Those in neither member were mined with another fee.
+struct Recovery {
+  std::vector<SettledCall> sent_again;
+  std::optional<GoneCall> gone;
+};
+
+/// The most blocks that a reorganisation removes. A chain that lacks more was reset.
+constexpr std::uint64_t kMostLost = 128;
 
 /// Returns those of `calls`, in their order, that were in a block of this chain. Does not ask the
 /// node. `calls` is a list of { step, chain_id, genesis, hash, block, block_hash, address, sender,
-/// nonce }. Throws as count_option() and address_option().
-std::vector<SettledCall> settled_calls(const Json& calls, const ChainIdentity& chain);
+/// nonce, resets }. Leaves out those from before the last of the run's `resets` of the chain.
+/// Throws as count_option() and address_option().
+std::vector<SettledCall> settled_calls(const Json& calls, const ChainIdentity& chain,
+                                       std::uint64_t resets = 0);
 /// Returns the call in the highest block, which is one of `calls`. REQUIRES: not empty.
 const SettledCall& newest_of(const std::vector<SettledCall>& calls);
+
+/// Returns whether the blocks of all calls are still on the chain, and their contracts have code.
+Task<bool> are_anchored(Call& call, ChainClient& client, std::vector<SettledCall> calls);
+/// Looks up the receipts of the calls, and the code of the contracts that they created.
+Task<Missing> missing_now(Call& call, ChainClient& client, std::vector<SettledCall> calls);
+/// Sends the missing transactions again whose nonces are free. Throws as
+/// AccountNonces::send_again().
+Task<Recovery> recover(Call& call, KnownChain chain, Missing missing);
 
 /// Returns a call whose effect is gone for good, or nullopt. Sends again what a reorganisation took
 /// away, if its nonce is free. Waits for a node that is behind, as long as the option `patience`

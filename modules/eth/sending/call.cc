@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "modules/eth/nonces/account_nonces.h"
+#include "modules/eth/nonces/other_urls.h"
 #include "modules/eth/nonces/take_nonce.h"
 #include "modules/eth/sending/gas.h"
 #include "modules/eth/sending/replaced_payments.h"
@@ -171,7 +172,7 @@ Task<Intent> prepare_transaction(Call& call, KnownChain chain, SenderQueue::Tick
   intent.to = request.to;
   intent.value = request.value;
   intent.data = request.data;
-  intent.node = chain.client.shown_url();
+  bind_to_url(call, chain.client, intent);
   intent.own = call.own_bytes();
   std::optional<TransactionIntent> made = co_await take_replaced(call, chain, intent);
   if (!made) {

@@ -1,9 +1,10 @@
 // sender_of, connect, verify: what a handle is made of, declared and called.
 #include <fmt/format.h>
 
+#include "engine/io/chain_resets.h"
 #include "modules/declaration.h"
 #include "modules/eth/chain/options.h"
-#include "modules/eth/sending/anchors.h"
+#include "modules/eth/sending/final_check.h"
 #include "modules/eth/sending/options.h"
 #include "modules/eth/transactions/account.h"
 #include "modules/eth/values/address.h"
@@ -33,10 +34,14 @@ Task<Json> connect(Call& call) {
   co_return found;
 }
 
+ChainIdentity recorded_chain(const Json& recorded) {
+  return {.chain_id = count_option(recorded, "chain_id").value_or(0),
+          .genesis = recorded.value("genesis", "")};
+}
+
 /// Empty if the run began with the same.
 std::string difference(const Json& recorded, const ChainIdentity& chain, const Json& sender) {
-  const ChainIdentity begun{.chain_id = count_option(recorded, "chain_id").value_or(0),
-                            .genesis = recorded.value("genesis", "")};
+  const ChainIdentity begun = recorded_chain(recorded);
   if (!may_be_same(begun, chain)) {
     return fmt::format("the run began on {}, and the node serves {}", chain_text(begun),
                        chain_text(chain));
@@ -56,32 +61,59 @@ std::string gone_text(const GoneCall& found) {
   const SettledCall& gone = found.call;
   const std::string what = gone.address.empty() ? fmt::format("transaction {}", gone.hash)
                                                 : fmt::format("the contract at {}", gone.address);
-  const std::string where =
-      !found.replaced.empty() ? fmt::format("another one has used up its nonce, {}", *gone.nonce)
-      : found.head < gone.block
-          ? fmt::format("the node's newest block is {}, and it was in block {}", found.head,
-                        gone.block)
-          : fmt::format("it was in block {}", gone.block);
+  std::string where = fmt::format("it was in block {}", gone.block);
+  if (found.has_reverted) {
+    where = "it was mined again after a reorganisation, and reverted";
+  } else if (!found.replaced.empty()) {
+    where = fmt::format("another one has used up its nonce, {}", *gone.nonce);
+  } else if (found.head < gone.block) {
+    where = fmt::format("the node's newest block is {}, and {}", found.head, where);
+  }
   return fmt::format("{} of step \"{}\" is not on the chain any more: {}", what, gone.step, where);
 }
 
+Json gone_result(const GoneCall& gone) {
+  Json result{{"message", gone_text(gone)}, {"step", gone.call.step}};
+  if (!gone.replaced.empty()) {
+    result["again"] = gone.replaced;
+  }
+  return result;
+}
+
+Task<Json> verify_finally(Call& call) {
+  ChainIdentity recorded = recorded_chain(call.options().at("recorded"));
+  const bool wait = call.text("final") == "wait";
+  const FinalCheck found = co_await check_finally(call, std::move(recorded), wait);
+  if (found.gone) {
+    co_return gone_result(*found.gone);
+  }
+  if (!found.waiting.empty()) {
+    co_return Json{{"message", found.waiting}, {"waiting", true}};
+  }
+  if (!found.warning.empty()) {
+    co_return Json{{"warning", "the run's transactions could not be checked: " + found.warning}};
+  }
+  co_return true;
+}
+
 Task<Json> verify(Call& call) {
+  if (call.has("final")) {
+    co_return co_await verify_finally(call);
+  }
   const KnownChain known = co_await chain_of(call);
   const Json sender = has_sender(call) ? Json(checksum_address(sender_of(call))) : Json();
   const std::string changed = difference(call.options().at("recorded"), known.identity, sender);
   if (!changed.empty()) {
     co_return Json{{"message", changed}};
   }
-  const std::vector<SettledCall> calls = settled_calls(call.options().at("calls"), known.identity);
+  const std::vector<SettledCall> calls =
+      settled_calls(call.options().at("calls"), known.identity,
+                    count_chain_resets(call.host().run_folder, call.text("url")));
   const std::optional<GoneCall> gone = co_await first_gone(call, known, calls);
   if (!gone) {
     co_return true;
   }
-  Json said{{"message", gone_text(*gone)}, {"step", gone->call.step}};
-  if (!gone->replaced.empty()) {
-    said["again"] = gone->replaced;
-  }
-  co_return said;
+  co_return gone_result(*gone);
 }
 
 Function sender_of_declared() {
@@ -126,12 +158,19 @@ Function verify_declared() {
                      {{"recorded", Type::table, Required::yes, "what connect returned"},
                       with_fallback({"calls", Type::list, Required::no,
                                      "list of { step, chain_id, genesis, hash, block, block_hash, "
-                                     "address, sender, nonce }: the run's transactions"},
-                                    Json::array())}),
+                                     "address, sender, nonce, resets }: the run's transactions"},
+                                    Json::array()),
+                      {"final",
+                       Type::string,
+                       Required::no,
+                       "the check at the end of a run: \"check\" returns { waiting = true } if it "
+                       "sent a transaction again, and { warning } if the node is unreachable; "
+                       "\"wait\" waits for such transactions",
+                       {"check", "wait"}}}),
           .returns = {"any",
                       "true, or { message, step, again }: step is the first whose effect is gone, "
                       "again lists those that must be done again"},
-          .errors = chain_errors({Code::key_invalid, Code::option_invalid}),
+          .errors = chain_errors({Code::key_invalid, Code::option_invalid, Code::transaction_open}),
           .tagged = true,
           .run = verify};
 }

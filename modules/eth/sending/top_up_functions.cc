@@ -60,6 +60,7 @@ Task<Funds> read_funds(Call& call, KnownChain chain, std::string to) {
   for (const std::string& sender : senders) {
     signed_by.push_back(std::make_unique<AccountNonces>(call, chain, sender, std::nullopt));
     co_await signed_by.back()->read();
+    co_await signed_by.back()->check_incoming(to);
     calls.push_back({"eth_getTransactionCount", Json::array({"0x" + to_hex(sender), "latest"})});
   }
   const std::vector<Json> found =

@@ -74,6 +74,15 @@ Json intent_json(const TransactionIntent& intent) {
   if (!intent.node.empty()) {
     json["node"] = intent.node;
   }
+  if (!intent.path.empty()) {
+    json["path"] = intent.path;
+  }
+  if (!intent.handle.empty()) {
+    json["handle"] = intent.handle;
+  }
+  if (intent.resets != 0) {
+    json["resets"] = intent.resets;
+  }
   if (!intent.own.empty()) {
     json["own"] = hex_text(intent.own);
   }
@@ -102,6 +111,9 @@ TransactionIntent read_intent(const Json& json) {
   intent.head = json.at("head").get<std::uint64_t>();
   intent.reason = json.value("reason", "");
   intent.node = json.value("node", "");
+  intent.path = json.value("path", "");
+  intent.handle = json.value("handle", "");
+  intent.resets = json.value("resets", std::uint64_t{0});
   intent.own = from_hex(json.value("own", ""));
   for (const Json& alternative : json.at("alternatives")) {
     intent.alternatives.push_back(read_alternative(alternative));

@@ -27,8 +27,11 @@ struct TransactionIntent {
   std::uint64_t head = 0;                 ///< number of the newest block when it was made
   std::vector<Alternative> alternatives;  ///< newest last; never empty once it is signed
   std::string reason;                     ///< why it was signed anew; mostly empty
-  std::string node;  ///< through which it was sent: "http://127.0.0.1:8545/…"
-  std::string own;   ///< Call::own_bytes(), so that no other call signs the same
+  std::string node;          ///< through which it was sent: "http://127.0.0.1:8545/…"
+  std::string path;          ///< ChainClient::path_digest() of that URL; empty in older stores
+  std::string handle;        ///< name of the eth.chain that made it; empty without one
+  std::uint64_t resets = 0;  ///< count_chain_resets() of the node when it was signed
+  std::string own;           ///< Call::own_bytes(), so that no other call signs the same
   /// Only in older stores: transfers of nothing that take lower nonces, which nobody else had.
   std::vector<TransactionIntent> fillers;
 
@@ -37,7 +40,8 @@ struct TransactionIntent {
 };
 
 /// Returns { chain_id, genesis, sender, nonce, to, value, data, gas, head, alternatives, text },
-/// and of { node, own, reason, fillers } what is not empty. REQUIRES: it is signed.
+/// and of { node, path, handle, resets, own, reason, fillers } those that are set. REQUIRES: it is
+/// signed.
 Json intent_json(const TransactionIntent& intent);
 /// Returns the intent that intent_json() has written. Throws Error(Code::jsonrpc_invalid) if there
 /// are no alternatives in it: then it is that of another kind of call.

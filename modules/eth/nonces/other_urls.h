@@ -1,0 +1,25 @@
+#pragma once
+// A fork has the chain id and genesis block of the chain that it was forked from, and transactions
+// signed for one are valid on the other. So a stored transaction is only sent to its own URL.
+
+#include "engine/lua/module.h"
+#include "modules/eth/transactions/intent.h"
+
+namespace runbook::eth {
+
+struct SignedTransactions;
+
+/// Records in the intent which URL and which handle it is signed for.
+void bind_to_url(Call& call, const ChainClient& client, TransactionIntent& intent);
+
+/// Returns whether the stored transaction must not be sent through `client`: it was signed for a
+/// different URL, by another run or another handle of this run. A handle's own transactions follow
+/// it when the run is resumed with a different URL.
+bool is_for_other_url(Call& call, const ChainClient& client, const SignedTransactions& stored);
+
+/// Waits a few seconds for the node to learn of an open transaction that was signed for another
+/// URL, as it does if both URLs serve the same chain. Also returns if its call ends or its nonce is
+/// used. Otherwise throws Error(Code::sender_busy), which names the run and how to end it.
+Task<void> wait_until_node_knows(Call& call, ChainClient& client, SignedTransactions open);
+
+}  // namespace runbook::eth

@@ -1,0 +1,118 @@
+#include "modules/eth/sending/final_check.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/io/chain_resets.h"
+
+namespace runbook::eth {
+
+namespace {
+
+constexpr std::chrono::milliseconds kReturnTimeout{std::chrono::minutes(10)};
+constexpr std::chrono::milliseconds kReturnPoll{500};
+
+std::string waiting_text(const std::vector<SettledCall>& sent_again) {
+  const SettledCall& first = sent_again.front();
+  const std::string more =
+      sent_again.size() == 1 ? "" : fmt::format(" (and {} more)", sent_again.size() - 1);
+  return fmt::format(
+      "transaction {} of step \"{}\"{} is not on the chain any more and was sent again", first.hash,
+      first.step, more);
+}
+
+std::vector<SettledCall> calls_to_check(Call& call, const ChainIdentity& chain) {
+  return settled_calls(call.options().at("calls"), chain,
+                       count_chain_resets(call.host().run_folder, call.text("url")));
+}
+
+Task<FinalCheck> resend_missing(Call& call, KnownChain chain, Missing missing) {
+  const Recovery recovery = co_await recover(call, chain, std::move(missing));
+  FinalCheck found{.gone = recovery.gone, .waiting = {}, .warning = {}};
+  if (!recovery.sent_again.empty()) {
+    found.waiting = waiting_text(recovery.sent_again);
+  }
+  co_return found;
+}
+
+/// Sets `problem` as soon as a transaction is known to be missing.
+Task<FinalCheck> check_once(Call& call, ChainIdentity recorded, std::string& problem) {
+  KnownChain chain = co_await chain_for_final_check(call);
+  FinalCheck found;
+  if (!may_be_same(chain.identity, recorded)) {
+    found.warning = fmt::format("the node now serves {}", chain_text(chain.identity));
+    co_return found;
+  }
+  chain.identity = recorded;  // the store files the transactions under it
+  const std::vector<SettledCall> calls = calls_to_check(call, recorded);
+  const bool is_anchored = co_await are_anchored(call, chain.client, calls);
+  if (is_anchored) {
+    co_return found;
+  }
+  Missing missing = co_await missing_now(call, chain.client, calls);
+  if (missing.calls.empty()) {
+    co_return found;
+  }
+  if (missing.head + kMostLost < newest_of(calls).block) {
+    found.warning = fmt::format("the node is at block {}, and the last of them was in block {}",
+                                missing.head, newest_of(calls).block);
+    co_return found;
+  }
+  problem = fmt::format("transaction {} of step \"{}\" was not found on the chain",
+                        missing.calls.front().hash, missing.calls.front().step);
+  co_return co_await resend_missing(call, chain, std::move(missing));
+}
+
+/// Keeps in `problem` what it is waiting for.
+Task<FinalCheck> wait_until_back(Call& call, ChainIdentity recorded, std::string& problem) {
+  Clock& clock = call.host().loop.clock();
+  const std::chrono::milliseconds timeout = call.duration_or("timeout", kReturnTimeout);
+  const auto deadline = clock.steady() + timeout;
+  const auto confirmations =
+      static_cast<std::uint64_t>(std::max<std::int64_t>(1, call.integer_or("confirmations", 1)));
+  KnownChain chain = co_await chain_for_final_check(call);
+  chain.identity = recorded;
+  const std::vector<SettledCall> calls = calls_to_check(call, recorded);
+  std::optional<std::uint64_t> all_back_at;
+  for (;;) {
+    const Missing missing = co_await missing_now(call, chain.client, calls);
+    const FinalCheck found = co_await resend_missing(call, chain, missing);
+    if (found.gone) {
+      co_return found;
+    }
+    if (found.waiting.empty()) {
+      all_back_at = all_back_at.value_or(missing.head);
+      if (missing.head + 1 >= *all_back_at + confirmations) {
+        co_return found;
+      }
+    } else {
+      all_back_at.reset();
+      problem = found.waiting;
+    }
+    if (clock.steady() >= deadline) {
+      refuse(Code::transaction_open,
+             fmt::format("it is not confirmed after {}", format_duration(timeout)));
+    }
+    co_await chain.client.tick(kReturnPoll, call.cancel());
+  }
+}
+
+}  // namespace
+
+Task<FinalCheck> check_finally(Call& call, ChainIdentity recorded, bool wait) {
+  std::string problem = wait ? "a transaction that the chain had lost was sent again" : "";
+  try {
+    if (wait) {
+      co_return co_await wait_until_back(call, recorded, problem);
+    }
+    co_return co_await check_once(call, recorded, problem);
+  } catch (const Error& error) {
+    if (!problem.empty()) {
+      refuse(Code::transaction_open, fmt::format("{}; {}", problem, error.message));
+    }
+    co_return FinalCheck{.gone = std::nullopt, .waiting = {}, .warning = error.message};
+  }
+}
+
+}  // namespace runbook::eth
