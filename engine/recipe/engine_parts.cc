@@ -7,6 +7,17 @@
 namespace runbook {
 namespace {
 
+/// The environment variables that every command of the run gets. The start time is in milliseconds
+/// since 1970, and is the same in every session.
+std::vector<std::pair<std::string, std::string>> command_environment(Store& store,
+                                                                     const std::string& run_id) {
+  std::vector<std::pair<std::string, std::string>> variables{{"RUNBOOK_RUN_ID", run_id}};
+  if (const std::optional<RunRow> row = store.find_run(run_id)) {
+    variables.emplace_back("RUNBOOK_RUN_STARTED", std::to_string(row->created));
+  }
+  return variables;
+}
+
 SessionSettings settings_of(const RunOptions& options, const std::filesystem::path& run_folder,
                             bool resumed) {
   SessionSettings settings;
@@ -78,7 +89,7 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
       state({}, lua_hooks(*this, context.reporter)),
       loop(context.clock),
       reaper(run_folder / "children.lock", run_id, options.program),
-      processes(loop, &reaper, {{"RUNBOOK_RUN_ID", run_id}}),
+      processes(loop, &reaper, command_environment(context.store, run_id)),
       http(loop),
       services(loop, run_folder, run_id, options.program),
       host{loop, processes, http, &services, options.base(), run_folder, run_id, &vault},

@@ -1,0 +1,65 @@
+// Pushes that the remote rejects, and credentials in the URL of a remote.
+
+#include "tests/modules/git/repositories.h"
+
+using namespace runbook;
+using namespace runbook::test;
+
+namespace {
+
+/// A colleague pushes a commit on top of main, tagged v2.
+void push_from_elsewhere(const Repositories& all) {
+  all.git({"clone", "--quiet", "https://git.example/site.git", "other"});
+  all.git({"-C", "other", "commit", "--quiet", "--allow-empty", "--message", "Theirs"});
+  all.git({"-C", "other", "tag", "v2"});
+  all.git({"-C", "other", "push", "--quiet", "origin", "main", "v2"});
+}
+
+}  // namespace
+
+TEST_CASE("Pushing a tag fails if the remote has it at a later commit", "[git]") {
+  const Repositories all;
+  all.git({"tag", "v2"});
+  push_from_elsewhere(all);
+  for (const std::string refspec : {"v2", "HEAD:refs/tags/v2"}) {
+    const Ran ran = all.run(step_of("git.push { '" + refspec + "' }"));
+    CHECK(ran.exit == 1);
+    CHECK_THAT(ran.err, ContainsSubstring("the remote has another tag of this name"));
+  }
+}
+
+TEST_CASE("A refspec has arrived if its destination contains its source", "[git]") {
+  const Repositories all;
+  push_from_elsewhere(all);
+  const std::string push =
+      "output(step('it', function() return git.push { 'HEAD:main', 'v1.4' } end))\n";
+  CHECK(all.run(push).out == "commit: " + all.git({"rev-parse", "HEAD"}));
+  all.git({"commit", "--quiet", "--allow-empty", "--message", "Mine"});
+  CHECK_THAT(all.run(push).err, ContainsSubstring("pull --rebase origin main;"));
+}
+
+TEST_CASE("Credentials in the URL of a remote reach no message, log or journal", "[git]") {
+  const Repositories all;
+  const std::string credentials = GENERATE("ci:glpat-0123", "glpat-0123456789abcdef");
+  all.git({"remote", "set-url", "origin", "https://" + credentials + "@git.example/other.git"});
+  const Ran cloned = all.run(step_of("git.clone('https://git.example/site.git', '.')"));
+  CHECK_THAT(cloned.err, ContainsSubstring("is a clone of https://git.example/other.git") &&
+                             !ContainsSubstring("glpat"));
+  const Ran read = all.run(
+      "output { url = step('it', function()\n"
+      "  return git.run({ 'remote', 'get-url', 'origin', reads = true }).text\nend) }\n");
+  INFO(read.err);
+  CHECK_THAT(read.out, ContainsSubstring("@git.example/other.git") && !ContainsSubstring("glpat"));
+  CHECK(run_program({"grep", "-rl", "--exclude=secrets.json*", "glpat", ".runbook"},
+                    all.project.path())
+            .out.empty());
+}
+
+TEST_CASE("A URL with a secret in it is rejected with a hint that names password", "[git]") {
+  const Repositories all;
+  const Ran ran =
+      all.run("local token = secret('TOKEN', { env = 'GIT_TOKEN' })\n" +
+              step_of("git.clone('https://ci:' .. token .. '@git.example/site.git', 'copy')"));
+  CHECK(ran.exit == 1);
+  CHECK_THAT(ran.err, ContainsSubstring("RB0616") && ContainsSubstring("password = secret("));
+}
