@@ -3,7 +3,7 @@
 --- Check daemon: docker -c={context} version --format {{.Server.Version}} (systemctl start docker; docker context ls)
 --- @class compose
 local M, handles = ...
-local process = require 'process'
+local fs, process = require 'fs', require 'process'
 local client, containers = require 'runbook.docker.client', require 'runbook.docker.containers'
 local joined, refuse = handles.joined, handles.refuse
 
@@ -37,6 +37,14 @@ local function compose(options, call)
   end)
 end
 
+--- Whether two paths lead to one directory, for example through a symbolic link.
+local function is_same_directory(first, second)
+  if first == second or not first then
+    return first == second
+  end
+  return process.run({ 'test', first, '-ef', second, reads = true, quiet = true, check = false }).code == 0
+end
+
 --- The containers of the project. Those of one of this name in another folder are not ours: refused.
 local function containers_of(options)
   if not options.project then
@@ -48,12 +56,58 @@ local function containers_of(options)
     'label=com.docker.compose.project=' .. options.project, 'label=com.docker.compose.oneoff=False'))
   for _, one in ipairs(list) do
     local folder = one.labels['com.docker.compose.project.working_dir']
-    if folder ~= options.folder then
+    if not is_same_directory(folder, options.folder) then
       refuse('RB0905', ('there is a project %s already, of %s'):format(options.project, folder),
         ('give this one another name, or end that one: docker compose -p %s down'):format(options.project))
     end
   end
   return list
+end
+
+--- The services as compose resolves them, by name; with `names`, those and their dependencies.
+local function resolved_services(options, names)
+  local call = joined({ 'config', '--format', 'json', reads = true, quiet = true, decode = 'json' }, names)
+  return compose(options, call).value.services or {}
+end
+
+--- Returns a .env file or bind source that exists relative to `directory`, but not to the project directory.
+local function missed_path(options, directory, names)
+  if fs.exists(directory .. '/.env') and not fs.exists(options.folder .. '/.env') then
+    return directory .. '/.env'
+  end
+  local files = {}
+  for index, file in ipairs(options.files) do
+    files[index] = file:find '^/' and file or options.folder .. '/' .. file
+  end
+  local is_valid, there = pcall(resolved_services, handles.over(options, { folder = directory, files = files }), names)
+  if not is_valid then
+    return nil -- the files are not written for that directory; if they are invalid everywhere, the command reports it
+  end
+  for name, service in pairs(resolved_services(options, names)) do
+    for index, volume in ipairs(service.volumes or {}) do
+      local other = there[name] and (there[name].volumes or {})[index]
+      if volume.type == 'bind' and other and fs.exists(other.source) and not fs.exists(volume.source) then
+        return other.source
+      end
+    end
+  end
+end
+
+--- Checks a call that may start containers. Without `folder` relative paths start at the project's root, whereas
+--- compose by itself starts them beside the first file: rejects a project that would miss its settings or data.
+local function check_project(options, names)
+  local directory = not options.folder and options.files and (options.files[1] or ''):match '^(.+)/[^/]+$'
+  containers_of(options)
+  if not directory then
+    return
+  end
+  local absolute = directory:find '^/' and directory or options.folder .. '/' .. directory
+  local missed = missed_path(options, absolute, names)
+  if missed then
+    refuse('RB0306', ('compose would not use %s: without folder =, paths start at %s'):format(missed, options.folder),
+      ('set folder = "%s" and name the files relative to it; folder = "." keeps the root of the project'):format(
+        directory))
+  end
 end
 
 --- @class compose.Service
@@ -93,19 +147,42 @@ end
 --- @field orphans? boolean removes containers of services that the files no longer have
 --- @field flags? string[] more words for docker compose up
 
+--- The set of services that `up` must leave healthy: the named ones and their required dependencies, or all.
+local function wanted_services(options)
+  local names, wanted = options.services or {}, {}
+  local follows_dependencies = #names > 0
+  for _, flag in ipairs(options.flags or {}) do
+    if flag == '--no-deps' or flag == '--no-deps=true' then
+      follows_dependencies = false
+    end
+  end
+  if #names == 0 then
+    names = compose(options, { 'config', '--services', reads = true, quiet = true, decode = 'lines' }).value
+  end
+  local services = follows_dependencies and resolved_services(options, names) or {}
+  local function add(name)
+    wanted[name] = true
+    for other, dependency in pairs((services[name] or {}).depends_on or {}) do
+      if dependency.required ~= false and not wanted[other] then
+        add(other)
+      end
+    end
+  end
+  for _, name in ipairs(names) do
+    add(name)
+  end
+  return wanted
+end
+
 --- Brings the project to what its files say, and waits until each service is healthy, runs, or has ended with 0.
+--- A service that has ended, such as a migration, runs again at each call.
 --- Effect: idempotent
---- Errors: RB0901 · RB0612 · RB0611 · RB0613 · RB0905
+--- Errors: RB0901 · RB0612 · RB0611 · RB0613 · RB0905 · RB0306
 --- @param options compose.up.Options
 --- @return compose.Service[]
 function M.up(options)
-  containers_of(options)
-  local wanted = {}
-  for _, service in ipairs(options.services or compose(options, {
-    'config', '--services', reads = true, quiet = true, decode = 'lines',
-  }).value) do
-    wanted[service] = true
-  end
+  check_project(options, options.services)
+  local wanted = wanted_services(options)
   local is_up, problem = pcall(compose, options, joined({ 'up', '--detach', idempotent = true },
     options.build and { '--build' }, options.orphans and { '--remove-orphans' }, options.flags, options.services))
   if not is_up and not handles.meaning((problem.detail or {}).lines or {}, ILL) then
@@ -114,7 +191,7 @@ function M.up(options)
   local own = {}
   for _, one in ipairs(containers_of(options)) do
     -- What waits for others is never to blame.
-    if is_up and wanted[one.labels['com.docker.compose.service']] or not is_up and one.state.Status ~= 'created' then
+    if wanted[one.labels['com.docker.compose.service']] and (is_up or one.state.Status ~= 'created') then
       own[#own + 1] = one.id
     end
   end
@@ -126,14 +203,18 @@ end
 --- @field volumes? boolean also the volumes, with all that is in them
 --- @field orphans? boolean removes containers of services that the files no longer have
 
---- Ends the project, and removes its containers and networks.
+--- Ends the project, and removes its containers and networks, including those of other profiles.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613 · RB0905
 --- @param options compose.down.Options
 function M.down(options)
   containers_of(options)
-  compose(options, joined({ 'down', idempotent = true },
-    options.volumes and { '--volumes' }, options.orphans and { '--remove-orphans' }))
+  local call = joined({ 'down', idempotent = true },
+    options.volumes and { '--volumes' }, options.orphans and { '--remove-orphans' })
+  compose(options, call)
+  if options.files and #containers_of(options) > 0 then -- given files, compose skips services of inactive profiles
+    compose(handles.over(options, { profiles = { '*' } }), call)
+  end
 end
 
 --- @class compose.run.Options: compose.Options
@@ -153,14 +234,20 @@ end
 --- @field value any what decode made of stdout
 --- @field ms integer how long it took
 
+local STARTS_CONTAINERS = { create = true, run = true, scale = true, up = true }
+
 --- Runs any other command of compose.
 --- Effect: once
---- Errors: RB0612 · RB0611 · RB0613 · RB0614 · RB0905
+--- Errors: RB0612 · RB0611 · RB0613 · RB0614 · RB0905 · RB0306
 --- @param options compose.run.Options
 --- @return compose.Output
 function M.run(options)
-  containers_of(options)
-  local call = joined({}, options)
+  if STARTS_CONTAINERS[options[1]] then
+    check_project(options)
+  else
+    containers_of(options)
+  end
+  local call = joined({ remote = true }, options)
   for _, word in ipairs { 'reads', 'idempotent', 'check', 'decode', 'stdin', 'keep' } do
     call[word] = options[word]
   end

@@ -213,3 +213,97 @@ TEST_CASE("A project is changed or ended once, whenever the run was killed", "[.
   const std::string networks = project.daemon.docker({"network", "ls", "--format", "{{.Name}}"});
   CHECK((networks.find("shop_default") != std::string::npos) == !left.empty());
 }
+
+TEST_CASE("compose.up judges named services and their required dependencies", "[.docker]") {
+  const auto [options, exit] = GENERATE(table<std::string, int>({
+      {"services = { 'web' }", 1},
+      {"services = { 'proxy' }", 1},
+      {"services = { 'web' }, flags = { '--no-deps' }", 0},
+      {"services = { 'tolerant' }", 0},
+      {"services = { 'migrate' }", 0},
+      {"services = { 'none' }", 0},
+  }));
+  const ComposeProject project;
+  project.folder.write("compose.yaml", R"yaml(
+x-box: &box {image: "box:1", network_mode: none, stop_signal: KILL, command: [sleep, "600"]}
+services:
+  db: {<<: *box, command: [sh, -c, "exit 2"]}
+  web: {<<: *box, depends_on: [db]}
+  proxy: {<<: *box, depends_on: [web], profiles: [edge]}
+  tolerant: {<<: *box, depends_on: {db: {condition: service_started, required: false}}}
+  migrate: {<<: *box, command: ["true"], healthcheck: {test: [CMD, "true"], interval: 5s}}
+  none: {<<: *box, deploy: {replicas: 0}}
+)yaml");
+  run_program({"docker", "compose", "-p", "shop", "up", "db"}, project.folder.path(),
+              project.environment());
+  const Ran ran =
+      project.run("local shop = compose.project 'shop'\nstep('up', function() shop:up { " +
+                  options + " } end)\n");
+  INFO(options << ran.err);
+  CHECK(ran.exit == exit);
+  CHECK((ran.err.find("shop-db-1 has ended with status 2") != std::string::npos) == (exit == 1));
+}
+
+TEST_CASE("A compose file in a subdirectory is rejected if it would miss its .env or data",
+          "[.docker]") {
+  const std::string missed = GENERATE(as<std::string>(), "deploy/.env", "deploy/data");
+  const ComposeProject project;
+  project.folder.write("deploy/compose.yaml",
+                       "services: {app: {image: 'box:1', network_mode: none, command: 'true', "
+                       "volumes: ['./data:/data']}}\n");
+  const auto run = [&](const std::string& more, const std::string& call) {
+    return project.run("local shop = compose.project { 'shop', files = { 'deploy/compose.yaml' }" +
+                       more + " }\nstep('it', function() shop:" + call + " end)\n");
+  };
+  project.folder.write(missed == "deploy/data" ? "deploy/data/db" : missed, "TAG=prod\n");
+  const Ran rejected = run("", "up()");
+  CHECK(rejected.exit == 1);
+  CHECK_THAT(rejected.err, ContainsSubstring(missed) && ContainsSubstring("folder = \"deploy\""));
+  CHECK(run("", "run { 'run', 'app' }").exit == 1);
+  CHECK(project.containers().empty());
+  CHECK(run(", folder = '.'", "up()").exit == 0);
+  if (missed == "deploy/data") {  // the root has its own now
+    CHECK(run("", "up()").exit == 0);
+  }
+  CHECK(run("", "down()").exit == 0);
+  CHECK(project.containers().empty());
+}
+
+TEST_CASE("A project that was started through a symbolic link is the same project", "[.docker]") {
+  const ComposeProject project;
+  project.folder.write("shop/compose.yaml", "services: {app: {image: 'box:1', command: 'true'}}\n");
+  std::filesystem::create_directory_symlink("shop", project.folder.path() / "current");
+  run_program({"sh", "-c", "cd current && docker compose -p shop up"}, project.folder.path(),
+              project.environment());
+  REQUIRE(project.containers() == "shop-app-1 exited\n");
+  const Ran ran = project.run(up(""));
+  INFO(ran.err);
+  CHECK(ran.exit == 0);
+}
+
+TEST_CASE("compose.down also removes the services of inactive profiles", "[.docker]") {
+  const ComposeProject project;
+  const std::string service = "{image: 'box:1', command: sleep 600, stop_signal: KILL";
+  project.folder.write("compose.yaml", "services: {app: " + service + "}, debug: " + service +
+                                           ", profiles: [debug]}}\n");
+  const Ran ran = project.run(R"lua(
+local shop = compose.project { 'shop', files = { 'compose.yaml' } }
+output { started = step('up', function() return #shop:up { profiles = { 'debug' } } end) }
+step('down', function() shop:down() end)
+)lua");
+  INFO(ran.err);
+  CHECK(ran.out == "started: 2\n");
+  CHECK(project.containers().empty());
+}
+
+TEST_CASE("A missing compose plug-in is reported as such", "[.docker]") {
+  const ComposeProject project;
+  Environment environment = project.environment();
+  environment["DOCKER_CONFIG"] = project.folder.path().string();
+  if (run_program({"docker", "compose", "version"}, project.folder.path(), environment).exit == 0) {
+    WARN("this machine has a system-wide compose plug-in");
+    return;
+  }
+  CHECK_THAT(project.run(up(""), environment).err,
+             ContainsSubstring("the compose plug-in is not installed"));
+}
