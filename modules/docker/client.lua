@@ -3,15 +3,21 @@ local client, handles = ...
 local fs, json, process = require 'fs', require 'json', require 'process'
 local joined = handles.joined
 
+local NO_PLUGIN = 'docker has no such command, or its plug-in is not installed'
+local INSTALL_COMPOSE = 'apt-get install docker-compose-plugin; https://docs.docker.com/compose/install/'
+local INSTALL_PLUGIN = 'docker --help lists the commands; for compose: ' .. INSTALL_COMPOSE
+
 -- As handles.explained takes them.
 client.MEANINGS = {
   { 'cannot connect to the docker daemon', 'no Docker daemon answers', 'systemctl start docker; docker context ls',
     true },
+  { 'failed to connect to the docker api', 'no Docker daemon answers', 'systemctl start docker; docker context ls',
+    true },
   { 'embedded struct field info', 'no Docker daemon answers', 'systemctl start docker; docker context ls', true },
   { 'permission denied while trying to connect', 'this user may not speak to the Docker daemon',
     'sudo usermod -aG docker $USER; then log in anew' },
-  { 'is not a docker command', 'the plug-in for this is not installed',
-    'apt-get install docker-compose-plugin; https://docs.docker.com/compose/install/' },
+  { 'is not a docker command', NO_PLUGIN, INSTALL_PLUGIN },
+  { 'docker: unknown command', NO_PLUGIN, INSTALL_PLUGIN },
   { 'port is already allocated', 'something else has the port', 'docker ps shows whose it is' },
   { 'address already in use', 'something else has the port', 'ss -ltnp shows whose it is' },
   { 'unauthorized', 'the registry does not accept the login', 'logins = { ["ghcr.io"] = { user = …, password = … } }' },
@@ -39,6 +45,7 @@ client.MEANINGS = {
 
 -- The same for compose. Said by a build or by a container, such words would mean something else.
 local MEANINGS_OF_COMPOSE = joined({}, client.MEANINGS, {
+  { 'unknown flag: --project-name', 'the compose plug-in is not installed', INSTALL_COMPOSE },
   { 'no such service', 'the files have no such service', 'docker compose config --services lists them' },
   { 'is missing a value', 'a variable that the files want has no value', 'env = { NAME = … }; its words name it' },
   { 'services.', 'the file is not valid', 'correct what its words name' },
@@ -50,6 +57,23 @@ local WITH_VARIABLES = [[lines=; for one in "${!RUNBOOK_VARIABLE_@}"; do line=${
   .. [[case $line in *$'\n'*) export "$line" || exit; line=${line%%=*} ;; esac; lines+=$line$'\n'; done; ]]
   .. [[exec 9< <(printf %s "$lines"); exec "$@"]]
 
+-- docker prefers DOCKER_AUTH_CONFIG to credential helpers. This renames its entries for the registries of `logins` and
+-- keeps the others. A shell does it, so that the credentials never become an argument of a recorded call.
+local OVERRIDE_AUTH_CONFIG = [[for registry in $RUNBOOK_OVERRIDDEN; do from=\"$registry\" to=\"$registry.invalid\"; ]]
+  .. [[DOCKER_AUTH_CONFIG=${DOCKER_AUTH_CONFIG//"$from"/"$to"}; done; ]]
+
+--- The start of the command line: docker itself, or a shell that prepares its environment.
+local function launcher(env)
+  local script = env.RUNBOOK_VARIABLE_1 and WITH_VARIABLES
+  if env.RUNBOOK_OVERRIDDEN then
+    script = OVERRIDE_AUTH_CONFIG .. (script or 'exec "$@"')
+  end
+  if script then
+    return { 'bash', '-c', script, 'bash', 'docker' }
+  end
+  return { 'docker' }
+end
+
 --- Runs docker in the words of process.run, and returns what that does. Fails in our words where they are known.
 --- @param options docker.Options
 --- @param call table
@@ -59,9 +83,8 @@ function client.run(options, call)
   if options.context then
     env.DOCKER_CONTEXT, env.DOCKER_HOST = options.context, false
   end
-  local words = env.RUNBOOK_VARIABLE_1 and { 'bash', '-c', WITH_VARIABLES, 'bash', 'docker' } or { 'docker' }
   local given = handles.over(handles.over({ timeout = options.timeout }, call), { env = env })
-  local ended, result = pcall(process.run, handles.over(given, joined(words, call)))
+  local ended, result = pcall(process.run, handles.over(given, joined(launcher(env), call)))
   if ended then
     return result
   end
@@ -91,15 +114,17 @@ function client.logged_in(options, fn)
     return fn {}
   end
   local folder = fs.temp()
-  local own, path = unpack(process.run({
-    'sh', '-c', 'echo "${DOCKER_CONFIG:-$HOME/.docker}"; echo "$PATH"', reads = true, quiet = true, decode = 'lines',
+  local own, path, auth_config = unpack(process.run({
+    'sh', '-c', 'echo "${DOCKER_CONFIG:-$HOME/.docker}"; echo "$PATH"; echo "${DOCKER_AUTH_CONFIG:+set}"', reads = true,
+    quiet = true, decode = 'lines',
   }).value)
   local config = fs.exists(own .. '/config.json') and json.decode(fs.read(own .. '/config.json')) or {}
   config.auths, config.credHelpers = nil, handles.over({}, config.credHelpers)
-  local logins = {}
+  local logins, registries = {}, {}
   for registry, login in pairs(options.logins) do
     registry = registry == 'docker.io' and 'https://index.docker.io/v1/' or registry
     config.credHelpers[registry] = 'runbook'
+    registries[#registries + 1] = registry
     logins[#logins + 1] = table.concat({ registry, login.user, login.password }, '\t')
   end
   fs.write(folder .. '/config.json', json.encode(config))
@@ -107,9 +132,13 @@ function client.logged_in(options, fn)
   process.run { 'ln', '-s', own .. '/contexts', own .. '/cli-plugins', folder, idempotent = true }
   local ended, result = pcall(fn, {
     DOCKER_CONFIG = folder, PATH = folder .. ':' .. path, RUNBOOK_LOGINS = table.concat(logins, '\n'),
+    RUNBOOK_OVERRIDDEN = auth_config == 'set' and table.concat(registries, ' ') or nil,
   })
   fs.remove(folder, { recursive = true })
-  return ended and result or error(result, 0)
+  if not ended then
+    error(result, 0)
+  end
+  return result
 end
 
 return client

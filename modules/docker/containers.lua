@@ -103,14 +103,17 @@ done
 --- @return string?
 function containers.ailment(one, may_end)
   local state, health = one.state, one.state.Health or {}
-  if health.Status == 'unhealthy' or health.Status == 'starting' then
-    local said = health.Log and #health.Log > 0 and health.Log[#health.Log].Output or 'nothing'
-    return ('is %s; its health check says: %s'):format(health.Status, (said:gsub('%s+$', '')))
-  elseif state.Status == 'running' or may_end and state.Status == 'exited' and state.ExitCode == 0 then
+  -- The status comes first: docker marks every stopped container that has a health check as unhealthy.
+  if may_end and state.Status == 'exited' and state.ExitCode == 0 then
     return nil
   elseif state.Status == 'exited' or state.Status == 'restarting' then
     return ('%s with status %d%s'):format(state.Status == 'exited' and 'has ended' or 'ends again and again',
       state.ExitCode, state.OOMKilled and ': it wanted more memory than it may have' or '')
+  elseif health.Status == 'unhealthy' or health.Status == 'starting' then
+    local said = health.Log and #health.Log > 0 and health.Log[#health.Log].Output or 'nothing'
+    return ('is %s; its health check says: %s'):format(health.Status, (said:gsub('%s+$', '')))
+  elseif state.Status == 'running' then
+    return nil
   end
   return ('is %s %s'):format(state.Status, state.Error or '')
 end
@@ -146,6 +149,9 @@ end
 --- @param ids string[]
 --- @return table[] as inspect returns it
 function containers.wait(options, ids)
+  if #ids == 0 then
+    return {}
+  end
   local ended, problem = pcall(watch, options, WAIT, ids)
   if not ended and problem.code ~= 'RB0613' then -- of what takes too long, its state says more
     error(handles.explained(problem, 'docker inspect', client.MEANINGS, true), 0)

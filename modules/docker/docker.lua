@@ -4,8 +4,9 @@
 --- @class docker
 local M, handles = ...
 M.probe = {}
-local crypto, json = require 'crypto', require 'json'
+local crypto, fs, json = require 'crypto', require 'fs', require 'json'
 local client, containers = require 'runbook.docker.client', require 'runbook.docker.containers'
+local flags, recovery = require 'runbook.docker.flags', require 'runbook.docker.recovery'
 local joined, refuse = handles.joined, handles.refuse
 
 --- @class docker.Options
@@ -91,45 +92,25 @@ function M.run(options)
   end
   local id = uuid()
   local mark = 'runbook.call=' .. id
-  if options.name then -- one that an earlier attempt has made, but not started, would have it
-    containers.remove(options, containers.find(options, 'label=' .. mark, 'status=created'))
-  end
-  local ended, result = pcall(run, {
-    '--label', mark, as = 'docker.run', intent = {
+  -- The call is settled before the step runs again, so a container of an earlier attempt is no longer evidence.
+  containers.remove(options, containers.find(options, 'label=' .. mark), '--volumes')
+  local cidfile = #flags.values(options.flags, '--cidfile') == 0 and fs.temp() .. '/container-id' or nil
+  -- The container must outlive an interrupted client. Recent clients then ignore SIGINT, hence the short grace period.
+  local ended, result = pcall(run, joined({
+    '--label', mark, '--sig-proxy=false', grace = '1s', as = 'docker.run', intent = {
       identity = { words, env, options.stdin or '', options.context or '' }, id = id, image = options[1],
       check = options.check, context = options.context, daemon = containers.daemon(options), built_in = true,
+      cidfile = cidfile, outlives_client = true,
     },
-  })
+  }, cidfile and { '--cidfile', cidfile }))
   containers.remove(options, containers.find(options, 'label=' .. mark), '--volumes')
-  return ended and result or error(result, 0)
+  if not ended then
+    error(result, 0)
+  end
+  return result
 end
 
--- The container goes on when its client is killed, and is there until its result is recorded.
-function M.probe.run(call)
-  local intent, failure = call.intent, call.failure or {}
-  if containers.daemon(intent) ~= intent.daemon then
-    return outcome.cannot_tell 'it began on another Docker daemon than the one that answers now'
-  end
-  local one = containers.inspect(intent, containers.find(intent, 'label=runbook.call=' .. intent.id))[1]
-  if not one or one.state.Status == 'created' then
-    return outcome.not_done()
-  end
-  local has_ended, code = one.state.Status == 'exited', one.state.ExitCode
-  if failure.code == 'RB0613' and not (has_ended and code == 0) then
-    failure.message = ('the command in %s did not finish within %s'):format(intent.image, call.arguments.timeout)
-    return outcome.failed(failure)
-  elseif not has_ended then
-    return outcome.in_progress(('the container %s is %s'):format(one.name, one.state.Status))
-  end
-  local said = client.run(intent, { 'logs', one.id, reads = true, quiet = true })
-  if code == 0 or intent.check == false then
-    return outcome.done { code = code, stdout = said.stdout, stderr = said.stderr }
-  end
-  return outcome.failed {
-    code = 'RB0612', message = ('the command in %s %s'):format(intent.image, containers.ailment(one)),
-    hint = 'see its last lines', detail = { exit = code, lines = containers.last_lines(said) },
-  }
-end
+M.probe.run = recovery.probe
 
 --- @class docker.up.Options: docker.Words
 --- @field restart? string what the daemon does when it ends: "always", "on-failure:3"; nothing if absent
@@ -141,8 +122,8 @@ end
 --- @field name string
 --- @field image string its id
 
---- Brings up a container that stays, and waits until it is healthy. One that was made by the same words from the same
---- image stays as it is.
+--- Brings up a container that stays, and waits until it is healthy. One that was made with the same options, env files
+--- and image stays as it is.
 --- Effect: idempotent
 --- Errors: RB0901 · RB0612 · RB0611 · RB0613 · RB0306
 --- @param options docker.up.Options
@@ -157,11 +138,13 @@ function M.up(options)
     made_of = made_of .. variable
   end
   local print = crypto.sha256(made_of)
+  local env_files = flags.env_files(options.flags)
   local function is_same(one)
     local newest = client.run(options, {
       'image', 'inspect', '--format', '{{.Id}}', options[1], reads = true, quiet = true, check = false,
     })
     return one.labels['runbook.words'] == print and (newest.code ~= 0 or newest.text == one.image)
+      and flags.has_env_files(options, one, env_files)
   end
   client.logged_in(options, function(login)
     if options.pull then
@@ -177,7 +160,7 @@ function M.up(options)
     containers.remove(options, there and { there.id } or {})
     return client.run(options, joined({
       'run', '--detach', '--label', 'runbook.words=' .. print, env = handles.over(env, login), idempotent = true,
-    }, words))
+    }, env_files and { '--label', env_files.label }, words))
   end)
   local list = containers.wait(options, containers.named(options, options.name))
   containers.refuse_ill(options, list, false)
@@ -253,7 +236,7 @@ end
 function M.command(options)
   return client.logged_in(options, function(login)
     local call = handles.over(options, { env = handles.over(options.env or {}, login) })
-    call.context, call.logins = nil, nil
+    call.context, call.logins, call.remote = nil, nil, true
     return client.run(options, call)
   end)
 end

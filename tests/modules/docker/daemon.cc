@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <stdexcept>
+#include <string_view>
 #include <thread>
 
 #include "tests/modules/eth/node.h"
@@ -39,15 +40,21 @@ DockerDaemon::~DockerDaemon() {
   wait_for(pid_);
 }
 
+bool DockerDaemon::uses_current_client() {
+  const char* client = std::getenv("RUNBOOK_TEST_DOCKER");
+  return client != nullptr && std::string_view(client) == "current";
+}
+
 fs::path DockerDaemon::program() {
-  return real_cache() / "bin/docker";
+  return real_cache() / (uses_current_client() ? "conda/docker_cli/bin/docker" : "bin/docker");
 }
 
 Environment DockerDaemon::environment() const {
   const char* path = std::getenv("PATH");
   return {{"DOCKER_HOST", "unix://" + (folder_.path() / "d/socket").string()},
           {"DOCKER_CONFIG", (folder_.path() / "d/config").string()},
-          {"PATH", (real_cache() / "bin").string() + ":" + (path == nullptr ? "" : path)}};
+          {"PATH", program().parent_path().string() + ":" + (real_cache() / "bin").string() + ":" +
+                       (path == nullptr ? "" : path)}};
 }
 
 std::string DockerDaemon::docker(std::vector<std::string> arguments) const {

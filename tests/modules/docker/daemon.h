@@ -19,11 +19,13 @@ class DockerDaemon {
   DockerDaemon(const DockerDaemon&) = delete;
   DockerDaemon& operator=(const DockerDaemon&) = delete;
 
-  /// DOCKER_HOST, DOCKER_CONFIG, and PATH with the docker that was unpacked with it first.
+  /// DOCKER_HOST, DOCKER_CONFIG, and PATH with program() first.
   Environment environment() const;
   /// What docker prints, whatever its exit status.
   std::string docker(std::vector<std::string> arguments) const;
   static std::filesystem::path program();
+  /// RUNBOOK_TEST_DOCKER=current selects conda-forge's client instead of the daemon's own.
+  static bool uses_current_client();
 
  private:
   DockerDaemon();

@@ -6,7 +6,7 @@
 #include <tuple>
 
 #include "tests/catch.h"
-#include "tests/modules/docker/daemon.h"
+#include "tests/modules/docker/docker_project.h"
 #include "tests/modules/killing_tool.h"
 #include "tests/modules/watched_tool.h"
 
@@ -14,34 +14,6 @@ using namespace runbook;
 using namespace runbook::test;
 
 namespace {
-
-/// A project whose recipe speaks to the daemon; its containers go when it does.
-struct DockerProject {
-  ~DockerProject() {
-    run_program({"sh", "-c", "docker rm -f $(docker ps -aq)"}, folder.path(), daemon.environment());
-  }
-  Ran run(const std::string& recipe) const { return run(recipe, daemon.environment()); }
-  Ran run(const std::string& recipe, Environment environment) const {
-    environment["TOKEN"] = "hunter2-hunter2";
-    folder.write("r.lua",
-                 "local docker = require 'docker'\n"
-                 "local token = secret('TOKEN', { env = 'TOKEN' })\n" +
-                     recipe);
-    return run_runbook({"run", "--fresh", "r.lua"}, folder.path(), environment);
-  }
-  Ran resume() const {
-    Environment environment = daemon.environment();
-    environment["TOKEN"] = "hunter2-hunter2";
-    return run_runbook({"resume"}, folder.path(), environment);
-  }
-
-  const DockerDaemon& daemon = DockerDaemon::of_this_executable();
-  const Folder folder;
-};
-
-std::string step_of(const std::string& call) {
-  return "step('it', function() return " + call + " end)\n";
-}
 
 std::string with_login(const std::string& password) {
   return "logins = { ['127.0.0.1:5000'] = { user = 'ada', password = " + password + " } }";
@@ -197,8 +169,14 @@ TEST_CASE("What goes wrong with containers is said, and what helps", "[.docker]"
                  "docker image ls"),
       std::tuple("docker.run { 'box:1', 'sh', '-c', 'echo no config; exit 4' }",
                  "ended with status 4", "no config"),
-      std::tuple("docker.run { 'box:1', 'sleep', '600', timeout = '1s', flags = { '--init' } }",
-                 "the command in box:1 did not finish within 1s", "raise timeout"),
+      std::tuple("docker.run { 'box:1', 'sh', '-c', 'echo no config; exit 1',\n"
+                 "  flags = { '--log-driver', 'none' } }",
+                 "ended with status 1", "no config"),
+      std::tuple("docker.run { 'box:1', 'sh', '-c', 'exit 141' }", "ended with status 141",
+                 "RB0612"),
+      std::tuple("docker.run { 'box:1', 'sh', '-c', 'exit 255' }", "ended with status 255",
+                 "RB0612"),
+      std::tuple("docker.run { 'box:1', 'nope' }", "the image has no such program", "is it right?"),
       std::tuple("docker.up { 'box:1', 'sh', '-c', 'echo no config; exit 4', name = 'web' }",
                  "the container web has ended with status 4", "docker logs web"),
       std::tuple("docker.up { 'box:1', 'sleep', '600', name = 'web', flags = {\n"
@@ -309,4 +287,50 @@ TEST_CASE("A secret of a build is in no layer, history, command line or log", "[
       {"sh", "-c", "docker image save site:1 | grep -aoE 'hunter2|of the build' | sort -u"},
       project.folder.path(), project.daemon.environment());
   CHECK(saved.out == "of the build\n");
+}
+
+TEST_CASE("logins override DOCKER_AUTH_CONFIG only for their own registries", "[.docker]") {
+  const DockerProject project;
+  start_registry(project);
+  const auto pull = [&](const std::string& logins, const std::string& auth) {
+    Environment environment = project.daemon.environment();
+    environment["DOCKER_AUTH_CONFIG"] = R"({"auths":{"127.0.0.1:5000":{"auth":")" + auth + "\"}}}";
+    const std::string call = "docker.command { 'pull', '127.0.0.1:5000/site:1', " + logins + " }";
+    return project.run(step_of(call), environment).err;
+  };
+  // The registry has no images, so 404 means that it accepted the credentials.
+  CHECK_THAT(pull(with_login("token"), "YWRhOndyb25n"), ContainsSubstring("404 Not Found"));
+  if (DockerDaemon::uses_current_client()) {  // 20.10 ignores the variable
+    CHECK_THAT(pull("logins = { ['127.0.0.1:5001'] = { user = 'bob', password = 'other' } }",
+                    "YWRhOmh1bnRlcjItaHVudGVyMg=="),
+               ContainsSubstring("404 Not Found"));
+  }
+}
+
+TEST_CASE("docker.up notices a changed env file", "[.docker]") {
+  const DockerProject project;
+  const auto up = [&](const std::string& more) {
+    return project.run(
+        step_of("docker.up { 'box:1', 'sleep', '600', name = 'web', " + more +
+                "flags = { '--stop-signal', 'KILL', '--env-file', 'web.env', '-e', 'B=3' } }"));
+  };
+  const auto id = [&] { return project.daemon.docker({"ps", "--quiet"}); };
+  project.folder.write("web.env", "# web\nA=1\nB=2\n");
+  REQUIRE(up("").exit == 0);
+  if (GENERATE(false, true)) {  // as earlier versions created it: without a label for the file
+    std::string words = project.daemon.docker(
+        {"inspect", "--format", R"({{index .Config.Labels "runbook.words"}})", "web"});
+    words.pop_back();
+    project.daemon.docker({"rm", "--force", "web"});
+    project.daemon.docker({"run", "--detach", "--name", "web", "--label", "runbook.words=" + words,
+                           "--stop-signal", "KILL", "-e", "A=1", "-e", "B=3", "box:1", "sleep",
+                           "600"});
+  }
+  const std::string first = id();
+  CHECK(up("replace = true, ").exit == 0);
+  CHECK(id() == first);
+  project.folder.write("web.env", "A=new\nB=2\n");
+  CHECK_THAT(up("").err, ContainsSubstring("replace = true"));
+  CHECK(up("replace = true, ").exit == 0);
+  CHECK(project.daemon.docker({"exec", "web", "sh", "-c", "echo $A $B"}) == "new 3\n");
 }

@@ -88,12 +88,14 @@ TEST_CASE("A word of docker in the wrong place is refused before anything runs",
 }
 
 TEST_CASE("Where no daemon answers, that is said", "[recorded]") {
+  const std::string message = GENERATE(
+      "Cannot connect to the Docker daemon at unix:///none. Is the docker daemon running?\n",
+      "failed to connect to the docker API at unix:///none; check if the path is correct and if "
+      "the daemon is running: dial unix /none: connect: no such file or directory\n");
   const Folder folder;
   FakeTool docker("docker", TEST_FOLDER "/recorded");
   docker.play("down", {"ps", "--all", "--no-trunc", "--quiet", "--filter", "name=^/web$"}, "",
-              "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker "
-              "daemon running?\n",
-              1);
+              message, 1);
   const Ran ran = run_with(docker, folder, "docker.up { 'box:1', 'true', name = 'web' }");
   INFO(ran.err);
   CHECK(ran.exit == 1);

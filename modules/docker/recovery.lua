@@ -1,0 +1,134 @@
+-- Determines the outcome of a docker.run whose client failed or was interrupted. The container outlives its client, and
+-- is removed only after its result is recorded.
+local recovery, handles = ...
+local fs = require 'fs'
+local client, containers = require 'runbook.docker.client', require 'runbook.docker.containers'
+
+--- @class docker.RunIntent: docker.Options
+--- @field id string the value of the container's label runbook.call
+--- @field image string
+--- @field daemon string
+--- @field check? boolean
+--- @field cidfile? string where docker writes the container's id before it starts the container
+--- @field outlives_client? boolean absent in runs of earlier versions, whose client forwarded signals to the container
+
+--- @class docker.RunCall
+--- @field intent docker.RunIntent
+--- @field arguments table
+--- @field failure? table the client's error, if it failed in this session
+
+-- A container is renamed before it is stopped for a timeout: it may then exit with any status, and a later session must
+-- not take that for the command's own.
+local TIMED_OUT = 'runbook-timed-out-'
+
+-- The status that a restarted daemon gives to containers that died with it.
+local LOST_WITH_DAEMON = 255
+
+--- @param seen string
+--- @return table outcome
+local function unknown(seen)
+  return outcome.cannot_tell(seen .. '; on_unknown = "rerun" or "fail" in the step decides this without asking')
+end
+
+--- @param call docker.RunCall
+--- @return table outcome
+local function without_container(call)
+  local cidfile = call.intent.cidfile
+  if cidfile and fs.exists(cidfile:match '^(.*)/') then
+    local id = fs.exists(cidfile) and fs.read(cidfile) or ''
+    if id == '' then
+      return outcome.not_done()
+    end
+    return unknown(('its container %s was removed before the result was recorded'):format(id:sub(1, 12)))
+  elseif call.failure and call.failure.code == 'RB0612' and call.failure.detail.exit == 125 then
+    return outcome.not_done() -- docker has just failed to create it
+  end
+  return unknown 'there is no container: either it was never created, or it was removed afterwards'
+end
+
+--- Enforces the call's timeout, which has so far ended only the client. The container stays as evidence.
+--- @param call docker.RunCall
+--- @param container table
+--- @return table outcome
+local function stop_timed_out(call, container)
+  local intent, name = call.intent, TIMED_OUT .. container.id:sub(1, 12)
+  if container.name ~= name then
+    client.run(intent, { 'rename', container.id, name, reads = true, quiet = true })
+  end
+  if container.state.Status ~= 'exited' then
+    client.run(intent, { 'stop', container.id, reads = true, quiet = true })
+  end
+  return unknown(('the command in %s did not finish within %s and was stopped (docker logs %s)'):format(
+    intent.image, call.arguments.timeout, name))
+end
+
+--- Returns why the status of an exited container may not be the command's own; nil if it is.
+--- @param call docker.RunCall
+--- @param state table
+--- @return string?
+local function interruption(call, state)
+  local code, client_status = state.ExitCode, call.failure and (call.failure.detail or {}).exit
+  if code ~= 0 and not call.intent.outlives_client then
+    return 'it was sent the signal that stopped the run'
+  elseif call.intent.check == false then
+    return nil
+  elseif handles.interrupting_signal(code) then
+    return state.OOMKilled and 'it ran out of memory' or 'it was interrupted by ' .. handles.interrupting_signal(code)
+  elseif code == LOST_WITH_DAEMON and client_status ~= code then
+    return 'docker also reports this for a container that was lost with its daemon'
+  end
+end
+
+--- @param call docker.RunCall
+--- @param container table
+--- @return table outcome
+local function of_exited(call, container)
+  local intent, code = call.intent, container.state.ExitCode
+  local exited = ('the command in %s exited with status %d'):format(intent.image, code)
+  local why = interruption(call, container.state)
+  if why then
+    return unknown(('%s: %s (docker logs %s)'):format(exited, why, container.name))
+  end
+  local logs = client.run(intent, { 'logs', container.id, reads = true, quiet = true, check = false })
+  if code == 0 or intent.check == false then
+    if logs.code ~= 0 then
+      return outcome.cannot_tell(('%s, but its output cannot be read: %s'):format(exited, logs.stderr:match '[^\n]*'))
+    end
+    return outcome.done { code = code, stdout = logs.stdout, stderr = logs.stderr }
+  end
+  local lines = call.failure and (call.failure.detail or {}).lines -- with some log drivers only the client saw them
+  if logs.code == 0 then
+    lines = containers.last_lines(logs)
+  end
+  return outcome.failed {
+    code = 'RB0612', message = ('the command in %s %s'):format(intent.image, containers.ailment(container)),
+    hint = lines and 'see its last lines' or 'runbook logs shows what it printed before the interruption',
+    detail = { exit = code, lines = lines },
+  }
+end
+
+--- The probe of docker.run.
+--- @param call docker.RunCall
+--- @return table outcome
+function recovery.probe(call)
+  local intent = call.intent
+  if containers.daemon(intent) ~= intent.daemon then
+    return outcome.cannot_tell 'it began on another Docker daemon than the one that answers now'
+  end
+  local container = containers.inspect(intent, containers.find(intent, 'label=runbook.call=' .. intent.id))[1]
+  if not container then
+    return without_container(call)
+  end
+  local status = container.state.Status
+  local has_timed_out = call.failure and call.failure.code == 'RB0613'
+  if status == 'created' then
+    return outcome.not_done()
+  elseif container.name:find(TIMED_OUT, 1, true) == 1 or has_timed_out and status ~= 'exited' then
+    return stop_timed_out(call, container)
+  elseif status ~= 'exited' then
+    return outcome.in_progress(('the container %s is %s'):format(container.name, status))
+  end
+  return of_exited(call, container)
+end
+
+return recovery
