@@ -47,8 +47,17 @@ end
 local function is_running(options)
   local said = minikube(options, { 'status', '--output=json', reads = true, quiet = true, check = false }).stdout
   local is_json, found = pcall(json.decode, said)
-  return is_json and type(found) == 'table' and found.Host == 'Running' and found.Kubelet == 'Running'
-    and found.APIServer == 'Running' and found.Kubeconfig == 'Configured'
+  if not is_json or type(found) ~= 'table' then
+    return false
+  end
+  local nodes = found[1] and found or { found } -- a list only if there are several
+  for _, node in ipairs(nodes) do
+    local serves = node.Worker or node.APIServer == 'Running' and node.Kubeconfig == 'Configured'
+    if node.Host ~= 'Running' or node.Kubelet ~= 'Running' or not serves then
+      return false
+    end
+  end
+  return true
 end
 
 --- @class minikube.start.Options: minikube.Options
@@ -177,7 +186,7 @@ end
 --- @return minikube.Output
 function M.run(options)
   local call = handles.over(options)
-  call.profile = nil
+  call.profile, call.remote = nil, true
   return minikube(options, call)
 end
 

@@ -168,3 +168,21 @@ output { seen = seen, later = step('look again', see) }
   INFO(ran.err);
   CHECK(ran.out == "later: \nseen: hello\n");
 }
+
+TEST_CASE("A cluster with several nodes is started only if one of them is down", "[minikube]") {
+  const Machine machine;
+  REQUIRE(machine.run(kStart).exit == 0);
+  const std::string worker = GENERATE("Running", "Stopped");
+  machine.tool.write("worker", worker);
+  const std::string before = machine.asked();
+  CHECK(machine.run(kStart).exit == 0);
+  CHECK(machine.asked() ==
+        before + "status \n" + (worker == "Running" ? "" : "start \n") + "addons enable ingress\n");
+}
+
+TEST_CASE("A command that was killed inside the cluster's machine has an unknown outcome",
+          "[minikube]") {
+  const Machine machine;
+  machine.tool.write("minikube", "#!/bin/sh\nexit 137\n");
+  CHECK(machine.run("step('it', function() minikube.run { 'ssh', 'migrate' } end)\n").exit == 11);
+}
