@@ -45,14 +45,14 @@ local function untracked(options, said)
   end
 end
 
---- Runs nix in the words of process.run.
+--- Runs nix in the words of process.run. A read must not complete flake.lock, which nix does by default.
 --- @param options nix.Options
 --- @param command string "eval"
 --- @param call table
 local function nix(options, command, call)
   local words = joined({
     options.program or 'nix', '--extra-experimental-features', 'nix-command flakes', command,
-  }, options.flags, call)
+  }, call.reads and { '--no-write-lock-file' }, options.flags, call)
   local given = { cwd = options.folder, env = options.env, timeout = options.timeout }
   local is_done, result = pcall(process.run, handles.over(handles.over(given, call), words))
   if is_done then
@@ -129,7 +129,7 @@ end
 --- @param options nix.run.Options
 --- @return nix.Output
 function M.run(options)
-  local call = { installable(options, options[1] or ''), '--', unpack(options, 2) }
+  local call = { installable(options, options[1] or ''), '--', remote = true, unpack(options, 2) }
   for _, word in ipairs { 'reads', 'idempotent', 'check', 'decode', 'stdin', 'keep' } do
     call[word] = options[word]
   end

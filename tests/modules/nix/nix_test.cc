@@ -149,3 +149,27 @@ TEST_CASE("A build that is cut off at any moment is there afterwards", "[.nix]")
   CHECK(resumed.exit == 0);
   CHECK_THAT(resumed.out, ContainsSubstring("-terraform"));
 }
+
+TEST_CASE("Reading a flake does not write its lock file", "[.nix]") {
+  const RealNix nix;
+  const Repository repository;
+  repository.project.write("input/value", "42");
+  repository.project.write(
+      "infra-ops/flake.nix",
+      "{ inputs.data = { url = \"path:" + (repository.project.path() / "input").string() +
+          "\"; flake = false; };\n"
+          "  outputs = { self, data }: { value = builtins.readFile \"${data}/value\"; }; }\n");
+  repository.git({"add", "."});
+  const Ran ran =
+      repository.run(step_of("nix.eval('value', { folder = 'infra-ops' })"), nix.environment);
+  INFO(ran.err);
+  CHECK(ran.out == "it: 42\n");
+  CHECK_FALSE(std::filesystem::exists(repository.project.path() / "infra-ops/flake.lock"));
+}
+
+TEST_CASE("A program of nix.run that was killed has an unknown outcome", "[nix]") {
+  FakeTool nix("nix", TEST_FOLDER "/recorded");
+  nix.play("killed", {"--extra-experimental-features", "nix-command flakes", "run", ".#pay", "--"},
+           "", "", 137);
+  CHECK(Repository().run(step_of("nix.run { 'pay' }"), {{"PATH", nix.path_variable()}}).exit == 11);
+}
