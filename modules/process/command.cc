@@ -15,6 +15,7 @@
 #include "engine/io/line_splitter.h"
 #include "modules/interruption.h"
 #include "modules/passed_command.h"
+#include "modules/process/start_marker.h"
 
 namespace runbook::command {
 
@@ -305,12 +306,14 @@ int FailedLine::number() const {
 
 Task<Json> execute(Call& call, ProcessSpec spec, std::string shown, const FailedLine* script) {
   LineLog log(call);
+  StartMarker marker(call.text_or("start_marker", ""));
+  spec.capture += marker.size();
   // Where it is said in which parts of its output the secrets are, stderr has none.
   const bool is_open = !call.keeps();
   const bool says = is_open || call.options().at("keep").is_array();
   if (says) {
-    spec.on_line = [&log, is_open](Stream stream, std::string_view line) {
-      if (is_open || stream == Stream::err) {
+    spec.on_line = [&log, &marker, is_open](Stream stream, std::string_view line) {
+      if (!marker.is_marker(stream, line) && (is_open || stream == Stream::err)) {
         log.write(stream, line);
       }
     };
@@ -323,6 +326,7 @@ Task<Json> execute(Call& call, ProcessSpec spec, std::string shown, const Failed
   if (result.truncated) {
     drop_cut_secrets(call, capture, result);
   }
+  marker.strip(result);
   const std::vector<std::string> last_lines = log.last_lines();
   const Ended ended{call, result, shown, is_seen ? &last_lines : nullptr, script};
   judge(ended, timeout);

@@ -205,6 +205,10 @@ const Option kRemote{
         "the program passes on the exit status of another command, as ssh and docker exec do: 129, "
         "130, 137 and 143 mean that the command was interrupted, and its outcome is unknown"};
 
+const Option kStartMarker{"start_marker", Type::string, Required::no,
+                          "a line that ends a preamble, such as a login banner: stdout and stderr "
+                          "of the result each begin after it"};
+
 Result output() {
   return table_with(
       {{"code", "integer", "its exit status"},
@@ -264,6 +268,7 @@ Module process_module() {
                        kIntentOption,
                        kKeep,
                        kQuiet,
+                       kStartMarker,
                        kInteractive,
                        kRemote},
            .returns = output(),
@@ -283,7 +288,7 @@ Module process_module() {
                                    "may hold secrets, and stdin is free"}),
                        kCwd, kEnv, kStdin, kJson, kTimeout, kGrace, kCheckOption, kDecodeOption,
                        kReadsOption, kIdempotentOption, kCreates, kAsOption, kIntentOption, kKeep,
-                       kQuiet, kInteractive},
+                       kQuiet, kStartMarker, kInteractive},
            .returns = output(),
            .errors = errors(),
            .run = sh,
