@@ -26,7 +26,7 @@ stds.recipe = { read_globals = recipe_globals() }
 std = 'luajit'
 files['stdlib'] = { read_globals = { 'recipe_file', 'recipe_folder', 'target' } }
 files['stdlib/test'] = { read_globals = { 'bigint', 'each', 'now' } }
-files['modules'] = { read_globals = { 'bigint', 'outcome', 'target', 'uuid' } }
+files['modules'] = { read_globals = { 'bigint', 'log', 'outcome', 'target', 'uuid' } }
 files['modules/eth/eth.lua'] = { read_globals = { 'log' } }
 files['modules/*/examples'] = { std = 'recipe', ignore = { '211' } } -- what an example gets, its reader uses
 files['examples'] = { std = 'recipe' }
@@ -36,3 +36,4 @@ files['tests/recipes'] = { std = 'recipe' }
 files['tests/stdlib'] = { std = 'recipe' }
 files['tests/teranode'] = { std = 'recipe' }
 files['tests/bench/chains'] = { std = 'recipe' }
+files['tests/bench/ssh'] = { std = 'recipe' }

@@ -17,6 +17,7 @@
 #include "engine/lua/lexer.h"
 #include "engine/lua/library_search.h"
 #include "engine/lua/registry.h"
+#include "engine/lua/session_end.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
 
@@ -114,7 +115,10 @@ Loader::Loader(State& state, std::filesystem::path root, const std::filesystem::
   }
   run_stdlib(state_, "core/handles", 0);
   run_stdlib(state_, "core/declared", 0);
-  run_stdlib(state_, "core/require", 4);
+  lua_newtable(L);
+  lua_pushvalue(L, -1);
+  lua_setfield(L, LUA_REGISTRYINDEX, kSessionEndCallbacks);
+  run_stdlib(state_, "core/require", 5);
   state_.set_global("require");
   lua_pushlightuserdata(L, this);
   lua_pushcclosure(L, guarded<&Natives::recipe_folder>, 1);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/lua/session_end.h"
 #include "engine/recipe/cancelling.h"
 #include "engine/recipe/endings.h"
 #include "engine/recipe/prompts.h"
@@ -74,6 +75,9 @@ Task<void> RunningSession::drive() {
   inbox_over_->request(CancelReason::stop);
   if (result_.has_begun) {
     co_await end();
+    if (!stops_->stopped() && parts_.host.answers == nullptr) {  // a test expects no more calls
+      co_await lua::run_session_end_callbacks(parts_.scheduler);
+    }
   }
   RunReport& report = result_.report;
   if (std::optional<Error> missed = confirmation_->missed_until();

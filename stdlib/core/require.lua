@@ -1,8 +1,8 @@
 -- require. Written in Lua, so that a module may wait while it loads. `find(name)` gives the chunk, and of a module that
 -- has primitives its functions in C++, the options of all its primitives, and those whose body is Lua; or it raises
--- RB0204. `refuse_cycle(text)` raises.
+-- RB0204. `refuse_cycle(text)` raises. `session_end` is the list of callbacks that engine/lua/session_end.h runs.
 
-local find, refuse_cycle, new_handles, check_calls = ...
+local find, refuse_cycle, new_handles, check_calls, session_end = ...
 
 local running = coroutine.running
 
@@ -21,6 +21,12 @@ local function check_cycle(chain, name)
   end
 end
 
+--- Registers a module's cleanup. See engine/lua/session_end.h.
+--- @param callback function
+local function at_session_end(callback)
+  session_end[#session_end + 1] = callback
+end
+
 --- Loads a module once and returns what it returned.
 --- Errors: RB0202 syntax · RB0204 no such module
 --- @param name string a built-in, part of the standard library, or lib/NAME.lua beside the recipe or above it
@@ -36,7 +42,11 @@ return function(name)
   check_cycle(chain, name)
   local chunk, functions, options, in_lua = find(name)
   chain[#chain + 1] = name
-  local ok, result = pcall(chunk, functions, options and new_handles(options, in_lua))
+  local handles = options and new_handles(options, in_lua)
+  if handles then
+    handles.at_session_end = at_session_end
+  end
+  local ok, result = pcall(chunk, functions, handles)
   chain[#chain] = nil
   if not ok then
     error(result, 0)
