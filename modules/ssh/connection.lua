@@ -1,10 +1,13 @@
 -- The connection to a host: ssh and its arguments, and in our words why a call has failed.
 local connection, handles = ...
-local crypto, data, process = require 'crypto', require 'data', require 'process'
+local data, process = require 'data', require 'process'
 local joined, refuse = handles.joined, handles.refuse
 
 -- ssh on the way to a jump host knows no BatchMode: without a terminal to ask on it fails instead of waiting.
 connection.QUIET = { SSH_ASKPASS = '/bin/false', SSH_ASKPASS_REQUIRE = 'force' }
+
+-- The host script prints this line on both streams before the command's output.
+connection.START_MARKER = 'runbook-output'
 
 --- Returns ssh and who logs in where, as people type it too.
 local function login_words(options)
@@ -21,12 +24,11 @@ local function login_words(options)
   return words
 end
 
---- Returns ssh and its arguments. One connection is kept for all calls, for ten minutes after the last.
+--- Returns ssh and the arguments that identify the host and the user. They are part of the identity of the call that
+--- ssh.forward records, so a change here breaks unfinished runs.
 --- @param options ssh.HostOptions
---- @param line? string what the host runs
---- @param own? string[] arguments instead of that connection
 --- @return string[]
-function connection.words(options, line, own)
+function connection.base_words(options)
   local words = joined(login_words(options), options.key and { '-o', 'IdentitiesOnly=yes' },
     { '-o', 'BatchMode=yes', '-o', 'StrictHostKeyChecking=yes', '-o', 'ServerAliveInterval=15' })
   if options.host_key then
@@ -38,16 +40,22 @@ function connection.words(options, line, own)
       '-o', ('KnownHostsCommand=/bin/sh -c "test %%f != %s || echo %%H %%t %%K"'):format(options.host_key),
     })
   end
-  -- %C is the host that the configuration means by the name, so another one is never taken for it.
-  local socket = '%C-' .. crypto.sha256(table.concat(words, '\n')):sub(1, 8)
-  return joined(words, own or {
-    '-o', 'ControlPath=/tmp/runbook-%i/' .. socket, '-o', 'ControlMaster=auto', '-o', 'ControlPersist=600',
-  }, { '--', options.host, line })
+  return words
+end
+
+--- Returns ssh and its arguments for a command. A terminal or a command in the user's configuration is overridden.
+--- @param options ssh.HostOptions
+--- @param more string[] other arguments of ssh
+--- @param line? string for the host's login shell
+--- @return string[]
+function connection.words(options, more, line)
+  return joined(connection.base_words(options), { '-T', '-o', 'RemoteCommand=none' }, more,
+    { '--', options.host, line })
 end
 
 --- Returns the fingerprint that a host shows.
 local function shown_key(options)
-  local ask = handles.shell_line(connection.words(options, 'true', { '-v', '-o', 'ControlPath=none' }))
+  local ask = handles.shell_line(connection.words(options, { '-v', '-o', 'ControlPath=none' }, 'true'))
   local find = "2>&1 </dev/null | sed -n 's/^debug1: Server host key: //p' | tail -n 1"
   return process.sh({ ('set +o pipefail; %s %s'):format(ask, find), reads = true, env = connection.QUIET }).text
 end
@@ -64,7 +72,7 @@ local WAYS = {
   { 'unprotected private key', 'others can read the private key, so ssh does not use it', 'chmod 600 FILE',
     'login' },
   { 'not accessible: no such file', 'the private key for HOST is not there', 'correct key =', 'login' },
-  { 'permission denied', 'HOST does not accept the login',
+  { 'permission denied (', 'HOST does not accept the login',
     'SSH -v shows which keys are tried; one with a passphrase needs ssh-add before; then runbook resume', 'login' },
   { 'could not resolve', 'there is no host HOST', 'correct its name, here or in ~/.ssh/config', 'unreachable' },
   { 'connection refused', 'HOST refuses connections',
@@ -95,66 +103,111 @@ local function explain_way(problem, options, said)
   problem.message, problem.hint = why:gsub('%f[%w]%u%u%u+', names), hint:gsub('%f[%w]%u%u%u+', names)
 end
 
-local HINTS = {
+-- Hints for the reasons that the host script gives when it does not start a command; true if a retry may help.
+local REJECTIONS = {
   { 'sudo refuses', 'sudo = its password, a secret: it was tried once' },
   { 'no sudo', 'install it there, or log in as root' },
+  { 'still runs', 'wait for that process to end, or kill it on the host; then runbook resume' },
+  { 'home directory', 'give the user a writable home directory (mkhomedir_helper USER); then runbook resume' },
+  { 'cannot write', 'check the free space and the permissions of that directory on the host; then runbook resume' },
+  { 'login shell', 'the user needs a login shell that runs commands: chsh -s /bin/sh USER; then runbook resume' },
+  { 'another user', 'remove that directory on this machine; then runbook resume' },
+  { '', 'runbook resume', true },
+}
+
+-- Hints for the last lines of a command that failed.
+local HINTS = {
   { 'sudo: a password', 'sudo = secret("SUDO_PASSWORD", { env = "SUDO_PASSWORD" })' },
-  { 'still runs', 'wait for its end, or end it there; then runbook resume' },
   { ': not found', 'is it installed there? a login without a terminal may have another PATH: give the whole path' },
   { '', 'see its last lines; runbook logs shows all of them' },
 }
 
---- Takes the last word of the script on the host out of the lines, and returns it. Returns nil if the connection broke
---- before it: then a line like that is the command's own.
+--- Removes the host script's final report from the lines and returns it: "exit status 3" or "did not begin: …". Returns
+--- nil unless ssh's exit status confirms the report, because the command itself may print such a line.
 --- @param lines string[]
 --- @param exit? integer status of ssh
 --- @return string?
-function connection.take_word(lines, exit)
-  for index = (exit == 1 or exit == 127) and #lines or 0, 1, -1 do -- how the script ends with a word
-    local word = lines[index]:match '^runbook: (.*)$'
-    if word then
-      table.remove(lines, index)
-      return word
+function connection.take_report(lines, exit)
+  for index = #lines, 1, -1 do
+    local before, report = lines[index]:match '^(.*)runbook: (.*)$'
+    local is_status = report == ('exit status %s'):format(exit) and exit ~= 255
+      or report == 'exit status 255' and exit == 254
+    local is_rejection = report and report:find '^did not begin: ' and (exit == 1 or exit == 127)
+    if is_status or is_rejection then
+      lines[index] = before -- the command's last line, if it had no newline
+      if before == '' then
+        table.remove(lines, index)
+      end
+      return report
     end
   end
 end
 
+--- Returns the exit status in a report of the host script; nil for any other report.
+--- @param report string
+--- @return number?
+function connection.status_in(report)
+  return tonumber(report:match '^exit status (%d+)$')
+end
+
 --- Returns the error of a call that has printed these lines last.
---- @param options ssh.HostOptions
+--- @param options ssh.CommandOptions|ssh.HostOptions
 --- @param shown string the command, for people
 --- @param lines string[]
---- @param word? string of the script on the host
+--- @param report? string of the host script; nil if the connection failed
 --- @return table
-function connection.explained(options, shown, lines, word)
+function connection.explained(options, shown, lines, report)
   local problem = { code = 'RB0612', detail = { host = options.host, lines = data.array(lines) } }
   local said = table.concat(lines, '\n')
-  if not word then
+  if not report then
     explain_way(problem, options, said)
     return problem
   end
-  local status = tonumber(word:match '^exit status (%d+)$')
-  local how = status and 'ended with exit status ' .. status or 'did not begin: ' .. word
+  local status = connection.status_in(report)
+  if not status then
+    local _, hint, is_transient = unpack(handles.meaning(report, REJECTIONS), 1, 3)
+    problem.message = ('on %s, %s %s'):format(options.host, shown, report)
+    problem.hint, problem.transient = hint, is_transient
+    return problem
+  end
+  local how = 'ended with exit status ' .. status
   if status == 124 and options.timeout then
     problem.code, how = 'RB0613', 'did not finish within ' .. options.timeout
   end
   problem.message = ('on %s, %s %s'):format(options.host, shown, how)
-  problem.hint = handles.meaning(said .. word, HINTS)[2]
+  problem.hint = handles.meaning(said, HINTS)[2]
   problem.detail.exit = status
   return problem
 end
 
---- Raises again what process.run or process.sh has raised, in the words of the host.
+--- Returns the error of process.run or process.sh as an error of the command on the host.
 --- @param problem any
 --- @param options ssh.HostOptions
 --- @param shown string the command, for people
-function connection.raise(problem, options, shown)
+--- @return any
+function connection.translated(problem, options, shown)
   local detail = type(problem) == 'table' and problem.code == 'RB0612' and problem.detail
-  if not detail or detail.host then
-    error(problem, 0) -- ssh is not installed, a secret in an argument; or the probe has explained it
+  if not detail or detail.host or not detail.exit then
+    return problem -- ssh is not installed, a secret in an argument; or the probe has explained it
   end
   local lines = detail.lines or {} -- none of a call that keeps a secret
-  local word = connection.take_word(lines, detail.exit) or detail.exit ~= 255 and 'exit status ' .. detail.exit or nil
-  error(connection.explained(options, shown, lines, word), 0)
+  local report = connection.take_report(lines, detail.exit)
+  if not report and detail.exit ~= 255 then
+    report = 'exit status ' .. detail.exit
+  end
+  return connection.explained(options, shown, lines, report)
+end
+
+--- Splits text into lines, without their newlines.
+--- @param text string
+--- @return string[]
+function connection.lines_of(text)
+  local lines = {}
+  for line in text:gmatch '([^\n]*)\n?' do
+    lines[#lines + 1] = line
+  end
+  lines[#lines] = nil -- the empty match at the end
+  return lines
 end
 
 return connection

@@ -1,41 +1,119 @@
--- The script that runs all commands on a host. What it starts goes on there when its connection breaks, and is known
--- afterwards by the folder of its id:
---   process   who runs it: number, when it began, the host's boot, the time; "void" if nobody ever will
---   out err   what it has printed
---   exit      its status, once it has ended
+-- The script that runs every command on a host. Each session installs it in a private directory of its own, next to
+-- `boot` (the host's boot id) and the records of its commands. A record is a path prefix, "SESSION/3.", for:
+--   process   pid, start time and boot id of the process that runs the command; "void" if it must never start
+--   out, err  the output of a once command
+--   exit      its exit status, once it has ended
+-- SESSION/STEP.step names the latest record of a step. Runs of earlier versions have the prefix "STEP/".
+-- A successful command must cost few processes, so that path uses shell built-ins wherever it can.
 return [==[
-# What runbook starts on a host goes on when its connection breaks, and is known afterwards. By runbook, for runbook:
-#   call begin ID                    lets one command begin
-#   call run ID|- SUDO LIMIT CHECK COMMAND…   runs it; "-": nobody will ask for it
-#   call ask ID                      what became of it; what has not begun never will
-#   call forget ID
+# Installed by runbook, which removes it when its session ends.
+#   call hello REUSED
+#   call run EFFECT RECORD STEP SETTLED SUDO LIMIT CHECK no|yes|pipe|LINES COMMAND...
+#   call ask RECORD
 set -u
-mask=$(umask)
-umask 077
-state=$PWD/${0%/*} verb=$1 id=$2 end=runbook-end
-record=$state/$id
-shift 2
-boot=$(cat /proc/sys/kernel/random/boot_id 2>/dev/null) || boot=-
+session=$PWD/${0%/*} verb=$1 end=runbook-end
+state=${session%/*}
+shift
+{ read -r boot </proc/sys/kernel/random/boot_id; } 2>/dev/null || boot=-
 
 say() { printf 'runbook: %s\n' "$*" >&2; }
-# When a process began: another one may have its number by now.
-start_of() { cut -d ' ' -f 22 "/proc/$1/stat" 2>/dev/null || echo -; }
-# Of the command and of whoever asks for it, the first to link its words there decides.
-claim() {
-  printf '%s\n' "$*" 2>/dev/null >"$record/$1" && ln "$record/$1" "$record/process" 2>/dev/null
-  lost=$?
-  rm -f "$record/$1"
-  return "$lost"
+# After status 127, a step does not retry.
+reject() {
+  say "did not begin: $2"
+  exit "$1"
 }
-runs() {
-  { read -r pid start its_boot since <"$record/process"; } 2>/dev/null &&
-    [ "$its_boot" = "$boot" ] && [ -d "/proc/$pid" ] && [ "$start" = "$(start_of "$pid")" ]
+# The client drops whatever the login printed before this. If the client is gone, the script ends here.
+begin_output() {
+  echo runbook-output || exit 255
+  echo runbook-output >&2
 }
 
-# sudo reads its password, if it wants one, from the same input as the command: what it left is skipped. What the
-# command writes is as open as that of anybody who logs in, not as private as what this script writes.
+# inspect PID: sets pid, parent and started (pids are reused). Fails if the process has ended.
+inspect() {
+  pid=0 parent=0 started=-
+  { read -r stat <"/proc/$1/stat"; } 2>/dev/null || return
+  pid=${stat%% *}
+  # shellcheck disable=SC2086  # numbers, to be split
+  set -- ${stat##*) }
+  parent=$2 started=${20}
+  [ "$1" != Z ]
+}
+# is_running RECORD: also sets its_pid and its_boot.
+is_running() {
+  its_pid='' its_boot=''
+  { read -r its_pid its_start its_boot _ <"${1}process"; } 2>/dev/null &&
+    [ "$its_boot" = "$boot" ] && inspect "$its_pid" && [ "$started" = "$its_start" ]
+}
+since() { date -u -r "${1}process" +%Y-%m-%dT%H:%M:%SZ; }
+register() {
+  inspect self
+  echo "$pid $started $boot" >"${record}process" && echo "$record" >"$session/$step.step"
+}
+# claim TEXT: the command and the probe race to create this file, so a command reported as not begun never starts.
+claim() {
+  set -C
+  { printf %s "$1" >"${record}process"; } 2>/dev/null
+  lost=$?
+  set +C
+  return "$lost"
+}
+discard_output() {
+  [ ! -s "${1}out" ] || true >"${1}out"
+  [ ! -s "${1}err" ] || true >"${1}err"
+}
+
+# An earlier command of the same step may have outlived its connection. Its outcome is in the journal by now.
+await_predecessor() {
+  waited=0
+  while is_running "$1"; do
+    if [ "$effect" = once ] || [ "$waited" -ge 900 ]; then
+      reject 1 "an earlier command of this step still runs: process $its_pid, since $(since "$1")"
+    fi
+    [ $((waited % 30)) != 0 ] || say "waiting for process $its_pid, an earlier command of this step"
+    sleep 1
+    waited=$((waited + 1))
+  done
+  discard_output "$1"
+}
+
+# receive_lines COUNT: a short text needs no process and no file.
+receive_lines() {
+  text='' separator='' missing=$1
+  while [ "$missing" != 0 ]; do
+    IFS= read -r line || reject 1 'its input did not arrive completely'
+    text=$text$separator$line missing=$((missing - 1)) separator='
+'
+  done
+  exec 4<<END
+$text
+END
+}
+
+# Opens descriptor 4 on the command's input. A lost connection looks like the end of the input, hence the last line.
+receive_input() {
+  case $input_kind in
+    no) exec 4</dev/null; return ;;
+    [0-9]*) receive_lines "$input_kind"; return ;;
+  esac
+  input=$session/input.$$ extra=$((${#end} + 1))
+  trap 'rm -f "$input" "$input.whole"' EXIT
+  cat >"$input" || reject 1 "cannot write to $session"
+  [ "$(tail -c "$extra" "$input")" = "$end" ] || reject 1 'its input did not arrive completely'
+  truncate -s "-$extra" "$input" 2>/dev/null || # not in busybox
+    { head -c "$(($(wc -c <"$input") - extra))" "$input" >"$input.whole" && mv "$input.whole" "$input"; } ||
+    reject 1 "cannot write to $session"
+  exec 4<"$input"
+  rm -f "$input" # it may contain secrets
+  trap - EXIT
+}
+
+# sudo reads its password, if it wants one, from the command's input; the inner shell skips it otherwise.
 execute() {
-  umask "$mask"
+  if [ "$input_kind" = pipe ]; then # opening /dev/stdin would rewind a file to the variables at its start
+    input_kind=yes
+    cat | execute "$@"
+    return
+  fi
   case $sudo in
     no) (exec "$@") ;; # a program, not one of these functions
     yes) sudo -n -- "$@" ;;
@@ -47,117 +125,137 @@ execute() {
   esac
 }
 
-# In the background, apart from the connection.
+# Runs in the background, detached from the connection. Files, unlike pipes, neither block it nor wait for its daemons.
 supervise() {
-  exec <"$input"
-  rm -f "$input"
-  # shellcheck disable=SC2016  # the parent of that shell is this one
-  process=$(exec sh -c 'echo "$PPID"')
-  claim "$process" "$(start_of "$process")" "$boot" "$(date -u +%Y-%m-%dT%H:%M:%SZ)" || exit
-  execute "$@" >"$record/out" 2>"$record/err"
-  echo $? >"$record/status"
-  mv "$record/status" "$record/exit"
+  register || exit 3
+  execute "$@" >>"${record}out" 2>>"${record}err"
+  echo $? >"${record}exit"
+  inspect self
+  [ "$parent" != $$ ] || kill -USR1 $$
+  exit 0
 }
 
-# pass NAME SENT: prints what the command has printed since; `size` is how much that was in all.
-pass() {
-  size=$(($(wc -c 2>/dev/null <"$record/$1" || echo 0)))
-  [ "$size" -le "$2" ] || tail -c "+$(($2 + 1))" "$record/$1" | head -c "$((size - $2))"
+forward_output() {
+  [ ! -s "${record}out" ] || cat <&5 || exit 255
+  [ ! -s "${record}err" ] || cat <&6 >&2 || exit 255
 }
 
-# Until it has ended. The pauses, in hundredths of a second, grow while it is silent.
-follow() {
-  out=0 err=0 pause=1 ended=
-  until [ "$ended" ]; do
-    if [ -e "$record/exit" ]; then
-      ended=yes
-    elif ! runs && ! kill -0 "$supervisor" 2>/dev/null && [ ! -e "$record/exit" ]; then
-      exit 255 # as if the connection had broken: then the host is asked what became of it
-    fi
-    was=$((out + err))
-    pass out "$out"
-    out=$size
-    pass err "$err" >&2
-    err=$size
-    if [ $((out + err)) -gt "$was" ]; then pause=1; elif [ "$pause" -lt 50 ]; then pause=$((pause * 2)); fi
-    [ "$ended" ] || sleep "$(printf '0.%02d' "$pause")"
+# Sets status. Exit status 255 looks like a lost connection, so the client asks for the record.
+run_once() {
+  if [ "$check" = yes ] && { read -r status <"${record}exit"; } 2>/dev/null && [ "$status" != 0 ]; then
+    rm -f "${record}exit" "${record}process" # an idempotent step retries the call that failed
+  fi
+  if ! claim ''; then
+    [ -e "${record}process" ] || reject 1 "cannot write to $session"
+    exit 255
+  fi
+  { true >"${record}out" && true >"${record}err"; } || reject 1 "cannot write to $session"
+  trap : USR1 # ends the wait for sleep
+  supervise "$@" <&4 4<&- >/dev/null 2>&1 &
+  supervisor=$!
+  exec 5<"${record}out" 6<"${record}err"
+  while [ ! -s "${record}exit" ] && kill -0 "$supervisor" 2>/dev/null; do
+    sleep 0.25 >/dev/null 2>&1 4<&- &
+    wait $!
+    [ -s "${record}exit" ] || forward_output
   done
+  wait "$supervisor"
+  status=$?
+  [ "$status" != 3 ] || reject 1 "cannot write to $session"
+  [ "$status" -le 128 ] || wait "$supervisor" # the signal interrupted the first wait
+  forward_output
+  { read -r status <"${record}exit"; } 2>/dev/null || exit 255
 }
 
-# report STATUS CHECK: ssh itself ends with 255 when it loses the connection, so a status is said in words. After 127
-# nothing tries again.
-report() {
-  [ "$1" = 0 ] || say "exit status $1"
-  [ "$1" != 0 ] && [ "$2" = yes ] || exit 0
-  [ "$1" = 127 ] && exit 127 || exit 1
+run() {
+  effect=$1 record=$state/$2 step=$3 settled=$4 sudo=$5 limit=$6 check=$7 input_kind=$8
+  shift 8
+  for word; do # the client escapes the characters that login shells disagree about
+    case $word in *\\*) word=$(printf '%b.' "$word") word=${word%.} ;; esac
+    set -- "$@" "$word"
+    shift
+  done
+  [ "$sudo" != password ] || IFS= read -r password
+  receive_input
+  if [ "$effect" != read ]; then
+    for name in $settled; do discard_output "$state/$name"; done
+    await_predecessor "$state/$step/"
+    for file in "$state"/*/"$step.step"; do
+      if { read -r earlier <"$file"; } 2>/dev/null; then await_predecessor "$earlier"; fi
+    done
+  fi
+  [ "$sudo" = no ] || command -v sudo >/dev/null || reject 127 'there is no sudo'
+  if [ "$sudo" = password ] && ! printf '%s\n' "$password" | sudo -k -S -p '' -- true 2>/dev/null; then
+    reject 127 'sudo refuses the password'
+  fi
+  [ "$limit" = - ] || set -- timeout -k 10 "$limit" "$@"
+  begin_output
+  if [ "$effect" = once ]; then
+    run_once "$@"
+  else
+    [ "$effect" = read ] || register || reject 1 "cannot write to $session"
+    execute "$@" <&4 4<&-
+    status=$?
+  fi
+  if [ "$status" != 0 ]; then
+    say "exit status $status"
+    [ "$status" != 255 ] || status=254 # 255 is ssh's own
+    [ "$check" = no ] || exit "$status"
+  fi
+  # shellcheck disable=SC3013  # dash and busybox have -nt
+  if [ ! -e "$session/call" ] || { [ -e /etc/group ] && [ ! "$session/call" -nt /etc/group ]; }; then
+    say 'the next command checks the login again'
+  fi
 }
 
-case $verb in
-  begin)
-    find "$state" -mindepth 1 -maxdepth 1 -type d -mtime +30 -exec rm -rf {} +
-    if [ -d "$record" ]; then
-      claim void || ! runs || { say "still runs: process $pid, since $since"; exit 1; }
-      rm -rf "$record"
-    fi
-    mkdir "$record"
-    ;;
-  run)
-    sudo=$1 limit=$2 check=$3
-    shift 3
-    [ "$sudo" != password ] || IFS= read -r password
-    if [ "$id" = - ]; then
-      record=$(mktemp -d "$state/XXXXXXXX") || exit
-      trap 'rm -rf "$record"' EXIT
-    fi
-    input=$record/input.$$
-    cat >"$input" || exit
-    size=$(($(wc -c <"$input") - ${#end} - 1))
-    if [ "$size" -lt 0 ] || [ "$(tail -c "$((${#end} + 1))" "$input")" != "$end" ]; then
-      say 'its input did not arrive whole'
-      exit 1
-    fi
-    truncate -s "$size" "$input" 2>/dev/null || # which some busybox lack
-      { head -c "$size" "$input" >"$input.whole" && mv "$input.whole" "$input"; } || exit
-    if [ "$sudo" != no ] && ! command -v sudo >/dev/null; then
-      say 'there is no sudo'
-      exit 127
-    fi
-    if [ "$sudo" = password ] && ! printf '%s\n' "$password" | sudo -k -S -p '' -- true 2>/dev/null; then
-      say 'sudo refuses the password'
-      exit 127
-    fi
-    [ "$limit" = - ] || set -- timeout -k 10 "$limit" "$@"
-    if [ "$id" = - ]; then
-      exec <"$input"
-      rm -f "$input" # it may hold secrets
-      execute "$@"
-      report $? "$check"
-    fi
-    supervise "$@" </dev/null >/dev/null 2>&1 &
-    supervisor=$!
-    follow
-    report "$(cat "$record/exit")" "$check"
-    ;;
-  ask)
-    if claim void; then
-      say 'not begun'
-    elif [ ! -e "$record/exit" ] && runs; then
-      say "runs as process $pid since $since"
-    elif [ -e "$record/exit" ]; then # only now: it may have ended since the line before
-      say "exit status $(cat "$record/exit")"
-      cat "$record/out"
-      cat "$record/err" >&2
-    elif [ ! -e "$record/process" ]; then
-      say 'the host has no record of it'
-    elif [ "$pid" = void ]; then
-      say 'not begun'
-    elif [ "$its_boot" = "$boot" ]; then
-      say 'ended without a word'
-    else
-      say 'cut off by a restart of the host'
-    fi
-    ;;
-  forget) rm -rf "$record" ;;
-esac
-# end
+# A missing claim proves that a command never began only if the directory that would hold it has survived. Claims are
+# not synced to disk, so that excludes a restart. Earlier versions wrote no `boot`.
+ask() {
+  record=$state/$1
+  begin_output
+  case $1 in
+    */) first_boot=$boot ;;
+    *) { read -r first_boot <"${record%/*}/boot"; } 2>/dev/null || first_boot= ;;
+  esac
+  if [ "$first_boot" = "$boot" ] && claim void; then
+    say 'not begun'
+    return
+  fi
+  [ ! -e "${record}process" ] || [ -s "${record}process" ] || sleep 1 # it is starting
+  if is_running "$record" && [ ! -s "${record}exit" ]; then
+    say "runs as process $its_pid since $(since "$record")"
+  elif [ -s "${record}exit" ] && [ -e "${record}out" ]; then # only now: it may have ended since the line before
+    say "exit status $(cat "${record}exit")"
+    cat "${record}out"
+    cat "${record}err" >&2
+  elif [ "$its_pid" = void ]; then
+    say 'not begun'
+  elif [ "${its_boot:-${first_boot:-$boot}}" != "$boot" ]; then
+    say 'the host restarted before it recorded an exit status'
+  elif [ ! -e "${record}process" ] || [ -s "${record}exit" ]; then
+    say 'the host has lost its record'
+  else
+    say 'it was killed before it recorded an exit status'
+  fi
+}
+
+# A shared connection keeps the groups that the user had when it logged in.
+has_new_groups() {
+  current=" $(id -G) "
+  for group in $(id -G -- "${USER:-}" 2>/dev/null); do
+    case $current in *" $group "*) ;; *) return 0 ;; esac
+  done
+  return 1
+}
+
+hello() {
+  echo "$boot" >"$session/boot" || reject 1 "cannot write to $session"
+  begin_output
+  if [ "$1" = yes ] && has_new_groups; then echo 'new groups'; fi
+  set -- "$state"/*/
+  [ $# = 1 ] || find "$state" -mindepth 1 -maxdepth 1 -type d -mtime +30 -exec rm -rf {} + 2>/dev/null
+}
+
+"$verb" "$@"
+exit 0
 ]==]

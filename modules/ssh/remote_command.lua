@@ -1,158 +1,369 @@
--- Commands on a host: runs them by the script that lies there, and finds out what became of them.
+-- Commands on a host: runs them through the host script, and finds out what became of them.
 local command, handles = ...
 local crypto, json, process = require 'crypto', require 'json', require 'process'
 local time, yaml = require 'time', require 'yaml'
-local connection, SCRIPT = require 'runbook.ssh.connection', require 'runbook.ssh.host_script'
-local QUIET, refuse = connection.QUIET, handles.refuse
+local connection, pool = require 'runbook.ssh.connection', require 'runbook.ssh.pool'
+local QUIET, MARKER, refuse = connection.QUIET, connection.START_MARKER, handles.refuse
 
-command.FOLDER = '.local/state/runbook' -- in the home folder of the host
-local CALL = 'sh ' .. command.FOLDER .. '/call-2' -- another number if its words change
-command.END = 'runbook-end\n' -- of an input that has arrived whole
+local END = 'runbook-end\n' -- follows an input that has arrived completely
+local SHORT_TEXT = 2048 -- bytes; a shell reads them one at a time
+local CHECK_LOGIN = 'runbook: the next command checks the login again\n'
+local DECODERS = { json = json.decode, yaml = yaml.decode, lines = connection.lines_of }
 
-local function lines_of(text)
-  local lines = {}
-  for line in text:gmatch '([^\n]*)\n?' do
-    lines[#lines + 1] = line
-  end
-  lines[#lines] = nil -- behind the last line end
-  return lines
+--- An argument of a command, or a path below the home directory.
+--- @alias ssh.Argument string|number|{ in_home: string }
+
+local function escape(character)
+  return ('\\0%03o'):format(character:byte())
 end
 
--- ssh's control sockets need a short path in a folder that nobody else writes into. One logs in at a time: of many at
--- once a server refuses some.
-local CONTACT = [[folder=/tmp/runbook-$(id -u)
-mkdir -m 700 "$folder" 2>/dev/null || :
-if [ -L "$folder" ] || [ ! -O "$folder" ]; then
-  echo "runbook: $folder belongs to somebody else" >&2
-  exit 1
-fi
-exec flock --close "$folder/%s.lock" %s]]
+--- Quotes arguments so that sh, tcsh and fish all pass them on unchanged. The host script undoes the escapes.
+--- @param words ssh.Argument[]
+--- @return string
+local function quoted(words)
+  local line = {}
+  for index, word in ipairs(words) do
+    local prefix = ''
+    if type(word) == 'table' then
+      prefix, word = '~/', word.in_home
+    end
+    line[index] = ("%s'%s'"):format(prefix, (tostring(word):gsub("[\\'!\n]", escape)))
+  end
+  return table.concat(line, ' ')
+end
 
-local INSTALL = ('umask 077; mkdir -p FOLDER && cd FOLDER && cat >new.$$ && '
-  .. 'if grep -q "^# end$" new.$$; then mv new.$$ call-2; else rm new.$$; false; fi && cd - >/dev/null'):gsub(
-  'FOLDER', command.FOLDER)
+-- Reads environment variables from the start of its input, then runs the command. It runs after sudo, which resets the
+-- environment. The line $0 ends each value, and the list.
+local READ_ENVIRONMENT = [[while IFS= read -r runbook_name && [ "$runbook_name" != "$0" ]; do
+  case $runbook_name in -*) unset "${runbook_name#-}"; continue ;; esac
+  IFS= read -r runbook_value
+  while IFS= read -r runbook_line && [ "$runbook_line" != "$0" ]; do runbook_value="$runbook_value
+$runbook_line"; done
+  export "$runbook_name=$runbook_value"
+done
+exec "$@"]]
 
---- Logs in and brings the script, which may then do something that can be repeated. What fails here has begun nothing.
---- @param options ssh.HostOptions
---- @param task? string "ask ID"
---- @return table what process.sh returns
-function command.contact(options, task)
-  local line = INSTALL .. (task and (' && %s %s'):format(CALL, task) or '')
-  local name = crypto.sha256(table.concat(connection.words(options), '\n')):sub(1, 16)
-  local call = handles.shell_line(connection.words(options, handles.shell_line { 'sh', '-c', line }))
-  local result = process.sh { CONTACT:format(name, call), stdin = SCRIPT, env = QUIET, reads = true, check = false }
-  if result.code ~= 0 then
-    local lines = lines_of(result.stderr)
-    error(connection.explained(options, 'the command', lines, connection.take_word(lines, result.code)), 0)
+--- Returns the input of READ_ENVIRONMENT.
+--- @param variables table
+--- @param delimiter string a line that no value contains
+--- @return string
+local function encode_environment(variables, delimiter)
+  local parts = {}
+  for name, value in pairs(variables) do
+    if type(name) ~= 'string' or not name:find '^[%a_][%w_]*$' then
+      refuse('RB0306', ('ssh: env: "%s" is not a valid name for an environment variable'):format(name),
+        "use letters, digits and underscores: env = { APP_MODE = 'production' }")
+    elseif value == false then
+      parts[#parts + 1] = ('-%s\n'):format(name)
+    elseif type(value) == 'number' or type(value) == 'string' and not value:find('\0', 1, true) then
+      parts[#parts + 1] = name .. '\n' .. value .. '\n' .. delimiter .. '\n'
+    else
+      refuse('RB0306', ('ssh: env.%s must be a string without NUL bytes, a number or false'):format(name))
+    end
+  end
+  return table.concat(parts) .. delimiter .. '\n'
+end
+
+--- @param options ssh.CommandOptions
+--- @return 'read'|'idempotent'|'once'
+local function effect_of(options)
+  if options.reads then
+    return 'read'
+  elseif options.idempotent then
+    return 'idempotent'
+  end
+  return 'once'
+end
+
+--- Returns how the host script receives the input: "no", "yes", "pipe" (it starts with environment variables), or the
+--- number of lines of a short text. The lines of a secret cannot be counted here.
+--- @param options ssh.CommandOptions
+--- @return string
+local function kind_of_input(options)
+  local text = options.stdin or ''
+  if options.env then
+    return 'pipe'
+  elseif type(options.sudo) == 'string' then
+    return 'yes'
+  elseif text == '' then
+    return 'no'
+  elseif #text > SHORT_TEXT or text:sub(-1) ~= '\n' or text:find('\0', 1, true) or text:find 'rbsecret%-' then
+    return 'yes'
+  end
+  return tostring(select(2, text:gsub('\n', '')))
+end
+
+--- One call of the host script.
+--- @class ssh.Request
+--- @field words string[] ssh and its arguments
+--- @field password string for sudo: the first line of the input, or empty
+--- @field record? string nil for a command that only reads
+--- @field step? string the same for all commands of a step, in all its attempts
+--- @field discarded string[] records whose output the host deletes first
+
+--- @param link ssh.Link
+--- @param options ssh.CommandOptions
+--- @param words ssh.Argument[]
+--- @param input_kind string
+--- @return ssh.Request
+local function new_request(link, options, words, input_kind)
+  local effect = effect_of(options)
+  local request = { words = {}, password = '', discarded = {} }
+  if effect ~= 'read' then -- the engine starts these only when earlier results are durable
+    request.record, request.step = pool.new_record(link), uuid 'ssh'
+    for record in pairs(link.settled) do
+      request.discarded[#request.discarded + 1] = record
+    end
+  end
+  local sudo, limit = 'no', '-'
+  if type(options.sudo) == 'string' then
+    sudo, request.password = 'password', options.sudo .. '\n'
+  elseif options.sudo then
+    sudo = 'yes'
+  end
+  if options.timeout then
+    limit = tostring(math.ceil(time.duration(options.timeout)))
+  end
+  request.words = pool.script_words(link, handles.shell_line {
+    'run', effect, request.record or '-', request.step or '-', table.concat(request.discarded, ' '), sudo, limit,
+    options.check == false and 'no' or 'yes', input_kind,
+  } .. ' ' .. quoted(words))
+  return request
+end
+
+--- Returns false for the result of a call that an operator has marked as done, which may be anything.
+--- @param result any
+--- @return boolean
+local function has_streams(result)
+  return type(result) == 'table' and type(result.stdout) == 'string' and type(result.stderr) == 'string'
+end
+
+--- Makes one call over a shared connection, and returns the result of the local ssh. An unknown outcome never returns
+--- here, so its record stays open.
+--- @param options ssh.CommandOptions
+--- @param words ssh.Argument[]
+--- @param shown string the command, for people
+--- @param input_kind string
+--- @param send fun(request: ssh.Request): table
+--- @return table
+local function exchange(options, words, shown, input_kind, send)
+  local is_once = effect_of(options) == 'once'
+  local link = pool.acquire(options)
+  local request = new_request(link, options, words, input_kind)
+  local is_done, result = pcall(send, request)
+  pool.release(link)
+  if not is_done then
+    result = connection.translated(result, options, shown)
+  end
+  local has_ended = is_done or type(result) == 'table' and (result.detail or {}).exit ~= nil
+  if request.record and (has_ended or is_once) then
+    pool.settle(link, request.record, is_once)
+  end
+  if has_ended then
+    for _, record in ipairs(request.discarded) do
+      link.settled[record] = nil
+    end
+  else
+    pool.invalidate(link)
+  end
+  if not is_done then
+    error(result, 0)
+  end
+  if not has_streams(result) then
+    return result
+  end
+  if result.record then -- of an earlier attempt, which the probe found done
+    pool.settle(link, result.record, true)
+    result.record = nil
+  end
+  if result.stderr:sub(-#CHECK_LOGIN) == CHECK_LOGIN then
+    result.stderr = result.stderr:sub(1, -#CHECK_LOGIN - 1)
+    pool.invalidate(link)
   end
   return result
 end
 
---- Returns ssh and its arguments to run words on the host, and what stands before their input: the password of sudo.
+--- Returns `as` and `intent` of a once call. `identity` must stay as it is, or unfinished runs do not find their calls.
 --- @param options ssh.CommandOptions
---- @param id string "-" if nobody will ask for it
---- @param words string[]
---- @return string[]
---- @return string
-function command.words(options, id, words)
-  local has_password = type(options.sudo) == 'string'
-  local line = ('%s run %s %s %s %s %s'):format(CALL, id, has_password and 'password' or options.sudo and 'yes' or 'no',
-    options.timeout and math.ceil(time.duration(options.timeout)) or '-', options.check == false and 'no' or 'yes',
-    handles.shell_line(words))
-  return connection.words(options, line), has_password and options.sudo .. '\n' or ''
+--- @param words ssh.Argument[]
+--- @param shown string
+--- @param request ssh.Request
+--- @return table
+local function intent_of(options, words, shown, request)
+  local own = {
+    text = ('on %s: %s'):format(options.host, shown), id = request.step, record = request.record, shown = shown,
+    host = handles.over(pool.login_options(options), { timeout = options.timeout }), check = options.check ~= false,
+    identity = {
+      options.host, options.user or '', options.sudo and 'sudo' or '', words, options.stdin or '', options.env,
+    },
+    built_in = true,
+  }
+  if options.as then
+    return handles.over({ identity = own.identity, command = own }, options.intent)
+  end
+  return own
 end
 
-local DECODERS = { json = json.decode, yaml = yaml.decode, lines = lines_of }
-
---- Runs words on the host, and waits for their end.
+--- Takes the exit status out of stderr, where the host script reports it for `check = false`, and decodes stdout.
+--- @param result table of process.run
 --- @param options ssh.CommandOptions
---- @param words string[]
---- @param shown string the command, for people
---- @param name? string whose probe settles it; "ssh.run" if absent
---- @return ssh.run.Result
-function command.run(options, words, shown, name)
-  local is_kept = not (options.reads or options.idempotent)
-  local check = options.check ~= false
-  if options.keep and is_kept then
-    refuse('RB0306', 'keep is for what reads or is idempotent: a host records all others', 'reads = true')
-  end
-  local id = is_kept and uuid 'ssh' or '-'
-  command.contact(options, is_kept and 'begin ' .. id or nil)
-  local call, password = command.words(options, id, words)
-  call.stdin = password .. (options.stdin or '') .. command.END
-  call.env, call.reads, call.idempotent, call.keep = QUIET, options.reads, options.idempotent, options.keep
-  if is_kept then
-    local host = {}
-    for _, option in ipairs { 'host', 'user', 'port', 'jump', 'key', 'host_key', 'config', 'timeout' } do
-      host[option] = options[option]
-    end
-    local record = {
-      text = ('on %s: %s'):format(options.host, shown), id = id, host = host, shown = shown, check = check,
-      identity = { options.host, options.user or '', options.sudo and 'sudo' or '', words, options.stdin or '' },
-      built_in = true,
-    }
-    call.as, call.intent = name or 'ssh.run', record
-    if options.as then
-      call.as, call.intent = options.as, { identity = record.identity, command = record }
-      for field, value in pairs(options.intent or {}) do
-        call.intent[field] = value
-      end
-    end
-  end
-  local is_done, result = pcall(process.run, call)
-  if not is_done then
-    connection.raise(result, options, shown)
-  end
-  if is_kept then -- its result is in the journal
-    call = connection.words(options, CALL .. ' forget ' .. id)
-    call.env, call.idempotent, call.check = QUIET, true, false -- if that fails, it goes after a month
-    process.run(call)
-  end
-  if result.truncated and (options.decode or not check) then
+--- @param shown string
+local function complete(result, options, shown)
+  if result.truncated and (options.decode or options.check == false) then
     refuse('RB0612', ('on %s, %s printed more than 1 MiB'):format(options.host, shown), 'let it write that to a file')
   end
-  local before, status = result.stderr:match '^(.*)runbook: exit status (%d+)\n$'
-  if status then
-    result.code, result.stderr = tonumber(status), before
+  if options.check == false then
+    local before, status = result.stderr:match '^(.*)runbook: exit status (%d+)\n$'
+    if status then
+      result.code, result.stderr = tonumber(status), before
+    end
   end
-  if options.decode and result.code == 0 then
-    result.value = DECODERS[options.decode](result.stdout)
+  if not options.decode or result.code ~= 0 then
+    return
+  end
+  if options.decode ~= 'lines' and result.replaced and result.stdout:find('\239\191\189', 1, true) then
+    refuse('RB0815', ('on %s, the output of %s is not valid UTF-8'):format(options.host, shown),
+      'convert it on the host, for example with iconv -f latin1 -t utf-8')
+  end
+  result.value = DECODERS[options.decode](result.stdout)
+end
+
+--- Runs a command on the host, and waits for it to end.
+--- @param options ssh.CommandOptions
+--- @param words ssh.Argument[]
+--- @param shown string the command, for people
+--- @param name? string whose probe settles it; default: "ssh.run"
+--- @return table
+function command.run(options, words, shown, name)
+  local is_once = effect_of(options) == 'once'
+  if options.keep and is_once then
+    refuse('RB0306', 'keep is for what reads or is idempotent: a host records all others', 'reads = true')
+  end
+  local sent, input = words, options.stdin or ''
+  if options.env then
+    local delimiter = 'end-' .. crypto.random(16)
+    sent = handles.joined({ 'sh', '-c', READ_ENVIRONMENT, delimiter }, words)
+    input = encode_environment(options.env, delimiter) .. input
+  end
+  local input_kind = kind_of_input(options)
+  local result = exchange(options, sent, shown, input_kind, function(request)
+    local call = handles.over(request.words, {
+      env = QUIET, start_marker = MARKER, reads = options.reads, idempotent = options.idempotent, keep = options.keep,
+    })
+    if tonumber(input_kind) then
+      call.stdin = input
+    elseif input_kind ~= 'no' then
+      call.stdin = request.password .. input .. END
+    end
+    if is_once then
+      call.as, call.intent = options.as or name or 'ssh.run', intent_of(options, words, shown, request)
+    end
+    return process.run(call)
+  end)
+  if has_streams(result) then
+    complete(result, options, shown)
   end
   return result
 end
 
---- Finds out what became of a command: the host's own record says it where ssh did not. One that has not begun never
---- will.
+--- Runs an idempotent command on the host in a pipeline with a local one, for data of any size and encoding.
+--- @param options ssh.CommandOptions
+--- @param words ssh.Argument[]
+--- @param shown string the command, for people
+--- @param here { source?: string, sink?: string } the local shell command that writes its input, or reads its output
+function command.pipe(options, words, shown, here)
+  exchange(options, words, shown, 'yes', function(request)
+    local call = { stdin = request.password, idempotent = true, env = QUIET, start_marker = MARKER }
+    local ssh = handles.shell_line(request.words)
+    if here.source then
+      call[1] = ('{ cat && %s && printf %%s %s; } | %s'):format(here.source, handles.shell_line { END }, ssh)
+    else -- if the host's side fails, so does the local one: the first has the reason
+      local skip = ('while IFS= read -r line && [[ $line != *%s ]]; do :; done'):format(MARKER)
+      call[1] = ('%s | { %s; %s; } || exit "${PIPESTATUS[0]/#0/1}"'):format(ssh, skip, here.sink)
+      call.stdin = request.password .. END
+    end
+    return process.sh(call)
+  end)
+end
+
+--- Asks the host for a record. A command that has not begun never will.
+--- @param intent table
+--- @param record string
+--- @return string report
+--- @return table result whose streams are those of the command
+local function ask(intent, record)
+  local link = pool.acquire(intent.host)
+  local call = handles.over(pool.script_words(link, handles.shell_line { 'ask', record }),
+    { env = QUIET, start_marker = MARKER, reads = true })
+  local is_done, result = pcall(process.run, call)
+  pool.release(link)
+  if not is_done then
+    pool.invalidate(link)
+    error(connection.translated(result, intent.host, 'the check of ' .. intent.shown), 0)
+  end
+  local report, stderr = result.stderr:match '^runbook: ([^\n]*)\n(.*)$'
+  result.stderr = stderr
+  return report or 'the host did not report on it', result
+end
+
+--- @param intent table
+--- @param reason string
+--- @return table
+local function unknown(intent, reason)
+  return outcome.cannot_tell(('%s: %s, so it may have taken effect (the step option on_unknown decides without asking)')
+    :format(intent.text, reason))
+end
+
+--- Returns the outcome of a command that did not succeed. One that was interrupted may have done any part of its work.
+--- @param intent table
+--- @param lines string[] its last lines
+--- @param report string of the host script
+--- @return table
+local function outcome_of_failure(intent, lines, report)
+  local status = connection.status_in(report)
+  local signal = handles.interrupting_signal(status)
+  if status == 124 and intent.host.timeout then
+    return unknown(intent, 'it did not finish within ' .. intent.host.timeout)
+  elseif signal then
+    return unknown(intent, ('it was interrupted by %s (exit status %d)'):format(signal, status))
+  end
+  return outcome.failed(connection.explained(intent.host, intent.shown, lines, report))
+end
+
+--- Finds out what became of a once command: from the host's report in ssh's output, else from the host's record.
 --- @param call table as a probe gets it
 --- @return table of outcome
 function command.outcome_of(call)
   local intent = call.intent
+  if intent.command then -- as = 'ssh.run', with a text and an identity of the caller's
+    intent = handles.over(intent.command, { text = intent.text })
+  end
   local ended = call.failure and call.failure.detail or {}
   local lines = ended.lines or {}
-  local word = connection.take_word(lines, ended.exit)
-  if word then
-    return outcome.failed(connection.explained(intent.host, intent.shown, lines, word))
+  local report = connection.take_report(lines, ended.exit)
+  if report then
+    return outcome_of_failure(intent, lines, report)
   end
-  local asked = command.contact(intent.host, 'ask ' .. intent.id)
-  local stderr
-  word, stderr = asked.stderr:match 'runbook: ([^\n]*)\n(.*)$'
-  local status = tonumber(word:match '^exit status (%d+)$')
-  if word == 'not begun' then
-    if call.failure then
-      command.contact(intent.host, 'begin ' .. intent.id) -- the step's retry may make this very call again
-    end
+  local record = intent.record or intent.id .. '/' -- the layout of earlier versions
+  local asked
+  report, asked = ask(intent, record)
+  local status = connection.status_in(report)
+  if report == 'not begun' and ended.exit == 255 then
+    -- After not_done, a step would retry this very call, whose record is void now.
+    return outcome.failed(connection.explained(intent.host, intent.shown, lines))
+  elseif report == 'not begun' then
     return outcome.not_done()
-  elseif word:find '^runs' then
-    return outcome.in_progress(('%s; on %s it %s'):format(intent.shown, intent.host.host, word))
+  elseif report:find '^runs' then
+    return outcome.in_progress(('%s; on %s it %s'):format(intent.shown, intent.host.host, report))
   elseif not status then
-    return outcome.cannot_tell(('%s: %s'):format(intent.text, word))
+    return unknown(intent, report)
   elseif status ~= 0 and intent.check then
-    lines = lines_of(asked.stdout .. stderr)
-    lines = { unpack(lines, math.max(1, #lines - 19)) }
-    return outcome.failed(connection.explained(intent.host, intent.shown, lines, word))
+    lines = connection.lines_of(asked.stdout .. asked.stderr)
+    return outcome_of_failure(intent, { unpack(lines, math.max(1, #lines - 19)) }, report)
   end
   return outcome.done {
-    code = status, stdout = asked.stdout, stderr = stderr, ms = asked.ms, truncated = asked.truncated,
+    code = status, stdout = asked.stdout, stderr = asked.stderr, ms = asked.ms, truncated = asked.truncated,
+    replaced = asked.replaced, record = record,
   }
 end
 

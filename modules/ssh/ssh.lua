@@ -1,11 +1,12 @@
 --- Commands and files of other machines, by ssh.
 --- Program: ssh -V (apt-get install openssh-client)
---- Check login: ssh -o BatchMode=yes -- {host} uname -n (ssh -v {host})
+--- Check login: ssh -T -o BatchMode=yes -o RemoteCommand=none -- {host} uname -n (ssh -v {host})
 --- @class ssh
 local M, handles = ...
 M.probe = {}
-local fs, process, service = require 'fs', require 'process', require 'service'
+local fs, service = require 'fs', require 'service'
 local command, connection = require 'runbook.ssh.remote_command', require 'runbook.ssh.connection'
+local files, pool = require 'runbook.ssh.file_scripts', require 'runbook.ssh.pool'
 local QUIET, refuse = connection.QUIET, handles.refuse
 
 --- @class ssh.HostOptions
@@ -50,7 +51,8 @@ end
 
 --- @class ssh.CommandOptions: ssh.HostOptions
 --- @field stdin? string what it reads; secrets too
---- @field timeout? duration after it the host ends the command
+--- @field env? table environment variables, sent through stdin, so they may be secrets; false removes one
+--- @field timeout? duration after it the host ends the command; the outcome of a once command is then unknown
 --- @field check? boolean false: a status other than 0 is a result, not an error
 --- @field decode? 'json'|'yaml'|'lines' what stdout is; the result's value
 --- @field reads? boolean it only looks: may run again at any time
@@ -100,38 +102,44 @@ function M.probe.sh(call)
   return command.outcome_of(call)
 end
 
+--- Returns a path of a host as an argument of a command. The host replaces a leading ~ with the home directory.
+--- @param path string
+--- @return ssh.Argument
+local function remote_path(path)
+  if path == '~' or path:find '^~/' then
+    return { in_home = path:sub(3) }
+  end
+  if path:find '^~[%w_][%w_.-]*/' then
+    refuse('RB0306', ("ssh: %s refers to another user's home directory, which is not supported"):format(path),
+      ('give the absolute path, or ./%s for a directory with that name'):format(path))
+  end
+  return path
+end
+
 --- @class ssh.read.Options: ssh.HostOptions
 --- @field keep? any name of a secret that the content is
 
 --- Reads a text file of a host.
 --- Effect: read
---- Errors: RB0612 it cannot be read · RB0804 more than 1 MiB · RB1404 the host cannot be reached
+--- Errors: RB0612 it cannot be read · RB0804 more than 1 MiB · RB0815 not UTF-8 · RB1404 the host cannot be reached
 --- @param path string relative to the home folder
 --- @param options? ssh.read.Options
 --- @return string content
 function M.read(path, options)
   options.reads = true
-  local result = command.run(options, { 'cat', '--', path }, 'cat ' .. path)
+  local result = command.run(options, { 'cat', '--', remote_path(path) }, 'cat ' .. path)
   if result.truncated then
     refuse('RB0804', ('%s of %s has more than 1 MiB'):format(path, options.host), 'copy_from')
+  end
+  if result.replaced then
+    refuse('RB0815', ('%s of %s is not valid UTF-8'):format(path, options.host),
+      'copy_from transfers any bytes; to edit the file in place, run sed on the host')
   end
   return result.stdout
 end
 
 --- @class ssh.write.Options: ssh.HostOptions
 --- @field mode? string "0600"; that of the file if there is one, else 0644
-
--- Whoever reads the file sees the old or the new content. Of a link it is the file that it leads to.
-local WRITE = [[set -eu; umask 022
-file=$(readlink -f -- "$1" || echo "$1")
-[ ! -d "$file" ] || { echo "$file is a folder" >&2; exit 1; }
-mkdir -p -- "$(dirname -- "$file")"
-new=$(mktemp "$file.XXXXXX")
-trap 'rm -f -- "$new"' EXIT
-cat >"$new"
-chmod "${2:-$(stat -c %a -- "$file" 2>/dev/null || echo 644)}" "$new"
-[ ! -e "$file" ] || chown "$(stat -c %u:%g -- "$file")" "$new" 2>/dev/null || :
-mv -f -- "$new" "$file"]]
 
 --- Writes a file of a host: whoever reads it sees the old or the new content, never half.
 --- Effect: idempotent
@@ -142,50 +150,34 @@ mv -f -- "$new" "$file"]]
 --- @return string path
 function M.write(path, content, options)
   options.idempotent, options.stdin = true, content
-  command.run(options, { 'sh', '-c', WRITE, 'write', path, options.mode or '' }, 'write ' .. path)
+  command.run(options, { 'sh', '-c', files.WRITE, 'write', remote_path(path), options.mode or '' }, 'write ' .. path)
   return path
 end
 
--- A file or a folder goes through a pipe, packed on one side and placed on the other: whole or not at all. A folder is
--- put over the one that is there, file by file. It goes by its name, which "site/." lacks. $1 is where it is unpacked
--- first.
-local PACK = [[case $(basename -- "$1") in . | ..) set -- "$(CDPATH="" cd -- "$1" && pwd)" ;; esac
-tar -C "$(dirname -- "$1")" -czf - -- "$(basename -- "$1")"]]
-local PLACE = [[set -eu
-new=$(mktemp -d "$1/XXXXXX") to=$2
-trap 'rm -rf -- "$new" "$to.runbook-$$"' EXIT
-tar -C "$new" -xzf -
-umask 022
-name=$(ls -A "$new")
-chown -R "$(id -u):$(id -g)" "$new"
-mkdir -p -- "$(dirname -- "$to")"
-if [ -d "$new/$name" ] && [ ! -L "$new/$name" ]; then
-  mkdir -p -- "$to"
-  cp -RPpf -- "$new/$name/." "$to/"
-else
-  [ ! -d "$to" ] || to=$to/$name
-  [ ! -d "$to" ] || { echo "$to is a folder" >&2; exit 1; }
-  cp -Pp -- "$new/$name" "$to.runbook-$$"
-  mv -f -- "$to.runbook-$$" "$to"
-fi]]
+--- @class ssh.copy_to.Options: ssh.HostOptions
+--- @field mode? string "0640", for every copied file; default: the source's, but never more open than a replaced file
+--- @field owner? string "www-data:www-data", for every copied file and new directory; default: unchanged, else the user
 
 --- Copies a file or a folder to a host. Links are copied as links; what the target has besides stays.
 --- Effect: idempotent
 --- Errors: RB0612 it cannot be written · RB0801 · RB1404 the host cannot be reached
 --- @param from path here, relative to the project's root
 --- @param to string there, relative to the home folder
---- @param options? ssh.HostOptions
+--- @param options? ssh.copy_to.Options
 --- @return string to
 function M.copy_to(from, to, options)
   if not fs.exists(from) then
     refuse('RB0801', 'there is no ' .. from, 'relative paths begin at the root of the project')
   end
-  command.contact(options)
-  local place, password = command.words(options, '-', { 'sh', '-c', PLACE, 'place', command.FOLDER, to })
-  local script = ('{ cat && %s && printf %%s %s; } | %s'):format(handles.shell_line { 'sh', '-c', PACK, 'pack', from },
-    handles.shell_line { command.END }, handles.shell_line(place))
-  local is_done, problem = pcall(process.sh, { script, stdin = password, idempotent = true, env = QUIET })
-  return is_done and to or connection.raise(problem, options, ('copy %s to %s'):format(from, to))
+  if options.mode and not options.mode:find '^0?[0-7]?[0-7][0-7][0-7]$' then
+    refuse('RB0306', ('ssh.copy_to: mode "%s" is not an octal mode'):format(options.mode), "mode = '0640'")
+  end
+  options.idempotent = true
+  local place = { 'sh', '-c', files.PLACE, 'place', pool.STATE, remote_path(to) }
+  handles.joined(place, { options.mode or '', options.owner or '' })
+  command.pipe(options, place, ('copy %s to %s'):format(from, to),
+    { source = handles.shell_line { 'sh', '-c', files.PACK, 'pack', from } })
+  return to
 end
 
 --- Copies a file or a folder from a host. Links are copied as links; what the target has besides stays.
@@ -196,16 +188,16 @@ end
 --- @param options? ssh.HostOptions
 --- @return string to
 function M.copy_from(from, to, options)
-  command.contact(options)
+  options.idempotent = true
+  local pack = { 'sh', '-c', files.PACK, 'pack', remote_path(from) }
   local folder = fs.temp()
-  local pack, password = command.words(options, '-', { 'sh', '-c', PACK, 'pack', from })
-  -- Where the host's side fails, so does the other: the first says why.
-  local script = ('%s | %s || exit "${PIPESTATUS[0]/#0/1}"'):format(
-    handles.shell_line(pack), handles.shell_line { 'sh', '-c', PLACE, 'place', folder, to })
-  password = password .. command.END
-  local is_done, problem = pcall(process.sh, { script, stdin = password, idempotent = true, env = QUIET })
+  local is_done, problem = pcall(command.pipe, options, pack, ('copy %s to %s'):format(from, to),
+    { sink = handles.shell_line { 'sh', '-c', files.PLACE, 'place', folder, to, '', '' } })
   fs.remove(folder, { recursive = true })
-  return is_done and to or connection.raise(problem, options, ('copy %s to %s'):format(from, to))
+  if not is_done then
+    error(problem, 0)
+  end
+  return to
 end
 
 --- @class ssh.forward.Options: ssh.HostOptions
@@ -228,10 +220,10 @@ end
 --- @param options? ssh.forward.Options
 --- @return ssh.forward.Result
 function M.forward(remote_port, options)
-  command.contact(options)
-  local words = connection.words(options, nil, {
+  pool.release(pool.acquire(options)) -- explains a failed login
+  local words = handles.joined(connection.base_words(options), {
     '-N', '-L', ('127.0.0.1:{port}:%s:%d'):format(options.to or 'localhost', remote_port),
-    '-o', 'ControlPath=none', '-o', 'ExitOnForwardFailure=yes',
+    '-o', 'ControlPath=none', '-o', 'ExitOnForwardFailure=yes', '--', options.host,
   })
   words.name = options.name or (options.host .. '-' .. remote_port):gsub('[^%w._-]', '-')
   words.port, words.env, words.restart, words.ready = options.local_port or 'auto', QUIET, 'always', { port = true }

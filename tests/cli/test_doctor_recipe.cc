@@ -157,7 +157,7 @@ TEST_CASE("doctor knows the tools of the modules in Lua, also what is a plug-in"
                "  needs = { ssh = { version = '*', with = { host = 'host' } } } }\n");
   add_script(
       folder, "ssh",
-      "[ $1 != -V ] || { echo OpenSSH_9.2p1 >&2; exit; }; echo \"no $4 here\" >&2; exit 255");
+      "[ $1 != -V ] || { echo OpenSSH_9.2p1 >&2; exit; }; echo \"no $7 here\" >&2; exit 255");
   const Ran host =
       run_runbook({"doctor", "r.lua", "-p", "host=web1"}, folder.path(), with_tools(folder));
   CHECK_THAT(host.out, ContainsSubstring("WRONG  ssh        login: no web1 here\n") &&

@@ -21,9 +21,10 @@ const std::vector<Deed> kFiles = {{"web:write('new', 'x\\n')", " run ", "new"},
                                   {"web:copy_to('made', 'new')", " run ", "new"},
                                   {"web:copy_from('made', 'new')", " run ", "new"}};
 const std::vector<Deed> kCommands = {
-    {"web:run { 'sh', '-c', 'echo x >>new; sleep 1; echo done' }.text", " begin ", "done"},
+    {"web:run { 'sh', '-c', 'echo x >>new; sleep 1; echo done' }.text", " hello ", "done"},
     {"web:run { 'sh', '-c', 'echo x >>new; sleep 1; echo done' }.text", " run ", "done"},
-    {"web:run { 'sh', '-c', 'echo x >>new; sleep 1; echo done' }.text", " forget ", "done"},
+    {"web:run { 'sh', '-c', 'echo x >>new; sleep 1; echo done' }.text", " rm -rf -- .local",
+     "done"},
     {"web:sh 'echo x >>new; sleep 1; echo done'.text", " run ", "done"}};
 
 /// Cuts it off, resumes the run, and checks that `new` was made once.
@@ -70,10 +71,11 @@ TEST_CASE("What a run does on a host happens once, though it is killed or its co
 
 TEST_CASE("A way to a port is there once, though the run is killed or the connection breaks",
           "[.ssh]") {
-  const auto [moment, words] = GENERATE(table<CutOff, std::string>({{CutOff::before, " -N "},
-                                                                    {CutOff::during, " -N "},
-                                                                    {CutOff::lost, " -N "},
-                                                                    {CutOff::before, " begin "}}));
+  const auto [moment, words] =
+      GENERATE(table<CutOff, std::string>({{CutOff::before, " -N "},
+                                           {CutOff::during, " -N "},
+                                           {CutOff::lost, " -N "},
+                                           {CutOff::before, " run once "}}));
   const Hosts hosts(Hosts::Kind::server);
   hosts.cut_off(moment, words);
   const HostProject project(hosts, R"lua(

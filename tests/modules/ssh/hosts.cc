@@ -5,10 +5,12 @@
 
 #include <chrono>
 #include <cstdlib>
+#include <fstream>
 #include <stdexcept>
 #include <thread>
 
 #include "engine/base/file.h"
+#include "tests/real_cache.h"
 
 namespace runbook::test {
 
@@ -64,12 +66,10 @@ Hosts::Hosts(Kind kind) {
     folder_.write("bin/recorded", (kHere / "recorded").string());
     return;
   }
-  const std::string cache = variable("RUNBOOK_REAL_CACHE");
   server_ = start_program(
       {"setpriv", "--pdeathsig", "TERM", "sh",
        (fs::path(SOURCE_FOLDER) / "tests/real/ssh_server.sh").string(), folder().string()},
-      folder(),
-      {{"RUNBOOK_REAL_CACHE", cache.empty() ? variable("HOME") + "/.cache/runbook-real" : cache}});
+      folder(), {{"RUNBOOK_REAL_CACHE", real_cache().string()}});
   while (!fs::exists(folder() / "ready")) {
     if (waitpid(server_, nullptr, WNOHANG) != 0) {
       server_ = 0;
@@ -79,8 +79,10 @@ Hosts::Hosts(Kind kind) {
   }
   std::string config = folder_.read("config");
   folder_.write("config", config.replace(config.find("server"), 6, "*"));  // any host is this one
-  write_file_atomically(folder() / "bin/uncut_ssh",
-                        "#!/bin/sh\nexec /usr/bin/ssh -F \"${0%/*}/../config\" \"$@\"\n", 0755);
+  write_file_atomically(
+      folder() / "bin/uncut_ssh",
+      "#!/bin/sh\nexec \"${RUNBOOK_TEST_SSH:-/usr/bin/ssh}\" -F \"${0%/*}/../config\" \"$@\"\n",
+      0755);
 }
 
 Hosts::~Hosts() {
@@ -102,6 +104,14 @@ std::string Hosts::port() const {
   const std::string config = read("config");
   const std::size_t port = config.find("Port ") + 5;
   return config.substr(port, config.find('\n', port) - port);
+}
+
+void Hosts::use_login_shell(const fs::path& shell) const {
+  std::string users = read("passwd");
+  const std::size_t end = users.find('\n');  // of root's line
+  const std::size_t begin = users.rfind(':', end) + 1;
+  // In place, because the server has this file mounted.
+  std::ofstream(folder() / "passwd") << users.replace(begin, end - begin, shell.string());
 }
 
 void Hosts::cut_off(CutOff moment, const std::string& words) const {

@@ -30,6 +30,8 @@ class Hosts {
   void cut_off(CutOff moment, const std::string& words) const;
   /// From now on sudo of all hosts wants this password.
   void want_password(const std::string& password) const;
+  /// Gives the user of a server this login shell.
+  void use_login_shell(const std::filesystem::path& shell) const;
   /// That of a server.
   std::string port() const;
   std::string read(const std::string& name) const { return folder_.read(name); }

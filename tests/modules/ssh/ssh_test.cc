@@ -73,10 +73,7 @@ end))
   for (const char* file : {"r.lua", "one", "two"}) {
     CHECK(std::filesystem::exists(hosts.home() / "etc" / file));
   }
-  for (const auto& left :
-       std::filesystem::directory_iterator(hosts.home() / ".local/state/runbook")) {
-    CHECK(left.path().filename() == "call-2");
-  }
+  CHECK(std::filesystem::is_empty(hosts.home() / ".local/state/runbook"));
 }
 
 void keeps_secrets(const Hosts& hosts) {
@@ -131,7 +128,7 @@ void names_failures(const Hosts& hosts) {
                          ContainsSubstring("no disk"));
   CHECK_THAT(said_of(hosts, "web:run { 'nowhere', reads = true }"),
              ContainsSubstring("exit status 127") && ContainsSubstring("is it installed there?"));
-  CHECK_THAT(said_of(hosts, "web:run { 'sleep', '60', timeout = '1s' }"),
+  CHECK_THAT(said_of(hosts, "web:run { 'sleep', '60', timeout = '1s', reads = true }"),
              ContainsSubstring("RB0613") && ContainsSubstring("sleep 60 did not finish within 1s"));
   CHECK_THAT(said_of(hosts, "web:copy_to('nothing', 'there')"), ContainsSubstring("RB0801"));
   CHECK_THAT(said_of(hosts, "web:copy_from('nothing', 'here')"),
@@ -217,7 +214,7 @@ TEST_CASE("A command that ended without a word is for a person, who is told what
   INFO(resumed.err);
   CHECK(resumed.exit == 11);
   CHECK_THAT(resumed.err,
-             ContainsSubstring("on web1: sh -c 'touch begun; sleep 60': ended without a word") &&
+             ContainsSubstring("on web1: sh -c 'touch begun; sleep 60': it was killed before") &&
                  ContainsSubstring("runbook mark"));
 }
 
@@ -257,7 +254,7 @@ TEST_CASE("Also one whose end nobody saw while the connection stood", "[ssh]") {
     const Ran ran = project.type(command);
     INFO(ran.err);
     CHECK(ran.exit == 11);
-    CHECK_THAT(ran.err, ContainsSubstring("ended without a word"));
+    CHECK_THAT(ran.err, ContainsSubstring("killed before it recorded an exit status"));
   }
   CHECK(read_file(hosts.home() / "count") == "x\n");
 }

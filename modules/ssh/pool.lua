@@ -1,0 +1,251 @@
+-- The shared connections of this session, and the directory that each has on its host.
+local pool, handles = ...
+local crypto, fs, process = require 'crypto', require 'fs', require 'process'
+local connection, SCRIPT = require 'runbook.ssh.connection', require 'runbook.ssh.host_script'
+local QUIET, shell_line = connection.QUIET, handles.shell_line
+
+pool.STATE = '.local/state/runbook' -- relative to the home directory on the host
+
+-- sshd allows 10 sessions per connection by default (MaxSessions). Beyond that, each ssh logs in on its own, and sshd
+-- drops some of many simultaneous logins (MaxStartups).
+local CALLS_PER_LINK = 8
+local CLEANUPS_AT_ONCE = 32
+
+--- One shared connection.
+--- @class ssh.Link
+--- @field options ssh.HostOptions
+--- @field lock string names the lock that serialises the logins to its host
+--- @field socket string the end of its control socket's name
+--- @field calls integer how many calls use it now
+--- @field directory? string the name of its directory below pool.STATE; nil until it has logged in, or must again
+--- @field sockets string[] the control sockets that existed after that login
+--- @field directories string[] all that it has created
+--- @field settled table<string, true> records whose outcome is in the journal, and whose output is still on the host
+
+--- @type ssh.Link[]
+local links = {}
+--- @type table<string, ssh.Link[]>
+local links_by_lock = {}
+--- Records of commands that may still run, or whose outcome a later session may ask for.
+--- @type table<string, true>
+local open_records = {}
+local record_count = 0
+
+--- Returns the options that select the host and the user.
+--- @param options ssh.HostOptions
+--- @return table
+function pool.login_options(options)
+  local login = {}
+  for _, name in ipairs { 'host', 'user', 'port', 'jump', 'key', 'host_key', 'config' } do
+    login[name] = options[name]
+  end
+  return login
+end
+
+--- Returns ssh and its arguments for a shared connection, which stays open for ten minutes after its last call.
+--- @param link ssh.Link
+--- @param line? string for the host's login shell
+--- @param overrides? string[] arguments of ssh
+--- @return string[]
+local function words_of(link, line, overrides)
+  -- %C is the host that the configuration means by the name, so another one is never taken for it.
+  return connection.words(link.options, handles.joined({}, overrides, {
+    '-o', 'ControlPath=/tmp/runbook-%i/%C-' .. link.socket, '-o', 'ControlMaster=auto', '-o', 'ControlPersist=600',
+  }), line)
+end
+
+-- Control sockets need a short path in a directory that no other user can write to.
+local LOG_IN = [[folder=/tmp/runbook-$UID
+[ -d "$folder" ] || mkdir -m 700 "$folder" 2>/dev/null || :
+if [ -L "$folder" ] || [ ! -O "$folder" ]; then
+  echo "runbook: did not begin: the local directory $folder belongs to another user" >&2
+  exit 1
+fi
+shopt -s nullglob
+pattern=$folder/*-%s reused=no
+for socket in $pattern; do reused=yes; done
+flock --close "$folder/%s.lock" %s $reused
+for socket in $pattern; do echo "socket $socket"; done]]
+
+-- Both pass through the login shell, which may be tcsh or fish: no newlines and no exclamation marks.
+local INSTALL = 'umask 077; if mkdir -p "${0%/*}" && cat >"$0"; then . "$0"; fi; '
+  .. 'echo "runbook: did not begin: cannot create ~/' .. pool.STATE .. ' in the home directory $HOME" >&2; exit 1'
+local LAUNCH = 'test -r "$0" && . "$0"; echo "runbook: did not begin: ~/${0%/*} was removed" >&2; exit 1'
+
+--- Logs in and installs the host script in a new directory. A failure here has started no command.
+--- @param link ssh.Link
+--- @return boolean is_outdated the user has joined a group since the connection was opened
+local function log_in(link)
+  local directory = crypto.random(8)
+  local line = shell_line { 'exec', 'sh', '-c', INSTALL, ('%s/%s/call'):format(pool.STATE, directory), 'hello' }
+  local result = process.sh {
+    script = LOG_IN:format(link.socket, link.lock, shell_line(words_of(link, line))),
+    stdin = SCRIPT, env = QUIET, reads = true, check = false, quiet = true, start_marker = connection.START_MARKER,
+  }
+  if result.code ~= 0 then
+    local lines = connection.lines_of(result.stdout .. result.stderr)
+    local report = connection.take_report(lines, result.code)
+    if not report and result.code ~= 255 then
+      report = ('did not begin: the login shell could not run sh (exit status %d)'):format(result.code)
+    end
+    error(connection.explained(link.options, 'the command', lines, report), 0)
+  end
+  link.directory, link.sockets = directory, {}
+  link.directories[#link.directories + 1] = directory
+  for socket in result.stdout:gmatch 'socket (/[^\n]+)' do
+    link.sockets[#link.sockets + 1] = socket
+  end
+  return result.stdout:find '^new groups\n' ~= nil
+end
+
+--- Logs in unless the connection is still open; ssh removes the socket when it closes.
+--- @param link ssh.Link
+--- @return string directory
+local function connect(link)
+  for _, socket in ipairs(link.sockets) do
+    if link.directory and not fs.exists(socket) then
+      link.directory = nil
+    end
+  end
+  if not link.directory and log_in(link) then
+    -- Running commands keep the old connection. Another call may have stopped it already.
+    process.run(handles.over(words_of(link, nil, { '-O', 'stop' }),
+      { env = QUIET, reads = true, check = false, quiet = true }))
+    log_in(link)
+  end
+  return assert(link.directory)
+end
+
+--- Returns a connection that has logged in and has room for one more call. Pass it to pool.release afterwards.
+--- @param options ssh.HostOptions
+--- @return ssh.Link
+function pool.acquire(options)
+  local lock = crypto.sha256(table.concat(connection.words(options, {}), '\n')):sub(1, 12)
+  local of_host = links_by_lock[lock] or {}
+  links_by_lock[lock] = of_host
+  local index = 1
+  while of_host[index] and of_host[index].calls >= CALLS_PER_LINK do
+    index = index + 1
+  end
+  if not of_host[index] then
+    of_host[index] = {
+      options = pool.login_options(options), lock = lock, socket = lock .. '-' .. index, calls = 0, sockets = {},
+      directories = {}, settled = {},
+    }
+    links[#links + 1] = of_host[index]
+  end
+  local link = of_host[index]
+  link.calls = link.calls + 1
+  local is_connected, problem = pcall(connect, link)
+  if not is_connected then
+    pool.release(link)
+    error(problem, 0)
+  end
+  return link
+end
+
+--- @param link ssh.Link
+function pool.release(link)
+  link.calls = link.calls - 1
+end
+
+--- Makes the next call of every user of this host check its connection and install the script again.
+--- @param link ssh.Link
+function pool.invalidate(link)
+  local host = link.options.host:match '[^@]*$'
+  for _, other in ipairs(links) do
+    if other.options.host:match '[^@]*$' == host then
+      other.directory = nil
+    end
+  end
+end
+
+--- Returns ssh and its arguments to call the host script. Call it directly after pool.acquire.
+--- @param link ssh.Link
+--- @param arguments string of the script, quoted
+--- @return string[]
+function pool.script_words(link, arguments)
+  local script = ('%s/%s/call'):format(pool.STATE, link.directory)
+  return words_of(link, shell_line { 'exec', 'sh', '-c', LAUNCH, script } .. ' ' .. arguments)
+end
+
+--- Returns the name of a new record. Its directory stays on the host until pool.settle is called for it.
+--- @param link ssh.Link
+--- @return string
+function pool.new_record(link)
+  record_count = record_count + 1
+  local record = ('%s/%d.'):format(link.directory, record_count)
+  open_records[record] = true
+  return record
+end
+
+--- Notes that a command has ended, and that its outcome is in the journal.
+--- @param link ssh.Link
+--- @param record string
+--- @param has_output boolean the host has recorded its output
+function pool.settle(link, record, has_output)
+  open_records[record] = nil
+  if has_output then
+    link.settled[record] = true
+  end
+end
+
+--- Returns the paths on the host that no later session needs.
+--- @param link ssh.Link
+--- @param needed table<string, true> directories with open records
+--- @return string[]
+local function obsolete_paths(link, needed)
+  local paths = {}
+  for _, directory in ipairs(link.directories) do
+    if not needed[directory] then
+      paths[#paths + 1] = pool.STATE .. '/' .. directory
+    end
+  end
+  for record in pairs(link.settled) do
+    handles.joined(paths, { ('%s/%sout'):format(pool.STATE, record), ('%s/%serr'):format(pool.STATE, record) })
+  end
+  return paths
+end
+
+--- Removes this session's directories from the hosts. A host that has become unreachable must not delay the session.
+local function clean_up()
+  local needed = {}
+  for record in pairs(open_records) do
+    needed[record:match '^[^/]*'] = true
+  end
+  local script, count = {}, 0
+  for index, link in ipairs(links) do
+    local paths = obsolete_paths(link, needed)
+    if #paths > 0 then
+      local words = words_of(link, shell_line(handles.joined({ 'exec', 'rm', '-rf', '--' }, paths)),
+        { '-o', 'ControlMaster=no', '-o', 'ConnectTimeout=3' })
+      count = count + 1
+      script[#script + 1] = ('%s >/dev/null 2>&1 || echo %d &'):format(shell_line(words), index)
+      if count % CLEANUPS_AT_ONCE == 0 then
+        script[#script + 1] = 'wait'
+      end
+    end
+  end
+  if count == 0 then
+    return
+  end
+  local failed = process.sh {
+    script = table.concat(script, '\n') .. '\nwait', env = QUIET, reads = true, quiet = true, grace = '1s',
+    timeout = 5 * math.ceil(count / CLEANUPS_AT_ONCE) .. 's',
+  }.stdout
+  for index in failed:gmatch '%d+' do
+    local link = links[tonumber(index)]
+    if next(link.settled) then
+      log(('ssh: could not connect to %s to remove the output of its last command from ~/%s')
+        :format(link.options.host, pool.STATE))
+    end
+  end
+end
+
+handles.at_session_end(function()
+  if not pcall(clean_up) then
+    log(('ssh: a host did not respond; the output of its last command may remain in ~/%s'):format(pool.STATE))
+  end
+end)
+
+return pool
