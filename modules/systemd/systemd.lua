@@ -7,10 +7,11 @@
 local M, handles = ...
 M.probe = {}
 local process = require 'process'
-local ssh = require 'runbook.ssh'
+local restart_identity, ssh = require 'runbook.systemd.restart_identity', require 'runbook.ssh'
 
 -- All scripts begin with: the unit, --system or --user. `steady` waits a second, since a service of the usual type has
--- started for systemd as soon as there is a process. Exit 3: the unit is not valid; 4: it does not run.
+-- started for systemd as soon as there is a process. A start does not always reset NRestarts, so only an
+-- increase counts. Exit 3: the unit is not valid; 4: it does not run.
 local COMMON = [[set -eu; umask 022
 unit=$1 scope=$2
 if [ "$scope" = --user ]; then
@@ -29,26 +30,49 @@ fell() {
   exit 4
 }
 steady() {
+  restarts=$(show NRestarts)
   sleep 1
-  [ "${unit%.service}" = "$unit" ] || { [ "$(show Result)" = success ] && [ "$(show NRestarts)" = 0 ]; } || fell
+  [ "${unit%.service}" != "$unit" ] || return 0
+  [ "$(show Result)" = success ] && [ "$(show NRestarts)" -le "$restarts" ] || fell
+}
+]]
+
+-- With --recursive-errors=no, systemd-analyze fails for any warning. That catches typos, which systemd would ignore,
+-- but also deprecated settings. It checks a template as the instance "i", whose program need not exist.
+local VERIFY = [[verify() {
+  strict= harmless='deprecated|obsolete|please use|Support for .* removed|legacy directory|Special user .* configured'
+  if systemd-analyze --help | grep -q recursive-errors; then strict=--recursive-errors=no; fi
+  case $unit in
+    *@.*) if grep -q '^Exec.*%[iIf]' "$1"; then harmless="$harmless|is not executable"; fi ;;
+  esac
+  status=0
+  systemd-analyze "$scope" --man=no $strict verify "$1" >"$1.log" 2>&1 || status=$?
+  cat "$1.log" >&2
+  [ "$status" = 0 ] || { [ -s "$1.log" ] && ! grep -Eqv "$harmless" "$1.log"; }
 }
 ]]
 
 -- A mark from before the file is replaced until the new unit runs: whoever goes on after a kill knows what is due.
+-- A template has no state, and only its instances can be started.
 local UNIT = COMMON
-  .. [[enable=$3 start=$4 mark=$marks/$1.runbook
+  .. VERIFY
+  .. [[enable=$3 start=$4 checked=$5 mark=$marks/$1.runbook
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cat >"$work/$unit"
 if ! cmp -s "$work/$unit" "$folder/$unit"; then
-  strict=
-  if systemd-analyze --help | grep -q recursive-errors; then strict=--recursive-errors=no; fi
-  systemd-analyze "$scope" --man=no $strict verify "$work/$unit" >&2 || exit 3
+  [ "$checked" = no ] || verify "$work/$unit" || exit 3
   : >"$mark"
   mkdir -p "$folder"
   cp "$work/$unit" "$folder/$unit.runbook-new"
   mv -f "$folder/$unit.runbook-new" "$folder/$unit"
 fi
+case $unit in *@.*)
+  [ ! -e "$mark" ] || systemctl "$scope" daemon-reload
+  rm -f "$mark"
+  printf '%s\n' LoadState=loaded ActiveState=inactive SubState=dead
+  exit
+esac
 if [ -e "$mark" ] || [ "$(show NeedDaemonReload)" = yes ]; then systemctl "$scope" daemon-reload; fi
 if [ "$enable" = yes ] && [ "$(show UnitFileState)" = disabled ]; then systemctl "$scope" enable -- "$unit"; fi
 if [ "$start" = yes ]; then
@@ -65,6 +89,11 @@ describe]]
 
 local RESTART = COMMON .. 'systemctl "$scope" restart -- "$unit" || fell\nsteady\ndescribe'
 local STATUS = COMMON .. 'describe'
+local STATUS_AND_TIME = STATUS .. '\ndate +Time=%s.%6N'
+-- The message that systemd logs when a start job has succeeded (SD_MESSAGE_UNIT_STARTED).
+local STARTS_SINCE = COMMON
+  .. 'journalctl "$scope" --unit="$unit" --since="@$3" --output=cat --no-pager --quiet '
+  .. 'MESSAGE_ID=39f53479d3a045ac8e11786248231fbf'
 local LOGS = COMMON .. 'journalctl "$scope" --unit="$unit" --lines="$3" --output=short-iso --no-pager --quiet'
 
 --- @class systemd.PlaceOptions
@@ -90,8 +119,8 @@ local HINTS = {
   { 'access denied', 'SUDO' },
   { 'permission denied', 'SUDO' },
   { 'sudo: a password', 'sudo must ask for nothing here: NOPASSWD in /etc/sudoers, or run it as root' },
-  { 'is not executable', 'copy the program there first, or correct ExecStart' },
-  { 'unknown key', 'correct the line that its words name' },
+  { 'is not executable', 'copy the program there first, or correct ExecStart; verify = false skips this check' },
+  { 'unknown key', 'correct the line that the message names; verify = false skips this check' },
   { ' not found', 'systemctl list-unit-files shows the names; systemd.unit writes a new one' },
   { ' is masked', 'systemctl unmask takes that back' },
   { '', 'see its last lines; then runbook resume' },
@@ -114,19 +143,26 @@ local function explained(problem, name, place)
   return problem
 end
 
+--- Replaces the name of a host by its handle.
+--- @param options systemd.PlaceOptions
+local function resolve_host(options)
+  if type(options.host) == 'string' then
+    options.host = ssh.host(options.host)
+  end
+end
+
 --- Runs a script for a unit.
 --- @param options systemd.PlaceOptions
 --- @param name string of the unit
 --- @param script string
 --- @param more table its other arguments, and options of process.run
 local function run(options, name, script, more)
-  options.host = type(options.host) == 'string' and ssh.host(options.host) or options.host
+  resolve_host(options)
   local words = handles.joined(options.sudo and not options.host and { 'sudo', '-n', '--' } or {},
     { 'sh', '-c', script, 'systemd', name, options.user and '--user' or '--system' }, more)
   local call = handles.over(more, words)
   local is_done, result
   if options.host then
-    call.as, call.intent = nil, nil -- ssh has its own
     is_done, result = pcall(ssh.run, handles.over(options.host.options, call))
   else
     is_done, result = pcall(process.run, call)
@@ -180,6 +216,7 @@ end
 --- @class systemd.unit.Options: systemd.PlaceOptions
 --- @field enable? boolean false: it does not start with the machine by this call
 --- @field start? boolean false: it is not started
+--- @field verify? boolean false: the text is not checked with systemd-analyze
 
 --- Makes a unit be as given: verified by systemd-analyze, written, enabled, started, and restarted where it ran with
 --- other words. Nothing happens if all is so. A service that ends within a second fails the call, with its last lines.
@@ -194,10 +231,13 @@ function M.unit(name, text, options)
   if text:find 'rbsecret%-%x' then
     handles.refuse('RB0306', ('everybody on the machine can read %s, and its text holds a secret'):format(name),
       (options.host and 'host:write' or 'fs.write')
-        .. "('/etc/web.env', 'TOKEN=' .. token, { mode = '0600' }), and in the unit EnvironmentFile=/etc/web.env")
+        .. "('/etc/web.env', 'TOKEN=' .. json.encode(token), { mode = '0600' }), "
+        .. 'and in the unit EnvironmentFile=/etc/web.env')
   end
   local enable, start = options.enable == false and 'no' or 'yes', options.start == false and 'no' or 'yes'
-  return (read_status(name, run(options, name, UNIT, { enable, start, stdin = text, idempotent = true }).stdout))
+  local verify = options.verify == false and 'no' or 'yes'
+  local result = run(options, name, UNIT, { enable, start, verify, stdin = text, idempotent = true })
+  return (read_status(name, result.stdout))
 end
 
 --- Restarts a unit, once, or starts it. A service that ends within a second fails the call, with its last lines.
@@ -208,24 +248,54 @@ end
 --- @return systemd.restart.Result
 function M.restart(name, options)
   name = full_name(name)
-  local intent
-  if not options.host then
-    local before = read_status(name, run(options, name, STATUS, { reads = true }).stdout)
-    intent = {
-      text = 'restart ' .. name, unit = name, user = options.user, invocation = before.invocation, built_in = true,
-    }
+  resolve_host(options)
+  local call = { intent = { identity = restart_identity.of(name, options), built_in = true } }
+  if options.host then
+    call.as, call.intent.text = 'ssh.run', ('on %s: restart %s'):format(options.host.name, name)
+  else
+    local before, said = read_status(name, run(options, name, STATUS_AND_TIME, { reads = true }).stdout)
+    call.as, call.intent = 'systemd.restart', handles.over(call.intent, {
+      text = 'restart ' .. name, unit = name, user = options.user, sudo = options.sudo, invocation = before.invocation,
+      time = (said.Time or ''):match '^%d+%.%d+$',
+    })
   end
-  return (read_status(name, run(options, name, RESTART, { as = 'systemd.restart', intent = intent }).stdout))
+  local result = run(options, name, RESTART, call)
+  if type(result) ~= 'table' or type(result.stdout) ~= 'string' then -- an operator has marked the call as done
+    result = run(options, name, STATUS, { reads = true })
+  end
+  return (read_status(name, result.stdout))
 end
 
--- Each start has its own id, so another one than before tells that it was restarted.
+--- Settles a restart of a unit that has no invocation id. systemd unloads a unit that has ended, id and all, so only
+--- the journal can tell whether it ran.
+--- @param call table as the probe gets it
+--- @param done table the outcome if it ran
+--- @return table
+local function outcome_from_journal(call, done)
+  local intent, failure = call.intent, call.failure
+  local exit = failure and failure.code == 'RB0612' and failure.detail.exit
+  local since = intent.time or tostring(call.begun + 1) -- `begun` is rounded down
+  local starts = run(intent, intent.unit, STARTS_SINCE, { since, reads = true, check = false })
+  if starts.code == 0 and starts.text ~= '' then
+    return done
+  elseif exit and not handles.interrupting_signal(exit) then
+    return outcome.failed(failure)
+  end
+  return outcome.cannot_tell(('%s is not running, and the journal shows no start since the call began; check with: '
+    .. 'journalctl%s --unit=%s --since=@%s'):format(intent.unit, intent.user and ' --user' or '', intent.unit, since))
+end
+
+-- Each start has its own invocation id, so a new one shows that the unit was restarted.
 function M.probe.restart(call)
   local intent = call.intent
   local looked = run(intent, intent.unit, STATUS, { reads = true })
   local status, said = read_status(intent.unit, looked.stdout)
+  local done = outcome.done { code = 0, stdout = looked.stdout, stderr = '', ms = 0 }
   local is_moving = status.state:find 'ating$' and status.sub ~= 'auto-restart'
   if is_moving or (said.Job or '0') ~= '0' and said.Job ~= '' then
     return outcome.in_progress(('%s is %s'):format(intent.unit, status.state))
+  elseif status.invocation == '' then
+    return outcome_from_journal(call, done)
   elseif status.invocation == intent.invocation then
     return outcome.not_done()
   elseif status.result ~= 'success' then
@@ -236,7 +306,7 @@ function M.probe.restart(call)
       detail = { unit = intent.unit, exit = 4, lines = M.logs(intent.unit, { lines = 20, user = intent.user }) },
     }
   end
-  return outcome.done { code = 0, stdout = looked.stdout, stderr = '', ms = 0 }
+  return done
 end
 
 --- Reads what a unit does. One that does not exist is no error: `exists` is false.
