@@ -34,5 +34,6 @@ std::vector<Figure> bench_screen();
 std::vector<Figure> bench_signatures();
 std::vector<Figure> bench_abi();
 std::vector<Figure> bench_chains();
+std::vector<Figure> bench_ssh();
 
 }  // namespace runbook::bench

@@ -29,6 +29,7 @@ constexpr Bench kBenches[] = {
     {"logs", runbook::bench::bench_logs},     {"http", runbook::bench::bench_http},
     {"screen", runbook::bench::bench_screen}, {"signatures", runbook::bench::bench_signatures},
     {"abi", runbook::bench::bench_abi},       {"chains", runbook::bench::bench_chains},
+    {"ssh", runbook::bench::bench_ssh},
 };
 
 bool reaches(const Figure& figure, double wanted) {
