@@ -318,7 +318,7 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
     co_return unusable_record(unusable);
   }
   try {
-    secrets_.keep_produced(asked->options, result);
+    secrets_.keep_and_log(call, result);
   } catch (const Error& error) {  // the secret may stand anywhere in it: nothing is recorded
     co_return unusable_record({error, Json::object()});
   }

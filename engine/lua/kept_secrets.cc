@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/error.h"
+#include "engine/lua/secret_fields.h"
 
 namespace runbook::lua {
 namespace {
@@ -93,7 +94,7 @@ void check_keep(const Json& keep) {
     return;
   }
   for (const auto& [name, pointer] : keep.items()) {
-    if (!is_pointer(pointer)) {
+    if (!is_pointer(pointer) && !is_field_rule(pointer)) {
       refuse(Code::option_invalid, fmt::format("keep: {} is no JSON pointer", pointer.dump()),
              "keep = { token = \"/data/token\" }");
     }

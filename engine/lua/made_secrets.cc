@@ -1,10 +1,13 @@
 #include "engine/lua/made_secrets.h"
 
+#include <sstream>
 #include <utility>
 
 #include "engine/base/hash.h"
 #include "engine/base/secret_forms.h"
 #include "engine/lua/kept_secrets.h"
+#include "engine/lua/live_call.h"
+#include "engine/lua/secret_fields.h"
 
 namespace runbook::lua {
 
@@ -40,6 +43,16 @@ void MadeSecrets::keep_produced(const Json& options, Json& result) {
   if (wanted == options.end()) {
     return;
   }
+  Json others = options;
+  if (const Json rules = take_field_rules(others["keep"]); !rules.empty()) {
+    if (!others["keep"].is_null()) {
+      keep_produced(others, result);
+    }
+    hide_fields(rules, result, [this](const std::string& name, const std::string& value) {
+      return placeholder_for(name, value);
+    });
+    return;
+  }
   if (wanted->is_array()) {
     hide_parts(*wanted, result);
     return;
@@ -55,6 +68,33 @@ void MadeSecrets::keep_produced(const Json& options, Json& result) {
   if (wanted->is_string() && result.is_object() && result.contains("value")) {
     result["value"] = derive(std::move(result["value"]));  // what was decoded of the secret text
   }
+}
+
+void MadeSecrets::keep_and_log(LiveCall& call, Json& result) {
+  keep_produced(call.options(), result);
+  if (!call.keeps() || !result.is_object() || call.options().value("quiet", false)) {
+    return;
+  }
+  Json others = call.options().at("keep");
+  take_field_rules(others);
+  if (others.is_null()) {
+    std::istringstream output(result.value("stdout", ""));
+    for (std::string line; std::getline(output, line);) {
+      call.log(Stream::out, line);
+    }
+    call.end_log();
+  }
+}
+
+std::string MadeSecrets::placeholder_for(const std::string& name, const std::string& value) {
+  SecretVault& vault = session_.vault;
+  if (vault.is_placeholder(value)) {
+    return value;
+  }
+  if (session_.state().values.contains(value_key("", "secret", "=" + name))) {
+    vault.declare(name);  // by a finished step, so the name is taken
+  }
+  return vault.keep_found(name, value);
 }
 
 void MadeSecrets::hide_parts(const Json& pointers, Json& result) {

@@ -10,6 +10,8 @@
 
 namespace runbook::lua {
 
+class LiveCall;
+
 class MadeSecrets {
  public:
   /// Gives the session's vault the secrets that are in `file`, and its `keep_found`. An empty
@@ -30,12 +32,17 @@ class MadeSecrets {
   /// has to conceal. Throws Error(secret_missing | secret_too_short), and as keep(). REQUIRES: the
   /// call's end is not recorded yet, since the values must be known before.
   void keep_produced(const Json& options, Json& result);
+  /// Calls keep_produced(). If `keep` has only field rules (secret_fields.h), then logs the output,
+  /// which was held back until its secrets were known.
+  void keep_and_log(LiveCall& call, Json& result);
   /// Makes a secret of each text in a result that was computed from secrets, unless it is empty,
   /// and returns the result with their placeholders. Equal texts have the same. Keys and numbers
   /// stay. Fails as keep() does.
   Json derive(Json result);
 
  private:
+  /// Keeps a value that a field rule has found (secret_fields.h), and returns its placeholder.
+  std::string placeholder_for(const std::string& name, const std::string& value);
   /// Makes secrets of all texts in these parts of the result's value, and drops what it was decoded
   /// from.
   void hide_parts(const Json& pointers, Json& result);
