@@ -7,8 +7,8 @@ M.probe = {}
 local json, time = require 'json', require 'time'
 local command = require 'runbook.aws.command'
 local buckets, images = require 'runbook.aws.buckets', require 'runbook.aws.images'
-local keys = require 'runbook.aws.keys'
-local ask, joined, refuse = command.ask, handles.joined, command.refuse
+local calls, keys = require 'runbook.aws.call', require 'runbook.aws.keys'
+local ask, refuse = command.ask, command.refuse
 
 --- @class aws.Options
 --- @field profile? string of ~/.aws/config; what the environment says if absent
@@ -49,55 +49,34 @@ end
 --- @field idempotent? boolean to run it again is the same as once, as with a client token
 --- @field missing? string[] errors that only say that it is not there: { "NoSuchEntity" }; then there is no value
 --- @field keep? any what of the value is a secret: { ["password of ada"] = "/Password" }
+--- @field binary? "raw"|"base64" how binary parameters are written; default: raw for AWS CLI 1, base64 for AWS CLI 2
 
 --- @class aws.Output
 --- @field value? any what AWS answers, decoded; nothing if it answers nothing
 --- @field text string what the command prints
 
--- What makes a secret, and where it stands in the answer.
-local SECRETS = {
-  ['iam create-access-key'] = { '/AccessKey/SecretAccessKey' },
-  ['sts assume-role'] = { '/Credentials/SecretAccessKey', '/Credentials/SessionToken' },
-  ['sts get-session-token'] = { '/Credentials/SecretAccessKey', '/Credentials/SessionToken' },
-  ['ec2 create-key-pair'] = { '/KeyMaterial' },
-  ['kms decrypt'] = { '/Plaintext' },
-  ['kms generate-data-key'] = { '/Plaintext' },
-  ['secretsmanager get-secret-value'] = { '/SecretString' },
-}
-
---- Runs any command of aws. What is known to make secrets has them kept as those of the run.
+--- Runs any aws command. Credentials, passwords and keys in its response become secrets of the run.
 --- Effect: once
 --- Errors: RB0612 · RB0611 · RB0613 · RB0614
 --- @param options aws.call.Options
 --- @return aws.Output
 function M.call(options)
-  local name = ('%s %s'):format(options[1], options[2])
-  local keep = options.keep
-  for _, pointer in ipairs(not keep and SECRETS[name] or {}) do
-    keep = handles.over(keep or {}, { [('%s %s'):format(name, pointer:match '%w+$')] = pointer })
-  end
-  local call = joined({
-    input = options.input, missing = options.missing, reads = options.reads, idempotent = options.idempotent,
-    keep = keep, decode = keep and 'json' or 'lines',
-  }, options)
-  if not options.reads and not options.idempotent then
-    call.as = 'aws.call'
-    call.intent = { text = 'aws ' .. name, built_in = true, identity = {
-      options.id or options.profile or '', options.region or '', { unpack(options) }, options.input or {},
-    } }
-  end
-  local found = command.run(options, call)
-  if not found then
+  local result = command.run(options, calls.prepare(options))
+  if not result then
     return { text = '' }
   end
-  local is_json = found.stdout:find '^%s*[%[{"]'
-  return { text = found.text, value = keep and found.value or is_json and json.decode(found.stdout) or nil }
+  return { text = result.text, value = calls.response(options, result) }
 end
 
 -- AWS keeps no record by which such a call could be found again.
 function M.probe.call(call)
   if command.is_refused(call) then
     return outcome.not_done()
+  end
+  local _, code, _, sentence = command.words_of(call.failure or {})
+  if code then
+    return outcome.cannot_tell(('%s ended with a server error and may have taken effect: %s (%s)'):format(
+      call.intent.text, sentence, code))
   end
   return outcome.cannot_tell(call.intent.text .. ' was sent, and its answer is lost')
 end
@@ -132,9 +111,13 @@ function M.key(alias, options)
     identity = { alias, options.id or options.profile or '', options.region or '' },
   }
   local made = command.run(options, call)
-  local key = there and there.KeyMetadata or json.decode(made.stdout).KeyMetadata
-  if not there and not ask(options, { 'kms', 'create-alias', idempotent = true },
-    { AliasName = alias, TargetKeyId = key.KeyId }, 'AlreadyExistsException') then
+  local found = there or made and json.decode(made.stdout) or known
+  if not found then
+    refuse(('the call that creates the KMS key %s was marked as done, but no such key is visible'):format(alias),
+      ('aws kms create-alias --alias-name %s --target-key-id …; then runbook resume'):format(alias))
+  end
+  local key = found.KeyMetadata
+  if not there and not keys.create_alias(options, alias, key.KeyId) then
     key = ask(options, { 'kms', 'describe-key' }, { KeyId = alias }).KeyMetadata
   end
   if not key.Enabled then
@@ -157,7 +140,10 @@ function M.probe.key(call)
   if is_hidden and not command.is_refused(call) then
     return outcome.cannot_tell 'there are keys without alias whose tags this login may not read: kms:ListResourceTags'
   end
-  return key and outcome.done { code = 0, stdout = json.encode(key), stderr = '' } or command.not_there(call)
+  if key then
+    return outcome.done { code = 0, stdout = json.encode(key), stderr = '' }
+  end
+  return command.not_there(call, keys.VISIBLE_AFTER)
 end
 
 --- @class aws.AccessKey
@@ -207,6 +193,10 @@ function M.access_key(user, options)
         ('aws iam delete-access-key --user-name %s --access-key-id …; then runbook resume'):format(user))
     elseif not is_made then
       error(made, 0)
+    elseif not made then
+      refuse(('the call that creates an access key for %s was marked as done, so its secret is lost'):format(user),
+        ('aws iam list-access-keys --user-name %s, and delete the unused key; then runbook resume --rerun STEP'):format(
+          user))
     elseif made.value.AccessKey then
       return { id = made.value.AccessKey.AccessKeyId, secret = made.value.AccessKey.SecretAccessKey }
     end
@@ -225,7 +215,7 @@ function M.probe.access_key(call)
       return outcome.done { code = 0, stdout = '', stderr = '', value = { lost = key.AccessKeyId } }
     end
   end
-  return command.not_there(call)
+  return command.not_there(call, 30)
 end
 
 --- @class aws.Bucket
@@ -250,8 +240,7 @@ function M.bucket(name, options)
       refuse(('AWS does not show the new bucket %s yet'):format(name), 'wait a minute; then runbook resume')
     end
   end
-  local region = is_new and login.region
-    or ask(options, { 's3api', 'get-bucket-location' }, owned).LocationConstraint or 'us-east-1'
+  local region = is_new and login.region or buckets.region(options, owned)
   if region ~= login.region then
     refuse(('the bucket %s is in %s, not in %s'):format(name, region, login.region),
       'choose another name, or that region')

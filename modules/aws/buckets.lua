@@ -25,6 +25,18 @@ function buckets.is_there(options, owned)
     'names of buckets are unique in the whole world: choose another one')
 end
 
+-- Locations that are not the name of their region.
+local LEGACY_LOCATIONS = { [''] = 'us-east-1', EU = 'eu-west-1' }
+
+--- Returns the region of a bucket.
+--- @param options aws.Options
+--- @param owned { Bucket: string, ExpectedBucketOwner: string }
+--- @return string
+function buckets.region(options, owned)
+  local location = ask(options, { 's3api', 'get-bucket-location' }, owned).LocationConstraint or ''
+  return LEGACY_LOCATIONS[location] or location
+end
+
 local BLOCK = {
   BlockPublicAcls = true, IgnorePublicAcls = true, BlockPublicPolicy = true, RestrictPublicBuckets = true,
 }

@@ -2,18 +2,25 @@
 local command, handles = ...
 local data, fs, json = require 'data', require 'fs', require 'json'
 local process = require 'process'
+local faults = require 'runbook.aws.faults'
 local joined = handles.joined
 
--- Nobody is there to page through an answer, or to choose from a menu.
-local QUIET = { AWS_PAGER = '', AWS_CLI_AUTO_PROMPT = 'off' }
+-- No pager and no prompts, and errors in the format that both major versions of the CLI can print.
+local QUIET = { AWS_PAGER = '', AWS_CLI_AUTO_PROMPT = 'off', AWS_CLI_ERROR_FORMAT = 'legacy' }
 
 -- What aws says, what it means, what helps; "passes": another try may succeed; "open": it may have happened. LOGIN,
--- SSO, PROFILE, RIGHT and HELP are those of the call, SAID is AWS's own sentence.
+-- SSO, SIGNIN, PROFILE, RIGHT and HELP are those of the call, SAID is AWS's own sentence.
 local MEANINGS = {
   { 'config profile', 'there is no profile PROFILE', 'aws configure list-profiles shows them; LOGIN makes one' },
   { 'sso session', 'the login has expired', 'SSO; then runbook resume' },
   { 'sso token', 'the login has expired', 'SSO; then runbook resume' },
   { 'from sso', 'the login has expired', 'SSO; then runbook resume' },
+  { "using 'aws login'", 'the session has expired', 'SIGNIN; then runbook resume' },
+  { 'loading login session', 'the session cannot be loaded', 'SIGNIN; then runbook resume' },
+  { 'refreshing a login session', 'the session cannot be refreshed', 'SIGNIN; then runbook resume' },
+  { 'refresh login credentials', 'the session cannot be refreshed without the permission signin:CreateOAuth2Token',
+    'ask an administrator for it; SIGNIN; then runbook resume' },
+  { 'error when retrieving credentials', 'SAID', 'fix the credential source of the profile; then runbook resume' },
   { 'enter mfa code', 'the profile wants a code that only a person can type',
     'aws sts get-caller-identity --profile PROFILE, by hand: it is remembered for an hour; then runbook resume' },
   { '(expiredtoken', 'the login has expired', 'LOGIN; then runbook resume' },
@@ -21,6 +28,8 @@ local MEANINGS = {
   { 'locate credentials', 'nobody is logged in', 'LOGIN, or SSO; then runbook resume' },
   { 'partial credentials', 'the login is not complete', 'LOGIN; then runbook resume' },
   { 'parameter validation failed', 'SAID', 'HELP lists what it takes' },
+  { 'unknown options: ', 'SAID', 'HELP lists what it takes' },
+  { 'error parsing parameter ', 'SAID', 'HELP lists what it takes' },
   { 'must specify a region', 'no region is said', 'region = "eu-central-1"' },
   { '(invalidclienttokenid)', 'AWS does not know the access key', 'LOGIN; then runbook resume' },
   { '(unrecognizedclient', 'AWS does not know the access key', 'LOGIN; then runbook resume' },
@@ -35,19 +44,52 @@ local MEANINGS = {
   { '(toomanyrequests', 'AWS is asked too often', 'wait a minute; then runbook resume', 'passes' },
   { '(slowdown)', 'AWS is asked too often', 'wait a minute; then runbook resume', 'passes' },
   { '(operationaborted)', 'AWS is still at work on it', 'wait a minute; then runbook resume', 'passes' },
+  { '(priorrequestnotcomplete)', 'Route 53 is still processing an earlier request',
+    'wait a minute; then runbook resume', 'passes' },
+  { 'failed to connect to proxy', 'the proxy cannot be reached', 'check HTTPS_PROXY; then runbook resume', 'passes' },
   { 'could not connect', 'AWS cannot be reached', 'does this machine reach the internet? runbook resume', 'passes' },
   { 'connect timeout', 'AWS cannot be reached', 'does this machine reach the internet? runbook resume', 'passes' },
   { 'read timeout', 'AWS did not answer', 'wait a minute; then runbook resume', 'open' },
   { 'connection was closed', 'AWS did not answer', 'wait a minute; then runbook resume', 'open' },
-  { '(internal', 'AWS has an error of its own', 'wait a minute; then runbook resume', 'open' },
-  { 'internalexception)', 'AWS has an error of its own', 'wait a minute; then runbook resume', 'open' },
-  { '(serverinternal', 'AWS has an error of its own', 'wait a minute; then runbook resume', 'open' },
-  { '(servicefailure', 'AWS has an error of its own', 'wait a minute; then runbook resume', 'open' },
-  { '(dependencytimeout', 'AWS has an error of its own', 'wait a minute; then runbook resume', 'open' },
-  { '(unavailable', 'AWS has an error of its own', 'wait a minute; then runbook resume', 'open' },
-  { '(serviceunavailable', 'AWS has an error of its own', 'wait a minute; then runbook resume', 'open' },
-  { '(50', 'AWS has an error of its own', 'wait a minute; then runbook resume', 'open' },
 }
+
+local SERVER_FAULT = { '', 'server error: SAID (CODE)', 'wait a minute; then runbook resume', 'open' }
+
+-- Exit statuses with which the CLI rejects its arguments or its configuration before it sends a request.
+local NOT_SENT = { [2] = true, [252] = true, [253] = true }
+
+-- Options before the service that take no value.
+local GLOBAL_FLAGS = { '^%-%-debug$', '^%-%-no%-', '^%-%-cli%-auto%-prompt$', '=' }
+
+--- Returns the service and the command among the arguments of aws; an empty string for one that is missing.
+--- @param arguments table<integer, string>|aws.call.Options
+--- @return string
+--- @return string
+function command.name_in(arguments)
+  local names, is_value = {}, false
+  for _, argument in ipairs(arguments) do
+    argument = tostring(argument)
+    if is_value then
+      is_value = false
+    elseif argument:find '^%-%-' then
+      is_value = true
+      for _, flag in ipairs(GLOBAL_FLAGS) do
+        is_value = is_value and not argument:find(flag)
+      end
+    else
+      names[#names + 1] = argument
+    end
+  end
+  return names[1] or '', names[2] or ''
+end
+
+--- Returns the row of MEANINGS for an error, SERVER_FAULT, or nil.
+local function meaning_of(service, said, code)
+  if code and faults.is_server_fault(service, code) then
+    return SERVER_FAULT
+  end
+  return handles.meaning(said, MEANINGS)
+end
 
 -- Of a command that makes a secret nobody is told what it has printed. So its errors go to a file: $0.
 local APART = 'exec "$@" 2>"$0"'
@@ -67,7 +109,8 @@ end
 --- @return string? sentence
 function command.words_of(problem)
   local said = table.concat((problem.detail or {}).lines or {}, '\n')
-  return said, said:match 'An error occurred %(([%w._-]+)%) when calling the (%w+) operation[^:]*: ([^\n]*)'
+  local plain = said:gsub(' %(reached max retries: %d+%)', '')
+  return said, plain:match 'An error occurred %(([%w._-]+)%) when calling the (%w+) operation[^:]*: ?([^\n]*)'
 end
 
 --- Returns whether a command that a probe is asked about was refused, and so has surely changed nothing.
@@ -75,14 +118,24 @@ end
 --- @return boolean
 function command.is_refused(call)
   local problem = call.failure
-  if not problem then
+  if not problem or problem.code ~= 'RB0612' then -- after a timeout or a signal, its output proves nothing
     return false
   end
   take_words(problem, call.arguments.argv)
   local said, code = command.words_of(problem)
-  local row = handles.meaning(said, MEANINGS)
-  local exit = (problem.detail or {}).exit -- 2 and 252: aws did not understand what it was to ask
-  return exit == 2 or exit == 252 or (code or row) and not (row and row[4] == 'open') or false
+  if NOT_SENT[(problem.detail or {}).exit or 0] then
+    return true
+  end
+  for _, expected in ipairs(call.intent.missing or {}) do
+    if code == expected then
+      return true
+    end
+  end
+  local row = meaning_of(call.intent.text:match '^aws (%S+)' or '', said, code)
+  if row then
+    return row[4] ~= 'open'
+  end
+  return code ~= nil
 end
 
 --- Returns the error of a command in our words, with `detail.error`, the code that AWS gave it.
@@ -92,25 +145,31 @@ local function explained(problem, options, call)
     return problem
   end
   local said, code, operation, sentence = command.words_of(problem)
-  local row = handles.meaning(said, MEANINGS)
-  local name = ('aws %s %s'):format(call[1], call[2] or '')
+  local service, subcommand = command.name_in(call)
+  local row = meaning_of(service, said, code)
+  local name = ('aws %s %s'):format(service, subcommand)
+  local cli_error = said:match 'aws: error: ([^\n]+)' or said:match 'aws: %[ERROR%]: ([^\n]+)'
   problem.detail.error = code
   if row then
     local profile = options.profile and ' --profile ' .. handles.shell_line { options.profile } or ''
     local names = {
       PROFILE = options.profile or (said:match 'config profile %((.-)%)'), LOGIN = 'aws configure' .. profile,
-      SSO = 'aws sso login' .. profile, HELP = ('aws %s %s help'):format(call[1], call[2] or ''),
-      SAID = sentence or said:match 'Parameter validation failed:%s*([^\n]+)',
-      RIGHT = said:match 'to perform: ([%w:*-]+)' or ('%s:%s'):format(call[1]:gsub('api$', ''), operation),
+      SSO = 'aws sso login' .. profile, SIGNIN = 'aws login' .. profile, HELP = name .. ' help', CODE = code,
+      SAID = sentence or said:match 'Parameter validation failed:%s*([^\n]+)'
+        or said:match 'Error when retrieving credentials[^\n]*' or said:match 'Unknown options: [^\n]*'
+        or said:match 'Error parsing parameter [^\n]*',
+      RIGHT = said:match 'to perform: ([%w:*-]+)' or ('%s:%s'):format(service:gsub('api$', ''), operation),
     }
     problem.message = ('%s: %s'):format(name, (row[2]:gsub('%u%u%u+', names)))
     problem.hint = row[3]:gsub('%u%u%u+', names)
     problem.transient = row[4] == 'passes' or row[4] == 'open' and (call.reads or call.idempotent) or nil
   elseif code then
     problem.message = ('%s: %s (%s)'):format(name, sentence, code)
-  elseif said:find 'aws: error: ' then
-    problem.message = ('%s: %s'):format(name, said:match 'aws: error: ([^\n]+)')
-    problem.hint = ('aws %s %s help'):format(call[1], call[2] or '')
+  elseif cli_error then
+    problem.message = ('%s: %s'):format(name, cli_error)
+  end
+  if not row and not code and NOT_SENT[problem.detail.exit or 0] then
+    problem.hint = name .. ' help'
   end
   return problem
 end
@@ -133,14 +192,15 @@ local HIDDEN = [[file=$(mktemp) && exec 3<>"$file" && rm "$file" && cat >&3 &&
 exec "$@" --cli-input-json file:///dev/fd/3]]
 
 --- Runs aws in the words of process.run. `input` are parameters as AWS names them: nothing in them is read as an option
---- or as the name of a file.
+--- or as the name of a file. `rules` are field rules for the option `keep` of process.run.
 --- @param options aws.Options
 --- @param call table
---- @return table? what process.run returns; nil after an error whose code is one of `missing`
+--- @return table? what process.run returns; nil after an error whose code is one of `missing`, and for a call that
+--- was marked as done without a result
 function command.run(options, call)
-  local given = { timeout = options.timeout, env = handles.over(QUIET, options.env) }
+  local given = { timeout = options.timeout, env = handles.over(QUIET, options.env), keep = call.rules }
   for option, value in pairs(call) do
-    if type(option) == 'string' and option ~= 'input' and option ~= 'missing' then
+    if type(option) == 'string' and option ~= 'input' and option ~= 'missing' and option ~= 'rules' then
       given[option] = value
     end
   end
@@ -162,7 +222,7 @@ function command.run(options, call)
   end
   words = call.keep and joined({ 'sh', '-c', APART, fs.temp() .. '/errors' }, words) or words
   local ended, result = pcall(process.run, joined(given, words))
-  if ended and result.code == 0 then
+  if ended and (result == nil or result.code == 0) then
     return result
   elseif not ended and result.code == 'RB0612' then
     take_words(result, words)
@@ -195,15 +255,19 @@ function command.refuse(message, hint)
   handles.refuse('RB1404', message, hint)
 end
 
---- Returns what a probe says of something that it does not find: AWS shows what is new only after a while.
+--- Returns the outcome for a resource that a probe cannot find. AWS is eventually consistent, so it may still appear.
 --- @param call table as a probe gets it
+--- @param visible_after integer seconds from the start of the call after which the resource would be visible
 --- @return table of outcome
-function command.not_there(call)
+function command.not_there(call, visible_after)
   if command.is_refused(call) then
     return outcome.not_done()
   end
   local age = tonumber(process.run({ 'date', '+%s', reads = true, quiet = true }).text) - call.begun
-  return age < 30 and outcome.in_progress 'AWS may not show yet what is new' or outcome.not_done()
+  if age < visible_after then
+    return outcome.in_progress(('AWS can take up to %ds to list a new resource'):format(visible_after))
+  end
+  return outcome.not_done()
 end
 
 --- Returns the options that a probe needs to ask the same account.

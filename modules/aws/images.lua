@@ -21,6 +21,20 @@ function images.find(options, name)
   return nil, failed
 end
 
+--- Fails if a copy is in a state from which it cannot become available. The CLI's waiter only recognises "failed".
+--- @param options aws.Options
+--- @param copy string
+--- @param original string
+local function check_state(options, copy, original)
+  local response = ask(options, { 'ec2', 'describe-images' }, { ImageIds = { copy } }, 'InvalidAMIID.Unavailable')
+  local image = response and response.Images[1] or { State = 'deregistered or disabled' } -- these are not listed
+  if image.State ~= 'pending' and image.State ~= 'transient' and image.State ~= 'available' then
+    local reason = (image.StateReason or {}).Message or 'it is ' .. image.State
+    command.refuse(('the copy %s of %s has failed: %s'):format(copy, original, reason),
+      'runbook resume copies it again')
+  end
+end
+
 --- Waits until a copy can be used, however long that takes. Fails if AWS could not make it.
 --- @param options aws.Options
 --- @param copy string
@@ -34,14 +48,11 @@ function images.wait(options, copy, original)
     local said = is_there or command.words_of(problem)
     if not is_there and said:find('InvalidAMIID.NotFound', 1, true) then -- AWS shows new images late
       is_there = not wait 'image-exists' and error(problem, 0)
-    elseif not is_there and not said:find 'Max attempts exceeded' then -- aws gives up after ten minutes
-      local found = ask(options, { 'ec2', 'describe-images' }, { ImageIds = { copy } }).Images[1]
-      local reason = found and found.State == 'failed' and (found.StateReason or {}).Message
-      if reason then
-        command.refuse(('the copy %s of %s has failed: %s'):format(copy, original, reason),
-          'runbook resume copies it again')
+    elseif not is_there then
+      check_state(options, copy, original)
+      if not said:find 'Max attempts exceeded' then -- the waiter gives up after ten minutes
+        error(problem, 0)
       end
-      error(problem, 0)
     end
   until is_there
 end

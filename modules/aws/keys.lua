@@ -7,6 +7,26 @@ local ask, joined = command.ask, handles.joined
 --- By this tag a key without alias is ours: it was made, and then we were cut off.
 keys.TAG = 'alias'
 
+--- Seconds after which a new key is taken to be visible. KMS is eventually consistent, at times over several minutes.
+keys.VISIBLE_AFTER = 300
+
+--- Gives a key an alias. Returns false if the alias exists already.
+--- @param options aws.Options
+--- @param alias string
+--- @param key string its id
+--- @return boolean
+function keys.create_alias(options, alias, key)
+  local is_ok, result = pcall(ask, options, { 'kms', 'create-alias', idempotent = true },
+    { AliasName = alias, TargetKeyId = key }, 'AlreadyExistsException')
+  if is_ok then
+    return result ~= nil
+  elseif (result.detail or {}).error == 'NotFoundException' then
+    result.message = ('the KMS key %s was created, but is not visible yet'):format(key)
+    result.hint, result.transient = 'wait a minute; then runbook resume', true
+  end
+  error(result, 0)
+end
+
 --- Returns the key that was made for an alias and has not got it. If there is none: nil, and whether there may be one
 --- that this login must not see.
 --- @param options aws.Options

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 
 import { Started } from '../started.mjs';
+import './cli.mjs';
 
 const cluster = '111111111111';
 const images = '333333333333';
@@ -21,7 +22,7 @@ after(() => end());
 async function call(profile, words, ...more) {
   const { code, out, error } = await aws.run(['aws', '--profile', profile, ...words.split(' '), ...more]);
   if (code === 0) return out.trim() === '' ? undefined : JSON.parse(out);
-  const refused = /An error occurred \((.+?)\).*?: (.*)/.exec(error);
+  const refused = /An error occurred \((.+?)\) when calling the \w+ operation(?: \(.*?\))?: (.*)/.exec(error);
   assert.ok(refused, `aws ${words}: ${error}`);
   return `${refused[1]}: ${refused[2]}`;
 }

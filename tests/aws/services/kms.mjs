@@ -1,4 +1,6 @@
-// A key's policy names only whom AWS knows, and does not lock out whoever writes it.
+// A key's policy names only whom AWS knows, and does not lock out whoever writes it. A new key can take a while
+// to become visible.
+import { begin, isDone } from '../delays.mjs';
 import { allows, strangersIn } from '../principals.mjs';
 import { refusal } from '../protocol.mjs';
 import { asToday } from './iam.mjs';
@@ -31,4 +33,31 @@ async function getPolicy(asked, goOn) {
   return { status: 200, headers, body: JSON.stringify({ Policy: policy, ...rest }) };
 }
 
-export default { CreateKey: checkPolicy, PutKeyPolicy: checkPolicy, GetKeyPolicy: getPolicy };
+async function createKey(asked, goOn) {
+  const answer = await checkPolicy(asked, goOn);
+  if (answer.status < 300) begin(JSON.parse(answer.body).KeyMetadata.KeyId);
+  return answer;
+}
+
+async function listKeys(asked, goOn) {
+  const answer = await goOn();
+  if (answer.status >= 300) return answer;
+  const { Keys, ...rest } = JSON.parse(answer.body);
+  const { 'content-length': length, ...headers } = answer.headers;
+  const visible = Keys.filter(({ KeyId }) => isDone('key', KeyId));
+  return { status: 200, headers, body: JSON.stringify({ Keys: visible, ...rest }) };
+}
+
+function hideNewKey(asked, goOn) {
+  const key = asked.parameters.KeyId ?? asked.parameters.TargetKeyId;
+  if (key === undefined || isDone('key', idOf(key))) return goOn();
+  return refusal(asked, 400, 'NotFoundException', `Key '${key}' does not exist`);
+}
+
+export default {
+  every: hideNewKey,
+  CreateKey: createKey,
+  ListKeys: listKeys,
+  PutKeyPolicy: checkPolicy,
+  GetKeyPolicy: getPolicy,
+};

@@ -2,70 +2,18 @@
 
 #include <signal.h>
 
-#include <cstdlib>
 #include <tuple>
 
-#include <nlohmann/json.hpp>
-
 #include "tests/catch.h"
-#include "tests/cli/program.h"
+#include "tests/modules/aws/account.h"
 #include "tests/modules/killing_tool.h"
 #include "tests/modules/watched_tool.h"
 
 using namespace runbook;
 using namespace runbook::test;
 
-namespace {
-
-using Json = nlohmann::json;
-
-/// A project, and an aws on PATH that knows an empty account.
-class Account {
- public:
-  Account() {
-    std::filesystem::copy(TEST_FOLDER "/aws", program());
-    environment = {{"HOME", tool.path().string()},
-                   {"PATH", tool.path().string() + ":" + std::getenv("PATH")}};
-  }
-
-  std::filesystem::path program() const { return tool.path() / "aws"; }
-  Json state() const { return Json::parse(tool.read("aws.json")); }
-  void set(const Json& state) const { tool.write("aws.json", state.dump()); }
-  /// How often it was asked for something.
-  int asked(const std::string& command) const {
-    const Json all = state();
-    int count = 0;
-    for (const Json& one : all.at("asked")) {
-      count += one.at(0) == command ? 1 : 0;
-    }
-    return count;
-  }
-  Ran run(const std::string& body) const { return run(body, environment); }
-  /// A step that returns what `body` calls.
-  Ran run(const std::string& body, const Environment& with) const {
-    project.write("r.lua",
-                  "local aws = require 'aws'\n"
-                  "local shop = aws.account { profile = 'shop', region = 'eu-central-1' }\n"
-                  "output { it = step('it', function() return " +
-                      body + " end) }\n");
-    return run_runbook({"run", "--fresh", "r.lua"}, project.path(), with);
-  }
-  Ran resume(const Environment& with) const {
-    return run_runbook({"resume"}, project.path(), with);
-  }
-
-  const Folder tool, project;
-  Environment environment;
-};
-
-std::string refused(const std::string& code, const std::string& sentence) {
-  return "An error occurred (" + code + ") when calling the ListUsers operation: " + sentence;
-}
-
-}  // namespace
-
 TEST_CASE("The examples of aws do what they say", "[aws]") {
-  const Account account;
+  const AwsAccount account;
   for (const char* name :
        {"connect", "call", "key", "access_key", "bucket", "zone", "copy_image"}) {
     const Ran ran =
@@ -85,7 +33,7 @@ TEST_CASE("What is there is not made again, and nothing of it is changed", "[aws
       std::tuple("shop:zone 'shop.example.com'", std::vector{"route53 create-hosted-zone"}),
       std::tuple("shop:copy_image('ami-1', { from = 'us-east-1', name = 'web' })",
                  std::vector{"ec2 copy-image"}));
-  const Account account;
+  const AwsAccount account;
   const Ran first = account.run(call);
   INFO(first.err);
   CHECK(first.exit == 0);
@@ -98,7 +46,7 @@ TEST_CASE("What is there is not made again, and nothing of it is changed", "[aws
 }
 
 TEST_CASE("A zone that is only looked for is not made", "[aws]") {
-  const Account account;
+  const AwsAccount account;
   const Ran ran = account.run("shop:zone('shop.example.com', { create = false }) == nil");
   INFO(ran.err);
   CHECK(ran.exit == 0);
@@ -116,7 +64,7 @@ TEST_CASE("What was cut off is made once, whenever that was", "[aws]") {
                std::tuple("shop:zone 'shop.example.com'", " create-hosted-zone ", "zones"),
                std::tuple("shop:copy_image('ami-1', { from = 'us-east-1', name = 'web' })",
                           " copy-image ", "images"));
-  const Account account;
+  const AwsAccount account;
   const KillingTool tool(account.program(), moment, words, account.environment, "0.3");
   CHECK(account.run(call, tool.environment()).exit == 128 + SIGKILL);
   CHECK(tool.has_killed());
@@ -128,7 +76,7 @@ TEST_CASE("What was cut off is made once, whenever that was", "[aws]") {
 
 TEST_CASE("An answer that was lost proves nothing, and a person decides what no probe knows",
           "[aws]") {
-  const Account account;
+  const AwsAccount account;
   const std::string lost = "Read timeout on endpoint URL: \"https://aws.example\"";
   account.set({{"answers_lost", {{"kms create-key", lost}, {"iam create-user", lost}}}});
   const Ran key = account.run("shop:key 'alias/shop'");
@@ -164,7 +112,7 @@ TEST_CASE("What AWS refuses is said, and what helps", "[aws]") {
              "AWS cannot be reached", "internet"),
       Saying(refused("LimitExceeded", "Cannot exceed quota for UsersPerAccount: 5000"),
              "Cannot exceed quota for UsersPerAccount: 5000 (LimitExceeded)", ""));
-  const Account account;
+  const AwsAccount account;
   account.set({{"fails", {{"iam list-users", said}}}});
   const Ran ran = account.run("shop:call { 'iam', 'list-users', reads = true }.value");
   INFO(ran.err);
@@ -173,7 +121,7 @@ TEST_CASE("What AWS refuses is said, and what helps", "[aws]") {
 }
 
 TEST_CASE("A third access key is refused with the two that are there", "[aws]") {
-  const Account account;
+  const AwsAccount account;
   account.set({{"fails",
                 {{"iam create-access-key",
                   refused("LimitExceeded", "Cannot exceed quota for AccessKeysPerUser: 2")}}},
@@ -186,7 +134,7 @@ TEST_CASE("A third access key is refused with the two that are there", "[aws]") 
 }
 
 TEST_CASE("A bucket of somebody else is never used", "[aws]") {
-  const Account account;
+  const AwsAccount account;
   account.set({{"buckets", {{"shop-logs", {{"owner", "999999999999"}}}}}});
   const Ran ran = account.run("shop:bucket 'shop-logs'");
   CHECK(ran.exit == 1);
@@ -195,7 +143,7 @@ TEST_CASE("A bucket of somebody else is never used", "[aws]") {
 }
 
 TEST_CASE("A policy keeps the statements that nobody has mentioned", "[aws]") {
-  const Account account;
+  const AwsAccount account;
   const std::string call =
       "shop:key('alias/shop', { policy = { { Sid = 'people', Effect = 'Allow', Action = { 'b', 'a' "
       "} } } })";
@@ -208,7 +156,7 @@ TEST_CASE("A policy keeps the statements that nobody has mentioned", "[aws]") {
 }
 
 TEST_CASE("Another account than before is refused", "[aws]") {
-  const Account account;
+  const AwsAccount account;
   const Ran other = account.run("aws.connect { profile = 'shop', id = '222222222222' }");
   CHECK(other.exit == 1);
   CHECK_THAT(other.err, ContainsSubstring(
@@ -216,7 +164,7 @@ TEST_CASE("Another account than before is refused", "[aws]") {
 }
 
 TEST_CASE("A secret stands in no argument of aws, and one that AWS makes in no journal", "[aws]") {
-  const Account account;
+  const AwsAccount account;
   const WatchedTool tool(account.program(), account.environment);
   const Ran made = account.run("shop:access_key 'ada'.id", tool.environment());
   INFO(made.err);
