@@ -135,7 +135,7 @@ function delegation.write(parent, domain, zone)
         :format(above.name, table.concat(above.servers, ', '), domain),
     })
   end
-  step('write the NS record', function()
+  step('write the NS record', { retry = { attempts = 5 } }, function() -- Route 53 takes one change at a time
     write_record(parent, above, domain, zone.name_servers)
   end)
 end
