@@ -147,8 +147,11 @@ Task<Error> Agent::who_may_not(std::string method, std::string path, Error error
   }
   const HttpResponse answer = co_await exchange("GET", "/v1/acl/token/self", "", kNoMore);
   if (!is_answered(answer.status)) {
-    co_return Error(Code::nomad_login, "the cluster does not know the token")
-        .with_effect(EffectDone::none);
+    // Nomad 1.6 returns an expired token; later versions reject it.
+    const bool is_expired = answer.body.find("ACL token expired") != std::string::npos;
+    const char* message =
+        is_expired ? "the token has expired" : "the cluster does not know the token";
+    co_return Error(Code::nomad_login, message).with_effect(EffectDone::none);
   }
   const Json token = parse_json(answer.body, "what Nomad says of the token");
   const std::string expires = text_in(token, "ExpirationTime");  // in UTC, as our own

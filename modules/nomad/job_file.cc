@@ -4,9 +4,9 @@
 
 #include "engine/base/text_file.h"
 #include "modules/declaration.h"
-#include "modules/hcl.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/program.h"
+#include "modules/nomad/variables.h"
 
 namespace runbook::nomad {
 
@@ -52,30 +52,6 @@ Json job_of_json(const Call& call, const std::string& source) {
   return job;
 }
 
-/// variable "NAME" { … }, also without quotes.
-bool declares(std::string_view source, std::string_view name) {
-  constexpr std::string_view kWord = "variable";
-  for (std::size_t at = source.find(kWord); at != source.npos; at = source.find(kWord, at + 1)) {
-    const std::size_t begin = source.find_first_not_of(" \t\"", at + kWord.size());
-    const std::size_t end = source.find_first_of(" \t\"{", begin);
-    if (begin != source.npos && source.substr(begin, end - begin) == name) {
-      return true;
-    }
-  }
-  return false;
-}
-
-void refuse_undeclared(const Call& call, std::string_view source) {
-  const Json variables = call.options().value("variables", Json::object());
-  for (const auto& [name, value] : variables.items()) {
-    if (!declares(source, name)) {  // Nomad would go on without it
-      refuse(Code::nomad_job_invalid,
-             fmt::format("{} declares no variable {}", source_name(call), name),
-             "correct its name in variables =");
-    }
-  }
-}
-
 /// Whether clusters, by address, take variables: before 1.6 they go on without a word.
 struct KnownClusters {
   std::map<std::string, bool> take_variables;
@@ -94,14 +70,15 @@ Task<bool> takes_variables(Call& call, Agent& agent) {
   co_return known.at(address);
 }
 
-/// What the API does not do, `why`, its program may.
-Task<Json> job_of_program(Call& call, std::string source, std::string why) {
+/// Parses a job with the nomad program, because the API cannot for the reason `why`.
+Task<Json> job_of_program(Call& call, std::string source, std::string variables, std::string why) {
   std::filesystem::path folder = call.host().root;
   if (call.has("file")) {
     folder = std::filesystem::path(call.text("file")).parent_path();
   }
   try {
-    co_return co_await read_by_program(call, std::move(source), std::move(folder));
+    co_return co_await read_by_program(call, std::move(source), std::move(variables),
+                                       std::move(folder));
   } catch (const Error& error) {
     if (error.code != Code::tool_missing) {
       throw;
@@ -112,15 +89,24 @@ Task<Json> job_of_program(Call& call, std::string source, std::string why) {
   }
 }
 
-Task<Json> job_of_hcl(Call& call, Agent& agent, std::string source) {
-  refuse_undeclared(call, source);
+/// Returns the function that the API refused to call, such as "file()".
+std::string disabled_function(const std::string& message) {
+  const std::size_t end = message.find("\" failed: filesystem function");
+  const std::size_t quote = end == std::string::npos ? end : message.rfind('"', end - 1);
+  if (quote == std::string::npos) {
+    return "a filesystem function";
+  }
+  return message.substr(quote + 1, end - quote - 1) + "()";
+}
+
+Task<Json> job_of_hcl(Call& call, Agent& agent, std::string source, std::string variables) {
   Json request = {{"JobHCL", source}, {"Canonicalize", false}};
-  if (call.has("variables")) {
+  if (!variables.empty()) {
     if (!co_await takes_variables(call, agent)) {
-      co_return co_await job_of_program(call, std::move(source),
+      co_return co_await job_of_program(call, std::move(source), std::move(variables),
                                         "has variables, which the API takes from Nomad 1.6 on");
     }
-    request["Variables"] = as_hcl(call.options().at("variables"));
+    request["Variables"] = variables;
   }
   std::optional<Error> failure;
   try {
@@ -129,20 +115,25 @@ Task<Json> job_of_hcl(Call& call, Agent& agent, std::string source) {
     failure = error;
   }
   if (failure->message.find("filesystem function disabled") != std::string::npos) {
-    co_return co_await job_of_program(call, std::move(source),
-                                      "reads other files, which the API refuses");
+    std::string why = fmt::format("reads other files with {}, which Nomad's API does not allow",
+                                  disabled_function(failure->message));
+    co_return co_await job_of_program(call, std::move(source), std::move(variables),
+                                      std::move(why));
   }
   throw failure->with_effect(EffectDone::none);
 }
 
 /// In its errors the file has the name that people know.
-Task<Json> named_job_of_hcl(Call& call, Agent& agent, std::string source) {
+Task<Json> named_job_of_hcl(Call& call, Agent& agent, std::string source, std::string variables) {
   try {
-    co_return co_await job_of_hcl(call, agent, std::move(source));
+    co_return co_await job_of_hcl(call, agent, std::move(source), std::move(variables));
   } catch (Error& error) {
+    // The API calls the merged variable files input.hcl, too.
+    const bool is_in_variables = error.message.find("parse var content") != std::string::npos;
+    const std::string name = is_in_variables ? "var_files" : source_name(call);
     for (const std::string_view theirs : {"input.hcl:", "stdin:"}) {
       if (const std::size_t at = error.message.find(theirs); at != std::string::npos) {
-        error.message.replace(at, theirs.size() - 1, source_name(call));
+        error.message.replace(at, theirs.size() - 1, name);
       }
     }
     throw;
@@ -150,13 +141,11 @@ Task<Json> named_job_of_hcl(Call& call, Agent& agent, std::string source) {
 }
 
 /// What people see of the source in Nomad's own pages.
-Json submission_of(const Call& call, const std::string& source) {
+Json submission_of(const Call& call, const std::string& source, const Assignments& assignments) {
   const bool is_shown = source.size() <= kMostSource && !call.holds_secret(source);
   std::string variables;
-  const Json none = Json::object();
-  for (const auto& [name, value] :
-       (call.has("variables") ? call.options().at("variables") : none).items()) {
-    const std::string line = as_hcl({{name, value}});
+  for (const auto& [name, assignment] : assignments) {
+    const std::string& line = assignment.line;
     const bool is_hidden = call.holds_secret(line) || line.size() > kMostSource / 10;
     variables += is_hidden ? fmt::format("# {}: left out\n", name) : line;
   }
@@ -215,14 +204,16 @@ Task<void> check_region(const Call& call, Agent& agent, std::string own) {
 
 Task<JobFile> read_job(Call& call, Agent& agent) {
   const std::string source = source_of(call);
+  const Assignments variables = read_variables(call);
   JobFile file;
   if (is_json(source)) {
-    if (call.has("variables")) {
+    if (call.has("variables") || call.has("var_files")) {
       refuse(Code::option_invalid, "variables are for HCL, and this job is JSON");
     }
     file.job = job_of_json(call, source);
   } else {
-    file.job = co_await named_job_of_hcl(call, agent, source);
+    check_declared(variables, source, source_name(call));
+    file.job = co_await named_job_of_hcl(call, agent, source, variable_file(variables));
   }
   choose_namespace(call, agent, file.job);
   co_await check_region(call, agent, text_in(file.job, "Region"));
@@ -234,7 +225,7 @@ Task<JobFile> read_job(Call& call, Agent& agent) {
   if (call.flag("keep_counts")) {
     co_await keep_counts(agent, file);
   }
-  file.submission = submission_of(call, source);
+  file.submission = submission_of(call, source, variables);
   co_return file;
 }
 
@@ -246,6 +237,9 @@ std::vector<Option> with_job(std::vector<Option> own) {
            {"text", Type::string, Required::no, "instead of a file: what would stand in it"},
            {"job", Type::table, Required::no, "instead of a file: a job as the API takes it"},
            {"variables", Type::table, Required::no, "of the job file; secrets too"},
+           {"var_files", Type::strings, Required::no,
+            "variable files (HCL or JSON), relative to the project root; the last one wins, and "
+            "`variables` overrides them"},
            {"keep_counts", Type::boolean, Required::no,
             "true: groups that are there keep their count, which others may have set"}}),
       own);
@@ -272,6 +266,9 @@ Json job_identity(Call& call) {
   Json same = {{"source", to_hex(sha256(source_of(call)))}};
   for (const char* key : {"address", "region", "namespace", "variables"}) {
     same[key] = call.options().value(key, Json());
+  }
+  for (const std::string& file : call.options().value("var_files", std::vector<std::string>())) {
+    same["var_files"].push_back(to_hex(sha256(read_text_file(call.host().root / file))));
   }
   return same;
 }

@@ -17,8 +17,8 @@ struct JobFile {
 /// job is given, or variables for JSON, and as read_text_file(), parse_json() and Agent::send().
 Task<JobFile> read_job(Call& call, Agent& agent);
 
-/// Returns the options file, text, job, variables and keep_counts, the tokens of the submitter, and
-/// then `own`.
+/// Returns the options file, text, job, variables, var_files and keep_counts, the tokens of the
+/// submitter, and then `own`.
 std::vector<Option> with_job(std::vector<Option> own);
 
 /// Returns `own`, and the options for the tokens that some clusters ask of whoever submits a job.

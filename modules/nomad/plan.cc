@@ -7,6 +7,7 @@
 #include "modules/nomad/fields.h"
 #include "modules/nomad/reasons.h"
 #include "modules/nomad/shown_job.h"
+#include "modules/nomad/unlisted_changes.h"
 
 namespace runbook::nomad {
 
@@ -36,6 +37,31 @@ Json groups_of(const Json& answer) {
     groups[group] = std::move(counts);
   }
   return groups;
+}
+
+/// Returns the differences that Nomad's diff omits. A token may be allowed to plan a job but not to
+/// read it; then only the groups that Nomad marks as edited are known.
+Task<std::vector<std::string>> unlisted_differences(Agent& agent, const JobFile& file,
+                                                    const Json& listed) {
+  std::vector<std::string> lines;
+  try {
+    const std::optional<Json> stored = co_await agent.find(job_path(file.id));
+    if (stored) {
+      lines = differences(unlisted_changes(file.job, *stored, listed));
+    }
+    co_return lines;
+  } catch (const Error& error) {
+    if (error.code != Code::nomad_forbidden) {
+      throw;
+    }
+  }
+  for (const Json& group : field(listed, "TaskGroups")) {
+    if (text_in(group, "Type") == "Edited" && differences(group).empty()) {
+      lines.push_back(fmt::format("~ group {}: changed; showing how needs the capability read-job",
+                                  one_line(text_in(group, "Name"))));
+    }
+  }
+  co_return lines;
 }
 
 Task<Json> plan(Call& call) {
@@ -80,6 +106,11 @@ Task<Plan> plan_of(Agent& agent, const JobFile& file) {
   const std::string type = text_in(file.job, "Type");
   plan.index = number_in(plan.answer, "JobModifyIndex");
   plan.differences = differences(field(plan.answer, "Diff"));
+  if (plan.index != 0) {
+    const std::vector<std::string> more =
+        co_await unlisted_differences(agent, file, field(plan.answer, "Diff"));
+    plan.differences.insert(plan.differences.end(), more.begin(), more.end());
+  }
   plan.unplaced =
       unplaced_text(field(plan.answer, "FailedTGAllocs"), type == "system" || type == "sysbatch");
   co_return plan;

@@ -13,7 +13,8 @@ struct Plan {
   std::string unplaced;                  ///< why no node takes it
 };
 
-/// Returns the plan for a job. Throws as Agent::send(), effect none.
+/// Returns the plan for a job, including the changes that Nomad's diff omits. Throws as
+/// Agent::send(), effect none.
 Task<Plan> plan_of(Agent& agent, const JobFile& file);
 
 /// Returns when a periodic job is launched next, "2026-12-20T18:00:00Z", or null for other jobs.

@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 
-#include "modules/hcl.h"
 #include "modules/nomad/diagnosis.h"
 #include "modules/nomad/fields.h"
 
@@ -36,14 +35,15 @@ const tool::Tool& program() {
   return tool;
 }
 
-Task<Json> read_by_program(Call& call, std::string source, std::filesystem::path folder) {
+Task<Json> read_by_program(Call& call, std::string source, std::string variables,
+                           std::filesystem::path folder) {
   tool::Command command{.arguments = {"job", "run", "-output"},
                         .name = "job run -output",
                         .input = std::move(source),
                         .cwd = std::move(folder),
                         .logged = tool::Logged::nothing};
-  if (call.has("variables")) {
-    command.attached = as_hcl(call.options().at("variables"));
+  if (!variables.empty()) {
+    command.attached = std::move(variables);
     command.arguments.emplace_back("-var-file=/dev/fd/3");
   }
   command.arguments.emplace_back("-");

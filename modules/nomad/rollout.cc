@@ -145,6 +145,15 @@ class Rollout {
     return result;
   }
 
+  /// After a revert the failed allocations have been replaced by those of the restored version.
+  std::vector<TaskProblem> problems_explaining(const Verdict& verdict) const {
+    std::vector<TaskProblem> problems = problems_of(allocations_of(version_, now_));
+    if (problems.empty() && verdict.kind == Verdict::Kind::failed) {
+      problems = problems_of(all_allocations_of(version_, now_));
+    }
+    return problems;
+  }
+
   Task<Error> failure(const Verdict& verdict) {
     const std::string which = fmt::format("version {} of job {}", version_.number, version_.id);
     Error error(verdict.code, fmt::format("{} does not run: {}", which, verdict.why));
@@ -165,13 +174,13 @@ class Rollout {
                    " shows who; runbook resume registers this one again";
     }
     // A node says a moment later than the deployment what has become of its tasks.
-    std::vector<TaskProblem> problems = problems_of(allocations_of(version_, now_));
+    std::vector<TaskProblem> problems = problems_explaining(verdict);
     for (int looks = 0; looks < 5 && problems.empty() && verdict.code == Code::nomad_failed &&
                         verdict.kind == Verdict::Kind::failed && !verdict.deployment.empty();
          ++looks) {
       co_await call_.host().loop.sleep(milliseconds{500}, call_.cancel());
       co_await look();
-      problems = problems_of(allocations_of(version_, now_));
+      problems = problems_explaining(verdict);
     }
     if (!problems.empty() && verdict.code != Code::nomad_changed) {
       const TaskProblem& worst = problems.front();

@@ -24,10 +24,39 @@ const Json& one_at(const Json& list, const char* name, std::int64_t index) {
   return kNothing;
 }
 
-/// How many allocations of the newest version are to run, and do not.
+/// A system job has one allocation per eligible node, whatever its Count. Nodes may have left since
+/// the deployment, so a shortfall counts only for allocations that should still run, or if none
+/// runs.
+std::int64_t count_missing_on_nodes(const Json& deployment, const std::vector<Json>& allocations) {
+  std::int64_t missing = 0;
+  for (const auto& [group, state] : field(deployment, "TaskGroups").items()) {
+    std::int64_t running = 0;
+    std::int64_t broken = 0;
+    for (const Json& allocation : allocations) {
+      if (text_in(allocation, "TaskGroup") != group) {
+        continue;
+      }
+      if (text_in(allocation, "ClientStatus") == "running") {
+        ++running;
+      } else if (text_in(allocation, "DesiredStatus") == "run") {
+        ++broken;
+      }
+    }
+    const std::int64_t shortfall =
+        std::max<std::int64_t>(0, number_in(state, "DesiredTotal") - running);
+    missing += running == 0 ? shortfall : std::min(shortfall, broken);
+  }
+  return missing;
+}
+
+/// How many allocations of the newest version should run and do not.
 std::int64_t count_missing(const JobVersion& version, const JobSnapshot& now) {
   if (now.versions.empty() || number_in(now.versions.front(), "JobModifyIndex") != version.index) {
     return 0;
+  }
+  if (text_in(now.versions.front(), "Type") == "system") {
+    return count_missing_on_nodes(one_at(now.deployments, "JobSpecModifyIndex", version.index),
+                                  allocations_of(version, now));
   }
   std::int64_t missing = 0;
   for (const Json& group : field(now.versions.front(), "TaskGroups")) {
@@ -70,6 +99,68 @@ std::string progress_of(const Json& deployment) {
                      status == "running" ? "" : ", the deployment is " + one_line(status));
 }
 
+/// One that is to run, where no deployment watches it.
+Verdict judge_running(const std::vector<Json>& allocations) {
+  std::size_t running = 0;
+  for (const Json& allocation : allocations) {
+    const std::string status = text_in(allocation, "ClientStatus");
+    if (status == "failed" && text_in(allocation, "FollowupEvalID").empty()) {
+      return {.kind = Verdict::Kind::failed, .why = "an allocation has failed"};
+    }
+    running += status == "running" ? 1U : 0U;
+  }
+  if (running == allocations.size()) {
+    return {.kind = Verdict::Kind::done, .status = "healthy", .must_last = !allocations.empty()};
+  }
+  return {.why = fmt::format("{} of {} running", running, allocations.size())};
+}
+
+/// Whether Nomad has still to decide where it runs; and why it cannot. The evaluation that tries a
+/// failed allocation again is older than the version. One that has failed itself stays so, and says
+/// nothing once there is another.
+Verdict judge_evaluations(const JobSnapshot& now) {
+  std::int64_t newest = 0;
+  for (const Json& evaluation : now.evaluations) {
+    newest = std::max(newest, number_in(evaluation, "CreateIndex"));
+  }
+  Verdict verdict;
+  for (const Json& evaluation : now.evaluations) {
+    const std::string status = text_in(evaluation, "Status");
+    const bool is_last_word = status == "failed" && number_in(evaluation, "CreateIndex") == newest;
+    if (status != "pending" && status != "blocked" && !is_last_word) {
+      continue;
+    }
+    const std::string said = one_line(text_in(evaluation, "StatusDescription"));
+    verdict.unplaced = unplaced_text(field(evaluation, "FailedTGAllocs"));
+    verdict.why = !verdict.unplaced.empty() ? verdict.unplaced
+                                            : fmt::format("its evaluation is {}{}{}", status,
+                                                          said.empty() ? "" : ": ", said);
+  }
+  return verdict;
+}
+
+/// Nomad restores a system job without a new deployment, so its allocations show the result.
+Verdict judge_restored_system_job(const JobVersion& version, const JobSnapshot& now,
+                                  Verdict verdict) {
+  const Json& job = one_at(now.versions, "Version", version.number + 1);
+  const JobVersion restored{version.id, number_in(job, "JobModifyIndex"), version.number + 1};
+  if (text_in(job, "Type") != "system" ||
+      !one_at(now.deployments, "JobSpecModifyIndex", restored.index).is_null()) {
+    return verdict;
+  }
+  const std::vector<Json> allocations = allocations_of(restored, now);
+  const Verdict::Kind kind = judge_running(allocations).kind;
+  const bool is_scheduled = !allocations.empty() && judge_evaluations(now).why.empty();
+  if (is_scheduled && kind != Verdict::Kind::waits) {
+    verdict.kind = Verdict::Kind::failed;
+    verdict.code = Code::nomad_reverted;
+    verdict.why +=
+        kind == Verdict::Kind::done ? "; that one runs again" : "; that one failed as well";
+    verdict.reverted = restored.index;
+  }
+  return verdict;
+}
+
 /// Of a deployment that has failed: Nomad may bring the last stable version back, as a new one.
 Verdict judge_failed(const JobVersion& version, const JobSnapshot& now, Verdict verdict) {
   if (verdict.why.find(" - rolling back to job version ") == std::string::npos) {
@@ -87,10 +178,10 @@ Verdict judge_failed(const JobVersion& version, const JobSnapshot& now, Verdict 
                      : waits                ? "; that one waits for its promotion"
                                             : "; that one failed as well";
       verdict.reverted = index;
-      break;
+      return verdict;
     }
   }
-  return verdict;
+  return judge_restored_system_job(version, now, std::move(verdict));
 }
 
 Verdict judge_deployment(const JobVersion& version, const Json& deployment,
@@ -144,46 +235,6 @@ Verdict judge_batch(const std::vector<Json>& allocations) {
   return {.why = fmt::format("{} of {} complete", complete, allocations.size())};
 }
 
-/// One that is to run, where no deployment watches it.
-Verdict judge_running(const std::vector<Json>& allocations) {
-  std::size_t running = 0;
-  for (const Json& allocation : allocations) {
-    const std::string status = text_in(allocation, "ClientStatus");
-    if (status == "failed" && text_in(allocation, "FollowupEvalID").empty()) {
-      return {.kind = Verdict::Kind::failed, .why = "an allocation has failed"};
-    }
-    running += status == "running" ? 1U : 0U;
-  }
-  if (running == allocations.size()) {
-    return {.kind = Verdict::Kind::done, .status = "healthy", .must_last = !allocations.empty()};
-  }
-  return {.why = fmt::format("{} of {} running", running, allocations.size())};
-}
-
-/// Whether Nomad has still to decide where it runs; and why it cannot. The evaluation that tries a
-/// failed allocation again is older than the version. One that has failed itself stays so, and says
-/// nothing once there is another.
-Verdict judge_evaluations(const JobSnapshot& now) {
-  std::int64_t newest = 0;
-  for (const Json& evaluation : now.evaluations) {
-    newest = std::max(newest, number_in(evaluation, "CreateIndex"));
-  }
-  Verdict verdict;
-  for (const Json& evaluation : now.evaluations) {
-    const std::string status = text_in(evaluation, "Status");
-    const bool is_last_word = status == "failed" && number_in(evaluation, "CreateIndex") == newest;
-    if (status != "pending" && status != "blocked" && !is_last_word) {
-      continue;
-    }
-    const std::string said = one_line(text_in(evaluation, "StatusDescription"));
-    verdict.unplaced = unplaced_text(field(evaluation, "FailedTGAllocs"));
-    verdict.why = !verdict.unplaced.empty() ? verdict.unplaced
-                                            : fmt::format("its evaluation is {}{}{}", status,
-                                                          said.empty() ? "" : ": ", said);
-  }
-  return verdict;
-}
-
 Verdict judge_alone(const JobVersion& version, const Json& job, const JobSnapshot& now) {
   const std::string type = text_in(job, "Type");
   const bool is_batch = type == "batch" || type == "sysbatch";
@@ -220,18 +271,23 @@ Verdict judge_alone(const JobVersion& version, const Json& job, const JobSnapsho
 
 }  // namespace
 
-std::vector<Json> allocations_of(const JobVersion& version, const JobSnapshot& now) {
+std::vector<Json> all_allocations_of(const JobVersion& version, const JobSnapshot& now) {
   // A job that was purged and made anew has the same numbers again.
   const std::int64_t made =
       now.versions.empty() ? 0 : number_in(now.versions.front(), "CreateIndex");
   std::vector<Json> own;
   for (const Json& allocation : now.allocations) {
     if (number_in(allocation, "JobVersion") == version.number &&
-        number_in(allocation, "CreateIndex") >= made &&
-        text_in(allocation, "NextAllocation").empty()) {
+        number_in(allocation, "CreateIndex") >= made) {
       own.push_back(allocation);
     }
   }
+  return own;
+}
+
+std::vector<Json> allocations_of(const JobVersion& version, const JobSnapshot& now) {
+  std::vector<Json> own = all_allocations_of(version, now);
+  std::erase_if(own, [](const Json& one) { return !text_in(one, "NextAllocation").empty(); });
   return own;
 }
 

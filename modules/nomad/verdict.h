@@ -40,5 +40,7 @@ Verdict judge(const JobVersion& version, const JobSnapshot& now);
 
 /// Returns the allocations of this version that were not replaced.
 std::vector<Json> allocations_of(const JobVersion& version, const JobSnapshot& now);
+/// Returns all allocations of this version, including the replaced ones.
+std::vector<Json> all_allocations_of(const JobVersion& version, const JobSnapshot& now);
 
 }  // namespace runbook::nomad

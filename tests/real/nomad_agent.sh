@@ -1,14 +1,15 @@
 #!/bin/sh
-# A Nomad of its own on 127.0.0.1, server and client in one, until it is told to end (server.sh); setup.sh builds it.
+# A Nomad of its own on 127.0.0.1, server and client in one, until it is told to end (server.sh); setup.sh installs it.
 #   sh tests/real/nomad_agent.sh FOLDER
 # FOLDER/address is its NOMAD_ADDR. Tasks run on this machine, as whoever started this (raw_exec). By hand:
 #   sh tests/real/nomad_agent.sh /tmp/nomad &   NOMAD_ADDR=$(cat /tmp/nomad/address) nomad node status
 # With SECURED=1 it wants certificates (FOLDER/ca.pem, client.pem, client-key.pem) and tokens: that in FOLDER/token may all.
+# RUNBOOK_TEST_NOMAD_PROGRAM=nomad-1.6 selects the oldest supported version.
 set -eu
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname -- "$0")/server.sh"
 
-nomad=$cache/bin/nomad
+nomad=$cache/bin/${RUNBOOK_TEST_NOMAD_PROGRAM:-nomad}
 # shellcheck disable=SC2046  # one word per port
 set -- $(free_ports 3)
 # Without the list it asks the addresses where clouds describe their machines.

@@ -81,6 +81,7 @@ step('deploy', function() return cluster:run_job { 'bad.json', check_index = ind
   INFO(failed.err);
   CHECK(failed.exit == 1);
   CHECK_THAT(failed.err, ContainsSubstring("RB3609") && ContainsSubstring("that one runs again"));
+  CHECK_THAT(failed.err, ContainsSubstring("Exit Code: 3") && ContainsSubstring("broken"));
   project.mend();
   const Ran resumed = project.type({"resume"});
   INFO(resumed.err);
@@ -212,7 +213,7 @@ TEST_CASE("What the API does not do with a job file needs the program, and that 
   CHECK(ran.exit == 2);
   CHECK_THAT(ran.err,
              ContainsSubstring("RB3605") && ContainsSubstring("install the program nomad"));
-  CHECK_THAT(ran.err, ContainsSubstring(reads ? "web.nomad.hcl reads other files"
+  CHECK_THAT(ran.err, ContainsSubstring(reads ? "web.nomad.hcl reads other files with file()"
                                               : "web.nomad.hcl has variables, which the API"));
 }
 
@@ -238,6 +239,7 @@ TEST_CASE(
                        "it needs read-job, and has the policies readers"},
                Refused{200, R"({"Name": "ci", "ExpirationTime": "2020-01-01T00:00:00.1Z"})",
                        "RB3602", "has expired at 2020"},
+               Refused{403, "ACL token expired", "RB3602", "the token has expired"},
                Refused{404, "ACL token not found", "RB3602", "does not know the token"});
   const HttpServer refusing([&](const SeenRequest& request) {
     return request.target.starts_with("/v1/acl/token/self") ? reply(refused.status, refused.answer)

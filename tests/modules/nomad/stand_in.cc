@@ -7,6 +7,7 @@
 #include <map>
 #include <mutex>
 
+#include "tests/modules/nomad/mock_plan.h"
 #include "tests/modules/nomad/recorded.h"
 #include "tests/modules/nomad/request_target.h"
 
@@ -109,6 +110,9 @@ struct NomadStandIn::Impl {
       return kept == job.submissions.end() ? reply(404, "job source not found")
                                            : json(kept->second);
     }
+    if (what.empty()) {
+      return json(job.versions.front());
+    }
     if (what == "versions") {
       return json({{"Versions", job.versions}});
     }
@@ -143,10 +147,12 @@ struct NomadStandIn::Impl {
     const auto found = jobs.find(id);
     const bool is_new = found == jobs.end();
     const bool is_same = !is_new && same_job(job, found->second);
-    Json answer = recorded_json(has(job, ":999999") ? "plan-unplaceable"
-                                : is_new            ? "plan-new"
-                                : is_same           ? "plan-same"
-                                                    : "plan-changed");
+    Json answer = recorded_json(is_new ? "plan-new" : is_same ? "plan-same" : "plan-changed");
+    if (has(job, ":999999")) {
+      answer = recorded_json("plan-unplaceable");
+    } else if (!is_new && !is_same && found->second.versions.front().at("Stop") == false) {
+      answer = plan_of_change(found->second.submitted.front(), without_tokens(job));
+    }
     answer["JobModifyIndex"] =
         is_new ? Json(0) : found->second.versions.front().at("JobModifyIndex");
     return json(answer);
@@ -185,6 +191,7 @@ struct NomadStandIn::Impl {
   std::int64_t store(const std::string& id, const Json& submitted) {
     StoredJob& job = jobs[id];
     Json version = recorded_json("versions").at("Versions").at(0);
+    version.erase("Update");
     for (const auto& [key, value] : submitted.items()) {
       version[key] = value;
     }
@@ -290,6 +297,7 @@ struct NomadStandIn::Impl {
           stable->at("Version").dump();
       const Json old =
           *std::next(job.submitted.begin(), std::distance(job.versions.begin(), stable));
+      job.allocations.back()["NextAllocation"] = "that of the restored version";
       store(id, old);
     }
   }

@@ -1,0 +1,77 @@
+#include "modules/nomad/variables.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <set>
+
+#include "engine/base/text_file.h"
+#include "modules/hcl.h"
+#include "modules/nomad/hcl_items.h"
+
+namespace runbook::nomad {
+
+namespace {
+
+void assign_values(const Json& values, const std::string& origin, Assignments& assignments) {
+  for (const auto& [name, value] : values.items()) {
+    assignments[name] = {as_hcl({{name, value}}), origin};
+  }
+}
+
+void assign_from_file(const std::string& text, const std::string& file, Assignments& assignments) {
+  const std::size_t first = text.find_first_not_of(" \t\n");
+  if (first != std::string::npos && text[first] == '{') {
+    assign_values(parse_json(text, file), file, assignments);
+    return;
+  }
+  for (const HclItem& item : hcl_items(text)) {
+    if (!item.is_attribute) {
+      const auto line = 1 + std::count(text.data(), item.text.data(), '\n');
+      refuse(Code::nomad_job_invalid, fmt::format("{}:{}: expected NAME = VALUE", file, line),
+             "a variable file only assigns values; declare the variables in the job file");
+    }
+    assignments[std::string(item.name)] = {fmt::format("{}\n", item.text), file};
+  }
+}
+
+}  // namespace
+
+Assignments read_variables(Call& call) {
+  Assignments assignments;
+  for (const std::string& file : call.options().value("var_files", std::vector<std::string>())) {
+    assign_from_file(read_text_file(call.host().root / file), file, assignments);
+  }
+  assign_values(call.options().value("variables", Json::object()), "variables =", assignments);
+  return assignments;
+}
+
+std::string variable_file(const Assignments& assignments) {
+  std::string text;
+  for (const auto& [name, assignment] : assignments) {
+    text += assignment.line;
+  }
+  return text;
+}
+
+void check_declared(const Assignments& assignments, std::string_view source,
+                    std::string_view source_name) {
+  std::set<std::string_view> declared;
+  for (const HclItem& block : hcl_items(source)) {
+    if (block.name == "variable") {
+      declared.insert(block.label);
+    } else if (block.name == "variables") {
+      for (const HclItem& attribute : hcl_items(block.body)) {
+        declared.insert(attribute.name);
+      }
+    }
+  }
+  for (const auto& [name, assignment] : assignments) {
+    if (!declared.contains(name)) {
+      refuse(Code::nomad_job_invalid, fmt::format("{} declares no variable {}", source_name, name),
+             "correct its name in " + assignment.origin);
+    }
+  }
+}
+
+}  // namespace runbook::nomad
