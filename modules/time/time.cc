@@ -47,10 +47,24 @@ Json format(Call& call) {
   return text.str();
 }
 
+/// Reads a date as midnight, and a time without a zone as UTC.
+Timestamp parse_iso_time(const std::string& text) {
+  for (const char* missing : {"", "Z", "T00:00:00Z"}) {
+    try {
+      return parse_timestamp(text + missing);
+    } catch (const Error&) {
+      continue;  // reported below if no form fits
+    }
+  }
+  refuse(Code::time_invalid, fmt::format("\"{}\" is not a time", text),
+         "write it as 2026-01-31 or 2026-01-31T12:00:00Z, or give its format: "
+         "time.parse { text, format = '%d.%m.%Y' }");
+}
+
 Json parse(Call& call) {
   const std::string text = call.text("text");
   if (!call.has("format")) {
-    return in_seconds(parse_timestamp(text));
+    return in_seconds(parse_iso_time(text));
   }
   const std::string pattern = call.text("format");
   std::tm fields{};
@@ -92,7 +106,8 @@ Function parse_function() {
   return {.name = "parse",
           .summary = "Reads a time. Without a zone in it, it is in UTC.",
           .options = {positional({"text", Type::string, Required::yes,
-                                  "2026-01-31T12:00:00Z, with fractions or an offset if need be"}),
+                                  "2026-01-31T12:00:00Z, optionally with fractions or an offset; a "
+                                  "date alone is midnight"}),
                       positional({"format", Type::string, Required::no,
                                   "as for strptime, if it is written otherwise"})},
           .returns = {"number", "seconds since 1970"},

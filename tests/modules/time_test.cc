@@ -40,6 +40,12 @@ TEST_CASE("time.parse reads what time.format writes", "[time]") {
   });
 }
 
+TEST_CASE("time.parse reads a date as midnight, and a time without a zone as UTC", "[time]") {
+  CHECK(time_call("parse", {{"text", "1970-01-02"}}) == 86'400.0);
+  CHECK(time_call("parse", {{"text", "2026-11-20T17:09:20.118"}}) == kTime);
+  expect_error(Code::time_invalid, [] { time_call("parse", {{"text", "2026-02-30"}}); });
+}
+
 TEST_CASE("time.duration and time.add count in seconds", "[time]") {
   CHECK(time_call("duration", {{"text", "1h30m"}}) == 5400.0);
   CHECK(time_call("duration", {{"text", "250ms"}}) == 0.25);
