@@ -163,6 +163,9 @@ class TestReporter {
       text += fmt::format("       not compared, since it differs from run to run: {}\n",
                           fmt::join(ignored, ", "));
     }
+    for (const std::string& note : result.value("notes", std::vector<std::string>())) {
+      text += fmt::format("       note: {}\n", note);
+    }
     return text;
   }
 
@@ -246,6 +249,7 @@ std::string told_text(const Json& told) {
 struct TestFile {
   fs::path path;
   std::string name;
+  bool is_generated = false;  ///< by make_test()
 };
 
 /// For a recipe that has none: its commands and requests succeed.
@@ -287,7 +291,7 @@ std::vector<TestFile> chosen_files(const Context& context, const Project& projec
   for (const std::string& name : named) {
     const fs::path file = find_recipe(project, fs::current_path(), name, context.modules);
     files.push_back({is_test_file(file) ? file : make_test(folder, file, context.arguments),
-                     recipe_name(project, file)});
+                     recipe_name(project, file), !is_test_file(file)});
   }
   return files;
 }
@@ -322,6 +326,7 @@ int test(Context& context) {
     options.inbox_every = std::chrono::milliseconds{0};
     Json told = settings;
     told["file"] = file.path.string();
+    told["is_generated"] = file.is_generated;
     told["files_left"] = files.size() - static_cast<std::size_t>(number);
     told["folder"] = (folder.path() / std::to_string(++number)).string();
     options.epilogue =

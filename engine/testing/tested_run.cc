@@ -3,6 +3,8 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <map>
 #include <set>
 
 #include "engine/base/duration.h"
@@ -22,6 +24,33 @@ namespace {
 
 using testing::Link;
 
+/// Size and modification time by path.
+using FileStamps =
+    std::map<std::string, std::pair<std::uintmax_t, std::filesystem::file_time_type>>;
+
+/// Leaves out hidden files: the folder is also HOME, where tools that only read keep their caches.
+FileStamps file_stamps(const std::filesystem::path& folder) {
+  FileStamps stamps;
+  std::error_code vanished;  // a service may remove files at any time
+  for (std::filesystem::recursive_directory_iterator entry(folder, vanished), end; entry != end;
+       entry.increment(vanished)) {
+    if (entry->path().filename().string().starts_with('.')) {
+      entry.disable_recursion_pending();
+    } else if (entry->is_regular_file(vanished)) {
+      stamps[entry->path().lexically_relative(folder).generic_string()] = {
+          entry->file_size(vanished), entry->last_write_time(vanished)};
+    }
+  }
+  return stamps;
+}
+
+/// Returns a file that was created, changed or removed; null if there is none.
+Json changed_file(const FileStamps& before, const FileStamps& after) {
+  FileStamps changed;
+  std::ranges::set_symmetric_difference(before, after, std::inserter(changed, changed.end()));
+  return changed.empty() ? Json() : Json(changed.begin()->first);
+}
+
 /// Hands calls to the test.
 class LinkedAnswers final : public CallAnswers {
  public:
@@ -29,7 +58,8 @@ class LinkedAnswers final : public CallAnswers {
       : link_(link),
         clock_(clock),
         answered_(told.at("answered").get<std::set<std::string>>()),
-        real_(told.at("real").get<std::set<std::string>>()) {}
+        real_(told.at("real").get<std::set<std::string>>()),
+        watched_(told.value("watch_reads", false) ? told.at("files").get<std::string>() : "") {}
 
   bool answers(const std::string& name) const override { return answered_.contains(name); }
   bool makes_real(const std::string& name) const override { return real_.contains(name); }
@@ -54,15 +84,32 @@ class LinkedAnswers final : public CallAnswers {
     if (ask("begins", call).value("takes_time", false)) {
       clock_.stay();
     }
+    if (is_watched(call)) {
+      before_[call.step] = file_stamps(watched_);
+    }
   }
-  void ends(const ToldCall& call, const Json& result) override { ask("ends", call, result); }
+  void ends(const ToldCall& call, const Json& result) override {
+    Json changed;
+    if (const auto before = before_.find(call.step); before != before_.end() && is_watched(call)) {
+      changed = changed_file(before->second, file_stamps(watched_));
+      before_.erase(before);
+    }
+    ask("ends", call, result, changed);
+  }
 
  private:
+  /// Returns whether the recipe claims that this real call only reads, and a crash test checks it.
+  bool is_watched(const ToldCall& call) const {
+    return !watched_.empty() && !call.is_probe && !call.is_within && call.options.is_object() &&
+           call.options.value("reads", Json()) == true;
+  }
+
   static EffectDone effect_of(const Json& answer) {
     return answer.value("unknown", false) ? EffectDone::unknown : EffectDone::none;
   }
 
-  Json ask(const char* what, const ToldCall& call, const Json& result = nullptr) {
+  Json ask(const char* what, const ToldCall& call, const Json& result = nullptr,
+           const Json& changed = nullptr) {
     link_.say({{"kind", what},
                {"name", call.name},
                {"step", call.step},
@@ -75,6 +122,7 @@ class LinkedAnswers final : public CallAnswers {
                {"is_body", call.is_body},
                {"is_within", call.is_within},
                {"result", result},
+               {"changed_file", changed},
                {"token", call.token},
                {"at", clock_.now()}});
     return link_.hear();
@@ -83,6 +131,8 @@ class LinkedAnswers final : public CallAnswers {
   Link& link_;
   PassingClock& clock_;
   std::set<std::string> answered_, real_;
+  std::filesystem::path watched_;             ///< the run's folder; empty outside crash tests
+  std::map<std::string, FileStamps> before_;  ///< by step, while its watched call runs
 };
 
 /// Tells the test what the run says.

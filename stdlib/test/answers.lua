@@ -207,14 +207,34 @@ local function decoded(text, how)
   return how and (how == 'json' and json or yaml).decode(text)
 end
 
-local function command(call, given)
+local function command_text(name, call)
+  local words = call.argv or call.list or call.args or call.command
+  if type(words) ~= 'table' then
+    return call.script or name
+  elseif module_of(name) == 'process' then
+    return table.concat(words, ' ')
+  end
+  return name .. ' ' .. table.concat(words, ' ')
+end
+
+-- The error of a command that exits non-zero. Modules in Lua run their commands through process.run.
+local function failure_code(name)
+  if name == 'kubectl.exec' then
+    return 'RB3113'
+  elseif module_of(name) == 'process' or M.is_in_lua(name) then
+    return 'RB0612'
+  end
+  return 'RB1404'
+end
+
+local function command(name, call, given)
   local result = filled({ code = 0, stdout = '', stderr = '', ms = 0 }, given)
-  local shown = call.argv and table.concat(call.argv, ' ') or call.script
   if result.code ~= 0 and call.check ~= false then
-    return failure.new('RB0612', ('%s exited with status %d'):format(shown, result.code),
+    local shown = command_text(name, call)
+    return failure.new(failure_code(name), ('%s exited with status %d'):format(shown, result.code),
       { detail = { command = shown, exit = result.code, lines = { result.stderr } } })
   end
-  if call.creates and not fs.exists(call.creates) then
+  if module_of(name) == 'process' and call.creates and not fs.exists(call.creates) then
     fs.write(call.creates, '')
   end
   result.text = result.text or result.stdout:gsub('\n$', '')
@@ -254,11 +274,26 @@ local function outputs(given)
   return type(given.values) == 'table' and filled({ secrets = {} }, given) or { values = given, secrets = {} }
 end
 
+local function example_result(name)
+  return load('return ' .. (known[name] and known[name].example or '{}'))()
+end
+
+-- Whether the primitive runs a command and returns its exit status and output, as process.run does.
+local function is_command(name)
+  local example = example_result(name)
+  return module_of(name) == 'process' or type(example) == 'table' and example.code ~= nil and example.stdout ~= nil
+end
+
 -- What a result always has, it has if the test leaves it out.
 local function with_all_fields(name, given)
-  local whole = load('return ' .. (known[name] and known[name].example or '{}'))()
+  local whole = example_result(name)
   local is_record = type(whole) == 'table' and next(whole) ~= nil and whole[1] == nil
-  return is_record and filled(whole, given) or given
+  if not is_record then
+    return given
+  elseif whole.text and whole.stdout and type(given.stdout) == 'string' then
+    whole.text = given.stdout:gsub('\n$', '')
+  end
+  return filled(whole, given)
 end
 
 -- What the result of a call is, of one that is written short.
@@ -270,8 +305,17 @@ local function whole(name, call, answer)
   if type(answer) ~= 'table' or failure.of(answer) then
     return answer
   end
-  return module == 'process' and command(call, answer) or module == 'http' and response(call, answer, name)
-    or name == 'terraform.output' and outputs(answer) or with_all_fields(name, answer)
+  if module == 'http' then
+    return response(call, answer, name)
+  elseif name == 'terraform.output' then
+    return outputs(answer)
+  elseif is_command(name) and not (known[name] and known[name].own) then
+    answer = command(name, call, answer)
+    if module == 'process' or failure.of(answer) then
+      return answer
+    end
+  end
+  return with_all_fields(name, answer)
 end
 
 --- The result of a call, or a failure. Of one that nobody answers, what lets the recipe go on; `missing` then has it.

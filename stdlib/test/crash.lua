@@ -1,6 +1,6 @@
 -- Does a recipe survive a crash? A test is run unharmed, then again for each place where its run can be killed. A run
 -- that was killed and resumed must end as one that nobody killed.
-local compare, suspects = ...
+local compare, suspects, may_ask, varying_files = ...
 local data = require 'data'
 
 local M = {}
@@ -119,9 +119,14 @@ local function check(reference, looked, cut, ignored)
   local found = looked.ending
   if found.status == 'unknown' then
     local problem = looked.error or {}
-    error(('%s: a person must decide: %s\n  Give the step a probe. If a person is to decide, may_ask names the '
-      .. 'step; only if twice is the same as once, say idempotent = true'):format(cut_text(cut),
-      tostring(problem.message)), 0)
+    local lines = may_ask.unmatched(reference.run.may_ask, reference.run.steps)
+    table.insert(lines, 1, ('%s: a person must decide: %s\n  Give the step a probe. If a person is to decide, may_ask '
+      .. 'names the step; only if twice is the same as once, say idempotent = true'):format(cut_text(cut),
+      tostring(problem.message)))
+    error(table.concat(lines, '\n  '), 0)
+  end
+  if reference.summarise_files then
+    found.files = reference.summarise_files(found.files)
   end
   local expected = without_cut_results(reference, looked)
   local path, wanted, is = compare.find(expected, without_cut_results(looked, reference), ignored)
@@ -170,6 +175,50 @@ local function results_of(told)
   return { outputs = told.outputs, results = results, kept = told.kept, files = told.files, world = told.world }
 end
 
+-- Replaces files whose names differ between the two baseline runs with a summary, here and in later comparisons.
+local function summarise_varying_files(reference, other)
+  local allowed = {}
+  for _, path in ipairs(reference.run.options.may_differ or {}) do
+    allowed[path] = true
+  end
+  local summarise = varying_files.summariser(reference.ending.files, other.ending.files, function(path)
+    return compare.is_ignored('files.' .. path, allowed)
+  end)
+  if summarise then
+    reference.summarise_files = summarise
+    reference.ending.files, other.ending.files = summarise(reference.ending.files), summarise(other.ending.files)
+  end
+end
+
+-- Remarks on a test that passed: what it did not prove, and what looks unintended.
+local function notes_of(references, settings)
+  local notes = {}
+  for _, reference in ipairs(references) do
+    local run = reference.run
+    for _, note in ipairs(may_ask.unmatched(run.may_ask, run.steps)) do
+      notes[note] = true
+    end
+    for _, call in ipairs(run.calls) do
+      if call.changed_file then
+        notes[('%s in step %q has reads = true, but %s changed while it ran'):format(call.name, call.step,
+          call.changed_file)] = true
+      end
+    end
+    if reference.summarise_files then
+      notes['files whose names differ from run to run were compared by number and content'] = true
+    end
+  end
+  if settings.is_generated then
+    notes['commands and requests were mocked, so a wrong idempotent, reads or probe cannot be detected; to check '
+      .. 'those, write a test with test.real or a stateful fake'] = true
+  end
+  local list = data.array {}
+  for note in pairs(notes) do
+    list[#list + 1] = note
+  end
+  return list
+end
+
 -- What a crash may change: what two runs that nobody killed differ in, and what the test names.
 local function differing(reference, other)
   local paths = compare.differing(reference.ending, other.ending)
@@ -189,7 +238,7 @@ end
 --- @param fn function the test
 --- @param settings table jobs, seed, cuts (a number, 'all' or nothing), cut, and ends: when all tests are over, if ever
 --- @param ends? number when the next test is to have its turn; one place is tried all the same
---- @return table { tried, cuts, left_out, ignored }: left_out has the numbers of the places where it was not killed;
+--- @return table { tried, cuts, left_out, ignored, notes }: left_out numbers the places where it was not killed;
 --- { untried = true } if there was no time to kill it
 function M.test(perform, fn, settings, ends)
   local function is_over(limit)
@@ -203,6 +252,7 @@ function M.test(perform, fn, settings, ends)
   local cuts, ignored, differs = {}, {}, {}
   for number, reference in ipairs(references) do
     if not reference.run.has_next then
+      summarise_varying_files(reference, others[number])
       ignored[number] = differing(reference, others[number])
       for path in pairs(ignored[number]) do
         differs[path] = true
@@ -235,7 +285,7 @@ function M.test(perform, fn, settings, ends)
     left_out[#left_out + 1] = not was_tried[tostring(number)] and number or nil
   end
   return {
-    tried = tried, cuts = all, left_out = left_out, ignored = names_of(differs),
+    tried = tried, cuts = all, left_out = left_out, ignored = names_of(differs), notes = notes_of(references, settings),
     untried = tried == 0 and all > 0 or nil,
   }
 end

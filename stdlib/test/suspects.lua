@@ -110,7 +110,7 @@ end
 -- What is idempotent by its nature may be made again, so others come first; last what only changes the run's own files
 -- and state.
 local function rank_of(call)
-  return call.is_local and 3 or (call.effect == 'once' or call.options.idempotent) and 1 or 2
+  return call.is_local and 3 or (call.effect == 'once' or call.options.idempotent or call.changed_file) and 1 or 2
 end
 
 -- The calls whose number differs, of the first rank that has any.
@@ -142,6 +142,9 @@ local function why_of_one(suspect)
     return text .. ' was made, and the run that nobody killed does not make it'
   elseif suspect.made < suspect.wanted then
     return text .. ' was not made. If its step has a probe, that says "done" where it was not'
+  elseif suspect.call.changed_file then
+    return text .. (' was made again because it has reads = true, but it changes %s. Remove reads = true')
+      :format(suspect.call.changed_file)
   elseif suspect.call.is_local then
     return text .. ' was made again. What it writes must not depend on what it has written before: read that in a step '
       .. 'of its own'

@@ -10,8 +10,9 @@ local failure = part 'failure'
 local answers = part('answers', failure)
 local compare = part 'compare'
 local recording = part 'recording'
-local tested_run = part('tested_run', raw, answers, failure, recording)
-local crash = part('crash', compare, part('suspects', compare))
+local may_ask = part 'may_ask'
+local tested_run = part('tested_run', raw, answers, failure, recording, may_ask)
+local crash = part('crash', compare, part('suspects', compare), may_ask, part 'varying_files')
 
 -- What stand-ins are made of, and each other.
 local parts = {}
@@ -75,7 +76,8 @@ end
 --- written, { ['node_modules'] = test.real } is the project's own
 --- @field state? fun(run: test.Run): any what a crash must not change, beside what is compared anyway
 --- @field may_differ? string[] what a crash may change, as its message names it: 'outputs.attempts'
---- @field may_ask? string[] steps at which a crash may need a person's decision
+--- @field may_ask? string[] steps at which a crash may need a person's decision, with the steps below them; a *
+--- matches any part of one name: 'mail', 'hosts/*/restart'
 
 --- @class test.Run
 --- @field status string 'ok', 'failed', 'waiting', 'interrupted', 'unknown', 'cancelled' or 'undone'

@@ -1,5 +1,5 @@
 -- One run under test: its process is started, answered, killed where a crash test wants it, and started again.
-local raw, answers, failure, recording = ...
+local raw, answers, failure, recording, may_ask = ...
 local data, fs, json, process = require 'data', require 'fs', require 'json', require 'process'
 
 local M = {}
@@ -14,14 +14,6 @@ local function texts(values)
     list[name] = type(value) == 'string' and value or json.encode(value)
   end
   return list
-end
-
-local function set_of(list)
-  local set = {}
-  for _, value in ipairs(list or {}) do
-    set[value] = true
-  end
-  return set
 end
 
 local function add_answers(told, given)
@@ -109,7 +101,7 @@ end
 -- A call was cut off: the truth, where its primitive would find it out. A failure with a `result` is of a call that
 -- happened, and whose answer was lost.
 function reply.settle(run, said)
-  if is_for_person(said) and not run.may_ask[said.step] then
+  if is_for_person(said) and not may_ask.covers(run.may_ask, said.step) then
     return {}
   end
   local answer = run.answered[said.token]
@@ -130,7 +122,22 @@ function reply.begins(run, said)
   return { takes_time = not said.is_local and not said.is_body and not said.name:find '^process%.' }
 end
 
+-- A real call that claims to only read has changed a file, so it counts as a change and the run can be killed there.
+local function note_changed_file(run, said)
+  said.changes = true
+  for index = #run.calls, 1, -1 do
+    local call = run.calls[index]
+    if call.name == said.name and call.step == said.step then
+      call.changes, call.changed_file = true, said.changed_file
+      return
+    end
+  end
+end
+
 function reply.ends(run, said)
+  if said.changed_file then
+    note_changed_file(run, said)
+  end
   recording.keep(answers.stand_ins(run.answers), said, run)
   return not dies(run, said) and {} or nil
 end
@@ -159,7 +166,7 @@ local function drive(run)
     params = texts(options.params),
     params_files = parameter_files(run),
     approve = data.array {}, deny = data.array {}, answer = data.array {}, answered = answers.answered(run.answers),
-    real = answers.made_for_real(run.answers),
+    real = answers.made_for_real(run.answers), watch_reads = run.trial ~= nil,
     cut = cut and cut.event and { point = cut.point, at = cut.event } or nil,
   }
   add_answers(told, options.answers)
@@ -253,7 +260,7 @@ function M.new(place, options)
     recipe = place.recipe, root = place.root, base = place.base, trial = place.trial, project = project,
     before = before, position = project.runs, home = project.home, folder = project.home .. '/files',
     options = options, purpose = 'run', calls = {}, log = {}, answered = {},
-    answers = answers.of(options.calls or {}, before and before.answers), may_ask = set_of(options.may_ask),
+    answers = answers.of(options.calls or {}, before and before.answers), may_ask = options.may_ask,
   }, Run)
 end
 
