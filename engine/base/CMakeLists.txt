@@ -16,7 +16,7 @@ runbook_library(runbook_base
           file.cc identity.cc network_filesystem.cc file_lock.cc pattern_set.cc valid_text.cc form_search.cc unescaped_text.cc secret_forms.cc shown_text.cc command_text.cc suggestion.cc url.cc version_range.cc secret.cc secret_name.cc redactor.cc log.cc
           yaml_scalar.cc yaml_quote.cc yaml_reader.cc yaml_writer.cc toml.cc text_file.cc csv.cc normal_form.cc
           ${error_page_source}
-          first_line.cc eip55.cc installed.cc library_error.cc session_masking.cc file_owner.cc
+          first_line.cc eip55.cc installed.cc library_error.cc session_masking.cc file_owner.cc value_outline.cc
   LINK dependency_json dependency_fmt)
 target_link_libraries(runbook_base PRIVATE dependency_boost dependency_openssl dependency_spdlog dependency_utf8proc dependency_yaml dependency_toml)
 set_source_files_properties(keccak.cc PROPERTIES COMPILE_OPTIONS

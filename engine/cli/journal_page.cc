@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "engine/base/duration.h"
+#include "engine/base/value_outline.h"
 #include "engine/recipe/typed_answer.h"
-#include "engine/view/decision_cards.h"
 #include "engine/view/next_commands.h"
 #include "engine/view/wording.h"
 
@@ -59,8 +59,9 @@ std::string question_text(const Question& question) {
   if (question.asked.expires != 0) {
     rows.emplace_back("expires", date_and_time(question.asked.expires));
   }
-  for (std::string& line : shown_lines(question.asked.shown, 4000)) {
-    rows.emplace_back("shows", std::move(line));
+  std::string label = "shows";
+  for (std::string& line : value_outline(question.asked.shown)) {
+    rows.emplace_back(std::exchange(label, ""), std::move(line));
   }
   if (!question.asked.digest.empty()) {
     rows.emplace_back("digest", question.asked.digest);

@@ -7,6 +7,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/shown_text.h"
+#include "engine/base/value_outline.h"
 #include "engine/recipe/typed_answer.h"
 
 namespace runbook {
@@ -34,13 +35,8 @@ std::vector<std::string> described(const StepState& step, const Question& questi
   std::vector<std::string> lines = {
       fmt::format("{} waits for {}{}", step.path, step.waiting_for.text(), expiry(question, now))};
   add_text(lines, question.asked.text);
-  const Json& shown = question.asked.shown;
-  if (shown.is_object() && !shown.empty()) {
-    for (const auto& [name, value] : shown.items()) {
-      lines.push_back(fmt::format("  {}: {}", name, one_line(value_text(value))));
-    }
-  } else if (!shown.is_null()) {
-    lines.push_back("  " + one_line(value_text(shown)));
+  for (const std::string& line : value_outline(question.asked.shown)) {
+    lines.push_back("  " + line);
   }
   return lines;
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "engine/base/duration.h"
+#include "engine/base/value_outline.h"
 #include "engine/journal/open_call.h"
 #include "engine/view/wording.h"
 
@@ -107,7 +108,7 @@ void add_question(Card& card, const CardFacts& facts, const StepState& step,
     card.block("", question.asked.text);
   }
   std::string_view name = "shows";
-  for (const std::string& line : shown_lines(question.asked.shown, kLongestValue)) {
+  for (const std::string& line : value_outline(question.asked.shown)) {
     card.block(name, line);
     name = {};
   }
@@ -115,19 +116,6 @@ void add_question(Card& card, const CardFacts& facts, const StepState& step,
 }
 
 }  // namespace
-
-std::vector<std::string> shown_lines(const Json& shown, std::size_t limit) {
-  std::vector<std::string> lines;
-  if (shown.is_object()) {
-    for (const auto& entry : shown.items()) {
-      lines.push_back(
-          fmt::format("{}: {}", one_line(entry.key()), one_line(value_text(entry.value()), limit)));
-    }
-  } else if (!shown.is_null()) {
-    lines.push_back(one_line(value_text(shown), limit));
-  }
-  return lines;
-}
 
 std::string unknown_card(const CardFacts& facts, const Style& style) {
   const StepState* step = unknown_step(facts.state, facts.error.path);

@@ -2,9 +2,7 @@
 // What is printed when a session stops because a person has to decide: whether something happened,
 // or what a gate or a question asks.
 
-#include <cstddef>
 #include <string>
-#include <vector>
 
 #include "engine/view/failure_card.h"
 
@@ -16,7 +14,5 @@ std::string unknown_card(const CardFacts& facts, const Style& style);
 /// Returns the card for open questions: what is asked, of whom, until when, and how to answer from
 /// anywhere.
 std::string waiting_card(const CardFacts& facts, const Style& style);
-/// Returns a line for each value that a question shows, with the value cut at `limit` bytes.
-std::vector<std::string> shown_lines(const Json& shown, std::size_t limit);
 
 }  // namespace runbook

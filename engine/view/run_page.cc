@@ -8,6 +8,7 @@
 #include "engine/base/duration.h"
 #include "engine/base/hash.h"
 #include "engine/base/path.h"
+#include "engine/base/value_outline.h"
 #include "engine/journal/open_call.h"
 #include "engine/view/next_commands.h"
 #include "engine/view/transitions.h"
@@ -132,6 +133,26 @@ void add_section(std::string& page, std::string_view title, const std::string& l
   }
 }
 
+/// Adds the text and the values that each unanswered question shows.
+void add_open_questions(std::string& page, const RunState& state) {
+  for (const auto& [path, question] : state.questions) {
+    const StepState* step = state.find_step(path);
+    if (state.finished || question.answer || step == nullptr || step->state != State::waiting) {
+      continue;
+    }
+    std::string lines;
+    if (!question.asked.text.empty()) {
+      for (const std::string& line : value_outline(question.asked.text)) {
+        lines += "  " + line + "\n";
+      }
+    }
+    for (const std::string& line : value_outline(question.asked.shown)) {
+      lines += "  " + line + "\n";
+    }
+    add_section(page, "Question: " + path, lines);
+  }
+}
+
 std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase phase) {
   std::vector<std::pair<std::string, std::string>> rows = {
       {"recipe", state.created.recipe},
@@ -169,6 +190,7 @@ std::string status_page(const RunState& state, const RunFacts& facts) {
       fmt::format("{}  run {}  {}\n", state.created.name, facts.row.id, phase_name(phase));
   page += head_lines(state, facts, phase);
   add_section(page, "Steps", step_lines(state, facts));
+  add_open_questions(page, state);
   add_section(page, "Open calls: their end is not recorded", open_call_lines(state, facts.now));
   std::string services;
   for (const ServiceLine& service : facts.services) {

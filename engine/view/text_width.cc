@@ -156,6 +156,10 @@ std::string cut_middle(std::string_view text, std::size_t columns, bool unicode)
       .append(last_columns(text, tail));
 }
 
+std::string_view first_columns(std::string_view text, std::size_t columns) {
+  return text.substr(0, fitting_bytes(text, columns));
+}
+
 std::string_view last_columns(std::string_view text, std::size_t columns) {
   std::size_t left = text_columns(text);
   while (left > columns) {

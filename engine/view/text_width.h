@@ -20,6 +20,8 @@ std::string screen_lines(std::string_view text);
 std::string cut_end(std::string_view text, std::size_t columns, bool unicode);
 /// Returns it cut in the middle instead, since both ends of a path tell steps apart.
 std::string cut_middle(std::string_view text, std::size_t columns, bool unicode);
+/// Returns the start of `text`, as much as fits `columns`.
+std::string_view first_columns(std::string_view text, std::size_t columns);
 /// Returns the end of `text`, as much as fits `columns`.
 std::string_view last_columns(std::string_view text, std::size_t columns);
 

@@ -18,6 +18,14 @@ namespace {
 
 constexpr Timestamp kBetweenDraws = 100;
 
+/// Adds a line, broken anywhere if it is wider than `width`. REQUIRES: a width of at least 2.
+void add_broken(std::vector<std::string>& lines, std::string_view text, std::size_t width) {
+  do {
+    lines.emplace_back(first_columns(text, width));
+    text.remove_prefix(lines.back().size());
+  } while (!text.empty());
+}
+
 class TreeView final : public View {
  public:
   explicit TreeView(ViewOutput output)
@@ -225,7 +233,7 @@ class TreeView final : public View {
     std::string before(indentation, ' ');
     for (const std::string& line :
          wrapped(text.substr(indentation), width - std::min(indentation + 4, width / 2))) {
-      lines.push_back(before + screen_text(line, style_.unicode));
+      add_broken(lines, before + screen_text(line, style_.unicode), width);
       before = std::string(indentation + 4, ' ');
     }
   }
@@ -252,7 +260,7 @@ class TreeView final : public View {
     }
     std::vector<std::string> lines;
     for (const std::string& line : question_) {
-      lines.push_back(cut_end(line, size.columns - 1, style_.unicode));
+      add_broken(lines, line, size.columns - 1);  // the terminal may have become narrower
     }
     const std::vector<std::string> asked = wrapped(prompt_->ask, size.columns - 1);
     for (const std::string& line : asked) {

@@ -1,0 +1,84 @@
+#include "engine/base/value_outline.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/base/shown_text.h"
+
+namespace runbook {
+namespace {
+
+/// A bigint or a secret is stored as an object, and shown as a single value.
+bool has_members(const Json& value) {
+  const bool is_tagged = value.is_object() && value.size() == 1 &&
+                         (value.contains("$bigint") || value.contains("$secret"));
+  return value.is_structured() && !value.empty() && !is_tagged;
+}
+
+std::vector<std::string> scalar_lines(const Json& value) {
+  const std::string text = value_text(value);
+  std::vector<std::string> lines;
+  for (std::size_t begin = 0; begin < text.size();) {
+    const std::size_t end = std::min(text.find('\n', begin), text.size());
+    lines.push_back(text.substr(begin, end - begin));
+    begin = end + 1;
+  }
+  if (lines.empty()) {
+    lines.emplace_back("\"\"");
+  }
+  return lines;
+}
+
+std::string item_count(const Json& list) {
+  return fmt::format("{} item{}", list.size(), list.size() == 1 ? "" : "s");
+}
+
+std::vector<std::string> outline_lines(const Json& value);
+
+void outline_field(const std::string& key, const Json& value, std::vector<std::string>& lines) {
+  const std::string name = one_line(key, key.size());
+  const std::vector<std::string> inner = outline_lines(value);
+  if (!has_members(value) && inner.size() == 1) {
+    lines.push_back(fmt::format("{}: {}", name, inner.front()));
+    return;
+  }
+  lines.push_back(value.is_array() ? fmt::format("{} ({}):", name, item_count(value)) : name + ":");
+  for (const std::string& line : inner) {
+    lines.push_back("  " + line);
+  }
+}
+
+std::vector<std::string> outline_lines(const Json& value) {
+  if (!has_members(value)) {
+    return scalar_lines(value);
+  }
+  std::vector<std::string> lines;
+  for (const auto& member : value.items()) {
+    if (value.is_object()) {
+      outline_field(member.key(), member.value(), lines);
+      continue;
+    }
+    std::string marker = "- ";
+    for (const std::string& line : outline_lines(member.value())) {
+      lines.push_back(marker + line);
+      marker = "  ";
+    }
+  }
+  return lines;
+}
+
+}  // namespace
+
+std::vector<std::string> value_outline(const Json& value) {
+  if (value.is_null()) {
+    return {};
+  }
+  std::vector<std::string> lines = outline_lines(value);
+  if (value.is_array() && !value.empty()) {
+    lines.insert(lines.begin(), item_count(value) + ":");
+  }
+  return lines;
+}
+
+}  // namespace runbook
