@@ -61,6 +61,14 @@ void preload(lua_State* L, std::string_view prefix, std::span<const EmbeddedFile
   lua_pop(L, 2);
 }
 
+void push_required(lua_State* L, std::string_view module) {
+  lua_getglobal(L, "require");
+  push_text(L, module);
+  if (lua_pcall(L, 1, 1, 0) != 0) {
+    fail(L);
+  }
+}
+
 void set_text(lua_State* L, const char* name, std::string_view text) {
   push_text(L, text);
   lua_setfield(L, -2, name);
@@ -115,12 +123,30 @@ Analyser::~Analyser() {
   lua_close(L_);
 }
 
-std::vector<Suspicion> Analyser::analyse(const ProgramText& program) {
-  lua_getglobal(L_, "require");
-  push_text(L_, "check.main");
+StepLookup Analyser::find_step(const ProgramText& program, const std::string& path,
+                               const std::set<std::string>& seen) {
+  push_required(L_, "check.step_paths");
+  lua_newtable(L_);
+  set_text(L_, "recipe", program.recipe);
+  set_text(L_, "path", path);
+  set_map(L_, "files", program.files);
+  set_set(L_, "seen", seen);
   if (lua_pcall(L_, 1, 1, 0) != 0) {
     fail(L_);
   }
+  StepLookup lookup{.suggestion = text_field(L_, "suggestion")};
+  const std::string verdict = text_field(L_, "verdict");
+  if (verdict == "missing") {
+    lookup.verdict = StepLookup::Verdict::missing;
+  } else if (verdict == "computed") {
+    lookup.verdict = StepLookup::Verdict::computed;
+  }
+  lua_pop(L_, 1);
+  return lookup;
+}
+
+std::vector<Suspicion> Analyser::analyse(const ProgramText& program) {
+  push_required(L_, "check.main");
   lua_newtable(L_);
   set_text(L_, "recipe", program.recipe);
   set_text(L_, "parameters", program.parameters);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/check/checker.h"
+#include "engine/check/step_lookup.h"
 
 struct lua_State;
 
@@ -43,6 +44,9 @@ class Analyser {
 
   /// Returns what is wrong with a program, unsorted. Throws Error(internal) if the analysis fails.
   std::vector<Suspicion> analyse(const ProgramText& program);
+  /// Looks for a step path in the program's files (step_paths.lua). Throws likewise.
+  StepLookup find_step(const ProgramText& program, const std::string& path,
+                       const std::set<std::string>& seen);
 
  private:
   lua_State* L_;

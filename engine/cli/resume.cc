@@ -13,6 +13,7 @@
 #include "engine/cli/secret_names.h"
 #include "engine/cli/session.h"
 #include "engine/cli/terminal.h"
+#include "engine/cli/typed_steps.h"
 #include "engine/journal/event_line.h"
 #include "engine/journal/load.h"
 #include "engine/recipe/run_options.h"
@@ -146,6 +147,8 @@ int resume(Context& context) {
   if (!is_unfinished(row) && options.rerun.empty()) {
     return say_finished(context, project, *store, row);
   }
+  go_on_with(options, project, *store, row);
+  check_typed_steps(context, *store, options);
   if (!confirm_older(context, project, *store, row)) {
     return kNotConfirmed;
   }
@@ -162,7 +165,6 @@ int resume(Context& context) {
   if (format != OutputFormat::json && format != OutputFormat::quiet) {
     context.err.write(fmt::format("Run {} of {} goes on.\n", row.id, row.recipe));
   }
-  go_on_with(options, project, *store, row);
   return report_session(context, project, *store, std::move(options)).exit;
 }
 

@@ -17,6 +17,7 @@
 #include "engine/cli/secret_names.h"
 #include "engine/cli/session.h"
 #include "engine/cli/terminal.h"
+#include "engine/cli/typed_steps.h"
 #include "engine/journal/load.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/undo_order.h"
@@ -54,7 +55,7 @@ std::optional<Error> refusal_of_resume(Context& context, const Project& project,
   SecretVault vault(resumed.run, redactor);
   add_kept_secrets(vault, run_folder(project, resumed.run));
   try {
-    resumed_inputs(header, resumed, state.created, vault, added_parameters(state));
+    resumed_inputs(header, resumed, state, vault);
   } catch (Error& error) {
     if (error.code == Code::parameters_changed || error.code == Code::secret_changed) {
       error.message = plain_text(redactor.redact(error.message));
@@ -288,6 +289,7 @@ int run(Context& context) {
   options.beside_others = arguments.has("fresh");
   make_state_folder(project.state);
   const std::unique_ptr<Store> store = open_store(project.state, OpenMode::create);
+  check_typed_steps(context, *store, options);
   if (arguments.has("continue")) {
     return RunStart(context, project, *store, options).go_on_or_start();
   }

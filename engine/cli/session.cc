@@ -7,6 +7,7 @@
 #include "engine/base/error.h"
 #include "engine/base/installed.h"
 #include "engine/cli/terminal.h"
+#include "engine/cli/typed_steps.h"
 #include "engine/recipe/runner.h"
 #include "engine/view/github.h"
 #include "engine/view/github_command.h"
@@ -72,6 +73,10 @@ std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> o
       {"--answer", "STEP.FIELD=VALUE", "answer this field of an ask or manual step", many},
       {"--step", "", "ask before each step", optional},
       {"--until", "STEP", "stop after this step; state is saved", optional},
+      kAllowUnknownStepParameter,
+      {"--paths", "WHERE",
+       "after the project has moved: path parameters use the old or new location", optional,
+       "old new"},
       {"--timeout", "DURATION", "stop the session after this time (exit 124); state is saved",
        optional},
       {"--grace", "DURATION", "how long once calls may finish when a sibling fails", optional},
@@ -85,9 +90,9 @@ std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> o
 }
 
 std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> own) {
-  static constexpr std::array<std::string_view, 8> kOfUse{
-      "-p,--param",  "-P,--params-file", "--may-change", "--state",
-      "-o,--output", "--color",          "--no-input",   "--timeout"};
+  static constexpr std::array<std::string_view, 9> kOfUse{
+      "-p,--param", "-P,--params-file", "--may-change", "--state", "-o,--output",
+      "--color",    "--no-input",       "--timeout",    "--paths"};
   std::vector<CommandParameter> parameters = session_parameters({});
   parameters.push_back(kMayChangeParameter);
   std::ranges::copy_if(parameters, std::back_inserter(own), [](const CommandParameter& parameter) {
@@ -101,6 +106,10 @@ RunOptions session_options(const Arguments& arguments, const Project& project) {
   options.state_folder = project.state;
   options.root = project.root;
   options.parameters = arguments.all("param");
+  options.directory = std::filesystem::current_path();
+  if (arguments.has("paths")) {
+    options.paths = arguments.text("paths");
+  }
   for (const std::string& file : arguments.all("params-file")) {
     const std::filesystem::path here = std::filesystem::current_path();
     options.parameter_files.emplace_back(file == "-" ? std::filesystem::path(file)

@@ -1,6 +1,7 @@
 // runbook skip RUN STEP: the step is left out, whether it began or not.
 
 #include "engine/cli/steering_command.h"
+#include "engine/cli/typed_steps.h"
 
 namespace runbook {
 
@@ -9,6 +10,8 @@ namespace {
 int skip(Context& context) {
   Json result = result_argument(context.arguments);
   SteeringCommand command = begin_steering(context, Instruction::Kind::skip);
+  check_skipped_step(context, command.project, *command.store, command.row,
+                     command.instruction.step);
   command.instruction.result = std::move(result);
   give_instruction(context, command);
   return 0;
@@ -25,6 +28,7 @@ Command skip_command() {
            kStepParameter,
            kReasonParameter,
            {"--result", "JSON|@FILE", "what the next lines will read (default: nil)", optional},
+           kAllowUnknownStepParameter,
            kStateParameter},
           skip};
 }

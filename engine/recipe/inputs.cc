@@ -11,7 +11,9 @@
 #include "engine/base/secret_forms.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/text_file.h"
+#include "engine/recipe/moved_project.h"
 #include "engine/recipe/parameter_value.h"
+#include "engine/recipe/session_record.h"
 #include "engine/recipe/start_command.h"
 
 namespace runbook {
@@ -20,6 +22,7 @@ namespace {
 GivenParameters given_by(const RunOptions& options) {
   GivenParameters given;
   given.arguments = options.parameters;
+  given.directory = options.directory;
   given.files = options.parameter_files;
   given.environment = [](const std::string& name) -> std::optional<std::string> {
     const char* text = std::getenv(name.c_str());
@@ -53,6 +56,10 @@ Inputs conceal(const CheckedParameters& checked, const std::vector<Parameter>& d
   inputs.values = vault.conceal(checked.values);
   inputs.sources = checked.sources;
   inputs.notices = checked.notices;
+  if (!checked.relative_paths.empty()) {
+    inputs.paths =
+        vault.conceal(Json{{"relative", checked.relative_paths}, {"typed", checked.typed_paths}});
+  }
   return inputs;
 }
 
@@ -184,7 +191,8 @@ Inputs first_inputs(const Header& header, const RunOptions& options, SecretVault
 }
 
 Inputs resumed_inputs(const Header& header, const RunOptions& options,
-                      const event::RunCreated& created, SecretVault& vault, const Json& added) {
+                      const event::RunCreated& created, SecretVault& vault, const Json& added,
+                      const Json& typed_paths) {
   const Json& fingerprints = created.secrets;
   const Json values = vault.from_references(created.parameters);
   const Json later = vault.from_references(added);
@@ -210,6 +218,7 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
   }
   GivenParameters given = given_by(options);
   given.is_resume = true;
+  given.typed_paths = typed_paths;
   CheckedParameters checked = check_parameters(declared, given, options.base());
   take_as_first_read(checked, declared, given, {values, fingerprints}, options.base(), vault);
   Inputs inputs = conceal(checked, declared, vault);
@@ -259,6 +268,31 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
       }
     }
   }
+  return inputs;
+}
+
+Inputs resumed_inputs(const Header& header, const RunOptions& options, const RunState& state,
+                      SecretVault& vault) {
+  SessionPaths paths = session_paths(header, options, state, vault);
+  event::RunCreated created = state.created;
+  created.root = paths.record.value("root", created.root);
+  Json added = added_parameters(state);
+  for (const auto& [name, value] : paths.values.items()) {
+    Json& recorded = created.parameters.contains(name) ? created.parameters : added;
+    recorded[name] = value;
+  }
+  Inputs inputs =
+      resumed_inputs(header, options, created, vault, added, paths.record.value("typed", Json()));
+  // Only a parameter that is new in this session adds to the record.
+  for (const std::string& name : inputs.late) {
+    for (const auto& [part, values] : inputs.paths.items()) {
+      if (values.contains(name)) {
+        paths.record[part][name] = values[name];
+      }
+    }
+  }
+  inputs.paths = std::move(paths.record);
+  inputs.path_notices = std::move(paths.notices);
   return inputs;
 }
 

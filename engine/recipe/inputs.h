@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "engine/base/secret.h"
-#include "engine/journal/event.h"
+#include "engine/journal/run_state.h"
 #include "engine/recipe/header.h"
 #include "engine/recipe/run_options.h"
 
@@ -21,6 +21,8 @@ struct Inputs {
       url_secrets;                   ///< parts of URLs, to be kept in the run's secret file
   std::vector<std::string> notices;  ///< sentences about what was given and does not count
   std::vector<std::string> late;     ///< had no value when the run began, and have a new one now
+  Json paths = Json::object();       ///< recorded with the session (moved_project.h)
+  std::vector<std::string> path_notices;  ///< how a move of the project affects this session
 };
 
 /// Returns the parameters of a new run. `vault` learns the secrets. Throws
@@ -33,6 +35,10 @@ Inputs first_inputs(const Header& header, const RunOptions& options, SecretVault
 /// may_change has another value now. REQUIRES: allow_changes(header, …), for --may-change.
 Inputs resumed_inputs(const Header& header, const RunOptions& options,
                       const event::RunCreated& created, SecretVault& vault,
-                      const Json& added = Json::object());
+                      const Json& added = Json::object(), const Json& typed_paths = {});
+/// Returns the same for a recorded run, with path parameters adjusted if the project has moved.
+/// Also throws as session_paths() does.
+Inputs resumed_inputs(const Header& header, const RunOptions& options, const RunState& state,
+                      SecretVault& vault);
 
 }  // namespace runbook

@@ -14,6 +14,7 @@
 #include "engine/lua/values.h"
 #include "engine/recipe/parameter_files.h"
 #include "engine/recipe/parameter_value.h"
+#include "engine/recipe/path_parameters.h"
 
 namespace runbook {
 namespace {
@@ -250,6 +251,7 @@ class Check {
   }
 
   ParameterReading read(const Parameter& parameter, const Candidate& candidate) const {
+    const std::filesystem::path unresolved;  // resolve_paths() does that
     const std::string* text = std::get_if<std::string>(&candidate.value);
     const Json* data = std::get_if<Json>(&candidate.value);
     if (data != nullptr && data->is_string()) {
@@ -258,10 +260,10 @@ class Check {
     const std::string tidy = text == nullptr ? "" : tidied(parameter, candidate, *text);
     ParameterReading reading =
         data == nullptr
-            ? read_parameter_text(parameter, tidy, root_)
-            : read_parameter_data(parameter, text == nullptr ? *data : Json(tidy), root_);
+            ? read_parameter_text(parameter, tidy, unresolved)
+            : read_parameter_data(parameter, text == nullptr ? *data : Json(tidy), unresolved);
     if (!reading.problem.empty() && !candidate.spelled.empty()) {
-      if (ParameterReading again = read_parameter_text(parameter, candidate.spelled, root_);
+      if (ParameterReading again = read_parameter_text(parameter, candidate.spelled, unresolved);
           again.problem.empty()) {
         return again;
       }
@@ -274,6 +276,26 @@ class Check {
     return reading;
   }
 
+  ParameterReading resolve_paths(const Parameter& parameter, const Json& paths, bool is_typed) {
+    const std::string& name = parameter.name;
+    ParameterReading reading{paths, {}};
+    if (is_typed && !given_.directory.empty()) {
+      checked_.typed_paths[name] = paths;
+      const Json& recorded = parameter.fallback;
+      const bool was_typed = given_.typed_paths.contains(name) && given_.typed_paths[name] == paths;
+      const bool is_unchanged = was_typed || resolved_paths(paths, root_) == recorded ||
+                                resolved_paths(paths, given_.directory) == recorded;
+      if (given_.is_resume && is_unchanged && !recorded.is_null()) {
+        reading.value = recorded;
+      } else {
+        reading = locate_typed_paths(paths, given_.directory, root_);
+      }
+    }
+    checked_.relative_paths[name] = reading.value;
+    reading.value = resolved_paths(reading.value, root_);
+    return reading;
+  }
+
   void settle(const Parameter& parameter) {
     const auto found = candidates_.find(parameter.name);
     if (found == candidates_.end() || is_null(found->second)) {
@@ -283,7 +305,10 @@ class Check {
       return;
     }
     const Candidate& candidate = found->second;
-    const ParameterReading reading = read(parameter, candidate);
+    ParameterReading reading = read(parameter, candidate);
+    if (reading.problem.empty() && holds_paths(parameter)) {
+      reading = resolve_paths(parameter, reading.value, candidate.source == "-p");
+    }
     if (!reading.problem.empty()) {
       add_problem(parameter.name, fmt::format("{} ({})", reading.problem, candidate.source));
       return;

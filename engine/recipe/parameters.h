@@ -24,6 +24,9 @@ struct GivenParameters {
   std::function<std::optional<std::string>(const std::string& name)> environment;
   EnvRules rules = EnvRules::today;  ///< for files and the environment
   bool is_resume = false;            ///< a default is what the run began with
+  /// Where the arguments were typed; empty: their relative paths start at the root.
+  std::filesystem::path directory = {};
+  Json typed_paths = {};  ///< on resume: CheckedParameters::typed_paths of earlier sessions
 };
 
 struct SecretPart {
@@ -39,6 +42,8 @@ struct CheckedParameters {
   std::map<std::string, std::string>
       sources;  ///< by name: "-p", "file params.json", "env RPC_URL", "default"
   std::vector<SecretPart> secrets;
+  Json relative_paths = Json::object();  ///< path parameters before they were resolved, by name
+  Json typed_paths = Json::object();     ///< those given with -p, as typed
   /// What was given and does not count, a sentence each: names that an env file has for others, and
   /// values that a later one of the same source replaces.
   std::vector<std::string> notices;

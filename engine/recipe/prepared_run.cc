@@ -39,6 +39,16 @@ constexpr std::string_view kPrefix = "params.";  // how a header names them
   refuse(Code::option_invalid, std::string(problem));
 }
 
+[[noreturn]] void refuse_late_header(bool is_second) {
+  const std::string nested =
+      "a recipe cannot require another recipe: put the shared steps into a function in lib/";
+  if (is_second) {
+    refuse(Code::recipe_too_late, "recipe{} is called a second time", nested);
+  }
+  refuse(Code::recipe_too_late, "recipe{} comes after something that needs a run",
+         "move it to the top of the file. If it is in a required file, " + nested);
+}
+
 /// Checks the fields that ask and manual ask for: they are declared like parameters. Throws
 /// Error(option_invalid), which names the field.
 void check_asked_fields(const Json& fields) {
@@ -77,9 +87,7 @@ lua::Globals::Hooks PreparedRun::global_hooks(RunReporter& reporter) {
   // The header was read before, up to the first thing that needs a run.
   hooks.recipe = [this]() -> Task<Json> {
     if (!opened.file.header || has_header_) {
-      refuse(Code::recipe_too_late, has_header_
-                                        ? "recipe{} is called a second time"
-                                        : "recipe{} comes after something that needs a run");
+      refuse_late_header(has_header_);
     }
     has_header_ = true;
     co_return inputs.values;
@@ -122,9 +130,8 @@ Inputs PreparedRun::read_inputs() {
   if (opened.inputs) {
     return std::move(*opened.inputs);
   }
-  return opened.resumed
-             ? resumed_inputs(header, options_, state.created, parts.vault, added_parameters(state))
-             : first_inputs(header, options_, parts.vault);
+  return opened.resumed ? resumed_inputs(header, options_, state, parts.vault)
+                        : first_inputs(header, options_, parts.vault);
 }
 
 /// Lets secrets have another value that no call has used yet: a key that was mistyped at first.

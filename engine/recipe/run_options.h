@@ -31,6 +31,8 @@ struct RunOptions {
 
   std::vector<std::string> parameters;     ///< -p name=value, as typed
   std::vector<GivenFile> parameter_files;  ///< -P
+  std::filesystem::path directory;  ///< where -p was typed; empty: relative paths start at base()
+  std::string paths;                ///< --paths: "old", "new" or empty (moved_project.h)
   /// --may-change NAME: parameters and secrets that may have another value than the run began with.
   std::vector<std::string> may_change;
   /// The run keeps the parameters that it began with, whatever is given here. Secrets are taken all

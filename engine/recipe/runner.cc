@@ -85,6 +85,9 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
                 fmt::format("runbook undo {} goes on with it", parts.run_id));
   }
   run->take_inputs();
+  for (const std::string& notice : run->inputs.path_notices) {
+    context.reporter.notice(notice);
+  }
   if (options.purpose == Purpose::run && is_first) {
     tell_inputs(*run, context.reporter);
   }

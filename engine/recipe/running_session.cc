@@ -237,7 +237,12 @@ void RunningSession::on_idle() {
   const StepState* failure = find_failure(state);
   RunReport report{.phase = RunPhase::interrupted, .exit = 0, .error = std::nullopt};
   if (confirmation_->is_until_reached()) {
-    context_.reporter.notice("stopped after " + options_.until + ", as --until says");
+    report.error = confirmation_->missed_until();
+    if (report.error) {
+      report.exit = code_info(report.error->code).exit;
+    } else {
+      context_.reporter.notice("stopped after " + options_.until + ", as --until says");
+    }
     if (failure != nullptr) {
       report.error = Error::from_json(parts_.vault.from_references(failure->value.parse()));
       report.error->path = failure->path;

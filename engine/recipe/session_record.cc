@@ -70,6 +70,9 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   started.options = Json{{"accept_new", options.accept_new},
                          {"rerun", options.rerun},
                          {"cancel_on_failure", options.cancel_on_failure}};
+  if (!inputs.paths.empty()) {
+    started.options["paths"] = parts.vault.to_references(inputs.paths);
+  }
   if (!options.as_new.empty()) {
     started.options["new"] = options.as_new;
   }

@@ -14,6 +14,7 @@
 #include "engine/base/valid_text.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
+#include "engine/recipe/moved_project.h"
 #include "engine/recipe/settled_call.h"
 #include "engine/recipe/typed_answer.h"
 #include "engine/recipe/typed_secrets.h"
@@ -67,8 +68,7 @@ class Steering {
     event::AnswerRecorded recorded;
     recorded.actor = said_.actor;
     if (said_.kind == Instruction::Kind::answer) {
-      const TypedAnswer typed =
-          read_answer(question, said_.answers, said_.step, state_.created.root);
+      const TypedAnswer typed = read_answer(question, said_.answers, said_.step, path_root(state_));
       keep(typed.secrets);
       recorded.answer = recordable_typed(vault_, typed.values);
     }
@@ -245,7 +245,7 @@ class Steering {
     if (!answers || question == nullptr || question->asked.fields.is_null()) {
       return recordable_typed(vault_, typed_result);
     }
-    const TypedAnswer typed = read_result(*question, typed_result, said_.step, state_.created.root);
+    const TypedAnswer typed = read_result(*question, typed_result, said_.step, path_root(state_));
     keep(typed.secrets);
     return recordable_typed(vault_, typed.values);
   }

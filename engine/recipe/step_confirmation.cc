@@ -56,7 +56,16 @@ bool StepConfirmation::is_past_until(const std::string& step) const {
       }
     }
   }
-  return has_begun;
+  return has_begun || has_left_outer_step(step);
+}
+
+/// Returns whether this session has entered the top-level step or group of --until and `step` is
+/// outside it. The top level is sequential, so the step of --until can no longer be reached.
+bool StepConfirmation::has_left_outer_step(const std::string& step) const {
+  const std::string_view outer = std::string_view(until_).substr(0, until_.find('/'));
+  return !is_under(step, outer) && std::ranges::any_of(state_.steps, [&](const StepState& other) {
+    return is_under(other.path, outer) && other.attempts > 0 && other.session == state_.sessions;
+  });
 }
 
 Task<void> StepConfirmation::before_attempt(std::string step, Kind kind, CancelPtr cancel) {
@@ -114,9 +123,12 @@ std::optional<Error> StepConfirmation::missed_until() const {
   if (until_.empty() || std::ranges::any_of(state_.steps, is_reached)) {
     return std::nullopt;
   }
-  return Error(Code::step_not_found,
-               fmt::format("--until {}: the run has no such step, and went on to its end{}", until_,
-                           near_step(state_, until_)));
+  std::string outcome = "continued to its end";
+  if (is_until_reached_) {
+    outcome = fmt::format("stopped after {}", until_.substr(0, until_.find('/')));
+  }
+  return Error(Code::step_not_found, fmt::format("--until {}: the run has no such step and {}{}",
+                                                 until_, outcome, near_step(state_, until_)));
 }
 
 }  // namespace runbook

@@ -21,13 +21,14 @@ class StepConfirmation {
   /// Returns whether a step was held back because --until has ended. What runs beside it may still
   /// end.
   bool is_until_reached() const { return is_until_reached_; }
-  /// Returns Error(step_not_found) if the run never came to what --until names; else nullopt.
+  /// Returns Error(step_not_found) if the run never reached the step of --until; else nullopt.
   std::optional<Error> missed_until() const;
 
  private:
   Task<void> before_attempt(std::string step, Kind kind, CancelPtr cancel);
   Task<void> confirm(std::string step, Kind kind, CancelPtr cancel);
   bool is_past_until(const std::string& step) const;
+  bool has_left_outer_step(const std::string& step) const;
 
   OperatorDialog& dialog_;
   const RunState& state_;

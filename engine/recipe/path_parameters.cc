@@ -1,0 +1,62 @@
+#include "engine/recipe/path_parameters.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace runbook {
+namespace {
+
+ParameterReading locate_typed_path(const std::string& typed, const std::filesystem::path& directory,
+                                   const std::filesystem::path& root) {
+  const std::filesystem::path here = (directory / typed).lexically_normal();
+  const std::filesystem::path in_project = (root / typed).lexically_normal();
+  std::error_code unreadable;  // counts as absent
+  if (here == in_project || !std::filesystem::exists(here, unreadable) ||
+      std::filesystem::equivalent(here, in_project, unreadable)) {
+    return {typed, {}};
+  }
+  if (std::filesystem::exists(in_project, unreadable)) {
+    return {nullptr, fmt::format("is ambiguous: both {} and {} exist; give the absolute path",
+                                 here.string(), in_project.string())};
+  }
+  return {relative_if_inside(here, root).string(), {}};
+}
+
+}  // namespace
+
+bool holds_paths(const Parameter& parameter) {
+  return parameter.type == ParameterType::path ||
+         (parameter.type == ParameterType::list && parameter.of == ParameterType::path);
+}
+
+Json resolved_paths(const Json& paths, const std::filesystem::path& root) {
+  Json resolved = paths;
+  for (Json& path : resolved) {  // a string is its own only element
+    if (path.is_string()) {
+      path = (root / path.get<std::string>()).lexically_normal().string();
+    }
+  }
+  return resolved;
+}
+
+ParameterReading locate_typed_paths(const Json& paths, const std::filesystem::path& directory,
+                                    const std::filesystem::path& root) {
+  Json located = paths;
+  for (Json& path : located) {
+    ParameterReading reading = locate_typed_path(path.get<std::string>(), directory, root);
+    if (!reading.problem.empty()) {
+      return reading;
+    }
+    path = std::move(reading.value);
+  }
+  return {std::move(located), {}};
+}
+
+std::filesystem::path relative_if_inside(const std::filesystem::path& path,
+                                         const std::filesystem::path& root) {
+  const std::filesystem::path relative = path.lexically_relative(root);
+  return relative.empty() || *relative.begin() == ".." ? path : relative;
+}
+
+}  // namespace runbook
