@@ -74,6 +74,9 @@ Mistake mistake_of(const Error& error, const std::string& recipe) {
     if (mistake.message.starts_with(place)) {
       mistake.message.erase(0, place.size());
     }
+    if (error.code == Code::recipe_syntax && !error.hint.empty()) {
+      mistake.message += "; " + error.hint;
+    }
     return mistake;
   }
   const std::size_t end = error.message.find(".lua:");
@@ -169,6 +172,18 @@ struct Checker::Impl {
       const bool is_found = lua::gives_way(required.name) && add_library(required.name, program);
       if (!is_found && !add_module(required.name, program)) {
         add_library(required.name, program);
+      } else if (!is_found) {
+        warn_if_shadowed(required.name, program);
+      }
+    }
+  }
+
+  void warn_if_shadowed(const std::string& name, const ProgramText& program) {
+    for (const std::string& path : lua::library_files(root, program.recipe, name)) {
+      if (source(path)) {
+        warnings.insert(fmt::format(
+            "{} is never loaded: require '{}' returns the built-in module; rename the file", path,
+            name));
       }
     }
   }
@@ -310,6 +325,7 @@ struct Checker::Impl {
   Annotations annotations;
   std::map<std::string, std::string> annotated;
   std::function<std::optional<std::string>(const std::string& path)> source;
+  std::set<std::string> warnings;
   NeighbourWords neighbours;
   const std::string prose = known_prose();
   Analyser analyser;
@@ -351,6 +367,10 @@ Checker::Checker(std::filesystem::path root, const std::vector<Module>& modules,
     : impl_(std::make_unique<Impl>(std::move(root), modules, std::move(annotations))) {}
 
 Checker::~Checker() = default;
+
+const std::set<std::string>& Checker::warnings() const {
+  return impl_->warnings;
+}
 
 std::vector<Mistake> Checker::check(const std::filesystem::path& file) {
   Impl& impl = *impl_;

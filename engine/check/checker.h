@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,6 +46,8 @@ class Checker {
   /// Lua is one. Of a file in lib/ also those of a recipe that uses it, if there is one. Throws
   /// Error(file_not_found | file_unreadable | file_too_large). REQUIRES: `file` is absolute.
   std::vector<Mistake> check(const std::filesystem::path& file);
+  /// Returns warnings about the files checked so far. They are not mistakes: the recipes can run.
+  const std::set<std::string>& warnings() const;
 
  private:
   struct Impl;

@@ -55,6 +55,7 @@ end
 --- @return File
 --- @return table? problem { msg, line, offset } of the syntax
 return function(path, text)
+  text = text:gsub('^\239\187\191', '') -- LuaJIT skips a byte order mark too
   local file = setmetatable({ path = path, text = text, line_offsets = {}, comment_lines = {} }, File)
   local ok, tree, comments = pcall(parser.parse, setmetatable({ text = text }, Bytes), file.line_offsets)
   if not ok then

@@ -13,6 +13,7 @@ local CHECKS = {
   require 'check.names',
   require 'check.comparisons',
   require 'check.steps',
+  require 'check.nested_recipes',
   require 'check.slips',
   require 'check.texts',
   require 'check.results',

@@ -37,6 +37,27 @@ local function is_there(program, base, name)
   return false
 end
 
+local NEWER_LUA = {
+  ['table.move'] = true, ['table.pack'] = true, ['math.type'] = true, ['math.tointeger'] = true, ['math.ult'] = true,
+  ['math.maxinteger'] = true, ['math.mininteger'] = true, ['string.pack'] = true, ['string.unpack'] = true,
+  ['string.packsize'] = true, ['coroutine.close'] = true,
+}
+
+--- The class of the `table` library has another name, because `table` is a type.
+local function library_name(class)
+  return (class.name:gsub('^table%.functions$', 'table'))
+end
+
+--- @return string? message if the name is in the standard library of a later Lua
+local function newer_lua(base, name)
+  local class = next(base.classes or {})
+  local full_name = class and library_name(class) .. '.' .. name
+  if NEWER_LUA[full_name] then
+    return ('recipes are Lua 5.1, which has no %s (runbook explain lua)'):format(full_name)
+  end
+  return nil
+end
+
 --- How the owner of a name is called, and what it has not: "fs has no function".
 local function complaint(base, read)
   local class = next(base.classes or {})
@@ -45,7 +66,7 @@ local function complaint(base, read)
     return 'the recipe has no parameter'
   elseif class then
     local made_by = class.name:match '^(.*)%.Result$'
-    return ('%s has no %s'):format(made_by and 'what ' .. made_by .. ' returns' or class.name, what)
+    return ('%s has no %s'):format(made_by and 'what ' .. made_by .. ' returns' or library_name(class), what)
   elseif base.library then
     return ('%s has no %s'):format(next(base.library), what)
   end
@@ -99,7 +120,8 @@ return {
         local certain = is_certain(base, read, asked[name] or {})
         local nearest = certain and near.best(name, names_of(program, base))
         if certain == true or nearest then
-          program:report(read.file, read.tree, 'RB0206', ('%s "%s"'):format(complaint(base, read), name), nearest)
+          local message = newer_lua(base, name) or ('%s "%s"'):format(complaint(base, read), name)
+          program:report(read.file, read.tree, 'RB0206', message, nearest)
         end
       end
     end

@@ -124,7 +124,9 @@ local function settle_read(program, read)
     declared.apply(vocabulary, vocabulary:type_of(text, 'string.' .. name), read.child)
   end
   if not (base.written and base.written[name]) and not read.seen then
-    if base.keyed and base.element then
+    if base.caught and base.keyed and vocabulary.classes.Error.fields[name] then
+      shapes.mark(read.child, 'unknown') -- a field of the error, not an entry of the result
+    elseif base.keyed and base.element then
       shapes.join(read.child, base.element)
     elseif base.unknown then
       shapes.mark(read.child, 'unknown')

@@ -129,6 +129,9 @@ int check(Context& context) {
       }
     }
   }
+  for (const std::string& warning : recipe_checker.warnings()) {
+    context.err.write(fmt::format("warning: {}\n", plain_text(warning)));
+  }
   print(context, mistakes, recipes.size());
   return mistakes.empty() ? 0 : code_info(Code::recipe_syntax).exit;
 }
@@ -141,7 +144,7 @@ Command check_command() {
           "check",
           "find mistakes in recipes before anything runs",
           {{"recipe", "", "a recipe or a folder of them; all of the project if absent", many},
-           {"--output", "FORMAT", "plain, json, or annotations for GitHub", optional,
+           {"-o,--output", "FORMAT", "plain, json, or annotations for GitHub", optional,
             "auto plain json github"},
            kStateParameter},
           check};

@@ -71,6 +71,6 @@ inline constexpr CommandParameter kStateParameter{
     "--state", "FOLDER", "the .runbook folder (default: $RUNBOOK_STATE, or found by walking up)",
     CommandParameter::Count::optional};
 inline constexpr CommandParameter kOutputParameter{
-    "--output", "FORMAT", "plain or json", CommandParameter::Count::optional, "auto plain json"};
+    "-o,--output", "FORMAT", "plain or json", CommandParameter::Count::optional, "auto plain json"};
 
 }  // namespace runbook

@@ -20,6 +20,35 @@ namespace runbook {
 
 namespace {
 
+constexpr std::string_view kLuaPage =
+    R"(lua  Recipes are written in Lua 5.1, as implemented by LuaJIT, and run in a sandbox.
+
+Available
+  syntax      Lua 5.1, and goto
+  functions   assert error getmetatable ipairs load next pairs pcall print rawequal rawget rawset
+              require select setmetatable tonumber tostring type unpack xpcall
+  libraries   string, table, math, bit, coroutine
+
+pairs and next visit keys in sorted order, so that a resumed run repeats the same steps.
+
+Not available, and what to use instead
+  a // b                   math.floor(a / b)
+  & | ~ << >>              bit.band, bit.bor, bit.bxor, bit.bnot, bit.lshift, bit.rshift
+  integers, math.type      numbers are doubles, exact up to 2^53; bigint for larger amounts
+  <const>, <close>         plain local variables; finally for clean-up
+  table.pack, table.move   { n = select('#', ...), ... }; a for loop
+  string.pack, utf8        string.byte, string.char and string patterns
+  io, os                   require 'fs', require 'process', now(), env()
+  math.random              random(), whose value is recorded
+  global variables         local variables
+  dofile, package          require 'NAME' loads lib/NAME.lua
+  debug, ffi, jit          no replacement
+
+Example
+local half = math.floor(7 / 2)
+log(('half is %d'):format(half))
+)";
+
 std::string code_line(const CodeInfo& info) {
   return fmt::format("  {}  {}\n", code_text(info.code), info.sentence);
 }
@@ -69,6 +98,7 @@ std::string function_text(const Module& module, const Function& function) {
 
 std::string everything(const std::vector<Module>& modules) {
   std::string text = "The recipe language (runbook explain NAME)\n";
+  text += fmt::format("  {:<12} {}\n", "lua", "The Lua version, and what the sandbox provides.");
   for (const LanguageWord& word : language_words()) {
     text += fmt::format("  {:<12} {}\n", word.name, word.summary);
   }
@@ -97,7 +127,7 @@ std::string explanation(const std::string& topic, const std::vector<Module>& mod
   if (const std::optional<std::string> page = language_page(topic)) {
     return *page;
   }
-  std::vector<std::string> names;
+  std::vector<std::string> names = {"lua"};
   for (const LanguageWord& word : language_words()) {
     names.push_back(word.name);
   }
@@ -133,6 +163,10 @@ int explain(Context& context) {
   const std::string topic = arguments.has("topic") ? arguments.text("topic") : "";
   if (const std::optional<Code> code = parse_code(topic)) {
     context.out.write(code_page_text(*code));
+    return 0;
+  }
+  if (topic == "lua") {
+    context.out.write(kLuaPage);
     return 0;
   }
   std::vector<Module> modules = asked_modules(context, topic);

@@ -157,7 +157,7 @@ Command show_command() {
       "a run, one step of it, or a recipe",
       {{"run", "RUN|RECIPE", "a run (id or its beginning, @last, @failed), or a recipe", optional},
        {"step", "", "path of a step, or of what it lies under", optional},
-       {"--output", "FORMAT", "plain, or json: the events of a run, one a line", optional,
+       {"-o,--output", "FORMAT", "plain, or json: the events of a run, one a line", optional,
         "auto plain json"},
        kStateParameter},
       show};

@@ -1,6 +1,6 @@
 # Lua itself: what needs neither steps nor the loop, and is tested without them.
 runbook_library(runbook_sandbox
-  SOURCES state.cc watchdog.cc sandbox.cc base_functions.cc order.cc values.cc value_builder.cc bigint.cc markers.cc nulls.cc lazy.cc output_text.cc error_value.cc missing_function.cc source.cc lexer.cc module.cc module_list.cc comments.cc declared_module.cc library_search.cc loader.cc global_names.cc ref.cc
+  SOURCES state.cc watchdog.cc sandbox.cc base_functions.cc order.cc values.cc value_builder.cc bigint.cc markers.cc nulls.cc lazy.cc output_text.cc error_value.cc missing_function.cc source.cc lexer.cc module.cc module_list.cc comments.cc declared_module.cc library_search.cc loader.cc global_names.cc ref.cc syntax_hints.cc
   LINK runbook_base runbook_stdlib runbook_module_parts dependency_luajit)
 add_executable(compile_lua compile_lua.cc)
 target_link_libraries(compile_lua PRIVATE dependency_luajit)

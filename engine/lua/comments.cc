@@ -82,9 +82,12 @@ bool read_fact(std::string_view line, Annotations& into) {
 std::vector<LuaComment> lua_comments(std::string_view lua) {
   std::vector<LuaComment> blocks;
   bool open = false;
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+  lua.remove_prefix(lua.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0);
   for (int number = 1; !lua.empty(); ++number) {
     const std::size_t end = std::min(lua.find('\n'), lua.size() - 1);
-    const std::string_view line = lua.substr(0, lua[end] == '\n' ? end : end + 1);
+    std::string_view line = lua.substr(0, lua[end] == '\n' ? end : end + 1);
+    line.remove_suffix(line.ends_with('\r') ? 1 : 0);
     lua.remove_prefix(end + 1);
     if (line.starts_with("---")) {
       if (!open) {

@@ -35,7 +35,7 @@ constexpr std::array kStringFunctions = {"byte",  "char",  "find", "gmatch",  "g
 constexpr std::array kTableFunctions = {"concat", "insert", "maxn", "remove", "sort"};
 
 // What people look for and do not find, and where it is instead.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 18> kAbsent = {{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 19> kAbsent = {{
     {"null", "nothing is nil; the null of JSON is require \"data\".null"},
     {"io", "files are in require \"fs\""},
     {"os", "use now(), env(\"NAME\"), or require \"process\" and \"fs\""},
@@ -52,6 +52,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 18> kAbsent 
     {"newproxy", "use a table with a metatable"},
     {"collectgarbage", "memory is looked after; the limit is in recipe{ limits }"},
     {"gcinfo", "memory is looked after; the limit is in recipe{ limits }"},
+    {"utf8", "recipes are Lua 5.1: runbook explain lua"},
     {"_G", "recipes have no global variables"},
     {"arg", "parameters come from recipe{ params }"},
 }};

@@ -18,6 +18,7 @@
 #include "engine/lua/registry.h"
 #include "engine/lua/sandbox.h"
 #include "engine/lua/source.h"
+#include "engine/lua/syntax_hints.h"
 #include "engine/lua/values.h"
 #include "engine/lua/watchdog.h"
 
@@ -173,10 +174,12 @@ void State::compile(lua_State* L, std::string_view source, const std::string& ch
     }
     const LuaPlace place = place_in(text);
     Json detail = nullptr;
+    std::string hint;
     if (place.line > 0) {
       detail = {{"file", sources_->full_name(place.file)}, {"line", place.line}};
+      hint = newer_syntax_hint(source, place.line);
     }
-    throw Error(Code::recipe_syntax, full_text(text), {}, std::move(detail))
+    throw Error(Code::recipe_syntax, full_text(text), std::move(hint), std::move(detail))
         .with_effect(EffectDone::none);
   }
   sources_->add(chunk_name, source);

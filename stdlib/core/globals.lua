@@ -173,7 +173,8 @@ local function items_of(name, list)
 end
 
 --- One step per item of a list or a map, `name/<key>`, one at a time unless `jobs` says otherwise. A map is gone
---- through in the order of its keys, and they name the steps.
+--- through in the order of its keys, and they name the steps. With `keep_going` the error RB1210 lists the error of
+--- each failed item in `detail.failures`.
 --- Errors: RB1201 · RB1202 · RB1210 · whatever an item raises
 --- ```lua
 --- local fs, process, yaml = require 'fs', require 'process', require 'yaml'
@@ -298,7 +299,7 @@ end
 --- @class gate.Options
 --- @field by? string|string[] user, "@group": who may answer
 --- @field expires? string duration
---- @field show? table what the answer is about
+--- @field show? table values to review; shown in full, one field or item per line
 --- @field text? string markdown
 
 --- A step that asks a person for values; they are recorded.

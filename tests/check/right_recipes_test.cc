@@ -142,3 +142,14 @@ TEST_CASE("The check knows of Lua what the sandbox has", "[check]") {
   }
   CHECK(count > 60);
 }
+
+TEST_CASE("The details of a caught failure of each may be read", "[check]") {
+  const Folder folder;
+  folder.write("recipe.lua", R"(
+local ok, problem = pcall(each, 'hosts', { 'a' }, { keep_going = true }, function() fail 'down' end)
+if not ok then log(#problem.detail.failures .. ' failed') end
+)");
+  const Ran ran = run_runbook({"check", "recipe.lua"}, folder.path());
+  INFO(ran.out);
+  CHECK(ran.exit == 0);
+}

@@ -4,7 +4,7 @@ runbook_test(test_cli
     test_list.cc test_runs.cc test_suggestions.cc test_pasting.cc test_pages.cc test_follow.cc test_completion.cc test_doctor.cc test_doctor_recipe.cc test_needs.cc test_tools.cc test_asking.cc
     test_advice.cc test_told.cc test_recipe_names.cc test_surroundings.cc test_language.cc test_explained.cc test_shown_code.cc
     advice.cc test_advice_of_errors.cc test_advice_of_tools.cc test_advice_of_servers.cc ../io_http/tls_server.cc
-    test_installed.cc
+    test_installed.cc test_mistyped_steps.cc test_path_parameters.cc test_gate_content.cc test_first_steps.cc
   LINK runbook_cli runbook_modules util dependency_boost dependency_sqlite dependency_luajit test_libssl chainlink_stand_in)
 add_library(test_network_filesystem MODULE network_filesystem.cc)
 runbook_warnings(test_network_filesystem)
