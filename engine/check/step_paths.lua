@@ -133,7 +133,7 @@ local function visit_call(found, tree, position)
     site = { pattern = pattern_of(name), fans_out = FANS_OUT[callee], parent = position.parent }
     site.is_top = position.is_top
     if name.tag == 'String' then
-      site.name = name[1]
+      site.name, first = name[1], first + 1 -- it is no value of a computed name
     end
     table.insert(found.sites, site)
   else
@@ -155,7 +155,13 @@ function visit(found, tree, position)
   elseif tree.tag == 'Function' then
     visit(found, tree[2], {})
   elseif tree.tag == 'Index' and tree[2].tag == 'String' then
-    visit(found, tree[1], position)
+    if not variable(tree[1]) then -- a variable with fields is not a naming function
+      visit(found, tree[1], position)
+    end
+  elseif tree.tag == 'Local' or tree.tag == 'Forin' then
+    for index = 2, #tree do -- not the declared names
+      visit(found, tree[index], position)
+    end
   elseif tree.tag ~= 'Call' or not visit_call(found, tree, position) then
     for _, child in ipairs(tree) do
       if type(child) == 'table' then
@@ -190,6 +196,19 @@ local function intended(typed, names)
   end
   if names[typed] then
     return nil
+  end
+  return best
+end
+
+--- @param typed string
+--- @param names table<string, true>
+--- @return string? name whose first words are `typed`
+local function abbreviated(typed, names)
+  local best
+  for name in pairs(names) do
+    if name:sub(1, #typed + 1) == typed .. ' ' and (not best or name < best) then
+      best = name
+    end
   end
   return best
 end
@@ -300,7 +319,7 @@ local function judge(found, path, seen)
     local result = match(sites_at(found, depth, above), segment)
     local meant
     if #result.sites == 0 and not is_key then
-      meant = near.best(segment, result.names)
+      meant = near.best(segment, result.names) or abbreviated(segment, result.names)
       if not meant then
         return { verdict = 'missing', suggestion = nested_path(found, path) }
       end
@@ -308,7 +327,10 @@ local function judge(found, path, seen)
       verdict = 'computed'
       meant = intended(segment, result.names)
       if not meant and (is_key or result.is_open) then
-        meant = intended(segment, any_name)
+        meant = intended(segment, any_name) or abbreviated(segment, result.names)
+      end
+      if not meant and depth == 1 and result.is_open then
+        meant = nested_path(found, segment)
       end
     end
     if meant then

@@ -30,6 +30,9 @@ void add_intent(Card& card, const CallState& call) {
                                      date_and_time(call.begun_time), call.attempt));
   if (call.arguments.is_object()) {
     for (const auto& argument : call.arguments.items()) {
+      if (argument.key() == "keep") {
+        continue;  // says how the result is stored, not what the call does
+      }
       card.block("", fmt::format("{} = {}", argument.key(),
                                  one_line(value_text(argument.value()), kLongestValue)));
     }

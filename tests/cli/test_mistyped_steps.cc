@@ -35,6 +35,9 @@ TEST_CASE("--until rejects a step that the recipe cannot create, and starts no r
            {"group('web', function() step('stop', nothing) end)", "stop", "did you mean web/stop?"},
            {"group('web', function() step('stop', nothing) end)", "web/sotp", "mean web/stop?"},
            {"for i = 1, 2 do step('deploy ' .. i, nothing) end", "deplyo 1", "has no step"},
+           {"step(env('A', 'a'), nothing) group('web', function() step('stop', nothing) end)",
+            "stop", "did you mean web/stop?"},
+           {"step(env('A', 'a'), nothing) step('check it', nothing)", "check", "mean 'check it'?"},
            {"each('mail', { 'alice' }, nothing)", "mail/alcie", "did you mean mail/alice?"},
            {"local function task(n) step(n, nothing) end task 'check'", "chek", "mean check?"}}) {
     const Folder folder;
