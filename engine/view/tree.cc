@@ -18,12 +18,16 @@ namespace {
 
 constexpr Timestamp kBetweenDraws = 100;
 
-/// Adds a line, broken anywhere if it is wider than `width`. REQUIRES: a width of at least 2.
-void add_broken(std::vector<std::string>& lines, std::string_view text, std::size_t width) {
-  do {
-    lines.emplace_back(first_columns(text, width));
-    text.remove_prefix(lines.back().size());
-  } while (!text.empty());
+/// Returns the lines, each broken anywhere if it is wider than `width`. REQUIRES: width >= 2.
+std::vector<std::string> broken_lines(const std::vector<std::string>& lines, std::size_t width) {
+  std::vector<std::string> broken;
+  for (std::string_view rest : lines) {
+    do {
+      broken.emplace_back(first_columns(rest, width));
+      rest.remove_prefix(broken.back().size());
+    } while (!rest.empty());
+  }
+  return broken;
 }
 
 class TreeView final : public View {
@@ -233,7 +237,7 @@ class TreeView final : public View {
     std::string before(indentation, ' ');
     for (const std::string& line :
          wrapped(text.substr(indentation), width - std::min(indentation + 4, width / 2))) {
-      add_broken(lines, before + screen_text(line, style_.unicode), width);
+      lines.push_back(before + screen_text(line, style_.unicode));
       before = std::string(indentation + 4, ' ');
     }
   }
@@ -246,7 +250,7 @@ class TreeView final : public View {
       add_wrapped(question_, text, size.columns - 1);
     }
     constexpr std::size_t kForSteps = 5;
-    if (question_.size() + kForSteps > size.rows) {
+    if (broken_lines(question_, size.columns - 1).size() + kForSteps > size.rows) {
       for (const std::string& line : question_) {
         screen_.keep(line + "\n");
       }
@@ -258,10 +262,7 @@ class TreeView final : public View {
     if (!prompt_) {
       return {};
     }
-    std::vector<std::string> lines;
-    for (const std::string& line : question_) {
-      add_broken(lines, line, size.columns - 1);  // the terminal may have become narrower
-    }
+    std::vector<std::string> lines = broken_lines(question_, size.columns - 1);
     const std::vector<std::string> asked = wrapped(prompt_->ask, size.columns - 1);
     for (const std::string& line : asked) {
       lines.push_back(paint(screen_text(line, style_.unicode), Color::strong, style_));
