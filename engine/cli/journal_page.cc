@@ -59,9 +59,8 @@ std::string question_text(const Question& question) {
   if (question.asked.expires != 0) {
     rows.emplace_back("expires", date_and_time(question.asked.expires));
   }
-  std::string label = "shows";
   for (std::string& line : value_outline(question.asked.shown)) {
-    rows.emplace_back(std::exchange(label, ""), std::move(line));
+    rows.emplace_back("shows", std::move(line));
   }
   if (!question.asked.digest.empty()) {
     rows.emplace_back("digest", question.asked.digest);
