@@ -224,8 +224,14 @@ local function with_core(options)
   options.calls['ssh.run'] = function(call)
     local words = call.list
     core.system = words[2] == 'switch' and '/store/new' or core.system
-    return words[1] == 'readlink' and { text = core.system }
-      or { stdout = words[2] == 'dry-activate' and 'would restart nomad.service' or '', code = 4, stderr = '' }
+    if words[1] == 'readlink' then
+      return { text = core.system }
+    elseif words[2] == 'dry-activate' then
+      return { stdout = 'would restart nomad.service', code = 4 }
+    elseif words[2] == 'switch' then
+      return { code = 4 }
+    end
+    return {}
   end
   return core
 end
