@@ -80,3 +80,10 @@ TEST_CASE("check warns of a library that a built-in module hides", "[cli]") {
   CHECK_THAT(ran.err, ContainsSubstring("warning: lib/json.lua is never loaded") &&
                           !ContainsSubstring("git"));
 }
+
+TEST_CASE("the title of RB1215 covers a step that Ctrl-C has interrupted", "[cli]") {
+  const Folder folder;
+  const std::string page = run_runbook({"explain", "RB1215"}, folder.path()).out;
+  CHECK_THAT(page.substr(0, page.find('\n')), ContainsSubstring("interrupted"));
+  CHECK_THAT(page, ContainsSubstring("Ctrl-C"));
+}
