@@ -17,6 +17,7 @@ runbook_library(runbook_base
           yaml_scalar.cc yaml_quote.cc yaml_reader.cc yaml_writer.cc toml.cc text_file.cc csv.cc normal_form.cc
           ${error_page_source}
           first_line.cc eip55.cc installed.cc library_error.cc session_masking.cc file_owner.cc value_outline.cc
+          form_index.cc hcl_text.cc secret_file.cc
   LINK dependency_json dependency_fmt)
 target_link_libraries(runbook_base PRIVATE dependency_boost dependency_openssl dependency_spdlog dependency_utf8proc dependency_yaml dependency_toml)
 set_source_files_properties(keccak.cc PROPERTIES COMPILE_OPTIONS

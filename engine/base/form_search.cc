@@ -71,6 +71,13 @@ bool FormSearch::may_hold(std::uint32_t gram) const {
 }
 
 FormSearch::Gram FormSearch::gram(std::string_view text, std::size_t at) const {
+  if (at + kGram <= text.size()) {
+    const char* here = text.data() + at;
+    if (!(is_skipped(here[0]) || is_skipped(here[1]) || is_skipped(here[2]) ||
+          is_skipped(here[3]))) {
+      return {packed(here), at + kGram};
+    }
+  }
   char four[kGram];
   std::size_t count = 0;
   for (; at < text.size() && count < kGram; ++at) {

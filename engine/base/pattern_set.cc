@@ -4,15 +4,39 @@
 
 namespace runbook {
 
-PatternSet::PatternSet() : nodes_(1) {}
+PatternSet::PatternSet() : nodes_(1), branches_(1) {}
 
 PatternSet::State PatternSet::child(State state, unsigned char byte) const {
   if (state == kStart) {
     return first_[byte];
   }
-  const auto& edges = nodes_[state].edges;
+  const Node& node = nodes_[state];
+  if (node.edge.byte == byte) {
+    return node.edge.target;
+  }
+  if (node.branch == 0) {
+    return kStart;
+  }
+  const auto& edges = branches_[node.branch];
   const auto found = std::ranges::lower_bound(edges, byte, {}, &Edge::byte);
   return found != edges.end() && found->byte == byte ? found->target : kStart;
+}
+
+void PatternSet::add_edge(State state, Edge edge) {
+  if (state == kStart) {
+    first_[edge.byte] = edge.target;
+  }
+  Node& node = nodes_[state];
+  if (node.edge.target == kStart) {
+    node.edge = edge;
+    return;
+  }
+  if (node.branch == 0) {
+    node.branch = static_cast<std::uint32_t>(branches_.size());
+    branches_.emplace_back();
+  }
+  auto& edges = branches_[node.branch];
+  edges.insert(std::ranges::lower_bound(edges, edge.byte, {}, &Edge::byte), edge);
 }
 
 void PatternSet::add(std::string_view pattern, std::uint32_t id) {
@@ -22,11 +46,7 @@ void PatternSet::add(std::string_view pattern, std::uint32_t id) {
     State target = child(state, byte);
     if (target == kStart) {
       target = static_cast<State>(nodes_.size());
-      auto& edges = nodes_[state].edges;
-      edges.insert(std::ranges::lower_bound(edges, byte, {}, &Edge::byte), {byte, target});
-      if (state == kStart) {
-        first_[byte] = target;
-      }
+      add_edge(state, {byte, target});
       const std::uint32_t depth = nodes_[state].depth + 1;
       nodes_.emplace_back().depth = depth;
     }
@@ -37,18 +57,26 @@ void PatternSet::add(std::string_view pattern, std::uint32_t id) {
   }
 }
 
+void PatternSet::link(State state, Edge edge) {
+  Node& target = nodes_[edge.target];
+  target.fail = state == kStart ? kStart : next(nodes_[state].fail, static_cast<char>(edge.byte));
+  if (target.match.length == 0) {
+    target.match = nodes_[target.fail].match;
+  }
+}
+
 void PatternSet::build() {
   // Breadth first: the tail of a state is shorter than the state, so it is linked already.
   std::vector<State> queue = {kStart};
   for (std::size_t i = 0; i < queue.size(); ++i) {
     const State state = queue[i];
-    for (const Edge& edge : nodes_[state].edges) {
-      Node& target = nodes_[edge.target];
-      target.fail =
-          state == kStart ? kStart : next(nodes_[state].fail, static_cast<char>(edge.byte));
-      if (target.match.length == 0) {
-        target.match = nodes_[target.fail].match;
-      }
+    const Node& node = nodes_[state];
+    if (node.edge.target != kStart) {
+      link(state, node.edge);
+      queue.push_back(node.edge.target);
+    }
+    for (const Edge& edge : branches_[node.branch]) {
+      link(state, edge);
       queue.push_back(edge.target);
     }
   }

@@ -1,6 +1,6 @@
 #pragma once
 // Finds many byte strings in one pass (Aho–Corasick; no library in Debian has one that keeps its
-// state between chunks). Used by the redactor and the vault.
+// state between chunks). Used by the redactor.
 
 #include <array>
 #include <cstdint>
@@ -41,7 +41,8 @@ class PatternSet {
     State target;
   };
   struct Node {
-    std::vector<Edge> edges;  ///< sorted by byte; nearly always one
+    Edge edge{0, kStart};      ///< the first, and nearly always the only one
+    std::uint32_t branch = 0;  ///< index of the others in branches_
     std::uint32_t depth = 0;
     State fail = kStart;  ///< the state of the longest proper tail
     Match match;
@@ -49,7 +50,12 @@ class PatternSet {
   /// Returns the state that this byte leads to; kStart if there is none.
   State child(State state, unsigned char byte) const;
 
+  void add_edge(State state, Edge edge);
+  /// Sets the failure link and the match of the state that `edge` leads to.
+  void link(State state, Edge edge);
+
   std::vector<Node> nodes_;
+  std::vector<std::vector<Edge>> branches_;  ///< each sorted by byte; the first stays empty
   std::array<State, 256> first_{};  ///< children of the start, where most bytes are looked up
 };
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/base/form_search.h"
+#include "engine/base/form_index.h"
 #include "engine/base/secret_forms.h"
 #include "engine/base/unescaped_text.h"
 
@@ -13,34 +13,12 @@ namespace runbook {
 /// Finds the secrets of one redactor.
 struct SecretSearch {
   std::vector<std::string> names;  ///< by id
-  FormSearch exact{FormSearch::Blanks::exact};
-  FormSearch loose{FormSearch::Blanks::loose};
+  FormIndex exact{FormSearch::Blanks::exact};
+  FormIndex loose{FormSearch::Blanks::loose};
 };
 
 struct Redactor::Automaton {
   SecretSearch search;
-  std::map<std::string, std::uint32_t> forms, loose_forms;  ///< form → id
-  bool stale = false;
-
-  /// Building costs more than adding, and secrets come in groups: so it waits for the first text.
-  const SecretSearch& built() {
-    if (stale) {
-      search.exact = search_for(forms, FormSearch::Blanks::exact);
-      search.loose = search_for(loose_forms, FormSearch::Blanks::loose);
-      stale = false;
-    }
-    return search;
-  }
-
-  static FormSearch search_for(const std::map<std::string, std::uint32_t>& forms,
-                               FormSearch::Blanks blanks) {
-    FormSearch made(blanks);
-    for (const auto& [form, id] : forms) {
-      made.add(form, id);
-    }
-    made.build();
-    return made;
-  }
 };
 
 namespace {
@@ -79,8 +57,8 @@ struct Found {
 
 /// What lies open at the end of `text`; `origin` tells where a place of it is in the whole.
 template <typename Origin>
-void look_at_end(const SecretSearch& secrets, std::string_view text, Found& found, Origin origin) {
-  for (const FormSearch* search : {&secrets.exact, &secrets.loose}) {
+void look_at_end(SecretSearch& secrets, std::string_view text, Found& found, Origin origin) {
+  for (FormIndex* search : {&secrets.exact, &secrets.loose}) {
     const FormSearch::Open open = search->open(text);
     found.safe = std::min<std::size_t>(found.safe, origin(open.held));
     found.kept = std::min<std::size_t>(found.kept, origin(open.begin));
@@ -88,25 +66,27 @@ void look_at_end(const SecretSearch& secrets, std::string_view text, Found& foun
 }
 
 /// What is written with escapes, by its place in `text`.
-void find_escaped(const SecretSearch& secrets, std::string_view text, bool is_end,
+void find_escaped(SecretSearch& secrets, std::string_view text, bool is_end,
                   std::vector<FormSearch::Match>& matches, Found& found) {
   const UnescapedText plain = unescape(text, is_end);
   const std::size_t known = matches.size();
-  secrets.exact.find(plain.text, matches);
-  secrets.loose.find(plain.text, matches);
+  if (!plain.replacements.empty()) {
+    secrets.exact.find(plain.text, matches);
+    secrets.loose.find(plain.text, matches);
+  }
   for (std::size_t i = known; i < matches.size(); ++i) {
     matches[i].end = plain.end_of(matches[i].end);
-    matches[i].begin = plain.origins[matches[i].begin];
-    matches[i].first = plain.origins[matches[i].first];
+    matches[i].begin = plain.origin(matches[i].begin);
+    matches[i].first = plain.origin(matches[i].first);
   }
   if (!is_end) {
-    look_at_end(secrets, plain.text, found, [&plain](std::size_t at) { return plain.origins[at]; });
+    look_at_end(secrets, plain.text, found, [&plain](std::size_t at) { return plain.origin(at); });
   }
 }
 
 /// The union of all matches, so that of two secrets that overlap nothing remains. What lies in
 /// `hidden` stands behind a mask that is already written.
-Found find(const SecretSearch& secrets, std::string_view text, const Region& hidden, bool is_end) {
+Found find(SecretSearch& secrets, std::string_view text, const Region& hidden, bool is_end) {
   Found found{{}, text.size(), text.size()};
   std::vector<FormSearch::Match> matches;
   secrets.exact.find(text, matches);
@@ -117,7 +97,10 @@ Found find(const SecretSearch& secrets, std::string_view text, const Region& hid
   if (may_have_escapes(text)) {
     find_escaped(secrets, text, is_end, matches, found);
   }
-  std::ranges::sort(matches, {}, &FormSearch::Match::end);
+  // Of two equal matches the older secret comes last, and so gives the mask its name.
+  std::ranges::sort(matches, [](const FormSearch::Match& a, const FormSearch::Match& b) {
+    return a.end != b.end ? a.end < b.end : a.id > b.id;
+  });
   if (hidden.end > hidden.begin) {
     found.regions.push_back(hidden);
   }
@@ -141,7 +124,7 @@ struct MaskedText {
   std::size_t hidden;
 };
 
-MaskedText mask(const SecretSearch& secrets, Window window, bool is_end) {
+MaskedText mask(SecretSearch& secrets, Window window, bool is_end) {
   const std::string_view text = window.text;
   std::size_t at = window.written + window.hidden;
   const Region hidden{window.written, at, window.written, 0, 0, true};
@@ -191,10 +174,10 @@ void Redactor::add(std::string_view name, std::string_view value) {
   const auto id = static_cast<std::uint32_t>(automaton_->search.names.size());
   automaton_->search.names.emplace_back(name);
   for (const std::string& form : secret_forms(value)) {
-    automaton_->stale |= automaton_->forms.emplace(form, id).second;
+    automaton_->search.exact.add(form, id);
   }
   for (const std::string& form : loose_secret_forms(value)) {
-    automaton_->stale |= automaton_->loose_forms.emplace(form, id).second;
+    automaton_->search.loose.add(form, id);
   }
 }
 
@@ -206,13 +189,13 @@ std::string Redactor::redact(std::string_view text) const {
   if (empty()) {
     return std::string(text);
   }
-  return mask(automaton_->built(), {text, 0, 0}, true).out;
+  return mask(automaton_->search, {text, 0, 0}, true).out;
 }
 
 std::vector<Redactor::Place> Redactor::places(std::string_view text) const {
   std::vector<Place> places;
   if (!empty()) {
-    for (const Region& region : find(automaton_->built(), text, {}, true).regions) {
+    for (const Region& region : find(automaton_->search, text, {}, true).regions) {
       places.push_back({automaton_->search.names[region.id], region.begin, region.end});
     }
   }
@@ -244,7 +227,7 @@ std::size_t Redactor::whole_length(std::string_view beginning) const {
   if (empty()) {
     return beginning.size();
   }
-  const Found found = find(automaton_->built(), beginning, {}, false);
+  const Found found = find(automaton_->search, beginning, {}, false);
   std::size_t length = found.safe;
   for (const Region& region : found.regions) {
     if (region.end > length) {
@@ -259,7 +242,7 @@ std::string Redactor::Stream::write(std::string_view chunk) {
     return std::string(chunk);
   }
   pending_ += chunk;
-  MaskedText result = mask(redactor_.automaton_->built(), {pending_, written_, hidden_}, false);
+  MaskedText result = mask(redactor_.automaton_->search, {pending_, written_, hidden_}, false);
   pending_.erase(0, result.kept);
   written_ = result.written;
   hidden_ = result.hidden;
@@ -270,8 +253,7 @@ std::string Redactor::Stream::finish() {
   if (pending_.empty()) {
     return {};
   }
-  const MaskedText result =
-      mask(redactor_.automaton_->built(), {pending_, written_, hidden_}, true);
+  const MaskedText result = mask(redactor_.automaton_->search, {pending_, written_, hidden_}, true);
   pending_.clear();
   written_ = 0;
   hidden_ = 0;

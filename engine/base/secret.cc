@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "engine/base/error.h"
-#include "engine/base/file.h"
 #include "engine/base/hash.h"
-#include "engine/base/pattern_set.h"
 #include "engine/base/secret_forms.h"
 
 namespace runbook {
@@ -44,6 +44,25 @@ std::string around_references(std::string_view text,
   return result + change(text.substr(begin));
 }
 
+/// Returns the entry with the longest key that `text` begins with; null if there is none.
+template <typename Map>
+const typename Map::value_type* longest_prefix(const Map& map, std::string_view text) {
+  while (text.size() >= kShortestSecret) {
+    auto entry = map.upper_bound(text);
+    if (entry == map.begin()) {
+      break;
+    }
+    --entry;
+    if (text.starts_with(entry->first)) {
+      return &*entry;
+    }
+    // A key that fits is no longer than the part that this one shares with the text.
+    const auto shared = std::ranges::mismatch(text, entry->first).in1 - text.begin();
+    text = text.substr(0, static_cast<std::size_t>(shared));
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 std::string redact_around_references(const Redactor& redactor, std::string_view text) {
@@ -54,46 +73,6 @@ std::string redact_around_references(const Redactor& redactor, std::string_view 
 Json recordable(const SecretVault& vault, Json value) {
   return vault.to_references(vault.conceal(std::move(value)));
 }
-
-/// Known values and the placeholders they become. Placeholders become themselves: a secret whose
-/// value is part of one ("secret") must not break it.
-struct SecretVault::Concealment {
-  PatternSet patterns;
-  std::vector<std::string> placeholders;  ///< by id
-
-  /// Replaces the leftmost longest matches.
-  std::string apply(std::string_view text) const {
-    std::string result;
-    std::size_t written = 0;
-    std::size_t begin = 0;  // of the best match so far, which ends at `end`
-    std::size_t end = 0;
-    std::uint32_t id = 0;
-    PatternSet::State state = PatternSet::kStart;
-    for (std::size_t i = 0; i < text.size() || end > 0; ++i) {
-      if (i < text.size()) {
-        state = patterns.next(state, text[i]);
-        const auto match = patterns.longest(state);
-        const std::size_t start = i + 1 - match.length;
-        if (match.length > 0 && (end == 0 || start <= begin)) {
-          begin = start;
-          end = i + 1;
-          id = match.id;
-        }
-      }
-      const bool is_last = i + 1 >= text.size();
-      if (end > 0 && (is_last || i + 1 - patterns.depth(state) > begin)) {
-        result += text.substr(written, begin - written);
-        result += placeholders[id];
-        written = end;
-        i = end - 1;  // what was read beyond the match is read again
-        end = 0;
-        state = PatternSet::kStart;
-      }
-    }
-    result += text.substr(written);
-    return result;
-  }
-};
 
 SecretVault::SecretVault(std::string run_id, Redactor& redactor)
     : run_id_(std::move(run_id)), redactor_(redactor) {}
@@ -107,16 +86,23 @@ std::string SecretVault::add(std::string_view name, std::string_view value) {
 }
 
 std::string SecretVault::add_made(std::string_view name, std::string_view value) {
-  std::string free(name);
-  for (int number = 2; values_.contains(free); ++number) {
-    if (made_.contains(free) && this->value(free) == value) {
-      return free;
+  Numbering& numbering = numberings_[std::string(name)];
+  for (;;) {
+    if (const auto known = numbering.made.find(value); known != numbering.made.end()) {
+      return known->second;
     }
-    free = fmt::format("{} ({})", name, number);
+    const std::string next = numbering.taken == 0
+                                 ? std::string(name)
+                                 : fmt::format("{} ({})", name, numbering.taken + 1);
+    if (!values_.contains(next)) {
+      put(next, value);
+      made_.insert(next);
+    }
+    if (made_.contains(next)) {
+      numbering.made.emplace(*this->value(next), next);
+    }
+    ++numbering.taken;
   }
-  put(free, value);
-  made_.insert(free);
-  return free;
 }
 
 std::string SecretVault::put(const std::string& name, std::string_view value) {
@@ -125,8 +111,16 @@ std::string SecretVault::put(const std::string& name, std::string_view value) {
     redactor_.add(name, value);
   }
   std::string placeholder = declare(name);
+  if (const std::optional<std::string> former = this->value(name)) {
+    const auto owners = owners_.find(*former);
+    if (owners != owners_.end() && owners->second.erase(name) > 0 && owners->second.empty()) {
+      owners_.erase(owners);
+    }
+  }
   values_.insert_or_assign(name, std::string(value));
-  concealment_.reset();
+  if (is_masked) {
+    owners_[std::string(value)].insert(name);
+  }
   if (on_added && is_masked) {
     on_added(name, value);
   }
@@ -146,6 +140,7 @@ std::string SecretVault::declare(std::string_view name) {
   std::string text = placeholder(name);
   values_.try_emplace(std::string(name));
   if (names_.insert_or_assign(text, std::string(name)).second) {
+    owners_[text].emplace(name);
     redactor_.add(name, text);  // what is shown has the secret's name, not its placeholder
   }
   return text;
@@ -169,6 +164,47 @@ std::vector<std::pair<std::string, std::string>> SecretVault::known() const {
     }
   }
   return pairs;
+}
+
+std::optional<std::string> SecretVault::name_of(std::string_view value) const {
+  const auto owners = owners_.find(value);
+  if (owners == owners_.end() || is_placeholder(value)) {
+    return std::nullopt;
+  }
+  return *owners->second.begin();
+}
+
+// Each value and placeholder is one of the redactor's forms, so it lies inside one of its places.
+std::vector<SecretVault::Occurrence> SecretVault::occurrences(
+    std::string_view text, const std::vector<Redactor::Place>& places) const {
+  std::vector<Occurrence> found;
+  for (const Redactor::Place& place : places) {
+    for (std::size_t at = place.begin; at < place.end;) {
+      const auto* entry = longest_prefix(owners_, text.substr(at, place.end - at));
+      if (entry == nullptr) {
+        ++at;
+        continue;
+      }
+      found.push_back({at, at + entry->first.size(), &*entry->second.begin()});
+      at = found.back().end;
+    }
+  }
+  return found;
+}
+
+std::set<std::string> SecretVault::names_in(std::string_view text) const {
+  std::set<std::string> names;
+  for (const Occurrence& found : occurrences(text, redactor_.places(text))) {
+    if (!is_placeholder(text.substr(found.begin, found.end - found.begin))) {
+      names.insert(*found.name);
+    }
+  }
+  return names;
+}
+
+bool SecretVault::has_name_starting_with(std::string_view prefix) const {
+  const auto first = values_.lower_bound(prefix);
+  return first != values_.end() && first->first.starts_with(prefix);
 }
 
 bool SecretVault::is_placeholder(std::string_view text) const {
@@ -222,19 +258,18 @@ std::string SecretVault::conceal(std::string_view text) const {
   if (values_.empty()) {
     return std::string(text);
   }
-  if (!concealment_) {
-    concealment_ = std::make_unique<Concealment>();
-    for (const auto& [name, secret] : values_) {
-      const auto id = static_cast<std::uint32_t>(concealment_->placeholders.size());
-      concealment_->placeholders.push_back(placeholder(name));
-      concealment_->patterns.add(concealment_->placeholders.back(), id);
-      if (secret && secret->size() >= kShortestSecret) {
-        concealment_->patterns.add(*secret, id);
-      }
-    }
-    concealment_->patterns.build();
+  const std::vector<Redactor::Place> places = redactor_.places(text);
+  if (places.empty()) {
+    return std::string(text);
   }
-  const std::string concealed = concealment_->apply(text);
+  std::string concealed;
+  std::size_t written = 0;
+  for (const Occurrence& found : occurrences(text, places)) {
+    concealed += text.substr(written, found.begin - written);
+    concealed += placeholder(*found.name);
+    written = found.end;
+  }
+  concealed += text.substr(written);
   return around_references(concealed,
                            [this](std::string_view part) { return conceal_forms(part); });
 }
@@ -295,33 +330,6 @@ std::string SecretVault::fingerprint(std::string_view value) const {
     digest.assign(next.begin(), next.end());
   }
   return to_hex(digest).substr(0, kDigits);
-}
-
-std::map<std::string, std::string> read_secret_file(const std::string& path) {
-  std::map<std::string, std::string> values;
-  std::error_code unreadable;  // read_file() says why
-  // In a folder of another user there is nothing for us: `runbook status` shows that run, too.
-  if (!std::filesystem::exists(path, unreadable) &&
-      (!unreadable || unreadable == std::errc::permission_denied)) {
-    return values;
-  }
-  const Json document = parse_json(read_file(path), path);
-  const auto secrets = document.is_object() ? document.find("secrets") : document.end();
-  if (secrets == document.end() || !secrets->is_object()) {
-    throw Error(Code::store_unreadable, fmt::format("{} is not a file of secrets", path));
-  }
-  for (const auto& [name, value] : secrets->items()) {
-    values[name] = from_base64(value.is_string() ? value.get<std::string>() : "");
-  }
-  return values;
-}
-
-void write_secret_file(const std::string& path, const std::map<std::string, std::string>& values) {
-  Json secrets = Json::object();
-  for (const auto& [name, value] : values) {
-    secrets[name] = to_base64(value);  // a value may be any bytes, JSON text may not
-  }
-  write_file_atomically(path, Json{{"v", 1}, {"secrets", secrets}}.dump() + "\n");
 }
 
 }  // namespace runbook

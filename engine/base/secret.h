@@ -50,6 +50,14 @@ class SecretVault {
   /// Returns the name and value of each secret that is masked: one with a value of at least
   /// kShortestSecret bytes.
   std::vector<std::pair<std::string, std::string>> known() const;
+  /// Returns the first name of a masked secret with exactly this value; nullopt if there is none.
+  std::optional<std::string> name_of(std::string_view value) const;
+  /// Returns the names of the secrets whose values conceal() would replace in the text.
+  std::set<std::string> names_in(std::string_view text) const;
+  /// Returns whether the text contains a secret, in any form that is masked.
+  bool is_masked_in(std::string_view text) const { return !redactor_.places(text).empty(); }
+  /// Returns whether the name of any secret has this prefix.
+  bool has_name_starting_with(std::string_view prefix) const;
   /// Returns whether the whole text is the placeholder of a secret of this run.
   bool is_placeholder(std::string_view text) const;
   /// Returns whether the run has no secret.
@@ -88,7 +96,19 @@ class SecretVault {
   std::string fingerprint(std::string_view value) const;
 
  private:
-  struct Concealment;
+  /// A value or a placeholder in a text.
+  struct Occurrence {
+    std::size_t begin, end;
+    const std::string* name;
+  };
+  /// The names "NAME", "NAME (2)" … that add_made() has found to be taken.
+  struct Numbering {
+    int taken = 0;
+    std::map<std::string, std::string, std::less<>> made;  ///< value → name
+  };
+  /// Returns the leftmost longest values and placeholders. REQUIRES: `places` are the redactor's.
+  std::vector<Occurrence> occurrences(std::string_view text,
+                                      const std::vector<Redactor::Place>& places) const;
   std::string put(const std::string& name, std::string_view value);
   std::string conceal_forms(std::string_view text) const;
 
@@ -97,7 +117,10 @@ class SecretVault {
   std::map<std::string, std::optional<std::string>, std::less<>> values_;  ///< by name
   std::set<std::string, std::less<>> made_;                                ///< names of add_made()
   std::map<std::string, std::string, std::less<>> names_;                  ///< placeholder → name
-  mutable std::unique_ptr<Concealment> concealment_;  ///< made of values_ when first needed
+  std::map<std::string, Numbering, std::less<>> numberings_;               ///< by first name
+  /// Masked value or placeholder → names. Placeholders are in it so that a secret whose value is
+  /// part of one ("secret") does not break it.
+  std::map<std::string, std::set<std::string>, std::less<>> owners_;
 };
 
 /// Returns the value as the journal may hold it: without the value of any secret. A string that is
@@ -112,7 +135,7 @@ std::string redact_around_references(const Redactor& redactor, std::string_view 
 /// is none. The file is private and lies outside of the journal. Throws Error(json_invalid |
 /// store_unreadable | encoding_invalid) if it is damaged, and fails as read_file() does.
 std::map<std::string, std::string> read_secret_file(const std::string& path);
-/// Writes that file anew. Fails as write_file_atomically() does.
+/// Replaces that file, and removes its log (secret_file.h). Fails as write_file_atomically() does.
 void write_secret_file(const std::string& path, const std::map<std::string, std::string>& values);
 
 }  // namespace runbook

@@ -6,8 +6,10 @@
 
 #include "engine/base/error.h"
 #include "engine/base/hash.h"
+#include "engine/base/hcl_text.h"
 #include "engine/base/json.h"
 #include "engine/base/utf8.h"
+#include "engine/base/yaml_writer.h"
 
 namespace runbook {
 
@@ -91,8 +93,52 @@ void add_json(std::set<std::string>& forms, std::string_view value) {
   }
 }
 
+/// As runbook writes variables for terraform and nomad. Their JSON diagnostics quote the line.
+void add_hcl(std::set<std::string>& forms, std::string_view value) {
+  const std::string hcl = hcl_from_json(json_escaped(value, false));
+  if (hcl != value) {
+    forms.insert(hcl);
+    add_json(forms, hcl);
+  }
+}
+
+void add_yaml(std::set<std::string>& forms, std::string_view value) {
+  if (!is_utf8(value)) {
+    return;
+  }
+  const std::string line = dump_yaml(Json(value));
+  if (line.starts_with('"')) {
+    forms.insert(line.substr(1, line.rfind('"') - 1));
+  }
+}
+
+/// Unit files double % and, in command lines, $. Compose files double $.
+void add_unit_file(std::set<std::string>& forms, std::string_view value) {
+  for (const std::string& text : {std::string(value), with_backslash_before(value, "\"\\")}) {
+    const std::string percent = replace_each(text, '%', "%%");
+    forms.insert({percent, replace_each(percent, '$', "$$"), replace_each(text, '$', "$$")});
+  }
+}
+
+/// As handles.shell_line quotes for any shell: a backslash is written outside the quotes, too.
+std::string quoted_for_any_shell(std::string_view value) {
+  std::string text;
+  for (const char c : value) {
+    if (c == '\'' || c == '\\') {
+      text += {'\'', '\\', c, '\''};
+    } else {
+      text += c;
+    }
+  }
+  return text;
+}
+
 void add_shell(std::set<std::string>& forms, std::string_view value) {
-  forms.insert(replace_each(value, '\'', R"('\'')"));
+  // Twice: a quoted command is quoted again for ssh or sudo.
+  for (const std::string& once :
+       {replace_each(value, '\'', R"('\'')"), quoted_for_any_shell(value)}) {
+    forms.insert({once, replace_each(once, '\'', R"('\'')"), quoted_for_any_shell(once)});
+  }
   forms.insert(replace_each(value, '\'', R"('"'"')"));
   forms.insert(replace_each(value, '\'', R"(\')"));  // $'…'
   forms.insert(replace_each(value, '\'', "''"));     // YAML, SQL
@@ -166,6 +212,9 @@ void add_textual(std::set<std::string>& forms, std::string_view value) {
   add_percent(forms, value);
   add_json(forms, value);
   add_shell(forms, value);
+  add_hcl(forms, value);
+  add_yaml(forms, value);
+  add_unit_file(forms, value);
 }
 
 }  // namespace
@@ -191,6 +240,9 @@ std::set<std::string> loose_secret_forms(std::string_view value) {
   std::erase_if(whole, [](char c) { return kBetweenBytes.find(c) != kNone; });
   if (whole.size() >= kLong) {
     forms.insert(whole);
+    std::string hcl = hcl_from_json(json_escaped(value, false));  // terraform wraps its messages
+    std::erase_if(hcl, [](char c) { return kBetweenBytes.find(c) != kNone; });
+    forms.insert(hcl);
     const std::string_view digits = without_0x(whole);
     if (digits.size() >= kLong && std::ranges::all_of(digits, is_hex_digit)) {
       forms.insert({in_case(std::string(digits), true), in_case(std::string(digits), false)});

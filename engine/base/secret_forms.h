@@ -13,8 +13,8 @@ constexpr std::size_t kShortestSecret = 6;
 void refuse_short_secret(std::string_view name, std::string_view value);
 
 /// Returns all forms of a value: as it is, its lines, base64 (at three offsets, of both alphabets,
-/// wrapped), percent encodings, escapes of JSON and shells, and hex. REQUIRES: at least
-/// kShortestSecret bytes.
+/// wrapped), percent encodings, escapes of JSON, YAML, HCL, unit files and shells, and hex.
+/// REQUIRES: at least kShortestSecret bytes.
 std::set<std::string> secret_forms(std::string_view value);
 
 /// What tools put between the bytes of a key that they print.

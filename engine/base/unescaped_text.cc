@@ -1,7 +1,9 @@
 #include "engine/base/unescaped_text.h"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
+#include <cstdint>
 #include <optional>
 #include <utility>
 
@@ -132,14 +134,56 @@ Escape read_escape(std::string_view text) {
                                 : Escape{};
 }
 
+/// Finds the characters that can begin an escape. Each of the three is searched for separately,
+/// which is much faster than find_first_of().
+class EscapeStarts {
+ public:
+  explicit EscapeStarts(std::string_view text) : text_(text) {
+    for (std::size_t i = 0; i < kStarts.size(); ++i) {
+      next_[i] = text.find(kStarts[i]);
+    }
+  }
+  /// Returns the first at or after `from`, or the size of the text. `from` must not decrease.
+  std::size_t next(std::size_t from) {
+    std::size_t first = text_.size();
+    for (std::size_t i = 0; i < kStarts.size(); ++i) {
+      if (next_[i] < from) {
+        next_[i] = text_.find(kStarts[i], from);
+      }
+      first = std::min(first, next_[i]);
+    }
+    return first;
+  }
+
+ private:
+  static constexpr std::string_view kStarts = "%\\&";
+  std::string_view text_;
+  std::array<std::size_t, kStarts.size()> next_{};
+};
+
+/// Returns the last replacement that begins at or before `at`; null if there is none.
+const UnescapedText::Replacement* replacement_before(const UnescapedText& text, std::size_t at) {
+  const auto after =
+      std::ranges::upper_bound(text.replacements, at, {}, &UnescapedText::Replacement::begin);
+  return after == text.replacements.begin() ? nullptr : &*(after - 1);
+}
+
 }  // namespace
 
-std::size_t UnescapedText::end_of(std::size_t at) const {
-  const std::uint32_t from = origins[at - 1];
-  while (at + 1 < origins.size() && origins[at] == from) {
-    ++at;  // one escape may stand for several bytes
+std::size_t UnescapedText::origin(std::size_t at) const {
+  const Replacement* last = replacement_before(*this, at);
+  if (last == nullptr) {
+    return at;
   }
-  return origins[at];
+  return at < last->end ? last->origin : last->origin_end + (at - last->end);
+}
+
+std::size_t UnescapedText::end_of(std::size_t at) const {
+  const Replacement* last = replacement_before(*this, at - 1);
+  if (last == nullptr) {
+    return at;
+  }
+  return last->origin_end + (std::max(at, last->end) - last->end);
 }
 
 bool may_have_escapes(std::string_view text) {
@@ -150,24 +194,26 @@ bool may_have_escapes(std::string_view text) {
 UnescapedText unescape(std::string_view text, bool is_end) {
   UnescapedText result;
   result.text.reserve(text.size());
-  result.origins.reserve(text.size() + 1);
-  std::size_t at = 0;
+  EscapeStarts starts(text);
+  std::size_t copied = 0;
+  std::size_t at = starts.next(0);
   while (at < text.size()) {
     const Escape escape = read_escape(text.substr(at));
     if (escape.length == kCutOff && !is_end) {
       break;
     }
-    const auto origin = static_cast<std::uint32_t>(at);
     if (escape.length == 0 || escape.length == kCutOff) {
-      result.text += text[at++];
-      result.origins.push_back(origin);
-    } else {
-      result.text += escape.meaning;
-      result.origins.insert(result.origins.end(), escape.meaning.size(), origin);
-      at += escape.length;
+      at = starts.next(at + 1);
+      continue;
     }
+    result.text += text.substr(copied, at - copied);
+    const std::size_t begin = result.text.size();
+    result.text += escape.meaning;
+    copied = at + escape.length;
+    result.replacements.push_back({begin, result.text.size(), at, copied});
+    at = starts.next(copied);
   }
-  result.origins.push_back(static_cast<std::uint32_t>(at));
+  result.text += text.substr(copied, at - copied);
   return result;
 }
 

@@ -2,7 +2,6 @@
 // A text as its reader means it: percent-encoding, the escapes of JSON and of programming
 // languages, and HTML entities are what they stand for.
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,10 +10,15 @@ namespace runbook {
 
 struct UnescapedText {
   std::string text;
-  /// Where each byte of `text` comes from, and at the end where that ends: before an escape that is
-  /// not complete yet.
-  std::vector<std::uint32_t> origins;
+  /// An escape: where its meaning is in `text`, and where it is in the original.
+  struct Replacement {
+    std::size_t begin, end, origin, origin_end;
+  };
+  std::vector<Replacement> replacements;  ///< in order; all else is copied
 
+  /// Returns where the byte at `at` comes from. For the size of `text`: where the original ends, or
+  /// where its last escape begins if that is not complete yet.
+  std::size_t origin(std::size_t at) const;
   /// Returns where the escape or character ends that the byte before `at` comes from.
   std::size_t end_of(std::size_t at) const;
 };

@@ -160,6 +160,19 @@ TEST_CASE("What is shown names a secret where its placeholder stands", "[secret]
   CHECK(vault.conceal("Basic hunter22") == "Basic " + key);
 }
 
+TEST_CASE("The name of a field suggests a secret by its words", "[secret]") {
+  for (const char* name : {"pin", "db_pass", "accessKey", "PASSWORD", "PIN2"}) {
+    INFO(name);
+    CHECK(field_suggests_secret_number(name));
+  }
+  for (const char* name : {"", "host", "mapping", "passenger", "author", "keyspace"}) {
+    INFO(name);
+    CHECK_FALSE(field_suggests_secret(name));
+  }
+  CHECK(field_suggests_secret("token_ttl"));
+  CHECK_FALSE(field_suggests_secret_number("token_ttl"));
+}
+
 TEST_CASE("Secrets are known by what they are called", "[secret]") {
   for (const char* name : {"DEPLOYER_KEY", "key", "apiToken", "node-password", "apicredentials",
                            "PRIVATE_PEM", "seed_mnemonic", "api_key_2"}) {
