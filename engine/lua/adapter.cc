@@ -17,6 +17,7 @@
 #include "engine/lua/passing.h"
 #include "engine/lua/primitive.h"
 #include "engine/lua/registry.h"
+#include "engine/lua/secret_numbers.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
 #include "engine/lua/watchdog.h"
@@ -73,7 +74,7 @@ struct Adapter::Impl {
         host(host_in),
         modules(std::move(modules_in)),
         primitives(modules),
-        secrets(session, std::move(secret_file)),
+        secrets(session, scheduler.state().sources(), std::move(secret_file)),
         effects(scheduler, session, host, primitives, secrets) {}
 
   static int call(lua_State* L);
@@ -186,7 +187,9 @@ Json Adapter::Impl::compute(Scope& scope, const Function& function, const Json& 
     return compute_with(options);
   }
   if (!function.reveals) {
-    return compute_around_secrets(session.vault, options, compute_with);
+    return compute_around_numbers(session.vault, function, options, [&](const Json& given) {
+      return compute_around_secrets(session.vault, given, compute_with);
+    });
   }
   Json result = compute_with(session.vault.reveal(options));
   return function.result_public ? result : secrets.derive(std::move(result));

@@ -12,6 +12,8 @@
 #include "engine/io/passing_clock.h"
 #include "engine/lua/kept_secrets.h"
 #include "engine/lua/outside.h"
+#include "engine/lua/probed_options.h"
+#include "engine/lua/secret_numbers.h"
 #include "engine/lua/unusable.h"
 #include "engine/lua/values.h"
 
@@ -34,7 +36,8 @@ bool is_probed_in_lua(const std::vector<Json>& intents) {
 }
 
 /// As a test is told it: stored form, with secrets masked.
-Json masked(const SecretVault& vault, const Json& value) {
+Json masked(const SecretVault& vault, Json value) {
+  quote_secret_numbers(vault, value);
   Redactor::Stream stream = vault.masked_stream();
   const std::string text = stream.write(value.dump(-1, ' ', false, Json::error_handler_t::replace));
   return parse_json(text + stream.finish(), "a value without secrets");
@@ -100,32 +103,6 @@ std::vector<Json> failed_intents(Session& session, const std::string& path,
   return all;
 }
 
-/// False if a secret in it has no value in this session.
-bool is_known(const SecretVault& vault, const Json& value) {
-  try {
-    vault.reveal(value);
-    return true;
-  } catch (const Error& error) {
-    if (error.code != Code::secret_missing) {
-      throw;
-    }
-    return false;
-  }
-}
-
-// A secret that was declared inside the step is not known again yet, and what was done can mostly
-// be told without it: then the option is absent.
-Json probed_options(const SecretVault& vault, const Function& function, const Json& recorded) {
-  Json options = vault.from_references(recorded);
-  for (const Option& option : function.options) {
-    const auto found = options.find(std::string(option.name));
-    if (option.type == Type::secret && found != options.end() && !is_known(vault, *found)) {
-      options.erase(found);
-    }
-  }
-  return unescape_keys(vault.reveal(options));
-}
-
 void refuse_taken(const std::string& name, Primitives& primitives) {
   const Primitive* other = primitives.find(name);
   if (other != nullptr && !other->function->in_lua) {
@@ -145,6 +122,7 @@ struct EffectCalls::Asked {
   bool has_failed = false;         ///< within this attempt
   CallAnswers* answers = nullptr;  ///< of a test that is told of it
   ToldCall told{};
+  Json with_numbers{};  ///< options with secret numbers, which `options` has as strings
 };
 
 EffectCalls::EffectCalls(Scheduler& scheduler, Session& session, Host& host, Primitives& primitives,
@@ -173,8 +151,14 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   const SecretVault& vault = session_.vault;
   spec.primitive = name.empty() ? primitive.name : name;
   spec.arguments = recordable(vault, function.takes_tagged ? options : escape_keys(options));
+  if (options.contains("keep")) {  // adding these to a recipe must not repeat a finished call
+    spec.arguments.erase("plain");
+    spec.arguments.erase("unencrypted");
+  }
+  Json with_numbers = options_with_numbers(vault, function, options);
   const auto asked = std::make_shared<Asked>(
       Asked{.scope = scope, .primitive = primitive, .options = vault.reveal(std::move(options))});
+  asked->with_numbers = std::move(with_numbers);
   asked->is_named = !name.empty();
   tell_test(*asked, spec.effect, caller.is_real);
   if (asked->is_named && known.contains("identity")) {
@@ -294,7 +278,9 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
     intent = unescape_keys(std::move(intent));
   }
   const Function& function = *asked->primitive.function;
-  LiveCall call(session_, &asked->scope, host_, asked->options, std::move(cancel),
+  Json options = asked->options;
+  options.update(asked->with_numbers);
+  LiveCall call(session_, &asked->scope, host_, std::move(options), std::move(cancel),
                 std::move(intents), std::move(amend));
   call.set_net_check(net_check(asked->primitive));
   call.set_leases(leases_);
@@ -312,6 +298,9 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
       Task<Json> work = function.run(call);
       result = co_await with_log(call, std::move(work));
       result = without_placeholders(session_.vault, std::move(result));
+      if (!call.keeps()) {
+        quote_secret_numbers(session_.vault, result);
+      }
       made.ends(session_.vault, function.tagged ? result : escape_keys(result));
     }
   } catch (const Unusable& unusable) {
@@ -321,6 +310,9 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
     secrets_.keep_and_log(call, result);
   } catch (const Error& error) {  // the secret may stand anywhere in it: nothing is recorded
     co_return unusable_record({error, Json::object()});
+  }
+  if (!call.keeps()) {
+    report_replaced_fields(session_, asked->scope.path, result, asked->options);
   }
   if (function.tagged) {
     co_return result;

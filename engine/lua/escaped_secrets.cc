@@ -36,10 +36,8 @@ std::string placeholder_of(const SecretVault& vault, const std::string& secret,
   if (vault.reveal(secret) == found) {
     return secret;
   }
-  for (const auto& [name, value] : vault.known()) {
-    if (value == found) {
-      return vault.placeholder(name);
-    }
+  if (const std::optional<std::string> name = vault.name_of(found)) {
+    return vault.placeholder(*name);
   }
   return vault.keep_found(vault.to_references(secret).front().get<std::string>(), found);
 }

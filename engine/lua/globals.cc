@@ -6,6 +6,7 @@
 #include "engine/base/secret.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/loader.h"
+#include "engine/lua/plain_fields.h"
 #include "engine/lua/question_globals.h"
 #include "engine/lua/run_globals.h"
 #include "engine/lua/state.h"
@@ -23,6 +24,12 @@ std::vector<HostFunction> all_functions() {
     all.insert(all.end(), some.begin(), some.end());
   }
   return all;
+}
+
+Task<Json> call_body(Globals& globals, Ref function, Scope& scope, Scheduler::Push arguments) {
+  Json result = co_await globals.call_function(std::move(function), scope, std::move(arguments));
+  report_replaced_fields(globals.session, scope.path, result);
+  co_return result;
 }
 
 }  // namespace
@@ -90,7 +97,7 @@ Task<Json> Globals::call_function(Ref function, Scope& scope, Scheduler::Push ar
 
 Body Globals::body(Ref function, Scheduler::Push arguments) {
   return [this, function = std::move(function), arguments = std::move(arguments)](Scope& scope) {
-    return call_function(function, scope, arguments);
+    return call_body(*this, function, scope, arguments);
   };
 }
 

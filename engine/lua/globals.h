@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engine/lua/scheduler.h"
+#include "engine/lua/secret_sources.h"
 #include "engine/lua/situation.h"
 #include "engine/step/session.h"
 
@@ -92,6 +93,7 @@ struct Globals {
 
   std::map<std::string, Situation> failed_items;  ///< of this session, by path
   std::map<std::string, std::size_t> notes;       ///< how often each note was met
+  SecretSources secret_sources;
 
  private:
   static int call(lua_State* L);

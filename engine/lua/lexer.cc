@@ -85,6 +85,23 @@ class Lexer {
     return rest.substr(1, rest.find(rest.front(), 1) - 1);
   }
 
+  /// The string literals from here to the end, each followed by a NUL character.
+  std::string literals() {
+    std::string all;
+    while (at_ < source_.size()) {
+      const char c = source_[at_];
+      const std::size_t begin = at_;
+      if (c == '"' || c == '\'') {
+        all += quoted_text() + '\0';
+      } else if (c == '[' && skip_long()) {
+        all.append(source_.substr(begin, at_ - begin)).push_back('\0');
+      } else {
+        skip(c);
+      }
+    }
+    return all;
+  }
+
  private:
   /// REQUIRES: a quote stands here.
   std::string quoted_text() {
@@ -173,6 +190,10 @@ std::vector<NamePlace> find_names(std::string_view source) {
     }
   }
   return places;
+}
+
+std::string find_literals(std::string_view source) {
+  return Lexer(source).literals();
 }
 
 bool names_null(std::string_view source) {

@@ -31,6 +31,9 @@ std::vector<RequiredModule> find_required(std::string_view source);
 /// compiles.
 bool names_null(std::string_view source);
 
+/// Returns the string literals, each followed by a NUL character. REQUIRES: the source compiles.
+std::string find_literals(std::string_view source);
+
 /// Where a step, group, each … is given its name.
 struct NamePlace {
   std::vector<std::string> texts;  ///< those in the first argument, in order; may be none

@@ -144,7 +144,14 @@ void Loader::push_recipe(lua_State* L) {
   state_.compile(L, *source, "@" + recipe_);
   report(recipe_, *source);  // what does not compile is no source of the run
   std::set<std::string> seen;
-  state_.hide_null_fields(host_.hides_null_fields && !compares_null(*source, seen));
+  std::vector<std::string> libraries;
+  collect_required(*source, seen, libraries);
+  // The whole run has one rule for null, so the libraries count, too.
+  const bool compares_null = names_null(*source) || std::ranges::any_of(libraries, names_null);
+  state_.hide_null_fields(host_.hides_null_fields && !compares_null);
+  for (std::string& library : libraries) {
+    state_.sources().add_required(std::move(library));
+  }
 }
 
 Ref Loader::load_recipe() {
@@ -155,18 +162,17 @@ Ref Loader::load_recipe() {
   return recipe;
 }
 
-// Also what it requires: the whole run has one rule.
-bool Loader::compares_null(const std::string& source, std::set<std::string>& seen) const {
-  if (names_null(source)) {
-    return true;
+void Loader::collect_required(const std::string& source, std::set<std::string>& seen,
+                              std::vector<std::string>& sources) const {
+  for (const RequiredModule& required : find_required(source)) {
+    if (!seen.insert(required.name).second || !is_module_name(required.name)) {
+      continue;
+    }
+    if (std::optional<Library> library = find_library(required.name)) {
+      collect_required(library->source, seen, sources);
+      sources.push_back(std::move(library->source));
+    }
   }
-  return std::ranges::any_of(find_required(source), [&](const RequiredModule& required) {
-    const std::optional<Library> library =
-        seen.insert(required.name).second && is_module_name(required.name)
-            ? find_library(required.name)
-            : std::nullopt;
-    return library && compares_null(library->source, seen);
-  });
 }
 
 std::optional<Loader::Library> Loader::find_library(std::string_view name) const {

@@ -64,7 +64,9 @@ class Loader {
     std::string path, source;
   };
   std::optional<Library> find_library(std::string_view name) const;
-  bool compares_null(const std::string& source, std::set<std::string>& seen) const;
+  /// Appends the sources of the libraries that `source` requires, directly or through others.
+  void collect_required(const std::string& source, std::set<std::string>& seen,
+                        std::vector<std::string>& sources) const;
   int push_module(lua_State* L, const std::string& name);
   const Module* find_builtin(std::string_view name) const;
   int push_functions(lua_State* L, const Module& module);

@@ -1,23 +1,25 @@
 #include "engine/lua/made_secrets.h"
 
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <iterator>
 #include <sstream>
 #include <utility>
 
-#include "engine/base/hash.h"
 #include "engine/base/secret_forms.h"
+#include "engine/base/secret_name.h"
 #include "engine/lua/kept_secrets.h"
 #include "engine/lua/live_call.h"
 #include "engine/lua/secret_fields.h"
+#include "engine/lua/secret_numbers.h"
 
 namespace runbook::lua {
 
-MadeSecrets::MadeSecrets(Session& session, std::string file)
-    : session_(session), file_(std::move(file)) {
-  if (!file_.empty()) {
-    kept_ = read_secret_file(file_);
-  }
+MadeSecrets::MadeSecrets(Session& session, SourceIndex& sources, std::string file)
+    : session_(session), sources_(sources), file_(std::move(file)) {
   SecretVault& vault = session_.vault;
-  for (const auto& [name, value] : kept_) {
+  for (const auto& [name, value] : file_.values()) {
     vault.add_made(name, value);
   }
   vault.keep_found = [this, &vault](const std::string& name, const std::string& found) {
@@ -32,10 +34,8 @@ MadeSecrets::~MadeSecrets() {
 }
 
 void MadeSecrets::keep(const std::string& name, const std::string& value) {
-  kept_[name] = value;
-  if (!file_.empty()) {
-    write_secret_file(file_, kept_);
-  }
+  file_.set(name, value);
+  file_.save();
 }
 
 void MadeSecrets::keep_produced(const Json& options, Json& result) {
@@ -54,7 +54,7 @@ void MadeSecrets::keep_produced(const Json& options, Json& result) {
     return;
   }
   if (wanted->is_array()) {
-    hide_parts(*wanted, result);
+    hide_parts(*wanted, options, result);
     return;
   }
   SecretVault& vault = session_.vault;
@@ -63,11 +63,12 @@ void MadeSecrets::keep_produced(const Json& options, Json& result) {
       vault.declare(secret.name);  // by a step that is finished: its name is not free
     }
     refuse_short_secret(secret.name, secret.value);
-    keep(vault.add_made(secret.name, secret.value), secret.value);
+    file_.set(vault.add_made(secret.name, secret.value), secret.value);
   }
   if (wanted->is_string() && result.is_object() && result.contains("value")) {
-    result["value"] = derive(std::move(result["value"]));  // what was decoded of the secret text
+    classify_fields(scalar_fields(vault, result["value"], ""), options);  // decoded from the secret
   }
+  file_.save();
 }
 
 void MadeSecrets::keep_and_log(LiveCall& call, Json& result) {
@@ -97,15 +98,19 @@ std::string MadeSecrets::placeholder_for(const std::string& name, const std::str
   return vault.keep_found(name, value);
 }
 
-void MadeSecrets::hide_parts(const Json& pointers, Json& result) {
+void MadeSecrets::hide_parts(const Json& pointers, const Json& options, Json& result) {
   const bool has_value = result.is_object() && result.contains("value");
   Json& value = has_value ? result["value"] : result;
+  std::vector<ScalarField> fields;
   for (const Json& pointer : pointers) {
     const std::string text = pointer.get<std::string>();
-    if (const Json* part = part_at(value, text)) {
-      value[Json::json_pointer(text)] = derive(*part);
+    if (part_at(value, text) != nullptr) {
+      std::ranges::move(scalar_fields(session_.vault, value[Json::json_pointer(text)], text),
+                        std::back_inserter(fields));
     }
   }
+  classify_fields(fields, options);
+  file_.save();
   for (const char* undecoded : {"stdout", "body", "base64"}) {
     if (has_value && result.contains(undecoded)) {
       result[undecoded] = "";
@@ -113,24 +118,52 @@ void MadeSecrets::hide_parts(const Json& pointers, Json& result) {
   }
 }
 
+// The secret fields first: a field that repeats or contains one of them is secret, too.
+void MadeSecrets::classify_fields(const std::vector<ScalarField>& fields, const Json& options) {
+  PlainFields rules(session_, sources_, options);
+  std::vector<const ScalarField*> secret;
+  std::vector<const ScalarField*> candidates;
+  for (const ScalarField& field : fields) {
+    (rules.may_be_plain(field) ? candidates : secret).push_back(&field);
+  }
+  for (const ScalarField* field : secret) {
+    hide_field(*field);
+  }
+  for (const ScalarField* field : candidates) {
+    if (!rules.confirm(*field)) {
+      hide_field(*field);
+    }
+  }
+}
+
+void MadeSecrets::hide_field(const ScalarField& field) {
+  SecretVault& vault = session_.vault;
+  Json& value = *field.value;
+  if (value.is_string() && value != field.text) {
+    return;  // two pointers overlap, and it is hidden already
+  }
+  const std::string name =
+      std::string(value.is_number() ? kNumberPrefix : kDerivedPrefix) + field.id;
+  if (!vault.value(name)) {
+    file_.set(vault.add_made(name, field.text), field.text);
+    if (field.text.size() < kShortestSecret && field_suggests_secret(field.name)) {
+      session_.notice(fmt::format(
+          "the secret field \"{}\" has fewer than {} characters, so it cannot be masked if a "
+          "command prints it",
+          field.path, kShortestSecret));
+    }
+  }
+  value = vault.placeholder(name);
+}
+
 Json MadeSecrets::derive(Json result) {
-  if (result.is_string()) {
-    SecretVault& vault = session_.vault;
-    const std::string value = result.get<std::string>();
-    if (value.empty()) {
-      return result;  // it hides nothing
-    }
-    const std::string name = "derived-" + to_hex(sha256(vault.fingerprint(value))).substr(0, 12);
-    if (!vault.value(name)) {
-      keep(vault.add_made(name, value), value);
-    }
-    return vault.placeholder(name);
-  }
-  if (result.is_structured()) {  // a number is a range, too, of itself
-    for (Json& part : result) {
-      part = derive(std::move(part));
+  for (ScalarField& field : scalar_fields(session_.vault, result, "")) {
+    if (field.value->is_string()) {
+      field.name.clear();
+      hide_field(field);
     }
   }
+  file_.save();
   return result;
 }
 

@@ -3,9 +3,11 @@
 // other secrets, what is found in a text. The run's secret file has their values, so that a resume
 // has them, too.
 
-#include <map>
 #include <string>
+#include <vector>
 
+#include "engine/base/secret_file.h"
+#include "engine/lua/plain_fields.h"
 #include "engine/step/session.h"
 
 namespace runbook::lua {
@@ -15,9 +17,9 @@ class LiveCall;
 class MadeSecrets {
  public:
   /// Gives the session's vault the secrets that are in `file`, and its `keep_found`. An empty
-  /// `file`: they are kept in memory only. The session must outlive it. Fails as read_secret_file()
-  /// does.
-  MadeSecrets(Session& session, std::string file);
+  /// `file`: they are kept in memory only. Session and sources must outlive it. Fails as
+  /// read_secret_file() does.
+  MadeSecrets(Session& session, SourceIndex& sources, std::string file);
   ~MadeSecrets();
   MadeSecrets(const MadeSecrets&) = delete;
   MadeSecrets& operator=(const MadeSecrets&) = delete;
@@ -28,9 +30,10 @@ class MadeSecrets {
   /// Makes secrets of what the option `keep` of a call, if it has one, names in the call's result:
   /// by names, as kept_secrets() says, or by a list of JSON pointers. The texts that a list finds
   /// become placeholders in `result`, and the output they were decoded from is emptied. If `keep`
-  /// is one name, texts that were decoded from the output become placeholders. All else the caller
-  /// has to conceal. Throws Error(secret_missing | secret_too_short), and as keep(). REQUIRES: the
-  /// call's end is not recorded yet, since the values must be known before.
+  /// is one name, texts that were decoded from the output become placeholders. Plain fields
+  /// (plain_fields.h) stay as they are. The caller conceals everything else. Throws
+  /// Error(secret_missing | secret_too_short), and as keep(). REQUIRES: the call's end is not
+  /// recorded yet, since the values must be known before.
   void keep_produced(const Json& options, Json& result);
   /// Calls keep_produced(). If `keep` has only field rules (secret_fields.h), then logs the output,
   /// which was held back until its secrets were known.
@@ -43,13 +46,15 @@ class MadeSecrets {
  private:
   /// Keeps a value that a field rule has found (secret_fields.h), and returns its placeholder.
   std::string placeholder_for(const std::string& name, const std::string& value);
-  /// Makes secrets of all texts in these parts of the result's value, and drops what it was decoded
-  /// from.
-  void hide_parts(const Json& pointers, Json& result);
+  /// Hides the secret fields in these parts of the result's value, and drops the undecoded output.
+  void hide_parts(const Json& pointers, const Json& options, Json& result);
+  void classify_fields(const std::vector<ScalarField>& fields, const Json& options);
+  /// Replaces the field by a placeholder. The caller saves the file.
+  void hide_field(const ScalarField& field);
 
   Session& session_;
-  const std::string file_;
-  std::map<std::string, std::string> kept_;
+  SourceIndex& sources_;
+  SecretFile file_;
 };
 
 }  // namespace runbook::lua

@@ -12,16 +12,22 @@
 namespace runbook::lua {
 namespace {
 
-/// May this argument be the table of named options, or is it itself a value given by position?
-bool takes_tables(const Function& function, std::size_t position) {
+/// Returns the option that takes the argument at this position; null if there is none.
+const Option* option_at(const Function& function, std::size_t position) {
   std::size_t seen = 0;
   for (const Option& option : function.options) {
     if (option.positional && seen++ == position) {
-      return option.type == Type::data || option.type == Type::table || option.type == Type::list ||
-             option.type == Type::strings;
+      return &option;
     }
   }
-  return false;
+  return nullptr;
+}
+
+/// May this argument be the table of named options, or is it itself a value given by position?
+bool takes_tables(const Function& function, std::size_t position) {
+  const Option* option = option_at(function, position);
+  return option != nullptr && (option->type == Type::data || option->type == Type::table ||
+                               option->type == Type::list || option->type == Type::strings);
 }
 
 /// A lone table cannot be the first of several arguments that must all be there: it holds them.
@@ -38,15 +44,35 @@ const Option* rest_option(const Function& function) {
   return found == function.options.end() ? nullptr : &*found;
 }
 
-/// { "git", "push", cwd = "x" } → the list part and the named part, each as JSON.
-void split_table(lua_State* L, int index, const std::string& what, Form form, Json& list,
-                 Json& named) {
+const Option* option_named(const Function& function, std::string_view name) {
+  const auto found = std::ranges::find(function.options, name, &Option::name);
+  return found == function.options.end() ? nullptr : &*found;
+}
+
+/// Returns the value at `index`, given for `option`, which may be null. Strings must be UTF-8,
+/// except for an option of Type::bytes whose call is never written to the journal.
+Json read_value(lua_State* L, int index, const std::string& what, const Function& function,
+                const Option* option) {
+  const bool may_be_recorded = function.effect == Effect::once || function.effect_of != nullptr;
+  if (option != nullptr && option->type == Type::bytes && !may_be_recorded &&
+      lua_type(L, index) == LUA_TSTRING) {
+    return text_at(L, index);
+  }
+  return to_json(L, index, what, function.takes_tagged ? Form::stored : Form::plain);
+}
+
+/// { "git", "push", cwd = "x" } → the list part and the named part, each as JSON. `before`: the
+/// number of arguments before the table.
+void split_table(lua_State* L, int index, const std::string& what, const Function& function,
+                 std::size_t before, Json& list, Json& named) {
   list = Json::array();
   named = Json::object();
   const int count = static_cast<int>(lua_objlen(L, index));
+  const bool has_rest = rest_option(function) != nullptr;
   for (int position = 1; position <= count; ++position) {
     lua_rawgeti(L, index, position);
-    list.push_back(to_json(L, -1, what, form));
+    const Option* option = has_rest ? nullptr : option_at(function, before + list.size());
+    list.push_back(read_value(L, -1, what, function, option));
     lua_pop(L, 1);
   }
   lua_pushnil(L);
@@ -54,7 +80,7 @@ void split_table(lua_State* L, int index, const std::string& what, Form form, Js
     if (lua_type(L, -2) == LUA_TSTRING) {
       const std::string key = lua_tostring(L, -2);
       if (!lua_isfunction(L, -1)) {
-        named[key] = to_json(L, -1, what + "." + key, form);
+        named[key] = read_value(L, -1, what + "." + key, function, option_named(function, key));
       } else {
         refuse(Code::option_invalid,
                fmt::format("{}: option \"{}\" cannot be a function", what, key));
@@ -78,19 +104,19 @@ Json read_arguments(lua_State* L, const std::string& name, const Function& funct
                     const std::filesystem::path& root) {
   Json positional = Json::array();
   Json table = Json::object();
-  const Form form = function.takes_tagged ? Form::stored : Form::plain;
   const int count = lua_gettop(L);
   for (int index = 1; index <= count; ++index) {
     const bool options_table = index == count && lua_istable(L, index) &&
                                (!takes_tables(function, static_cast<std::size_t>(index - 1)) ||
                                 holds_arguments(function, count));
     if (!options_table) {
-      positional.push_back(to_json(L, index, name, form));
+      positional.push_back(
+          read_value(L, index, name, function, option_at(function, positional.size())));
       continue;
     }
     fill(L, index);
     Json list;
-    split_table(L, index, name, form, list, table);
+    split_table(L, index, name, function, positional.size(), list, table);
     if (list.empty()) {
       continue;
     }

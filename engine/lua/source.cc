@@ -54,7 +54,26 @@ bool is_open(const NamePlace& place) {
 void SourceIndex::add(const std::string& chunk_name, std::string_view source) {
   if (chunk_name.starts_with('@')) {
     sources_.insert_or_assign(chunk_name.substr(1), Source{.text = std::string(source)});
+    literals_.reset();
   }
+}
+
+void SourceIndex::add_required(std::string source) {
+  required_.push_back(std::move(source));
+  literals_.reset();
+}
+
+const std::string& SourceIndex::literals() {
+  if (!literals_) {
+    literals_.emplace();
+    for (const auto& [name, source] : sources_) {
+      *literals_ += find_literals(source.text);
+    }
+    for (const std::string& source : required_) {
+      *literals_ += find_literals(source);
+    }
+  }
+  return *literals_;
 }
 
 std::string SourceIndex::full_name(const std::string& short_name) const {

@@ -27,6 +27,10 @@ class SourceIndex {
   /// Adds a source under the name of its chunk, "@recipes/x.lua", or replaces it. Does nothing if
   /// the name has no @: our own Lua.
   void add(const std::string& chunk_name, std::string_view source);
+  /// Adds a library that the recipe requires, loaded or not, for literals() alone.
+  void add_required(std::string source);
+  /// Returns the string literals of all sources, each followed by a NUL character.
+  const std::string& literals();
   /// Returns the whole name of a file that Lua has shortened in a message, "...end/of/name.lua";
   /// any other name as it is.
   std::string full_name(const std::string& short_name) const;
@@ -49,6 +53,8 @@ class SourceIndex {
 
   std::map<std::string, Source, std::less<>> sources_;
   FunctionSource nowhere_;
+  std::vector<std::string> required_;
+  std::optional<std::string> literals_;  ///< computed when first needed
 };
 
 }  // namespace runbook::lua

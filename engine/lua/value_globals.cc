@@ -8,8 +8,10 @@
 
 #include "engine/base/file.h"
 #include "engine/base/id.h"
+#include "engine/base/secret_forms.h"
 #include "engine/base/secret_name.h"
 #include "engine/base/text_file.h"
+#include "engine/base/valid_text.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
 #include "engine/step/recorded_values.h"
@@ -118,73 +120,124 @@ std::string source_option(const Json& options, const char* name) {
   return source.get<std::string>();
 }
 
+/// What secret() has found.
+struct ReadSecret {
+  std::string source;                ///< "env NAME" or "file PATH"; empty if none is given
+  std::optional<std::string> value;  ///< nullopt if the variable is unset, or there is no source
+  std::string as_first_read;         ///< by runbook 0.1.0, whose runs keep it
+};
+
+ReadSecret read_secret(const Globals& globals, const std::string& variable,
+                       const std::string& file) {
+  ReadSecret read;
+  if (!variable.empty()) {
+    read.source = "env " + variable;
+    if (const char* text = std::getenv(variable.c_str())) {
+      read.as_first_read = text;
+      read.value = without_line_end(text);
+    }
+  } else if (!file.empty()) {
+    const std::filesystem::path path = globals.hooks.root / file;
+    read.source =
+        "file " +
+        valid_text(path.lexically_normal().lexically_proximate(globals.hooks.root).string());
+    read.as_first_read = read_file(path, std::size_t{1} << 20);
+    read.value = value_in_file(read.as_first_read);
+    read.as_first_read.erase(read.as_first_read.find_last_not_of("\r\n") + 1);
+  }
+  return read;
+}
+
+/// Returns the value that the run has under this name: of a parameter, a declaration or a `keep`.
+std::optional<std::string> known_secret(const SecretVault& vault, const std::string& name) {
+  const std::optional<std::string> declared = vault.declared(name);
+  return declared ? declared : vault.value(name);
+}
+
+/// Adds the secret to the vault and records its fingerprint. Returns its placeholder, or nullopt if
+/// the value has changed since the run used it. `declaration` is null if it has no source.
+std::optional<std::string> accept_secret(Globals& globals, const std::string& name,
+                                         const ReadSecret& read,
+                                         const SecretSources::Declaration* declaration) {
+  Session& session = globals.session;
+  const auto& recorded = session.state().values;
+  const auto first = recorded.find(value_key("", "secret", "=" + name));
+  const bool is_recorded = first != recorded.end();
+  std::string value = *read.value;
+  if (is_recorded && !read.as_first_read.empty() && read.as_first_read != value &&
+      first->second == session.vault.fingerprint(read.as_first_read)) {
+    value = read.as_first_read;
+  }
+  const bool is_parameter = session.state().created.secrets.contains(name);
+  if (is_parameter && session.vault.declared(name).value_or(value) != value) {
+    refuse(Code::option_invalid,
+           fmt::format("the recipe declares the secret \"{}\" twice, with different values: it "
+                       "is a parameter too",
+                       name),
+           "give one of them another name");
+  }
+  const std::string placeholder = session.vault.add(name, value);
+  const std::string print = session.vault.fingerprint(value);
+  const bool is_same = is_recorded && first->second == print;
+  if (is_recorded && !is_same && !globals.hooks.may_change(name)) {
+    return std::nullopt;
+  }
+  if (declaration != nullptr) {
+    globals.secret_sources.assign(session, *declaration, name);
+  }
+  if (!is_same && !session.settings.replay_only) {
+    session.journal.append(
+        event::ValueRecorded{.function = "secret", .key = "=" + name, .value = print});
+  }
+  return placeholder;
+}
+
 // secret(name, { env = | file = }): the placeholder. Its fingerprint is recorded; another value on
 // resume is refused.
 int global_secret(Globals& globals, lua_State* L) {
-  const std::optional<std::string> name = optional_text(L, 1, "secret: the name");
-  if (!name) {
+  const std::optional<std::string> given = optional_text(L, 1, "secret: the name");
+  if (!given) {
     refuse(Code::option_missing, "secret needs a name");
   }
+  Session& session = globals.session;
   const Json options = to_json(L, 2, "secret");
-  std::optional<std::string> value = globals.session.vault.declared(*name);
-  if (!value) {
-    value = globals.session.vault.value(*name);  // of a call that kept it by this name
-  }
   const std::string variable = source_option(options, "env");
-  const std::string file = source_option(options, "file");
-  std::string as_first_read;  // by runbook 0.1.0, whose runs keep it
-  if (!variable.empty()) {
-    if (const char* text = std::getenv(variable.c_str())) {
-      as_first_read = text;
-      value = without_line_end(text);
-    }
-  } else if (!file.empty()) {
-    as_first_read = read_file(globals.hooks.root / file, std::size_t{1} << 20);
-    value = value_in_file(as_first_read);
-    as_first_read.erase(as_first_read.find_last_not_of("\r\n") + 1);
+  ReadSecret read = read_secret(globals, variable, source_option(options, "file"));
+  const std::string latest = globals.secret_sources.latest(*given);
+  std::string name = latest.empty() ? *given : latest;
+  std::optional<SecretSources::Declaration> declaration;
+  if (read.value && !session.state().created.secrets.contains(*given)) {
+    refuse_short_secret(*given, *read.value);
+    declaration = {.name = *given,
+                   .source = read.source,
+                   .step = globals.scheduler.scope().attempt->path,
+                   .fingerprint = session.vault.fingerprint(*read.value)};
+    name = globals.secret_sources.vault_name(session, *declaration);
+  } else if (!read.value && (read.source.empty() || latest.empty())) {
+    read.value =
+        known_secret(session.vault, name);  // an unset variable never gets another source's
   }
-  if (!value) {
+  if (!read.value) {
     Error missing(Code::secret_missing,
-                  fmt::format("the secret \"{}\" has no value{}", *name,
+                  fmt::format("the secret \"{}\" has no value{}", *given,
                               variable.empty() ? "" : fmt::format(": {} is not set", variable)));
     missing.effect = EffectDone::none;
-    if (globals.session.settings.replay_only) {
+    if (session.settings.replay_only) {
       return globals.stop(L, std::move(missing));
     }
     throw missing;
   }
-  const auto& recorded = globals.session.state().values;
-  const auto first = recorded.find(value_key("", "secret", "=" + *name));
-  if (first != recorded.end() && !as_first_read.empty() && as_first_read != *value &&
-      first->second == globals.session.vault.fingerprint(as_first_read)) {
-    value = as_first_read;
-  }
-  const bool is_parameter = globals.session.state().created.secrets.contains(*name);
-  if (is_parameter && globals.session.vault.declared(*name).value_or(*value) != *value) {
-    refuse(Code::option_invalid,
-           fmt::format("the recipe declares the secret \"{}\" twice, with different values: it "
-                       "is a parameter too",
-                       *name),
-           "give one of them another name");
-  }
-  const std::string placeholder = globals.session.vault.add(*name, *value);
-  const std::string print = globals.session.vault.fingerprint(*value);
-  Scope& top = globals.session.root;
-  const Json known =
-      recorded_value(globals.session, top, "secret", *name, [&] { return Json(print); });
-  if (known != print && !globals.hooks.may_change(*name)) {
+  const std::optional<std::string> placeholder =
+      accept_secret(globals, name, read, declaration ? &*declaration : nullptr);
+  if (!placeholder) {
     return globals.stop(
         L,
         Error(Code::secret_changed,
-              fmt::format("{} now has another value than when the run was started", *name),
-              "give it the former value, or say that it was rotated", Json{{"secrets", {*name}}}));
-  }
-  if (known != print && !globals.session.settings.replay_only) {
-    globals.session.journal.append(
-        event::ValueRecorded{.function = "secret", .key = "=" + *name, .value = print});
+              fmt::format("{} now has another value than when the run was started", name),
+              "give it the former value, or say that it was rotated", Json{{"secrets", {name}}}));
   }
   return globals.scheduler.at_once(L, [&](lua_State* state) {
-    push(state, placeholder);
+    push(state, *placeholder);
     return 1;
   });
 }

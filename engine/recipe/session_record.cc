@@ -141,7 +141,9 @@ void allow_changes(Header& header, const RunState& state, const RunOptions& opti
   }
   const Json secrets = recorded_by(state, "secret");
   for (const auto& entry : secrets.items()) {
-    known.push_back(entry.key().substr(1));  // "=NAME"
+    if (entry.key().starts_with('=')) {  // "=NAME" has the fingerprint
+      known.push_back(entry.key().substr(1));
+    }
   }
   for (const std::string& name : options.may_change) {
     if (std::ranges::find(known, name) == known.end()) {

@@ -3,6 +3,7 @@
 #include "modules/declaration.h"
 #include "modules/http/exchange.h"
 #include "modules/modules.h"
+#include "modules/plain_option.h"
 
 namespace runbook {
 
@@ -86,7 +87,8 @@ std::vector<Option> common_options() {
       {"http2", Type::boolean, Required::no, "true: HTTP/2 if the server offers it"},
       {"keep", Type::data, Required::no,
        "name of a secret that holds all of the body, or { name = \"/json/pointer into value\" }; "
-       "or { \"/pointer\" }: each text there is a secret, and the body is left out"}};
+       "or { \"/pointer\" }: each text there is a secret, and the body is left out"},
+      kPlainOption};
 }
 
 std::vector<Option> body_options() {

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "engine/base/hash.h"
 #include "engine/base/id.h"
 #include "engine/base/unusable.h"
 #include "engine/base/utf8.h"
@@ -215,13 +216,17 @@ void check_kept(const Ended& ended) {
 Json decoded(const Ended& ended) {
   const ProcessResult& result = ended.result;
   const std::string format = ended.call.text_or("decode", "");
-  if (format.empty() || result.exit != 0) {
+  const bool is_bytes = ended.call.flag("bytes");
+  if ((format.empty() && !is_bytes) || result.exit != 0) {
     return nullptr;
   }
   if (result.truncated) {
     throw failure(Code::process_failed,
                   fmt::format("{} printed more than can be decoded at once", ended.name()), ended,
                   "let it print less, or write it to a file");
+  }
+  if (is_bytes) {
+    return to_base64(result.out);
   }
   std::string text = result.out;
   if (format == "lines") {
@@ -256,7 +261,10 @@ ProcessSpec spec_of(Call& call) {
   if (call.keeps() || call.flag("quiet")) {
     spec.origin.log.clear();
   }
-  if (!call.has("decode")) {
+  if (call.has("decode") && call.flag("bytes")) {
+    refuse(Code::option_invalid, "give one of \"decode\" and \"bytes\"");
+  }
+  if (!call.has("decode") && !call.flag("bytes")) {
     spec.capture = kTextKept;
   }
   tool::Command variables;

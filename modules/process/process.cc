@@ -7,6 +7,7 @@
 #include "engine/base/hash.h"
 #include "modules/declaration.h"
 #include "modules/modules.h"
+#include "modules/plain_option.h"
 #include "modules/process/command.h"
 
 namespace runbook {
@@ -193,6 +194,12 @@ const Option kKeep{
     .help =
         "name of a secret that holds all of stdout, or { name = \"/json/pointer into value\" }; or "
         "{ \"/pointer\" }: each text there is a secret, and stdout is left out"};
+const Option kUnencrypted{
+    "unencrypted", Type::strings, Required::no,
+    "with keep, for modules: JSON pointers of fields that their source stores "
+    "in the clear; they are plain unless their name suggests a secret"};
+const Option kBytes{"bytes", Type::boolean, Required::no,
+                    "true: value is all of stdout as base64, so that it may be any bytes"};
 const Option kInteractive{"interactive", Type::boolean, Required::no,
                           "it gets the terminal itself; nothing is captured or logged"};
 const Option kQuiet{"quiet", Type::boolean, Required::no,
@@ -267,6 +274,9 @@ Module process_module() {
                        kAsOption,
                        kIntentOption,
                        kKeep,
+                       kPlainOption,
+                       kUnencrypted,
+                       kBytes,
                        kQuiet,
                        kStartMarker,
                        kInteractive,
@@ -286,9 +296,26 @@ Module process_module() {
            .options = {positional({"script", Type::string, Required::yes,
                                    "the text; bash reads it from a descriptor of its own, so it "
                                    "may hold secrets, and stdin is free"}),
-                       kCwd, kEnv, kStdin, kJson, kTimeout, kGrace, kCheckOption, kDecodeOption,
-                       kReadsOption, kIdempotentOption, kCreates, kAsOption, kIntentOption, kKeep,
-                       kQuiet, kStartMarker, kInteractive},
+                       kCwd,
+                       kEnv,
+                       kStdin,
+                       kJson,
+                       kTimeout,
+                       kGrace,
+                       kCheckOption,
+                       kDecodeOption,
+                       kReadsOption,
+                       kIdempotentOption,
+                       kCreates,
+                       kAsOption,
+                       kIntentOption,
+                       kKeep,
+                       kPlainOption,
+                       kUnencrypted,
+                       kBytes,
+                       kQuiet,
+                       kStartMarker,
+                       kInteractive},
            .returns = output(),
            .errors = errors(),
            .run = sh,

@@ -526,7 +526,7 @@ G.recipe_file = recipe_file
 --- @return number
 G.now = host.now
 
---- Recorded: random() in [0, 1), random(n) in 1…n, random(low, high).
+--- Recorded: random() in [0, 1), random(n) in 1…n, random(low, high). Not for secrets: use crypto.random with keep.
 --- ```lua
 --- local port = random(20000, 30000)
 --- ```
@@ -536,6 +536,7 @@ G.now = host.now
 G.random = host.random
 
 --- Recorded; inside a step the same for all its attempts: an idempotency key.
+--- Not for secrets: use crypto.random with keep.
 --- ```lua
 --- local http = require 'http'
 --- step('order', function()
@@ -556,7 +557,7 @@ G.uuid = host.uuid
 --- @return any
 G.env = host.env
 
---- A reference to a secret: its value is in no journal, log or error.
+--- A reference to a secret: its value is in no journal, log or error. Each source of a name is a secret of its own.
 --- Errors: RB1320 · RB1321 · RB1322
 --- ```lua
 --- local http = require 'http'

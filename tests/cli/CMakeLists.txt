@@ -16,3 +16,8 @@ runbook_test(test_outliving
   SOURCES test_outliving.cc test_terraform.cc program.cc ../io_http/http_server.cc
   LINK runbook_io dependency_boost)
 add_dependencies(test_outliving runbook)
+
+runbook_test(test_secret_values
+  SOURCES test_secret_sources.cc test_plain_fields.cc program.cc
+  LINK runbook_io dependency_boost)
+add_dependencies(test_secret_values runbook)

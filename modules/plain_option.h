@@ -1,0 +1,14 @@
+#pragma once
+// The option that accompanies `keep` where a whole table can be kept. The adapter reads it
+// (engine/lua/plain_fields.h); the primitive only declares it.
+
+#include "engine/lua/module.h"
+
+namespace runbook {
+
+inline const Option kPlainOption{
+    .name = "plain",
+    .type = Type::strings,
+    .help = R"(with keep: fields of a kept table that are not secret, as { "host", "db.port" })"};
+
+}  // namespace runbook
