@@ -133,7 +133,7 @@ std::vector<Function> encodings() {
            .summary = "Bytes as hex digits in lower case.",
            .options = {kData},
            .returns = {"string", "without 0x; a secret if data holds one"},
-           .errors = {Code::value_not_data},
+           .errors = {Code::option_invalid},
            .reveals = true,
            .compute = hex_encode},
           {.name = "hex_decode",
@@ -146,23 +146,25 @@ std::vector<Function> encodings() {
 }
 
 Function random_function() {
-  return {.name = "random",
-          .effect = Effect::read,
-          .summary =
-              "Random bytes from the operating system, recorded as the step's other looks at the "
-              "world.",
-          .options = {with_fallback(positional({"bytes", Type::integer, Required::no,
-                                                "how many, up to 1024"}),
-                                    32),
-                      with_fallback({"encoding",
-                                     Type::string,
-                                     Required::no,
-                                     "of the result",
-                                     {"hex", "base64", "base64url"}},
-                                    "hex")},
-          .returns = {"string", "in that encoding"},
-          .errors = {Code::option_invalid},
-          .run = random};
+  return {
+      .name = "random",
+      .effect = Effect::read,
+      .summary =
+          "Random bytes from the operating system. For a password or a key, set keep: otherwise "
+          "a step that returns the value stores it in the journal in plain text.",
+      .options = {with_fallback(
+                      positional({"bytes", Type::integer, Required::no, "how many, up to 1024"}),
+                      32),
+                  with_fallback({"encoding",
+                                 Type::string,
+                                 Required::no,
+                                 "of the result",
+                                 {"hex", "base64", "base64url"}},
+                                "hex"),
+                  {"keep", Type::string, Required::no, "makes the result a secret with this name"}},
+      .returns = {"string", "in that encoding; with keep a secret"},
+      .errors = {Code::option_invalid, Code::secret_too_short},
+      .run = random};
 }
 
 }  // namespace

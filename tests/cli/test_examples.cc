@@ -287,3 +287,10 @@ TEST_CASE("the quickstart killed while it funds is resumed, and nobody is funded
     CHECK(balance == "0x8ac7230489e80000");
   }
 }
+
+TEST_CASE("example 26 rotates a password and does not show it", "[examples]") {
+  const Folder folder;
+  const Ran ran = run_example(folder, "26_rotate_password.lua");
+  CHECK(ran.out == "password: [secret new password]\n");
+  CHECK(folder.read("app.password").size() == 48);
+}

@@ -1,0 +1,26 @@
+-- Rotates a password. With `keep`, the random value is a secret: it is in no journal or log.
+--
+--   runbook run examples/26_rotate_password.lua
+
+local crypto, fs, process = require 'crypto', require 'fs', require 'process'
+
+-- A step of its own: every later attempt and every resume gets the same password.
+local password = step('generate', function()
+  return crypto.random { 24, keep = 'new password' }
+end)
+
+-- Store it before it takes effect, so that it cannot be lost. With Vault, use server:put here.
+step('store', function()
+  fs.write('app.password', password, { mode = '0600' })
+end)
+
+-- A real command reads it in the same way, from its environment or its input.
+step('set', function()
+  process.sh { 'printf %s "$PASSWORD" | sha256sum > app.hash', env = { PASSWORD = password }, idempotent = true }
+end)
+
+step('verify', function()
+  process.sh { 'sha256sum < app.password | cmp - app.hash', reads = true }
+end)
+
+output { password = password }
