@@ -46,7 +46,8 @@ the state folder; \fB\-\-state\fR wins over it. Projects may share one: each run
 if set, nothing is asked
 .TP
 .B GITHUB_ACTIONS
-if set, a session is shown as GitHub's runner wants it, and nothing that a step prints is a command to the runner
+if set, a session is shown as GitHub's runner wants it, and nothing that a step prints is a command to the runner.
+runbook masks secrets in its own output; later steps of the workflow mask them only if \fB\-\-add\-mask\fR is given
 .TP
 .B GITHUB_STEP_SUMMARY
 the file to which such a session appends how it ended

@@ -68,6 +68,10 @@ std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> o
       {"-o,--output", "FORMAT", "auto, tree, plain, github, json (one event a line) or quiet",
        optional, "auto tree plain github json quiet"},
       {"--color", "WHEN", "auto (on a screen), always or never", optional, "auto always never"},
+      {"--add-mask", "",
+       "GitHub Actions: print each secret in an ::add-mask:: line on stderr, so that later steps "
+       "of the job mask it too; do not redirect stderr",
+       optional},
       {"--no-input", "", "never ask: fail and say which flag answers", optional},
       {"--approve", "STEP", "approve this gate when it is reached", many},
       {"--answer", "STEP.FIELD=VALUE", "answer this field of an ask or manual step", many},
@@ -90,9 +94,9 @@ std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> o
 }
 
 std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> own) {
-  static constexpr std::array<std::string_view, 9> kOfUse{
+  static constexpr std::array<std::string_view, 10> kOfUse{
       "-p,--param", "-P,--params-file", "--may-change", "--state", "-o,--output",
-      "--color",    "--no-input",       "--timeout",    "--paths"};
+      "--color",    "--no-input",       "--timeout",    "--paths", "--add-mask"};
   std::vector<CommandParameter> parameters = session_parameters({});
   parameters.push_back(kMayChangeParameter);
   std::ranges::copy_if(parameters, std::back_inserter(own), [](const CommandParameter& parameter) {
@@ -147,7 +151,7 @@ RunReport report_session(Context& context, const Project& project, Store& store,
                                               ? TextStream::Reader::program
                                               : TextStream::Reader::person);
   context.err.redact_with(view->redactor);
-  if (format == OutputFormat::github && in_github()) {
+  if (context.arguments.has("add-mask")) {
     view->redactor->tell(
         [&context](std::string_view value) { context.err.write_unmasked(github_mask(value)); });
   }

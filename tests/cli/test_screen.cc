@@ -193,7 +193,7 @@ TEST_CASE("What is typed as a secret is shown nowhere, and other answers as they
   CHECK_THAT(terminal.shown(), ContainsSubstring("user: anna"));
 }
 
-TEST_CASE("GitHub's runner is told first which values to mask, and nobody else is", "[screen]") {
+TEST_CASE("GitHub's runner is told which values to mask only on request", "[screen]") {
   const Folder folder;
   folder.write("r.lua",
                "local p = recipe { params = { key = param.secret { env = 'DEPLOYER_KEY' } } }\n"
@@ -206,8 +206,11 @@ TEST_CASE("GitHub's runner is told first which values to mask, and nobody else i
                                      {"GITHUB_STEP_SUMMARY", "summary"},
                                      {"DEPLOYER_KEY", "correct-horse"}});
   CHECK(in_github.exit == 1);
-  CHECK(in_github.err.starts_with("::add-mask::correct-horse\n"));
-  CHECK(in_github.err.rfind("correct-horse") < 20);
+  CHECK_THAT(in_github.err, !ContainsSubstring("correct-horse"));
+  const Ran asked = run_runbook({"run", "r.lua", "--fresh", "--add-mask"}, folder.path(),
+                                {{"GITHUB_ACTIONS", "true"}, {"DEPLOYER_KEY", "correct-horse"}});
+  CHECK(asked.err.starts_with("::add-mask::correct-horse\n"));
+  CHECK(asked.err.rfind("correct-horse") < 20);
   CHECK_THAT(folder.read("summary"), ContainsSubstring("RB0612"));
   CHECK_THAT(folder.read("summary"), !ContainsSubstring("correct-horse"));
   CHECK_THAT(in_github.err, ContainsSubstring("::error file=r.lua,line=4,title=RB0612 use::"));
