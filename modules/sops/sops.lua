@@ -2,7 +2,7 @@
 --- Program: sops --version --disable-version-check (https://github.com/getsops/sops/releases)
 --- @class sops
 local M, handles = ...
-local fs, process = require 'fs', require 'process'
+local crypto, fs, process = require 'crypto', require 'fs', require 'process'
 local joined = handles.joined
 
 -- As handles.explained takes them.
@@ -15,6 +15,8 @@ local MEANINGS = {
   { 'metadata not found', '{file} is not encrypted', 'sops.encrypt writes it anew' },
   { 'already being encrypted', 'what {file} shall have is encrypted already', 'fs.write writes it as it is' },
   { 'expected json object start', 'a list cannot be all of {file}', 'give it a name: { items = … }' },
+  { 'with a top-level object', 'a list cannot be all of {file}', 'give it a name: { items = … }' },
+  { 'cannot unmarshal !!seq', 'a list cannot be all of {file}', 'give it a name: { items = … }' },
   { 'no matching creation rules', 'no rule of .sops.yaml is for {file}', 'add one, or say kms = or age =' },
   { 'no keys provided', 'it is not said who may open {file}', 'kms = "arn:aws:kms:…", age = "age1…", or a .sops.yaml' },
   { 'not defined: -filename-override', 'this sops is too old for .sops.yaml', 'say kms = or age =; or take sops 3.9' },
@@ -28,10 +30,10 @@ local function type_of(file, options)
   return options.type or TYPES[file:match '%.(%w+)$'] or 'binary'
 end
 
--- Variables that add readers to a file without a word.
+-- Environment variables that would silently change who can decrypt a new file.
 local READERS = {
   SOPS_KMS_ARN = false, SOPS_AGE_RECIPIENTS = false, SOPS_PGP_FP = false, SOPS_GCP_KMS_IDS = false,
-  SOPS_AZURE_KEYVAULT_URLS = false, SOPS_VAULT_URIS = false,
+  SOPS_AZURE_KEYVAULT_URLS = false, SOPS_VAULT_URIS = false, SOPS_HUAWEICLOUD_KMS_IDS = false, SOPS_CONFIG = false,
 }
 
 --- @class sops.Options
@@ -54,25 +56,125 @@ local function sops(options, file, call)
   error(problem, 0)
 end
 
+--- @param text string
+--- @param format 'dotenv'|'ini'
+--- @return table values as in sops's JSON output: those of an INI file by section
+local function decode_lines(text, format)
+  local values = {}
+  local section = values
+  if format == 'ini' then
+    section = {}
+    values.DEFAULT = section
+  end
+  for line in text:gmatch '[^\n]+' do
+    local title, name, value = line:match '^%[(.*)%]%s*$', line:match '^([^#;=]-)%s*=%s*(.*)$'
+    if title and format == 'ini' then
+      values[title] = values[title] or {}
+      section = values[title]
+    elseif name then
+      section[name] = value
+    end
+  end
+  return values
+end
+
+--- Reads a file without decrypting it. If that fails, the result is empty: every field then counts as encrypted, and
+--- sops reports the cause.
+--- @param file string
+--- @param format string
+--- @return table values of the first document
+--- @return boolean has_more_documents
+local function stored_values(file, format)
+  local is_read, text = pcall(fs.read, file)
+  if not is_read then
+    return {}, false
+  elseif format == 'dotenv' or format == 'ini' then
+    return decode_lines(text, format), false
+  end
+  -- sops writes its metadata at the end of each document.
+  local first = format == 'yaml' and text:match '^(.-\nsops:.-\n)%-%-%-%s'
+  local is_decoded, values = pcall(require(format == 'yaml' and 'yaml' or 'json').decode, first or text)
+  if not is_decoded or type(values) ~= 'table' then
+    values = {}
+  end
+  return values, type(first) == 'string'
+end
+
+--- Appends the JSON pointers of the strings that sops has left unencrypted.
+--- @param value any
+--- @param pointer string
+--- @param pointers string[]
+--- @return string[] pointers
+local function unencrypted(value, pointer, pointers)
+  if type(value) == 'table' then
+    for key, part in pairs(value) do
+      local token = type(key) == 'number' and key - 1 or key:gsub('[~/]', { ['~'] = '~0', ['/'] = '~1' })
+      unencrypted(part, pointer .. '/' .. token, pointers)
+    end
+  elseif type(value) == 'string' and not value:find('ENC[', 1, true) then
+    pointers[#pointers + 1] = pointer
+  end
+  return pointers
+end
+
+--- Whether sops has encrypted the file as bytes. A JSON file with an unknown ending has other fields.
+--- @param stored table
+--- @return boolean
+local function holds_bytes(stored)
+  for name in pairs(stored) do
+    if name ~= 'data' and name ~= 'sops' then
+      return false
+    end
+  end
+  return type(stored.data) == 'string' and (stored.data == '' or stored.data:find ',type:str]$' ~= nil)
+end
+
 --- @class sops.decrypt.Options: sops.Options
 --- @field key? any one value of the file: "encrypt", or { "acl", "tokens", "master" }
+--- @field plain? string[] fields that are not secret, by name or path: { "host", "database.port" }
+--- @field raw? boolean return the whole decrypted file as one secret, in its own format and with all its documents
 
---- Decrypts a file. Each text in it is a secret of the run; equal ones compare as equal.
+--- Decrypts a file. Its strings are secrets of the run, except for plain fields; equal ones compare as equal.
 --- Effect: read
---- Errors: RB0612 · RB0611 · RB0613
+--- Errors: RB0612 · RB0611 · RB0613 · RB0306 no such key, or several YAML documents
 --- @param file path what sops has encrypted
 --- @param options? sops.decrypt.Options
---- @return any its values, or the one that key names; of type binary the text
+--- @return any its values, or the one that key names; of type binary, or with raw, its bytes
 function M.decrypt(file, options)
-  local value = sops(options, file, joined({ '--decrypt', decode = 'json', keep = { '' } },
-    options.type and { '--input-type', options.type }, { '--output-type', 'json', file })).value
+  if options.raw and (options.key ~= nil or options.plain) then
+    handles.refuse('RB0306', 'sops.decrypt: raw returns the whole file, so it cannot be combined with key or plain',
+      'remove one of them')
+  end
+  local format = type_of(file, options)
+  local stored, has_more_documents = stored_values(file, format)
+  local call = joined({ '--decrypt', keep = { '' } }, options.type and { '--input-type', options.type })
+  if options.raw or (format == 'binary' and options.key == nil and holds_bytes(stored)) then
+    call.bytes = true -- sops's JSON output replaces bytes that are not UTF-8
+    return crypto.base64_decode(sops(options, file, joined(call, { '--output-type', format, file })).value)
+  end
+  local function refuse_documents(problem)
+    handles.refuse('RB0306', ('sops.decrypt: %s has several YAML documents, %s'):format(file, problem),
+      'raw = true returns all of them as one secret, for the stdin of a command; or keep one document per file')
+  end
+  if has_more_documents and options.key == nil then
+    refuse_documents 'and a table can hold only the first'
+  end
+  stored.sops = nil
+  call.decode, call.plain, call.unencrypted = 'json', options.plain, unencrypted(stored, '', {})
+  local value = sops(options, file, joined(call, { '--output-type', 'json', file })).value
   for _, name in ipairs(type(options.key) == 'table' and options.key or { options.key }) do
-    value = type(value) == 'table' and value[name] or nil
-    if value == nil then
+    if type(value) == 'table' and value[name] ~= nil then
+      value = value[name]
+    elseif has_more_documents then
+      refuse_documents(('and the first has no key %s'):format(name))
+    else
       handles.refuse('RB0306', ('sops.decrypt: %s has no key %s'):format(file, name))
     end
   end
-  return type_of(file, options) == 'binary' and value.data or value
+  if format == 'binary' and type(value) == 'table' and value.data then
+    return value.data
+  end
+  return value
 end
 
 --- @class sops.encrypt.Options: sops.Options

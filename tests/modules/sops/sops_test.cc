@@ -71,15 +71,17 @@ constexpr const char* kEncrypt =
 }  // namespace
 
 TEST_CASE("What sops refuses is said in plain words, and what helps", "[sops]") {
-  const auto [words, exit, said, hint] =
-      GENERATE(std::tuple("Failed to get the data key required to decrypt the SOPS file.", 128,
-                          "none of the keys that may open", "SOPS_AGE_KEY_FILE"),
-               std::tuple("Error decrypting tree: Error walking tree: Could not decrypt value: "
-                          "Could not decrypt with AES_GCM",
-                          25, "was changed without sops", "git log"),
-               std::tuple("Error: cannot operate on non-existent file \"x\"", 100, "there is no ",
-                          "root of the project"),
-               std::tuple("sops metadata not found", 1, "x.json is not encrypted", "sops.encrypt"));
+  const auto [words, exit, said, hint] = GENERATE(
+      std::tuple("Failed to get the data key required to decrypt the SOPS file.", 128,
+                 "none of the keys that may open", "SOPS_AGE_KEY_FILE"),
+      std::tuple("Error decrypting tree: Error walking tree: Could not decrypt value: "
+                 "Could not decrypt with AES_GCM",
+                 25, "was changed without sops", "git log"),
+      std::tuple("Error: cannot operate on non-existent file \"x\"", 100, "there is no ",
+                 "root of the project"),
+      std::tuple("SOPS only supports JSON files with a top-level object (starting with '{')", 2,
+                 "a list cannot be all of", "give it a name"),
+      std::tuple("sops metadata not found", 1, "x.json is not encrypted", "sops.encrypt"));
   const Folder folder;
   FakeTool sops("sops", TEST_FOLDER);
   sops.play("refused", {"--decrypt", "--output-type", "json", (folder.path() / "x.json").string()},
@@ -170,4 +172,93 @@ TEST_CASE("A file is replaced whole or not at all, whenever the run is cut off",
   CHECK_THAT(project.opened("encrypted/web.json"), ContainsSubstring("\"user\": \"ada\""));
   const Ran files = run_program({"ls", "encrypted"}, project.folder.path());
   CHECK(files.out == "web.json\n");
+}
+
+TEST_CASE("A binary file is decrypted and encrypted again byte for byte", "[.sops]") {
+  const Project project;
+  const std::string bytes = std::string("\xff\xfehunter2\xe9") + '\0' + "\n\n";
+  project.folder.write("store.p12", bytes);
+  project.folder.write("values.enc", R"({"debug": false})");
+  const std::string age = project.environment.at("AGE_RECIPIENT");
+  REQUIRE(project.type({"sops", "-e", "-i", "--age", age, "store.p12"}).exit == 0);
+  REQUIRE(project
+              .type({"sops", "-e", "-i", "--age", age, "--input-type", "json", "--output-type",
+                     "json", "values.enc"})
+              .exit == 0);
+  const Ran ran = project.run(R"lua(
+local store = step('read', function() return sops.decrypt 'store.p12' end)
+step('write', function()
+  require('fs').write('out', store)
+  sops.encrypt('again.p12', store, { age = age })
+  assert(sops.decrypt('values.enc').debug == false)
+  assert(sops.decrypt('values.enc', { key = 'debug' }) == false)
+end)
+)lua");
+  INFO(ran.err);
+  CHECK(ran.exit == 0);
+  CHECK(project.folder.read("out") == bytes);
+  CHECK(project.opened("again.p12") == bytes);
+  CHECK(run_program({"grep", "-r", "hunter2", ".runbook"}, project.folder.path()).exit == 1);
+}
+
+TEST_CASE("Later documents of a YAML file are never dropped silently", "[.sops]") {
+  const Project project;
+  const std::string text = "db: first-password\n---\napi: second-password\n";
+  project.folder.write("two.yaml", text);
+  const std::string age = project.environment.at("AGE_RECIPIENT");
+  REQUIRE(project.type({"sops", "-e", "-i", "--age", age, "two.yaml"}).exit == 0);
+  for (const std::string options : {"{}", "{ key = 'api' }"}) {
+    const Ran ran = project.run(step_of("sops.decrypt('two.yaml', " + options + ")"));
+    CHECK(ran.exit != 0);
+    CHECK_THAT(ran.err,
+               ContainsSubstring("several YAML documents") && ContainsSubstring("raw = true"));
+  }
+  CHECK(project
+            .run(R"lua(step('write', function()
+  require('fs').write('out', sops.decrypt('two.yaml', { key = 'db' }) .. sops.decrypt('two.yaml', { raw = true }))
+end))lua")
+            .exit == 0);
+  CHECK(project.folder.read("out") == "first-password" + text);
+}
+
+TEST_CASE("Fields that sops left unencrypted or the recipe lists are plain", "[.sops]") {
+  const auto [file, text, part] = GENERATE(
+      std::tuple("a.yaml",
+                 "l/t: [{a: hidden-one, host: db.internal, kind: Opaque, token: visible}]",
+                 "['l/t'][1]"),
+      std::tuple("a.json",
+                 R"({"a":"hidden-one","host":"db.internal","kind":"Opaque","token":"visible"})",
+                 ""),
+      std::tuple("a.env", "a=hidden-one\nhost=db.internal\nkind=Opaque\ntoken=visible\n", ""),
+      std::tuple("a.ini", "[s]\na=hidden-one\nhost=db.internal\nkind=Opaque\ntoken=visible\n",
+                 ".s"));
+  const Project project;
+  project.folder.write(file, text);
+  REQUIRE(project
+              .type({"sops", "-e", "-i", "--age", project.environment.at("AGE_RECIPIENT"),
+                     "--encrypted-regex", "^(a|host)$", file})
+              .exit == 0);
+  const Ran ran = project.run("output(step('read', function() return sops.decrypt('" +
+                              std::string(file) + "', { plain = { 'host' } })" + part + " end))");
+  INFO(file << ran.err);
+  CHECK_THAT(ran.out, ContainsSubstring("a: [secret ") &&
+                          ContainsSubstring("host: db.internal\nkind: Opaque\ntoken: [secret "));
+}
+
+TEST_CASE("The environment does not change who can decrypt a new file", "[.sops]") {
+  const Project project;
+  project.folder.write(
+      ".sops.yaml", "creation_rules:\n  - age: " + project.environment.at("AGE_RECIPIENT") + "\n");
+  REQUIRE(project.type({"age-keygen", "-o", "other.txt"}).exit == 0);
+  const std::string other = project.type({"age-keygen", "-y", "other.txt"}).out;
+  test::Environment environment = project.environment;
+  environment["SOPS_CONFIG"] =
+      project.folder.write("other.yaml", "creation_rules:\n  - age: " + other).string();
+  environment["SOPS_HUAWEICLOUD_KMS_IDS"] = "not-a-key";
+  CHECK(
+      project.run(step_of("sops.encrypt('web.json', { a = password }) and 1"), environment).exit ==
+      0);
+  CHECK_THAT(project.opened("web.json"), ContainsSubstring("hunter2"));
+  CHECK_THAT(project.run(step_of("sops.encrypt('list.json', { 1, 2 })")).err,
+             ContainsSubstring("a list cannot be all of"));
 }
