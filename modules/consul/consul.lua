@@ -200,6 +200,7 @@ end
 --- @class consul.run.Options: consul.Options
 --- @field query? table added to the path
 --- @field json? any the body
+--- @field plain? string[] fields of the response that are not secret, by name or path: { "Name", "Addr" }
 --- @field public? boolean the answer has no secrets: its texts are recorded as they are, and can be compared
 --- @field reads? boolean it only looks: may be sent again at any time
 --- @field idempotent? boolean to send it again is the same as once
@@ -219,7 +220,11 @@ function M.run(method, path, options)
   local answer = ask(options, method, path, {
     query = options.query, json = options.json, reads = options.reads, idempotent = options.idempotent,
     expect = method == 'GET' and { 200, 404 } or nil, keep = not options.public and { '' } or nil,
+    plain = options.plain,
   })
+  if not answer then
+    return nil -- after `mark call-done` without a result
+  end
   return { status = answer.status, value = whole(options, answer, path).value }
 end
 

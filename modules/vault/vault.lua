@@ -29,22 +29,42 @@ end
 
 local NEEDS = { GET = '"read"', LIST = '"list"', DELETE = '"delete"' }
 
---- Why Vault says no to a token: it has the same answer for one that has expired and one that lacks the right.
-local function refused(options, method, path)
+local MOUNTS = 'sys/internal/ui/mounts'
+
+--- Explains a 403, which Vault returns for an expired token, a missing permission and a missing mount alike.
+--- @param operation? table { method, path } of the request for which the mount of the path was looked up
+local function refused(options, method, path, operation)
   if not options.token then
     return 'it wants a token', 'token = secret("VAULT_TOKEN", { env = "VAULT_TOKEN" })', 'token'
   end
   local own = request(options, 'GET', 'auth/token/lookup-self', { expect = { 200, 403 }, keep = { '/data/id' } })
-  if own.status == 403 then
+  -- Only the policy "default" allows that lookup. Any valid token may list the mounts that it can use.
+  if own.status == 403 and request(options, 'GET', MOUNTS, { expect = { 200, 403 } }).status == 403 then
     return 'the token has expired, or was revoked', 'vault login gives a new one; then runbook resume', 'token'
   end
-  return ('the token of %s lacks the right'):format(own.value.data.display_name),
-    ('one of its policies has to say: path "%s" { capabilities = [%s] }'):format(
-      path, NEEDS[method] or '"create", "update"'), 'right'
+  local token = own.status == 200 and own.value.data or {}
+  local who = token.display_name and 'the token of ' .. token.display_name or 'the token'
+  local function rule(of_path, of_method)
+    return ('path "%s" { capabilities = [%s] }'):format(of_path, NEEDS[of_method] or '"create", "update"')
+  end
+  if not operation then
+    return who .. ' lacks the permission', 'one of its policies needs: ' .. rule(path, method), 'right'
+  end
+  local mount, name = operation.path:match '^([^/]*)/?(.*)'
+  for _, policy in ipairs(token.policies or {}) do
+    if policy == 'root' then
+      return 'no secrets engine is mounted there', 'check the path: vault secrets list shows the mounts', 'right'
+    end
+  end
+  local place = ('%s/%s/%s'):format(mount, operation.method == 'LIST' and 'metadata' or 'data', name)
+  return ('%s lacks the permission, or no secrets engine is mounted there'):format(who),
+    ('check the path with vault secrets list; for KV version 2 at %s/, one of its policies needs: %s'):format(
+      mount, rule(place, operation.method)), 'right'
 end
 
 --- Asks, and says in plain words why there is no answer; the error's detail.reason is "token", "right" or "sealed".
-local function ask(options, method, path, call)
+--- @param operation? table as `refused` takes it
+local function ask(options, method, path, call, operation)
   local wire = method
   if method == 'LIST' then
     wire, call.query = 'GET', handles.over(call.query or {}, { list = true })
@@ -57,9 +77,12 @@ local function ask(options, method, path, call)
   local is_json, said = pcall(json.decode, detail.body or '')
   local why = is_json and type(said) == 'table' and said.errors and table.concat(said.errors, '; ')
   if detail.status == 403 and not path:find '/login' then
-    why, answer.hint, detail.reason = refused(options, method, path)
+    why, answer.hint, detail.reason = refused(options, method, path, operation)
   elseif detail.status == 503 and (why or ''):find 'sealed' then
     why, answer.hint, detail.reason = 'it is sealed', 'vault operator unseal; then runbook resume', 'sealed'
+  end
+  if operation then
+    method, path = operation.method, operation.path
   end
   answer.message = why and ('vault, %s %s: %s'):format(method, path, why) or answer.message
   error(answer, 0)
@@ -70,14 +93,23 @@ local function fail(message, hint, reason, transient)
 end
 
 --- @class vault.Health
---- @field state string "active", "standby" (another server answers in its place), "sealed" or "not initialised"
+--- @field state string "active", "standby", "sealed", "not initialised", "disconnected" or "removed" (from the cluster)
 --- @field leader string address of the active server; "" where nobody knows one, or there is but one server
 --- @field version string
 
 local function health(options)
-  local found = ask(options, 'GET', 'sys/health', { expect = { 200, 429, 472, 473, 501, 503 } }).value
-  return not found.initialized and 'not initialised' or found.sealed and 'sealed' or found.standby and 'standby'
-    or 'active', found
+  local answer = ask(options, 'GET', 'sys/health', { expect = { 200, 429, 472, 473, 474, 501, 503, 530 } })
+  local found = answer.value
+  if answer.status == 530 or found.removed_from_cluster then
+    return 'removed', found
+  elseif not found.initialized then
+    return 'not initialised', found
+  elseif found.sealed then
+    return 'sealed', found
+  elseif answer.status == 474 then -- a standby that cannot reach the active server
+    return 'disconnected', found
+  end
+  return found.standby and 'standby' or 'active', found
 end
 
 --- Asks how the server is. Each state is an answer, not an error; no token is needed.
@@ -87,7 +119,10 @@ end
 --- @return vault.Health
 function M.health(options)
   local state, found = health(options)
-  local leader = found.sealed and {} or ask(options, 'GET', 'sys/leader', {}).value
+  local leader = {}
+  if not found.sealed and state ~= 'removed' then
+    leader = ask(options, 'GET', 'sys/leader', {}).value
+  end
   return { state = state, leader = leader.leader_address or '', version = found.version }
 end
 
@@ -102,7 +137,9 @@ end
 --- @return vault.Connection
 function M.connect(options)
   local state, found = health(options)
-  if found.sealed then
+  if state == 'removed' then
+    fail('vault: this server was removed from its cluster', 'use the address of another server', 'sealed')
+  elseif found.sealed then
     fail('vault: it is ' .. state, ('vault operator %s; then runbook resume'):format(
       found.initialized and 'unseal' or 'init'), 'sealed')
   end
@@ -110,9 +147,9 @@ function M.connect(options)
 end
 
 --- Where the values of a path are, and its metadata; the latter only in version 2 of the engine.
-local function places(options, path)
+local function places(options, path, method)
   path = path:gsub('^/+', '')
-  local found = ask(options, 'GET', 'sys/internal/ui/mounts/' .. path, {}).value.data
+  local found = ask(options, 'GET', MOUNTS .. '/' .. path, {}, { method = method, path = path }).value.data
   if (found.options or {}).version ~= '2' then
     return path
   end
@@ -122,7 +159,9 @@ end
 
 --- What is there: its values, and the version that a write has to name.
 local function read(options, place, metadata)
-  local answer = ask(options, 'GET', place, { expect = { 200, 404 }, keep = { metadata and '/data/data' or '/data' } })
+  local answer = ask(options, 'GET', place, {
+    expect = { 200, 404 }, keep = { metadata and '/data/data' or '/data' }, plain = options.plain,
+  })
   local found = answer.value.data or {}
   if not metadata then
     return answer.status == 200 and found or nil, 0
@@ -131,24 +170,27 @@ local function read(options, place, metadata)
 end
 
 --- @class vault.Secret
---- @field data table its texts are secrets of the run; equal ones compare as equal
+--- @field data table its strings are secrets of the run, except for plain fields; equal ones compare as equal
 --- @field version integer for check; 0 where the engine keeps none
+
+--- @class vault.get.Options: vault.Options
+--- @field plain? string[] fields that are not secret, by name or path: { "host", "database.port" }
 
 --- Reads a secret of a key-value engine; nil if there is none, or it was deleted.
 --- Effect: read
 --- Errors: RB0704 the token has expired, or lacks the right · RB0701 · RB0702 · RB0703
 --- @param path string as `vault kv get` takes it: "secret/web"
---- @param options vault.Options
+--- @param options vault.get.Options
 --- @return vault.Secret?
 function M.get(path, options)
-  local data, version = read(options, places(options, path))
+  local data, version = read(options, places(options, path, 'GET'))
   return data and { data = data, version = version }
 end
 
 --- A text that is the same for the same values, whether they are secrets or not.
 local function print_of(value)
   if type(value) ~= 'table' then
-    return type(value) == 'string' and crypto.sha256(value) or value
+    return crypto.sha256(json.encode { value }) -- as JSON, a secret number equals the plain one
   end
   local prints = {}
   for name, part in pairs(value) do
@@ -157,10 +199,31 @@ local function print_of(value)
   return json.encode(prints)
 end
 
---- @class vault.put.Options: vault.Options
+--- Writes for a token that may not read the secret. Only Vault can check the version then.
+local function put_unread(options, path, place, metadata, data)
+  if not metadata then
+    if options.check then
+      fail(('vault: check needs the permission to read %s: its engine keeps no versions'):format(path),
+        ('remove check, or add to a policy: path "%s" { capabilities = ["read"] }'):format(place), 'right')
+    end
+    ask(options, 'PUT', place, { json = data, idempotent = true })
+    return 0
+  end
+  local answer = ask(options, 'PUT', place, {
+    json = { data = data, options = { cas = options.check } }, idempotent = true, expect = { 200, 400 },
+  })
+  if answer.status == 400 then
+    fail(('vault: %s was not written: %s'):format(path, table.concat(answer.value.errors, '; ')),
+      'the token may not read it, so an interrupted write of this run cannot be told from a foreign one: compare '
+        .. 'with vault kv get ' .. path, 'changed')
+  end
+  return answer.value.data.version
+end
+
+--- @class vault.put.Options: vault.get.Options
 --- @field check? integer the version that get gave, or 0 for "not there yet": refused if somebody has changed it since
 
---- Writes a secret, all of it. One that has these values already stays as it is.
+--- Writes a secret, all of it. One that has these values already stays as it is, if the token may read it.
 --- Effect: idempotent
 --- Errors: RB0704 · RB0701 · RB0702 · RB0703
 --- @param path string as `vault kv put` takes it: "secret/web"
@@ -168,8 +231,14 @@ end
 --- @param options vault.put.Options
 --- @return integer version
 function M.put(path, data, options)
-  local place, metadata = places(options, path)
-  local there, version = read(options, place, metadata)
+  local place, metadata = places(options, path, 'PUT')
+  local is_read, there, version = pcall(read, options, place, metadata)
+  if not is_read then
+    if type(there) ~= 'table' or (there.detail or {}).reason ~= 'right' then
+      error(there, 0)
+    end
+    return put_unread(options, path, place, metadata, data)
+  end
   if there and print_of(there) == print_of(data) then
     return version -- also where a session that was cut off has written it
   elseif options.check == 0 and there then -- an engine that keeps no versions has only this to say
@@ -202,7 +271,7 @@ end
 --- @param path string "secret/web"
 --- @param options vault.Options
 function M.delete(path, options)
-  ask(options, 'DELETE', (places(options, path)), { idempotent = true })
+  ask(options, 'DELETE', (places(options, path, 'DELETE')), { idempotent = true })
 end
 
 --- Lists the names below a path; those that end with "/" have others below them.
@@ -212,7 +281,7 @@ end
 --- @param options vault.Options
 --- @return string[]
 function M.list(path, options)
-  local place, metadata = places(options, path)
+  local place, metadata = places(options, path, 'LIST')
   local answer = ask(options, 'LIST', metadata or place, { expect = { 200, 404 } })
   return answer.status == 200 and answer.value.data.keys or {}
 end
@@ -282,7 +351,7 @@ local SECRETS = {
   '/recovery_keys_base64', '/otp', '/encoded_token', '/encoded_root_token',
 }
 
---- @class vault.run.Options: vault.Options
+--- @class vault.run.Options: vault.get.Options
 --- @field query? table added to the path
 --- @field json? any the body
 --- @field public? boolean the answer has no secrets: its texts are recorded as they are, and can be compared
@@ -304,9 +373,9 @@ function M.run(method, path, options)
   local looks = method == 'GET' or method == 'LIST'
   local answer = ask(options, method, path, {
     query = options.query, json = options.json, reads = options.reads, idempotent = options.idempotent,
-    expect = looks and { 200, 204, 404 } or nil, keep = not options.public and SECRETS or nil,
+    expect = looks and { 200, 204, 404 } or nil, keep = not options.public and SECRETS or nil, plain = options.plain,
   })
-  return { status = answer.status, value = answer.value }
+  return answer and { status = answer.status, value = answer.value } -- nil after `mark call-done` without a result
 end
 
 --- @class vault.ServerOptions: vault.Access

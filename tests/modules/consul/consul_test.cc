@@ -132,6 +132,15 @@ output {
             .out.empty());
 }
 
+TEST_CASE("The fields of a response are secrets, unless they are listed as plain", "[consul]") {
+  const Project project;
+  const std::string call = "cluster:run('GET', '/v1/acl/token/self', { plain = { 'Name' } })";
+  const Ran ran = project.run("output(step('it', function() return " + call + ".value end))");
+  INFO(ran.err);
+  CHECK_THAT(ran.out, ContainsSubstring(R"("Name":"global-management")") &&
+                          ContainsSubstring("SecretID: [secret"));
+}
+
 TEST_CASE("A key that is as wanted is not written, and others' changes are not lost", "[consul]") {
   const Project project;
   CHECK(project.run(step_of(kPut)).exit == 0);

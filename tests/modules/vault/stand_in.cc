@@ -16,6 +16,15 @@ Reply data(const Json& value) {
   return answered(200, {{"request_id", "ee1f"}, {"data", value}, {"auth", nullptr}});
 }
 
+bool is_allowed(const std::string& token, const std::string& method, const std::string& path) {
+  if (token == "writer-token" && (path.starts_with("sys/internal/ui/mounts/secret/") ||
+                                  (method == "PUT" && path.starts_with("secret/data/")))) {
+    return true;
+  }
+  const bool is_valid = token == "weak-token" || token == "writer-token";
+  return token == "root-token" || (is_valid && path == "sys/internal/ui/mounts");
+}
+
 }  // namespace
 
 Reply VaultStandIn::answer_token(const std::string& token) const {
@@ -80,9 +89,14 @@ Reply VaultStandIn::answer(const SeenRequest& request) {
     return is_known ? answered(200, {{"auth", {{"client_token", "root-token"}}}})
                     : refused(400, "invalid username or password");
   }
-  if (path == "auth/token/lookup-self" || token != "root-token") {
-    return path == "auth/token/lookup-self" ? answer_token(token)
-                                            : refused(403, "permission denied");
+  if (path == "auth/token/lookup-self") {
+    return answer_token(token);
+  }
+  if (!is_allowed(token, request.method, path)) {
+    return refused(403, "permission denied");
+  }
+  if (path == "sys/internal/ui/mounts") {
+    return data({{"auth", Json::object()}, {"secret", Json::object()}});
   }
   if (path == "sys/seal") {
     is_sealed_ = true;
@@ -96,6 +110,9 @@ Reply VaultStandIn::answer(const SeenRequest& request) {
   }
   if (path == "sys/internal/ui/mounts/old/web") {  // an engine of version 1
     return data({{"path", "old/"}, {"type", "kv"}, {"options", nullptr}});
+  }
+  if (path.starts_with("sys/internal/ui/mounts/")) {  // even for root
+    return refused(403, "preflight capability check returned 403");
   }
   if (path == "old/web") {
     return data({{"a", "b"}});

@@ -14,7 +14,7 @@ namespace runbook::test {
 class VaultStandIn {
  public:
   /// With the token "root-token" everything is allowed, with "weak-token" only to look the token
-  /// up.
+  /// up. "writer-token" lacks the default policy, and may only write below secret/.
   Reply answer(const SeenRequest& request);
 
  private:

@@ -37,6 +37,12 @@ class Project {
       weak = ask("POST", "auth/token/create", {{"policies", Json::array({"default"})}})
                  .at("auth")
                  .at("client_token");
+      ask("PUT", "sys/policies/acl/writer",
+          {{"policy", R"(path "secret/data/*" { capabilities = ["create", "update"] })"}});
+      writer = ask("POST", "auth/token/create",
+                   {{"policies", Json::array({"writer"})}, {"no_default_policy", true}})
+                   .at("auth")
+                   .at("client_token");
     }
     environment = {{"VAULT_ADDR", server_.address()},
                    {"VAULT_TOKEN", root},
@@ -68,7 +74,7 @@ class Project {
   }
 
   const Folder folder;
-  std::string root = "root-token", weak = "weak-token";
+  std::string root = "root-token", weak = "weak-token", writer = "writer-token";
   Environment environment;
 
  private:
@@ -182,14 +188,65 @@ TEST_CASE("A token that has expired is told apart from one that lacks the right"
   const Ran ran = project.run(step_of("server:get 'secret/web'"), environment);
   INFO(ran.err);
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, is_known ? ContainsSubstring("the token of token lacks the right") &&
-                                     ContainsSubstring("capabilities = [\"read\"]")
+  CHECK_THAT(ran.err, is_known ? ContainsSubstring("the token of token lacks the permission") &&
+                                     ContainsSubstring(
+                                         R"(path "secret/data/web" { capabilities = ["read"] })")
                                : ContainsSubstring("the token has expired, or was revoked") &&
                                      ContainsSubstring("vault login"));
   CHECK(project
             .run(step_of("select(2, pcall(server.get, server, 'secret/web')).detail.reason"),
                  environment)
             .out == (is_known ? "it: right\n" : "it: token\n"));
+}
+
+TEST_CASE("A token that may only write is not reported as expired, and can put", "[vault]") {
+  const Project project;
+  Environment environment = project.environment;
+  environment["VAULT_TOKEN"] = project.writer;
+  CHECK_THAT(project.run(step_of("server:get 'secret/web'"), environment).err,
+             ContainsSubstring("the token lacks the permission"));
+  CHECK(project.run(step_of(kPut), environment).out == "it: 1\n");
+  const std::string checked = step_of("server:put('secret/web', { a = 'b' }, { check = 1 })");
+  CHECK(project.run(checked, environment).out == "it: 2\n");
+  CHECK_THAT(project.run(checked, environment).err, ContainsSubstring("was not written"));
+  CHECK(project.secret().at("metadata").at("version") == 2);
+}
+
+TEST_CASE("A mistyped mount is not reported as a missing permission", "[vault]") {
+  const Project project;
+  CHECK_THAT(project.run(step_of("server:get 'secrte/web'")).err,
+             ContainsSubstring("GET secrte/web: no secrets engine is mounted there") &&
+                 !ContainsSubstring("capabilities"));
+}
+
+TEST_CASE("A secret number is not recorded, and is written back as a number", "[vault]") {
+  const Project project;
+  const Json data{{"pin", 8181818181}, {"port", 80}, {"host", "db.internal"}};
+  project.ask("PUT", "secret/data/web", {{"data", data}, {"options", Json::object()}});
+  const Ran ran = project.run(R"lua(
+local login = step('read', function() return server:get('secret/web', { plain = { 'host' } }).data end)
+output { host = login.host, same = step('same', function() return server:put('secret/web', login) end) }
+step('copy', function() server:put('secret/copy', login) end)
+)lua");
+  INFO(ran.err);
+  CHECK(ran.out == "host: db.internal\nsame: 1\n");
+  CHECK(project.ask("GET", "secret/data/copy").at("data").at("data") == data);
+  CHECK(run_program({"grep", "-r", "8181818181", "."}, project.folder.path()).exit == 1);
+}
+
+TEST_CASE("A disconnected or removed server has a state, too", "[vault]") {
+  const int status = GENERATE(474, 530);
+  const WaylaidServer server([status](const SeenRequest& request) {
+    const Json health{{"initialized", true}, {"sealed", status == 530}, {"standby", true}};
+    const bool is_health = request.target == "/v1/sys/health";
+    return reply(is_health ? status : 200, is_health ? health.dump() : "{}",
+                 {{"Content-Type", "application/json"}});
+  });
+  const Folder folder;
+  folder.write("r.lua",
+               step_of("require('vault').health({ address = '" + server.address() + "' }).state"));
+  CHECK(run_runbook({"run", "r.lua"}, folder.path()).out ==
+        (status == 474 ? "it: disconnected\n" : "it: removed\n"));
 }
 
 TEST_CASE("A Vault that is sealed is waited for, and says so", "[vault]") {
