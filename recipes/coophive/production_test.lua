@@ -369,3 +369,15 @@ test('the web application and the faucet get keys and passwords of their own', f
   local again = test.run('production.lua', { after = run, params = first.params, calls = calls })
   assert(table.concat(again.log, '\n'):find('the faucet cannot give 1 ether: send 0.1 ether to 0x', 1, true))
 end)
+
+test('spaces, percent signs and backslashes in paths are escaped for systemd', function()
+  local chain, machines = coophive.chain(), hosts()
+  fund(chain)
+  local all = options(chain, machines)
+  all.params.bin_folder, all.params.app_folder = '/opt/my tools', [[/app/100%n\$x]]
+  test.equal(test.run('production.lua', all).status, 'ok')
+  local unit = machines.state().units['vm1:solver']
+  test.equal(unit:match 'ExecStart=([^\n]*)', '"/opt/my tools/coophive" solver')
+  test.equal(unit:match 'EnvironmentFile=([^\n]*)', [[/app/100%%n\\$x/solver.env]])
+  test.equal(variables(machines, [[vm1:/app/100%n\$x/solver.env]]).HOME, [["/app/100%n\\\$x"]])
+end)

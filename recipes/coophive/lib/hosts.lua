@@ -36,6 +36,44 @@ sed '1,/^\r$/d' <&3]]
 
 local reached = {}
 
+--- Escapes systemd's specifiers.
+--- @param text string
+--- @return string
+local function without_specifiers(text)
+  return (text:gsub('%%', '%%%%'))
+end
+
+--- A path for EnvironmentFile=, which takes a glob pattern.
+--- @param path string
+--- @return string
+local function literal_path(path)
+  return without_specifiers((path:gsub('[*?[\\]', '\\%0')))
+end
+
+--- A command for ExecStart=. Words are quoted only if they need it: a unit whose text changes is restarted.
+--- @param words string[]
+--- @return string
+local function command_line(words)
+  local quoted = {}
+  for index, word in ipairs(words) do
+    if word:find '[%s"\'\\]' then
+      word = '"' .. word:gsub('["\\]', '\\%0'):gsub('\n', '\\n') .. '"'
+    end
+    quoted[index] = without_specifiers(word)
+  end
+  return table.concat(quoted, ' ')
+end
+
+--- A value for an EnvironmentFile=, quoted only if systemd would otherwise change it.
+--- @param value string
+--- @return string
+local function environment_value(value)
+  if value:find '[\\\r\n]' or value:find '^[%s"\']' or value:find '%s$' then
+    return '"' .. value:gsub('["\\$`]', '\\%0') .. '"'
+  end
+  return value
+end
+
 --- A host, as root: by sudo where somebody else logs in.
 --- @param name string as ssh knows it
 --- @return ssh.Host
@@ -71,7 +109,7 @@ function hosts.unit(host, name, one, version, port, p)
   end
   local lines = {}
   for variable, value in pairs(variables) do
-    lines[#lines + 1] = variable .. '=' .. value -- systemd ignores a line that begins with export
+    lines[#lines + 1] = variable .. '=' .. environment_value(value) -- systemd ignores a line that begins with export
   end
   table.sort(lines)
   local settings = table.concat(lines, '\n') .. '\n'
@@ -79,8 +117,8 @@ function hosts.unit(host, name, one, version, port, p)
   local program = ('%s/%s'):format(p.bin_folder, name == 'bacalhau' and name or 'coophive')
   return {
     host = host, name = name, folder = p.app_folder, program = program, version = version, port = port, file = file,
-    settings = settings, text = UNIT:format(version.hash, crypto.sha256(settings), name, file,
-      table.concat({ program, unpack(one.arguments) }, ' ')),
+    settings = settings, text = UNIT:format(version.hash, crypto.sha256(settings), name, literal_path(file),
+      command_line { program, unpack(one.arguments) }),
   }
 end
 
