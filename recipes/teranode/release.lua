@@ -74,6 +74,10 @@ local published = step('see what is published', function()
     fail { message, hint = hint, exit = 12, final = true }
   end
   local page, there = release_page.find(github, p.tag), images.find(image)
+  if there and not next(there) then
+    refuse(('%s is there already, and is not an index of images by architecture'):format(image),
+      'somebody else has pushed it: a new version is a new tag')
+  end
   if release_page.is_complete(page) then
     if not (page.body or ''):find(tag.commit, 1, true) or not there then
       refuse(('%s is there, and not of the commit %s with %s'):format(page.html_url, tag.commit, image),
@@ -157,7 +161,7 @@ if not published then
   end)
   published = step('publish the page', function()
     tags.refuse_moved(p.source, p.tag, tag.commit)
-    return release_page.publish(github, page, version.is_preview, tag.is_newest)
+    return release_page.publish(github, { id = page.id, tag_name = p.tag }, version.is_preview, tag.is_newest)
   end)
 end
 if tag.is_newest then

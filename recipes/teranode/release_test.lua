@@ -82,6 +82,9 @@ local function page(place, release)
         for name, value in pairs(call.json) do
           release[name] = value
         end
+        if release.draft and not call.json.tag_name then -- undocumented behaviour of GitHub
+          release.tag_name = 'untagged-0123'
+        end
         release.html_url = 'https://github.com/bsv/teranode/releases/tag/' .. release.tag_name
       elseif call.method == 'DELETE' then
         fs.remove(place .. path:match '/file.*')
@@ -231,7 +234,7 @@ test('a page that a person has begun keeps its words', function()
     })
     test.equal(test.run('release.lua', options).status, 'ok')
     local release = github.state()[1]
-    test.equal({ release.draft, #release.assets }, { false, 3 })
+    test.equal({ release.draft, release.tag_name, #release.assets }, { false, 'v0.2.0', 3 })
     assert(release.body:find '^Read this first.\n\nChanges since v0.1.0:', release.body)
   end
 end)
@@ -244,12 +247,28 @@ test('files are sent to GitHub alone', function()
   assert(run.error.message:find('https://uploads.example.com, which is not its own', 1, true), run.error.message)
 end)
 
+local FOREIGN_MANIFESTS = {
+  '{"manifests":[{"digest":"sha256:ab","platform":{"architecture":"amd64"}}]}',
+  '{"manifests":[{"digest":"sha256:ab"}]}',
+  '{"config":{"digest":"sha256:ab"},"layers":[]}', -- a single image, not an index
+}
+
 test('an image that others have pushed stays as it is', function()
-  local options, place = world()
-  fs.write(place .. '/tag-v0.2.0', '{"manifests":[{"digest":"sha256:ab","platform":{"architecture":"amd64"}}]}')
+  for _, manifest in ipairs(FOREIGN_MANIFESTS) do
+    local options, place = world()
+    fs.write(place .. '/tag-v0.2.0', manifest)
+    local run = test.run('release.lua', options)
+    test.equal({ run.exit, run.steps['build/amd64'] }, { 12, nil })
+    assert(run.error.message:find('teranode:v0.2.0 is there already', 1, true), run.error.message)
+  end
+end)
+
+test('a single image that others push during the build is not overwritten', function()
+  local manifest = FOREIGN_MANIFESTS[3]
+  local options, place = world { arm64 = ("printf '%%s' '%s' >\"$WORLD/tag-v0.2.0\"\n"):format(manifest) .. BUILD }
   local run = test.run('release.lua', options)
-  assert(run.error.message:find('teranode:v0.2.0 is there already', 1, true), run.error.message)
-  test.equal(run.steps['build/amd64'], nil)
+  test.equal({ run.exit, run.steps['push the images'].state }, { 12, 'failed' })
+  test.equal(fs.read(place .. '/tag-v0.2.0'), manifest)
 end)
 
 test('a commit that may not be released is not built', function()

@@ -6,7 +6,8 @@ local process = require 'process'
 
 local images = {}
 
---- Returns the images of a tag by architecture; nil if the registry has no such tag. Fails if it does not say.
+--- Returns the digests of a tag's images by architecture: nil if the tag does not exist, and an empty table if it is
+--- not an index by architecture (a single image, for example). Fails if the registry does not respond.
 --- @param name string "ghcr.io/bsv-blockchain/teranode:v0.16.0"
 --- @return table<string, string>?
 function images.find(name)
@@ -65,6 +66,12 @@ end
 --- @param digests table<string, string> by architecture
 --- @return string digest of the tag
 function images.tag(name, tag, digests)
+  if not digests or not next(digests) then
+    fail {
+      ('%s:%s was not changed: the release is missing, or no longer an index of images'):format(name, tag), exit = 12,
+      hint = ('somebody else has changed the registry: crane ls %s shows its tags'):format(name),
+    }
+  end
   local words = { 'crane', 'index', 'append', '--tag', ('%s:%s'):format(name, tag), idempotent = true, timeout = '5m' }
   local sorted = {}
   for _, digest in pairs(digests) do
@@ -86,14 +93,22 @@ end
 --- @param folder string with the images
 --- @return string digest of the tag
 function images.publish(name, tag, built, folder)
-  local there, digests = images.find(('%s:%s'):format(name, tag)) or {}, {}
+  local function refuse(reason)
+    fail {
+      ('%s:%s %s'):format(name, tag, reason), exit = 12,
+      hint = 'somebody else has pushed it: a new version is a new tag',
+    }
+  end
+  local there, digests = images.find(('%s:%s'):format(name, tag)), {}
   for architecture, one in pairs(built) do
     digests[architecture] = one.digest
-    if there[architecture] and there[architecture] ~= one.digest then
-      fail {
-        ('%s:%s has another image for %s already'):format(name, tag, architecture), exit = 12,
-        hint = 'somebody else has pushed it: a new version is a new tag',
-      }
+  end
+  if there and not next(there) then
+    refuse 'is there already, and is not an index of images by architecture'
+  end
+  for architecture, digest in pairs(there or {}) do
+    if digest ~= digests[architecture] then
+      refuse(('has another image for %s already'):format(architecture))
     end
   end
   for _, one in pairs(built) do

@@ -11,27 +11,75 @@ release_page.SUMS = 'SHA256SUMS'
 --- What helps, by the status of the answer.
 local MEANINGS = {
   [401] = 'GITHUB_TOKEN=… with one that is valid; then runbook resume',
-  [403] = 'the token may not write to the contents of the repository, or has asked too often: gh auth status',
+  [403] = 'the token may not write to the contents of the repository: gh auth status',
   [404] = 'GitHub says so also to a token that may not look: gh auth status; then runbook resume',
 }
 
---- Sends a request about the releases of a repository.
+--- Sends a request to a path of the API. Returns false and the error if it fails.
+--- @param p table parameters github, github_token
+--- @param method string
+--- @param path string "/repos/…"
+--- @param call table options of http.request
+--- @return boolean
+--- @return table
+local function try_request(p, method, path, call)
+  call.method, call.url, call.bearer = method, p.github:gsub('/+$', '') .. path, p.github_token
+  call.headers = { Accept = 'application/vnd.github+json', ['User-Agent'] = 'runbook' }
+  return pcall(http.request, call)
+end
+
+--- Returns the response, or raises the error with a hint.
+--- @param succeeded boolean
+--- @param result table
+--- @return table
+local function checked(succeeded, result)
+  if succeeded then
+    return result
+  end
+  local detail = result.detail or {}
+  result.hint = MEANINGS[detail.status] or result.hint
+  if detail.status == 403 and (detail.body or ''):find 'rate limit' then
+    result.transient, result.hint = true, "wait until GitHub's rate limit resets; then runbook resume"
+  end
+  error(result, 0)
+end
+
+--- The statuses with which GitHub redirects requests for a renamed or transferred repository.
+local MOVED = { [301] = true, [307] = true }
+
+--- Sends a request about the releases of a repository, under its current name.
 --- @param p table parameters github, github_token, repository
 --- @param method string
 --- @param path string "/tags/v1.0"
 --- @param call? table of http.request
 --- @return table of http.request
 local function ask(p, method, path, call)
-  call = call or {}
-  call.method, call.bearer = method, p.github_token
-  call.url = ('%s/repos/%s/releases%s'):format(p.github:gsub('/+$', ''), p.repository, path)
-  call.headers = { Accept = 'application/vnd.github+json', ['User-Agent'] = 'runbook' }
-  local is_answered, answer = pcall(http.request, call)
-  if not is_answered then
-    answer.hint = MEANINGS[(answer.detail or {}).status] or answer.hint
-    error(answer, 0)
+  local function send(repository)
+    return try_request(p, method, ('/repos/%s/releases%s'):format(repository, path), call or {})
   end
-  return answer
+  local succeeded, result = send(p.repository)
+  if not succeeded and MOVED[(result.detail or {}).status] then
+    local moved = checked(try_request(p, 'GET', '/repos/' .. p.repository, { follow_redirects = true }))
+    return checked(send(moved.value.full_name))
+  end
+  return checked(succeeded, result)
+end
+
+--- Updates a release and returns it. GitHub removes the tag of a draft unless the update repeats it.
+--- @param p table parameters github, github_token, repository
+--- @param page { id: integer, tag_name: string }
+--- @param fields table
+--- @return table
+local function update(p, page, fields)
+  fields.tag_name = page.tag_name
+  local updated = ask(p, 'PATCH', '/' .. page.id, { json = fields, idempotent = true }).value
+  if updated.tag_name ~= page.tag_name then
+    fail {
+      ('the release %s has the tag %s instead of %s'):format(updated.html_url, updated.tag_name, page.tag_name),
+      hint = 'correct its tag on that page; then runbook resume',
+    }
+  end
+  return updated
 end
 
 --- Finds the page of a tag: the published one, else a draft; nil if there is none.
@@ -73,7 +121,7 @@ end
 --- @param tag string
 --- @param notes string
 --- @param commit string stands in the notes
---- @return { id: integer, upload_url: string }
+--- @return { id: integer, tag_name: string, upload_url: string }
 function release_page.prepare(p, tag, notes, commit)
   local page = release_page.find(p, tag)
   if not page then
@@ -82,9 +130,9 @@ function release_page.prepare(p, tag, notes, commit)
     }).value
   elseif not (page.body or ''):find(commit, 1, true) then
     local text = page.body and page.body ~= '' and page.body .. '\n\n' .. notes or notes
-    ask(p, 'PATCH', '/' .. page.id, { json = { body = text }, idempotent = true })
+    update(p, page, { body = text })
   end
-  return { id = page.id, upload_url = page.upload_url }
+  return { id = page.id, tag_name = tag, upload_url = page.upload_url }
 end
 
 --- Returns where files are sent to. A token goes to no other host than GitHub's own.
@@ -124,14 +172,12 @@ end
 
 --- Shows a page to everybody.
 --- @param p table parameters github, github_token, repository
---- @param page { id: integer }
+--- @param page { id: integer, tag_name: string }
 --- @param is_preview boolean
 --- @param is_latest boolean
 --- @return string its address
 function release_page.publish(p, page, is_preview, is_latest)
-  return ask(p, 'PATCH', '/' .. page.id, {
-    json = { draft = false, prerelease = is_preview, make_latest = is_latest and 'true' or 'false' }, idempotent = true,
-  }).value.html_url
+  return update(p, page, { draft = false, prerelease = is_preview, make_latest = tostring(is_latest == true) }).html_url
 end
 
 return release_page
