@@ -89,6 +89,8 @@ add_test(NAME "stand-ins: bitte"
   COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/bitte/units_test.mjs ${CMAKE_CURRENT_SOURCE_DIR}/bitte/checkouts_test.mjs)
 add_test(NAME "stand-ins: coophive" COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/coophive/services_test.mjs)
 add_test(NAME "stand-ins: github" COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/github/github_test.mjs)
+add_test(NAME "recipes: GitHub clients"
+  COMMAND ${CMAKE_COMMAND} -E env RUNBOOK=$<TARGET_FILE:runbook> node --test ${CMAKE_CURRENT_SOURCE_DIR}/github/clients_test.mjs)
 add_test(NAME "stand-ins: hashicorp_cloud"
   COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/hashicorp_cloud/hashicorp_cloud_test.mjs)
 add_test(NAME "stand-ins: minikube" COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/minikube/minikube_test.sh)

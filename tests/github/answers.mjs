@@ -12,5 +12,12 @@ export const refusal = (status, message, more = {}) =>
 
 export const notFound = (message = 'Not Found') => refusal(404, message);
 
+/// The part of a list that `per_page` (30 by default, at most 100) and `page` select.
+export function pageOf(list, url) {
+  const size = Math.min(Number(url.searchParams.get('per_page') ?? 30), 100);
+  const page = Number(url.searchParams.get('page') ?? 1);
+  return list.slice((page - 1) * size, page * size);
+}
+
 /// 422 with what is wrong: invalid('PullRequest', { field: 'head', code: 'invalid' }).
 export const invalid = (resource, error) => refusal(422, 'Validation Failed', { errors: [{ resource, ...error }] });

@@ -10,6 +10,11 @@ const nameOf = (path) => path.split('/').at(-1);
 /// As GitHub sends it: in lines of 60 signs.
 const inLines = (bytes) => bytes.toString('base64').replace(/.{1,60}/g, '$&\n');
 
+const encoded = (bytes) => ({ encoding: 'base64', content: inLines(bytes) });
+
+/// Larger files are returned without their content.
+const LARGEST_INLINE = 1024 * 1024;
+
 const describe = ({ type, sha, path }, url) => ({
   type: type === 'tree' ? 'dir' : 'file',
   name: nameOf(path),
@@ -31,7 +36,14 @@ export async function read(repository, { url }, path) {
     return answer(200, entries.map(inside));
   }
   const bytes = await repository.bytes(entry.sha);
-  return answer(200, { ...describe(entry, url), size: bytes.length, encoding: 'base64', content: inLines(bytes) });
+  const content = bytes.length > LARGEST_INLINE ? { encoding: 'none', content: '' } : encoded(bytes);
+  return answer(200, { ...describe(entry, url), size: bytes.length, ...content });
+}
+
+export async function readBlob(repository, _, sha) {
+  if ((await repository.read('cat-file', '-t', sha)) !== 'blob') return notFound();
+  const bytes = await repository.bytes(sha);
+  return answer(200, { sha, size: bytes.length, ...encoded(bytes) });
 }
 
 /// A commit on top of `parent` in which `line`, as git's index has it, stands for one file.

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 
-import { folder, replace, serve } from '../stand_in.mjs';
+import { folder, replace, serve, told } from '../stand_in.mjs';
 import { answer, notFound, refusal } from './answers.mjs';
 import * as branches from './branches.mjs';
 import * as commits from './commits.mjs';
@@ -36,6 +36,7 @@ const routes = [
   ['GET', /^git\/refs?\/heads\/(.+)$/, branches.readRef],
   ['POST', /^git\/refs$/, branches.create],
   ['DELETE', /^git\/refs\/heads\/(.+)$/, branches.remove],
+  ['GET', /^git\/blobs\/(\w+)$/, contents.readBlob],
   ['GET', /^commits\/(.+)\/status$/, commits.readStatus],
   ['GET', /^commits\/(.+)\/check-runs$/, commits.listChecks],
   ['GET', /^commits\/(.+)$/, commits.read],
@@ -63,11 +64,22 @@ const routes = [
 /// Names a request by what it is about: 'PUT contents', 'POST pulls', 'PUT merge', 'POST assets', 'POST git-receive-pack'.
 function prepare(asked) {
   asked.git = gitRequest(asked);
-  const [, name, rest = ''] = /^\/repos\/([^/]+\/[^/]+)\/?(.*)$/.exec(asked.url.pathname) ?? [];
+  const byId = (_, id) => `/repos/${Object.values(told().renamed ?? {})[id - 1]}`;
+  const path = asked.url.pathname.replace(/^\/repositories\/(\d+)/, byId);
+  const [, name, rest = ''] = /^\/repos\/([^/]+\/[^/]+)\/?(.*)$/.exec(path) ?? [];
   Object.assign(asked, { repository: name, rest: decodeURIComponent(rest), more: asked.url.pathname });
   const [, inner] = /^(?:pulls|releases)\/(?:\d+\/)?(merge|assets)/.exec(rest) ?? [];
   const what = asked.git?.service ?? inner ?? rest.split('/')[0];
   asked.name = `${asked.method} ${what || asked.url.pathname.split('/')[1]}`;
+}
+
+/// Redirects a request that uses the old name of a repository to the repository's id; undefined for other requests.
+function redirect({ repository, method, url }) {
+  const id = Object.keys(told().renamed ?? {}).indexOf(repository) + 1;
+  if (id === 0) return undefined;
+  const location = url.href.replace(`/repos/${repository}`, `/repositories/${id}`);
+  const moved = answer(method === 'GET' ? 301 : 307, { message: 'Moved Permanently', url: location });
+  return { ...moved, headers: { ...moved.headers, location } };
 }
 
 async function answerApi(asked, token, right) {
@@ -76,6 +88,8 @@ async function answerApi(asked, token, right) {
   if (!token && !isRead) return refusal(401, 'Requires authentication');
   if (asked.url.pathname === '/user')
     return token ? answer(200, { login: 'operator' }) : refusal(401, 'Requires authentication');
+  const moved = redirect(asked);
+  if (moved) return moved;
   const repository = right && right !== 'none' && Repository.find(asked.repository ?? '');
   const [, pattern, handle] = routes.find(([method, its]) => method === asked.method && its.test(asked.rest)) ?? [];
   if (!repository || !handle) return notFound();

@@ -282,3 +282,10 @@ test('an upload that fails half-way leaves an empty file in the way of the next 
   await github.ask('PATCH', `releases/${draft.id}`, { draft: false });
   assert.equal((await upload('b.txt', 'more'))[0], 422);
 });
+
+test('a draft loses its tag when an update omits tag_name', async (t) => {
+  const { github, draft } = await beginDraft(t);
+  const update = async (value) => (await github.ask('PATCH', `releases/${draft.id}`, value))[1].tag_name;
+  assert.equal(await update({ body: 'notes', tag_name: 'v1.0' }), 'v1.0');
+  assert.match(await update({ body: 'notes' }), /^untagged-/);
+});

@@ -105,7 +105,9 @@ export async function create(repository, { url, value }) {
 
 export async function update(repository, asked, id) {
   const release = find(repository, id);
-  return (release && (await change(repository, release, asked.value))) ?? one(release, asked);
+  const losesTag = release?.draft && asked.value.draft !== false && !asked.value.tag_name; // undocumented
+  const value = losesTag ? { ...asked.value, tag_name: `untagged-${release.id}` } : asked.value;
+  return (release && (await change(repository, release, value))) ?? one(release, asked);
 }
 
 export function remove(repository, _, id) {

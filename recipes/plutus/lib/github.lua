@@ -9,38 +9,90 @@ local github = {}
 --- What helps, by the status of the answer.
 local MEANINGS = {
   [401] = 'GITHUB_TOKEN=… with one that is valid; then runbook resume',
-  [403] = 'the token lacks a right, or has asked too often: gh auth status; then runbook resume',
+  [403] = 'the token lacks a permission: gh auth status; then runbook resume',
   [404] = 'GitHub says so also to a token that may not look: gh auth status; then runbook resume',
 }
 
---- Sends a request. Statuses in `expect` are answers, others are errors.
+--- Sends a request to a path of the API. Returns false and the error if it fails.
 --- @param p table parameters github, github_token
 --- @param method string
---- @param path string after the address, "/repos/…"
---- @param call? table of http.request
---- @return table of http.request
-local function ask(p, method, path, call)
-  call = call or {}
+--- @param path string "/repos/…"
+--- @param call table options of http.request
+--- @return boolean
+--- @return table
+local function try_request(p, method, path, call)
   call.method, call.url, call.bearer = method, p.github:gsub('/+$', '') .. path, p.github_token
   call.headers = { Accept = 'application/vnd.github+json', ['User-Agent'] = 'runbook' }
-  local is_answered, answer = pcall(http.request, call)
-  if not is_answered then
-    local detail = type(answer) == 'table' and answer.detail or {}
-    answer.hint = MEANINGS[detail.status] or answer.hint
-    error(answer, 0)
-  end
-  return answer
+  return pcall(http.request, call)
 end
 
---- A path of the API, in which names stay names.
-local function path_of(...)
-  local parts = { ... }
-  for index, part in ipairs(parts) do
-    parts[index] = part:gsub('[^%w/._~-]', function(letter)
-      return ('%%%02X'):format(letter:byte())
-    end)
+--- Returns the response, or raises the error with a hint.
+--- @param succeeded boolean
+--- @param result table
+--- @return table
+local function checked(succeeded, result)
+  if succeeded then
+    return result
   end
-  return '/repos/' .. table.concat(parts, '/')
+  local detail = result.detail or {}
+  result.hint = MEANINGS[detail.status] or result.hint
+  if detail.status == 403 and (detail.body or ''):find 'rate limit' then
+    result.transient, result.hint = true, "wait until GitHub's rate limit resets; then runbook resume"
+  end
+  error(result, 0)
+end
+
+--- The statuses with which GitHub redirects requests for a renamed or transferred repository.
+local MOVED = { [301] = true, [307] = true }
+
+--- Joins the parts of a path, percent-encoded.
+local function path_of(...)
+  return (table.concat({ ... }, '/'):gsub('[^%w/._~-]', function(letter)
+    return ('%%%02X'):format(letter:byte())
+  end))
+end
+
+--- Describes a repository, which may have been renamed or transferred.
+--- @return { full_name: string, default_branch: string }
+local function describe(p, repository)
+  return checked(try_request(p, 'GET', path_of('/repos', repository), { follow_redirects = true })).value
+end
+
+--- Sends a request about a repository, under its current name. Statuses that are not in `expect` are errors.
+--- @param p table parameters github, github_token
+--- @param method string
+--- @param repository string "owner/name"
+--- @param path string below the repository: "pulls"
+--- @param call? table options of http.request
+--- @return table response
+local function ask(p, method, repository, path, call)
+  local succeeded, result = try_request(p, method, path_of('/repos', repository, path), call or {})
+  if not succeeded and MOVED[(result.detail or {}).status] then
+    return checked(try_request(p, method, path_of('/repos', describe(p, repository).full_name, path), call or {}))
+  end
+  return checked(succeeded, result)
+end
+
+--- Reads all pages of a list. Returns nil if GitHub responds with an expected status other than 200.
+--- @param p table parameters github, github_token
+--- @param repository string
+--- @param path string
+--- @param field string the member of the response that holds the items
+--- @param expect? integer[]
+--- @return table[]?
+local function list_all(p, repository, path, field, expect)
+  local items, page = {}, 0
+  repeat
+    page = page + 1
+    local response = ask(p, 'GET', repository, path, { query = { per_page = 100, page = page }, expect = expect })
+    if response.status ~= 200 then
+      return nil
+    end
+    for _, item in ipairs(response.value[field]) do
+      items[#items + 1] = item
+    end
+  until #response.value[field] < 100 or #items >= response.value.total_count
+  return items
 end
 
 --- The repository that a remote leads to.
@@ -53,22 +105,28 @@ end
 
 --- The branch that a repository is merged into.
 function github.base(p, repository)
-  return ask(p, 'GET', path_of(repository)).value.default_branch
+  return describe(p, repository).default_branch
 end
 
 --- What a file holds on a branch, tag or commit, and the blob that it is; nil if there is none.
 --- @return string?, string?
 function github.read(p, repository, path, ref)
-  local found = ask(p, 'GET', path_of(repository, 'contents', path), { query = { ref = ref }, expect = { 200, 404 } })
-  if found.status == 200 then
-    return crypto.base64_decode((found.value.content:gsub('%s', ''))), found.value.sha
+  local found = ask(p, 'GET', repository, 'contents/' .. path, { query = { ref = ref }, expect = { 200, 404 } })
+  if found.status ~= 200 then
+    return nil
   end
+  local blob = found.value
+  if blob.encoding == 'none' then -- above 1 MB, the content is left out
+    blob = ask(p, 'GET', repository, 'git/blobs/' .. blob.sha).value
+  end
+  return crypto.base64_decode((blob.content:gsub('%s', ''))), blob.sha
 end
 
 --- The open pull request of a branch; nil if there is none.
 function github.open_pull(p, repository, head, base)
+  repository = describe(p, repository).full_name -- the filter needs the current owner
   local query = { head = ('%s:%s'):format(repository:match '^[^/]+', head), base = base, state = 'open' }
-  return ask(p, 'GET', path_of(repository, 'pulls'), { query = query }).value[1]
+  return ask(p, 'GET', repository, 'pulls', { query = query }).value[1]
 end
 
 --- Makes a branch where another one is now. One that is there stays only if its pull request is open.
@@ -76,9 +134,9 @@ function github.branch(p, repository, name, from)
   if github.open_pull(p, repository, name, from) then
     return
   end
-  ask(p, 'DELETE', path_of(repository, 'git/refs/heads', name), { idempotent = true, expect = { 204, 422 } })
-  local base = ask(p, 'GET', path_of(repository, 'git/ref/heads', from)).value.object.sha
-  ask(p, 'POST', path_of(repository, 'git/refs'), {
+  ask(p, 'DELETE', repository, 'git/refs/heads/' .. name, { idempotent = true, expect = { 204, 422 } })
+  local base = ask(p, 'GET', repository, 'git/ref/heads/' .. from).value.object.sha
+  ask(p, 'POST', repository, 'git/refs', {
     json = { ref = 'refs/heads/' .. name, sha = base }, idempotent = true, expect = { 201, 422 },
   })
 end
@@ -86,13 +144,12 @@ end
 --- Whether the workflows of a repository have a secret; nil if the token may not ask.
 --- @return boolean?
 function github.has_secret(p, repository, name)
-  local own = ask(p, 'GET', path_of(repository, 'actions/secrets', name), { expect = { 200, 401, 403, 404 } }).status
-  local path = path_of(repository, 'actions/organization-secrets')
-  local shared = ask(p, 'GET', path, { query = { per_page = 100 }, expect = { 200, 401, 403, 404 } })
-  for _, one in ipairs(shared.status == 200 and shared.value.secrets or {}) do
+  local own = ask(p, 'GET', repository, 'actions/secrets/' .. name, { expect = { 200, 401, 403, 404 } }).status
+  local shared = list_all(p, repository, 'actions/organization-secrets', 'secrets', { 200, 401, 403, 404 })
+  for _, one in ipairs(shared or {}) do
     own = one.name == name and 200 or own
   end
-  if own == 200 or own == 404 and shared.status == 200 then
+  if own == 200 or own == 404 and shared then
     return own == 200
   end
 end
@@ -109,24 +166,24 @@ function github.commit(p, repository, ref)
       hint = [[-p revisions='{"marlowe": "feature/erin"}': each is a text]], final = true,
     }
   end
-  local answer = ask(p, 'GET', path_of(repository, 'commits', ref), { expect = { 200, 404, 422 } })
+  local answer = ask(p, 'GET', repository, 'commits/' .. ref, { expect = { 200, 404, 422 } })
   if answer.status ~= 200 then
     fail { ('%s has no commit %s'):format(repository, ref), hint = 'is it pushed? then runbook resume' }
   end
   local commit, open = answer.value.sha, {}
-  local combined = ask(p, 'GET', path_of(repository, 'commits', commit, 'status')).value
+  local combined = ask(p, 'GET', repository, ('commits/%s/status'):format(commit)).value
   for _, status in ipairs(combined.statuses) do
     open[#open + 1] = status.state ~= 'success' and ('%s: %s'):format(status.context, status.state) or nil
   end
   if combined.statuses[1] and not open[1] and combined.state ~= 'success' then -- these are the first 30
     open[1] = 'one of the others: ' .. combined.state
   end
-  local runs = ask(p, 'GET', path_of(repository, 'commits', commit, 'check-runs') .. '?per_page=100').value
-  for _, run in ipairs(runs.check_runs) do
+  local runs = assert(list_all(p, repository, ('commits/%s/check-runs'):format(commit), 'check_runs'))
+  for _, run in ipairs(runs) do
     local is_fine = run.conclusion == 'success' or run.conclusion == 'skipped' or run.conclusion == 'neutral'
     open[#open + 1] = not is_fine and ('%s: %s'):format(run.name, run.conclusion or run.status) or nil
   end
-  local count = #combined.statuses + #runs.check_runs
+  local count = #combined.statuses + #runs
   return { commit = commit, built = count > 0 and not open[1], checks = count > 0 and open or { 'it has no checks' } }
 end
 
@@ -141,7 +198,7 @@ function github.pull_request(p, repository, pull)
   end
   local found = find()
   if not found then
-    local answer = ask(p, 'POST', path_of(repository, 'pulls'), {
+    local answer = ask(p, 'POST', repository, 'pulls', {
       json = pull, idempotent = true, expect = { 201, 422 },
     })
     found = answer.status == 201 and answer.value or find()
@@ -156,7 +213,7 @@ end
 --- What has become of a pull request.
 --- @return string "open", "merged" or "closed"
 function github.state(p, repository, number)
-  local pull = ask(p, 'GET', path_of(repository, 'pulls', tostring(number))).value
+  local pull = ask(p, 'GET', repository, 'pulls/' .. number).value
   return pull.merged and 'merged' or pull.state
 end
 
@@ -173,7 +230,7 @@ function github.change(p, repository, file, change)
     if after == before then
       return
     end
-    local answer = ask(p, 'PUT', path_of(repository, 'contents', file.path), {
+    local answer = ask(p, 'PUT', repository, 'contents/' .. file.path, {
       json = { message = message, content = crypto.base64_encode(after), sha = blob, branch = file.branch },
       idempotent = true, expect = { 200, 201, 409 },
     })

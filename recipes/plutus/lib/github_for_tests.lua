@@ -99,7 +99,7 @@ return function(repositories, options)
       return { status = status, value = value }
     end
     if path == '' then
-      return answer(200, { default_branch = 'main' })
+      return answer(200, { full_name = 'example/' .. name, default_branch = 'main' })
     elseif path:find '^contents/' then
       local branch, file = (call.query or call.json).ref or call.json.branch, path:sub(10)
       local text = branches[branch][file]
