@@ -1,5 +1,5 @@
 -- Infrastructure by terraform: what would change is shown, a person approves it, and exactly that is done. Its test,
--- 22_terraform_test.lua, plays terraform.
+-- 22_terraform_test.lua, mocks terraform. The first run, which finds no state in infra/, needs -p create=true.
 --
 --   runbook test examples/22_terraform_test.lua; runbook test --crash examples/22_terraform_test.lua
 
@@ -10,9 +10,12 @@ local p = recipe {
   params = {
     workspace = param.string { default = 'default' },
     servers = param.integer { default = 2, min = 1, help = 'how many there are to be' },
+    create = param.boolean { default = false, may_change = true, help = 'the workspace or its state may be new' },
   },
 }
-local infra = terraform.workspace { cwd = 'infra', workspace = p.workspace, vars = { servers = p.servers } }
+local infra = terraform.workspace {
+  cwd = 'infra', workspace = p.workspace, create = p.create, vars = { servers = p.servers },
+}
 
 local planned = step('plan', function()
   return infra:plan()

@@ -41,3 +41,12 @@ test('what a provider refuses is done by a resume, without asking again', functi
   test.equal(run:resume({ calls = { workspace(made) }, answers = {} }).status, 'ok')
   test.equal(made, { 'plan-1' })
 end)
+
+test('a first run may create the state', function()
+  local function plan(call)
+    return call.create and { id = 'plan-1', empty = true } or test.failure('RB3503', 'there is no state yet')
+  end
+  local run = test.run('22_terraform.lua', { calls = { workspace {}, ['terraform.plan'] = plan } })
+  test.equal(run.error.code, 'RB3503')
+  test.equal(run:resume({ params = { create = true } }).status, 'ok')
+end)
