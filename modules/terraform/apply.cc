@@ -12,9 +12,11 @@
 #include "modules/terraform/doubt.h"
 #include "modules/terraform/plan.h"
 #include "modules/terraform/plan_changes.h"
+#include "modules/terraform/plan_variables.h"
 #include "modules/terraform/progress.h"
+#include "modules/terraform/state.h"
 #include "modules/terraform/unsaved_state.h"
-#include "modules/terraform/variables.h"
+#include "modules/terraform/warnings.h"
 #include "modules/terraform/workspace.h"
 
 namespace runbook::terraform {
@@ -23,11 +25,13 @@ namespace {
 
 // The shell gets the same INT as terraform, and waits for it. Before 0.15 terraform ends with 0
 // also where that has stopped it half-way. `sync`: after a power cut too it is known that it had
-// begun.
+// begun. `chmod` protects kErroredState even if the engine is gone; a umask would also change the
+// files that providers create.
 constexpr const char* kScript =
     "trap 'stopped=1' INT; echo begun >\"$0\" && sync \"$0\" || exit 125; test -z \"$stopped\" && "
     "\"$@\"; status=$?; test -z \"$stopped\" || test $status != 0 || ! \"$1\" version 2>/dev/null "
-    "| grep -q '^Terraform v0\\.1[0-4]\\.' || status=1; echo $status >>\"$0\"; exit $status";
+    "| grep -q '^Terraform v0\\.1[0-4]\\.' || status=1; "
+    "test ! -f errored.tfstate || chmod 600 errored.tfstate; echo $status >>\"$0\"; exit $status";
 
 // --- what is applied -----------------------------------------------------------------------------
 
@@ -64,27 +68,13 @@ Intent intent_of(Call& call, const SavedPlan& asked, const SavedPlan* applied) {
           {}};
 }
 
-std::vector<std::string> ephemeral_of(const SavedPlan& plan) {
-  return plan.about.value("ephemeral", std::vector<std::string>());
-}
-
-/// The values of the variables of a plan, wherever they came from.
-Json variables_of(const Json& plan) {
-  Json variables = Json::object();
-  const Json known = plan.value("variables", Json::object());
-  for (const auto& [name, variable] : known.items()) {
-    variables[name] = variable.value("value", Json());
-  }
-  return variables;
-}
-
 // An apply of ours has done a part of the plan. What is left is planned with the same variables,
 // and needs no second approval, but for what the first plan did not have.
 Task<Intent> prepare_rest(Call& call, const SavedPlan& asked) {
   const Json approved = co_await show_plan(call, asked);
   PlanRequest request{.arguments = asked.about.at("arguments").get<std::vector<std::string>>(),
-                      .variables = variables_of(approved)};
-  request.variables.update(variables_named(call, ephemeral_of(asked)));
+                      .variables = variables_for_rest(call, asked, approved),
+                      .var_files = variable_files_of(call, asked)};
   const SavedPlan rest = co_await make_plan(call, std::move(request));
   const Json planned = co_await show_plan(call, rest);
   const std::vector<std::string> others = unapproved(approved, planned);
@@ -99,8 +89,10 @@ Task<Intent> prepare_rest(Call& call, const SavedPlan& asked) {
   }
   Intent intent = intent_of(call, asked, nullptr);
   intent.data["left"] = rest.shown();
-  for (Json& change : intent.data["left"]["changes"]) {
-    change["new"] = is_other(change.at("address"));
+  for (const char* list : {"changes", "actions"}) {
+    for (Json& change : intent.data["left"][list]) {
+      change["new"] = is_other(change.at("address"));
+    }
   }
   co_return intent;
 }
@@ -152,12 +144,15 @@ Task<Intent> prepare_destroy(Call& call) {
 
 /// What terraform said, as an error of an apply that had begun. `printed`: the state, where
 /// terraform could store it nowhere; store_unsaved_state() finds it.
-Error partial(const Progress& progress, const std::string& printed, const SavedPlan& plan,
-              Error error) {
+Error partial(Call& call, const Progress& progress, const std::string& printed,
+              const SavedPlan& plan, Error error) {
+  std::filesystem::path file = folder_of(call) / kErroredState;
   if (!printed.empty()) {
-    const std::filesystem::path file = plan.folder / "printed.tfstate";
+    file = plan.folder / "printed.tfstate";
     write_file_atomically(file, printed);
-    error.message += fmt::format("; it is in {}", file.string());
+  }
+  if (std::filesystem::is_regular_file(file)) {
+    error.message += fmt::format("; the state, with its secrets, is in {}", file.string());
   }
   if (error.code == Code::tool_failed || error.code == Code::terraform_config) {
     error.code = Code::terraform_partial;
@@ -168,19 +163,14 @@ Error partial(const Progress& progress, const std::string& printed, const SavedP
   return error;
 }
 
-Task<void> apply_plan(Call& call, const SavedPlan& plan) {
+/// Returns Warnings::summary().
+Task<Json> apply_plan(Call& call, const SavedPlan& plan) {
   Progress progress(plan.shown().at("changes"));
   Progress errors(Json::array());  // of stderr, where a state is printed that cannot be stored
   tool::Command command = command_of(
       call, {"apply", "-input=false", "-no-color", lock_timeout(call), plan.file().string()});
-  const std::vector<std::string> ephemeral = ephemeral_of(plan);
-  add_variables(command, variables_named(call, ephemeral));
-  for (const std::string& name :
-       tool::inherited({"TF_VAR_"})) {  // of another value terraform would warn
-    if (std::ranges::find(ephemeral, name.substr(7)) == ephemeral.end()) {
-      command.unset.push_back(name);
-    }
-  }
+  co_await add_apply_variables(call, plan, command);
+  Warnings warnings;
   const std::vector<std::string> shell{"-c", kScript, plan.end_file().string(),
                                        call.text("program")};
   command.arguments.insert(command.arguments.begin(), shell.begin(), shell.end());
@@ -194,6 +184,7 @@ Task<void> apply_plan(Call& call, const SavedPlan& plan) {
     }
     call.log(stream, plain);
     if (stream == Stream::out) {
+      warnings.read(plain);
       call.waits(progress.text(), 0);
     }
   };
@@ -204,15 +195,17 @@ Task<void> apply_plan(Call& call, const SavedPlan& plan) {
     failure = error;
   }
   if (!failure) {
-    co_return;
+    co_return warnings.summary();
   }
   if (plan.was_killed()) {
     Json intent = call.intent();
     intent["made"] = progress.made();
+    intent["action_started"] = progress.has_started_action();
     co_await call.amend(std::move(intent));
     throw failure->with_effect(EffectDone::unknown);
   }
-  throw partial(progress, errors.printed_state(), plan, *failure).with_effect(EffectDone::none);
+  throw partial(call, progress, errors.printed_state(), plan, *failure)
+      .with_effect(EffectDone::none);
 }
 
 Json result_of(const Json& intent) {
@@ -239,16 +232,26 @@ void forget_plans(Call& call, const Json& intent) {
   }
 }
 
+Json planned_warnings(Call& call, const Json& intent) {
+  const std::optional<SavedPlan> asked = find_plan(call, intent.at("plan").get<std::string>());
+  const Json shown = asked ? asked->shown() : Json::object();
+  return {{"failed_checks", shown.value("failed_checks", Json::array())},
+          {"warnings", shown.value("warnings", Json::array())}};
+}
+
 Task<Json> run_apply(Call& call) {
   const Json intent = call.intent();
   const std::optional<SavedPlan> plan = applied_plan(call, intent);
+  Json result = result_of(intent);
+  result.update(planned_warnings(call, intent));
   if (plan) {
-    co_await apply_plan(call, *plan);
+    const Json printed = co_await apply_plan(call, *plan);
+    result = with_apply_warnings(std::move(result), printed);
   }
   if (!intent.contains("left")) {
     forget_plans(call, intent);
   }
-  co_return result_of(intent);
+  co_return result;
 }
 
 // --- what became of it ---------------------------------------------------------------------------
@@ -266,23 +269,20 @@ Task<Outcome> probe_apply(Call& call) {
   if (!plan->was_killed()) {  // what it made is in the state, and the next attempt does the rest
     co_return Outcome::not_done();
   }
+  const auto actions = actions_in_doubt(plan->shown().value("actions", Json::array()), intent);
   co_await make_ready(call);
   const Json state = co_await read_state(call);
   const Json& changes = plan->shown().at("changes");
   const Json ids = ids_in(state, changes);
   const std::vector<std::string> doubt = in_doubt(changes, ids, intent);
-  if (doubt.empty()) {
+  if (doubt.empty() && actions.empty()) {
     co_return Outcome::not_done();
   }
   if (!intent.contains("asked")) {
     intent["asked"] = ids;
     co_await call.amend(std::move(intent));
   }
-  Outcome outcome = Outcome::cannot_tell(
-      fmt::format("terraform was killed while it made {}. What of that exists and is not in the "
-                  "state has to be imported ({} import ADDRESS ID), then runbook resume; or "
-                  "deleted, then runbook resume --rerun STEP",
-                  fmt::join(doubt, ", "), typed(call)));
+  Outcome outcome = Outcome::cannot_tell(doubt_message(doubt, actions, typed(call)));
   outcome.is_over = true;
   co_return outcome;
 }
@@ -306,6 +306,9 @@ Result applied() {
        {"change", "integer"},
        {"destroy", "integer"},
        {"plan", "string", "its id"},
+       {"failed_checks", "string[]?",
+        "check blocks that fail; nil if runbook was killed meanwhile"},
+       {"warnings", "string[]?", "terraform's other warnings; nil in the same case"},
        {"left", "table?",
         "a new plan, where an apply that was cut off has left changes that nobody approved"}});
 }

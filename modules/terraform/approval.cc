@@ -17,9 +17,10 @@ std::string losses_text(const Json& shown, const std::vector<std::string>& lost)
   std::string text;
   for (const Json& change : shown.at("changes")) {
     if (std::ranges::find(lost, change.at("address").get<std::string>()) != lost.end()) {
-      text += fmt::format("{}{} ({})", text.empty() ? "" : ", ",
+      const std::string note = change.value("note", "");
+      text += fmt::format("{}{} ({}{}{})", text.empty() ? "" : ", ",
                           change.at("address").get<std::string>(),
-                          change.at("action").get<std::string>());
+                          change.at("action").get<std::string>(), note.empty() ? "" : ": ", note);
     }
   }
   return text;

@@ -43,6 +43,10 @@ constexpr Row silent(std::string_view words) {
   return {words, Code::tool_failed, "the backend or a provider does not answer",
           "see whether it runs, and the network; then runbook resume", Prospect::passes};
 }
+constexpr Row other_workspace(std::string_view words) {
+  return {words, Code::terraform_workspace, "the backend does not accept this workspace",
+          "set workspace = \"NAME\" to a workspace that the .tf files select, then runbook resume"};
+}
 constexpr Row moved(std::string_view words) {
   return {words, Code::terraform_backend,
           "the backend in the .tf files is not the one that this folder was initialised with",
@@ -70,6 +74,12 @@ constexpr std::array kRows{
     Row{"workspaces not supported", Code::terraform_workspace,
         "this backend has one workspace only, without a name", "leave workspace out"},
     Row{"Currently selected workspace", Code::terraform_workspace, "there is no such workspace"},
+    other_workspace("default workspace not supported"),
+    other_workspace("conflicts with TF_WORKSPACE"),
+    other_workspace("is not consistent with the workspace"),
+    other_workspace("Invalid workspace selection"),
+    Row{"Failed to read variables file", Code::terraform_config, "a variables file is unreadable",
+        "correct the file, or var_files (paths are relative to cwd); then runbook resume"},
     unset("No value for required variable", "a variable has no value"),
     unset("Ephemeral variable must be set", "a variable that no plan keeps has no value"),
     unset("Invalid value for input variable", "a variable has a value of another type"),
@@ -95,18 +105,10 @@ void append(std::string& text, std::string_view line) {
   text += trimmed(line);
 }
 
-/// "  on main.tf line 14, in resource …" → "main.tf:14"; empty if it is no such line.
-std::string place_in(std::string_view line) {
-  const std::size_t number = line.find(" line ");
-  if (!line.starts_with("on ") || number == std::string_view::npos) {
-    return "";
-  }
-  const std::size_t digits = number + 6;
-  const std::size_t end = std::min(line.find_first_not_of("0123456789", digits), line.size());
-  if (line.starts_with("on /dev/")) {
-    return "vars";  // variables.cc gave them so
-  }
-  return fmt::format("{}:{}", line.substr(3, number - 3), line.substr(digits, end - digits));
+std::string_view after_cli_problems(std::string_view err) {
+  constexpr std::string_view kEnd = "may not behave as intended.";
+  const std::size_t end = err.find(kEnd);
+  return end == std::string_view::npos ? err : err.substr(end + kEnd.size());
 }
 
 /// One of the errors that a command has printed.
@@ -130,7 +132,7 @@ std::vector<Diagnostic> diagnostics_in(std::string_view err) {
   enum class Part { none, summary, next, place, detail };
   std::vector<Diagnostic> found;
   Part part = Part::none;
-  std::istringstream lines(without_frame(err));
+  std::istringstream lines(without_frame(after_cli_problems(err)));
   for (std::string whole; std::getline(lines, whole);) {
     const std::string_view line = trimmed(whole);
     if (line.starts_with("Error: ")) {
@@ -178,7 +180,46 @@ Error locked_error(const Lock& lock) {
   return tool::with_prospect(std::move(error), Prospect::passes);
 }
 
+/// Returns "Failure! 1 passed, 2 failed." if `terraform test` printed such a line.
+std::string failed_tests_in(const std::string& out) {
+  const std::size_t at = out.rfind("\nFailure! ");
+  return at == std::string::npos ? "" : out.substr(at + 1, out.find('\n', at + 1) - at - 1);
+}
+
+/// Returns the first diagnostic that has the row's words, or the first of all. REQUIRES: !empty().
+const Diagnostic& cause_among(const std::vector<Diagnostic>& all, const Row* row) {
+  const auto found = std::ranges::find_if(all, [&](const Diagnostic& one) {
+    return row != nullptr &&
+           (one.summary + ": " + one.detail).find(row->words) != std::string::npos;
+  });
+  return found == all.end() ? all.front() : *found;
+}
+
 }  // namespace
+
+std::string place_in(std::string_view line) {
+  const std::size_t number = line.find(" line ");
+  if (!line.starts_with("on ") || number == std::string_view::npos) {
+    return "";
+  }
+  const std::size_t digits = number + 6;
+  const std::size_t end = std::min(line.find_first_not_of("0123456789", digits), line.size());
+  if (line.starts_with("on /dev/")) {
+    return "vars";  // variables.cc gave them so
+  }
+  return fmt::format("{}:{}", line.substr(3, number - 3), line.substr(digits, end - digits));
+}
+
+bool reports_error(std::string_view err) {
+  return !diagnostics_in(err).empty();
+}
+
+bool lacks_workspace(std::string_view err) {
+  constexpr std::array kAbsent{"default workspace not supported", "Currently selected workspace",
+                               "No existing workspaces", "Failed to select workspace"};
+  return std::ranges::any_of(
+      kAbsent, [&](const char* words) { return err.find(words) != std::string_view::npos; });
+}
 
 std::string without_frame(std::string_view text) {
   std::string plain(text);
@@ -205,12 +246,20 @@ Error diagnose(const tool::Failure& failure) {
       text.erase(0, error);  // "Error refreshing state: …", behind warnings
     }
   }
+  const Row* row = tool::row_of(kRows, text);
   const std::string said =
-      all.empty() ? tool::without_middle(text, kParagraph) : all.front().text();
-  if (const Row* row = tool::row_of(kRows, text)) {
+      all.empty() ? tool::without_middle(text, kParagraph) : cause_among(all, row).text();
+  if (row != nullptr) {
     return tool::with_prospect(
         Error(row->code, fmt::format("{}: {}", row->sentence, said), std::string(row->hint)),
         row->prospect);
+  }
+  const std::string tests = failure.command.ends_with(" test") ? failed_tests_in(failure.out) : "";
+  if (!tests.empty()) {
+    return tool::with_prospect(
+        Error(Code::tool_failed, fmt::format("{}: {} {}", failure.command, tests, said),
+              "runbook logs shows all failed tests; fix them, then runbook resume"),
+        Prospect::stays);
   }
   if (!all.empty() && !all.front().place.empty() && all.front().address.empty()) {
     return tool::with_prospect(Error(Code::terraform_config, said), Prospect::stays);

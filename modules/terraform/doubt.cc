@@ -76,4 +76,34 @@ std::vector<std::string> in_doubt(const Json& changes, const Json& ids, const Js
   return doubt;
 }
 
+std::vector<std::string> actions_in_doubt(const Json& actions, const Json& intent) {
+  std::vector<std::string> doubt;
+  if (intent.value("action_started", true)) {
+    for (const Json& action : actions) {
+      doubt.push_back(action.at("address"));
+    }
+  }
+  return doubt;
+}
+
+std::string doubt_message(const std::vector<std::string>& resources,
+                          const std::vector<std::string>& actions, const std::string& program) {
+  if (actions.empty()) {
+    return fmt::format(
+        "terraform was killed while it made {}. What of that exists and is not in the state has to "
+        "be imported ({} import ADDRESS ID), then runbook resume; or deleted, then runbook resume "
+        "--rerun STEP",
+        fmt::join(resources, ", "), program);
+  }
+  std::string message =
+      fmt::format("terraform was killed, and may have invoked {}. ", fmt::join(actions, ", "));
+  if (!resources.empty()) {
+    message += fmt::format(
+        "It may also have created {}: import ({} import ADDRESS ID) or delete any that is not in "
+        "the state. ",
+        fmt::join(resources, ", "), program);
+  }
+  return message + "If the actions may run again: runbook resume --rerun STEP";
+}
+
 }  // namespace runbook::terraform

@@ -21,4 +21,12 @@ Json ids_in(const Json& state, const Json& changes);
 ///   has imported the resource, and it is in doubt no more
 std::vector<std::string> in_doubt(const Json& changes, const Json& ids, const Json& intent);
 
+/// Returns the addresses of the planned `actions` that may have run. No state records an action, so
+/// all are in doubt unless `intent` has `action_started: false`.
+std::vector<std::string> actions_in_doubt(const Json& actions, const Json& intent);
+
+/// Returns the question for the operator. `program` is the result of typed().
+std::string doubt_message(const std::vector<std::string>& resources,
+                          const std::vector<std::string>& actions, const std::string& program);
+
 }  // namespace runbook::terraform

@@ -50,7 +50,7 @@ Task<std::optional<Lock>> held_lock(Call& call) {
       command_of(call, {"state", "rm", "-dry-run", "-lock-timeout=0s", "terraform_data.of_nobody"});
   command.logged = tool::Logged::nothing;
   command.accepted = {0, 1};
-  const tool::Output ran = co_await run(call, std::move(command));
+  const tool::Output ran = co_await run_with_variables(call, std::move(command));
   std::optional<Lock> lock = lock_in(ran.err);
   const bool is_free = ran.exit == 0 || ran.err.find("No state file") != std::string::npos ||
                        ran.err.find("No matching objects") != std::string::npos;
@@ -75,7 +75,7 @@ Task<Json> unlock(Call& call) {
   }
   // The backend "http" frees whatever lock there is, so the question comes first.
   tool::Command command = command_of(call, {"force-unlock", "-force", lock->id});
-  co_await run(call, std::move(command));
+  co_await run_with_variables(call, std::move(command));
   co_return Json{{"freed", true}, {"id", lock->id}, {"who", lock->who}, {"since", lock->created}};
 }
 
@@ -115,7 +115,7 @@ Function unlock_function() {
       .name = "unlock",
       .effect = Effect::idempotent,
       .summary = "Frees the lock that a killed terraform of this run has left, or one by its id.",
-      .options = with_workspace({positional(
+      .options = with_variables({positional(
           {"id", Type::string, Required::no, "the lock; if another one is held now, it stays"})}),
       .returns = table_with({{"freed", "boolean", "false: there was no such lock"},
                              {"id", "string?"},

@@ -8,9 +8,12 @@
 
 #include "engine/base/suggestion.h"
 #include "modules/declaration.h"
+#include "modules/terraform/diagnosis.h"
 #include "modules/terraform/plan_changes.h"
+#include "modules/terraform/plan_variables.h"
+#include "modules/terraform/state.h"
 #include "modules/terraform/unsaved_state.h"
-#include "modules/terraform/variables.h"
+#include "modules/terraform/warnings.h"
 #include "modules/terraform/workspace.h"
 
 namespace runbook::terraform {
@@ -57,23 +60,28 @@ tool::Command plan_command(Call& call, const SavedPlan& made, const PlanRequest&
   words.insert(words.end(), {"-input=false", "-no-color", "-detailed-exitcode", lock_timeout(call),
                              "-out=" + made.file().string()});
   tool::Command command = command_of(call, std::move(words));
-  if (request.variables.is_null()) {
-    add_variables(call, command);
-  } else {
-    add_variables(command, request.variables);
-  }
+  add_variables(command, request.variables);
   command.accepted = {0, 1, 2};
   return command;
 }
 
-Task<tool::Output> run_plan(Call& call, const SavedPlan& made, const PlanRequest& request) {
-  const tool::Command command = plan_command(call, made, request);
+Task<tool::Output> run_plan(Call& call, const SavedPlan& made, const PlanRequest& request,
+                            Warnings& warnings) {
+  tool::Command command = plan_command(call, made, request);
+  command.on_line = [&warnings](Stream stream, std::string_view line) {
+    if (stream == Stream::out) {
+      warnings.read(tool::plain_output(std::string(line)));
+    }
+  };
   tool::Output ran = co_await run(call, command);
   if (wants_init(ran)) {
     co_await initialise(call);
+    warnings = {};
     ran = co_await run(call, command);
   }
-  if (ran.exit == 1) {
+  // Terraform 1.15.5 reports a bad variables file, and then plans with the defaults.
+  if (ran.exit == 1 || reports_error(ran.err)) {
+    std::filesystem::remove(made.file());
     throw tool_of(call).diagnose({"terraform plan", ran.out, ran.err, ran.exit});
   }
   co_return ran;
@@ -89,7 +97,9 @@ Task<Json> plan(Call& call) {
 }  // namespace
 
 PlanRequest request_of(const Call& call, bool destroys) {
-  PlanRequest request{.arguments = call.options().value("args", std::vector<std::string>())};
+  PlanRequest request{.arguments = call.options().value("args", std::vector<std::string>()),
+                      .variables = variables_of(call),
+                      .var_files = variables_of(call).files};
   if (destroys) {
     request.arguments.emplace_back("-destroy");
   }
@@ -97,24 +107,26 @@ PlanRequest request_of(const Call& call, bool destroys) {
 }
 
 Task<SavedPlan> make_plan(Call& call, PlanRequest request) {
+  require_variable_files(call, request.variables.files);
   co_await store_unsaved_state(call);
   const Json before = co_await state_version(call);
   require_state(call, before, request);
   const SavedPlan made = new_plan(call);
   const std::string at = format_timestamp(call.host().loop.clock().now());
-  const tool::Output ran = co_await run_plan(call, made, request);
+  Warnings warnings;
+  const tool::Output ran = co_await run_plan(call, made, request, warnings);
   const Json all = co_await show_plan(call, made);
   refuse_undeclared(call, all);
   Json shown = summary_of(all);
   shown["at"] = at;
-  shown["empty"] = ran.exit == 0;
-  const Json given = request.variables.is_null() ? call.options().value("vars", Json::object())
-                                                 : request.variables;
+  shown["empty"] = ran.exit == 0 && shown.at("actions").empty();
+  shown.update(warnings.summary());
   Json about{{"workspace", workspace_key(call)},
              {"before", before},
              {"arguments", request.arguments},
-             {"ephemeral", ephemeral_in(all, given)},
+             {"var_files", request.var_files},
              {"shown", std::move(shown)}};
+  record_ephemeral(call, all, about);
   co_return keep_plan(call, made, std::move(about));
 }
 
@@ -124,28 +136,33 @@ Task<Json> show_plan(Call& call, const SavedPlan& plan) {
 }
 
 Function plan_function() {
-  return {.name = "plan",
-          .effect = Effect::idempotent,
-          .summary = "Plans what would change, and saves it: apply does exactly that.",
-          .options =
-              with_variables({{"destroy", Type::boolean, Required::no, "plan to delete everything"},
-                              {"args", Type::strings, Required::no,
-                               "further ones: \"-target=ADDRESS\", \"-replace=ADDRESS\""}}),
-          .returns = table_with(
-              {{"id", "string", "of the saved plan"},
-               {"at", "string", "when it was made"},
-               {"changes", "table[]",
-                "each { address, action, reason }; action is create, update, replace, delete, "
-                "forget, import or move"},
-               {"lost", "string[]", "what is deleted, replaced or forgotten"},
-               {"drift", "string[]",
-                "what somebody has changed outside of terraform, which says it from 1.0.1 on"},
-               {"add", "integer", "how many are made; a replacement counts here …"},
-               {"change", "integer"},
-               {"destroy", "integer", "… and here"},
-               {"empty", "boolean", "true: there is nothing to do"}}),
-          .errors = with_errors({Code::terraform_locked, Code::terraform_state_unsaved}),
-          .run = plan};
+  return {
+      .name = "plan",
+      .effect = Effect::idempotent,
+      .summary = "Plans what would change, and saves it: apply does exactly that.",
+      .options =
+          with_variables({{"destroy", Type::boolean, Required::no, "plan to delete everything"},
+                          {"args", Type::strings, Required::no,
+                           "further ones: \"-target=ADDRESS\", \"-replace=ADDRESS\""}}),
+      .returns = table_with(
+          {{"id", "string", "of the saved plan"},
+           {"at", "string", "when it was made"},
+           {"changes", "table[]",
+            "each { address, action, reason, attributes, note }; action is create, update, "
+            "replace, delete, forget, import or move"},
+           {"outputs", "table[]", "each { name, action }: outputs that change"},
+           {"actions", "table[]", "each { address, trigger }: provider actions that are invoked"},
+           {"failed_checks", "string[]", "check blocks that fail, with their messages"},
+           {"warnings", "string[]", "terraform's other warnings"},
+           {"lost", "string[]", "what is deleted, replaced or forgotten"},
+           {"drift", "string[]",
+            "what somebody has changed outside of terraform, which says it from 1.0.1 on"},
+           {"add", "integer", "how many are made; a replacement counts here …"},
+           {"change", "integer"},
+           {"destroy", "integer", "… and here"},
+           {"empty", "boolean", "true: there is nothing to do"}}),
+      .errors = with_errors({Code::terraform_locked, Code::terraform_state_unsaved}),
+      .run = plan};
 }
 
 }  // namespace runbook::terraform

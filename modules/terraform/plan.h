@@ -2,17 +2,18 @@
 // Makes plans, for `plan`, `apply` and `destroy`.
 
 #include "modules/terraform/saved_plan.h"
+#include "modules/terraform/variables.h"
 
 namespace runbook::terraform {
 
 /// A request for a plan.
 struct PlanRequest {
   std::vector<std::string> arguments;  ///< -destroy, -target=ADDRESS …
-  /// The values of all variables, for a plan that is made anew; null: those that the call gives.
-  Json variables = nullptr;
+  Variables variables;
+  std::vector<std::string> var_files;  ///< recorded: ephemeral variables are read from them again
 };
 
-/// Returns what the option `args` asks for; with `destroys`, a plan to delete everything.
+/// Returns the request that the options describe; with `destroys`, a plan to delete everything.
 PlanRequest request_of(const Call& call, bool destroys);
 
 /// Makes a plan, and shows the differences in the step's log. Throws Error: terraform_workspace if

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 namespace runbook::terraform {
 
@@ -23,9 +24,6 @@ std::string action_of(const Json& resource) {
   if (resource.value("mode", "") == "data" || actions.front() == "read") {
     return "";
   }
-  if (std::ranges::find(actions, "forget") != actions.end()) {
-    return "forget";
-  }
   if (actions.size() > 1) {
     return "replace";
   }
@@ -35,6 +33,40 @@ std::string action_of(const Json& resource) {
   return change.contains("importing")            ? "import"
          : resource.contains("previous_address") ? "move"
                                                  : "";
+}
+
+/// Whether the existing object leaves the state without being destroyed, also when it is replaced.
+bool forgets(const Json& resource) {
+  const Json& actions = resource.at("change").at("actions");
+  return std::find(actions.begin(), actions.end(), "forget") != actions.end();
+}
+
+bool has_unknown(const Json& marks) {
+  return marks.is_structured() ? std::any_of(marks.begin(), marks.end(), has_unknown)
+                               : marks == true;
+}
+
+/// The top-level attributes that force a replacement or, if terraform names none, that change.
+std::set<std::string> changed_attributes(const Json& change, bool is_replaced) {
+  std::set<std::string> names;
+  for (const Json& path : list_in(change, "replace_paths")) {
+    if (!path.empty() && path.front().is_string()) {
+      names.insert(path.front().get<std::string>());
+    }
+  }
+  const Json before = change.value("before", Json()), after = change.value("after", Json());
+  if (!names.empty() || !before.is_object() || !after.is_object()) {
+    return names;
+  }
+  const Json unknown = change.value("after_unknown", Json::object());
+  for (const auto& [name, value] : before.items()) {
+    // In a replacement every computed attribute is unknown, which is not informative.
+    const bool is_unknown = unknown.contains(name) && has_unknown(unknown.at(name));
+    if (is_unknown ? !is_replaced : after.value(name, Json()) != value) {
+      names.insert(name);
+    }
+  }
+  return names;
 }
 
 bool is_loss(const std::string& action) {
@@ -48,6 +80,53 @@ std::string reason_of(const Json& resource) {
   reason.erase(0, because == std::string::npos ? 0 : because + 8);
   std::ranges::replace(reason, '_', ' ');
   return reason;
+}
+
+Json describe_change(const Json& resource, const std::string& action) {
+  Json change{{"address", resource.at("address")}, {"action", action}};
+  if (const std::string reason = reason_of(resource); !reason.empty()) {
+    change["reason"] = reason;
+  }
+  if (action == "update" || action == "replace") {
+    if (const auto names = changed_attributes(resource.at("change"), action == "replace");
+        !names.empty()) {
+      change["attributes"] = names;
+    }
+  }
+  if (forgets(resource)) {
+    change["note"] = "the existing object keeps running, no longer managed by terraform";
+  }
+  return change;
+}
+
+Json changed_outputs(const Json& plan) {
+  Json outputs = Json::array();
+  const Json changes = plan.value("output_changes", Json::object());
+  for (const auto& [name, change] : changes.items()) {
+    const Json& action = change.at("actions").front();
+    if (action != "no-op") {
+      outputs.push_back({{"name", name}, {"action", action}});
+    }
+  }
+  return outputs;
+}
+
+/// "AfterCreate of aws_instance.web"; "-invoke" for an action that the command line requests.
+std::string trigger_of(const Json& invocation) {
+  const Json trigger = invocation.value("lifecycle_action_trigger", Json());
+  if (!trigger.is_object()) {
+    return "-invoke";
+  }
+  return trigger.value("action_trigger_event", "") + " of " +
+         trigger.value("triggering_resource_address", "");
+}
+
+Json invoked_actions(const Json& plan) {
+  Json actions = Json::array();
+  for (const Json& invocation : list_in(plan, "action_invocations")) {
+    actions.push_back({{"address", invocation.at("address")}, {"trigger", trigger_of(invocation)}});
+  }
+  return actions;
 }
 
 /// By address, without the numbers of instances.
@@ -104,11 +183,23 @@ bool agrees(const Json& known, const Json& now) {
 
 bool is_covered(const Json& approved, const Json& left) {
   const std::string was = action_of(approved), is = action_of(left);
+  if (is_loss(is) && forgets(approved) != forgets(left)) {
+    return false;
+  }
   const bool is_half_made = (was == "create" || was == "replace") && is_loss(is) && is != "forget";
   const bool completes = was == "replace" && is == "create";
   return (was == is || is_half_made || completes) &&
          (is == "delete" || is == "forget" ||
           agrees(approved.at("change").at("after"), left.at("change").at("after")));
+}
+
+bool approves_invocation(const Json& approved, const Json& invocation) {
+  return std::ranges::any_of(list_in(approved, "action_invocations"), [&](const Json& one) {
+    return one.at("address") == invocation.at("address") &&
+           trigger_of(one) == trigger_of(invocation) &&
+           agrees(one.value("config_values", Json::object()),
+                  invocation.value("config_values", Json::object()));
+  });
 }
 
 }  // namespace
@@ -121,16 +212,13 @@ Json summary_of(const Json& plan) {
     if (action.empty()) {
       continue;
     }
-    changes.push_back({{"address", resource.at("address")}, {"action", action}});
-    if (const std::string reason = reason_of(resource); !reason.empty()) {
-      changes.back()["reason"] = reason;
-    }
+    changes.push_back(describe_change(resource, action));
     if (is_loss(action)) {
       lost.push_back(resource.at("address"));
     }
     add += action == "create" || action == "replace" ? 1 : 0;
     change += action == "update" ? 1 : 0;
-    destroy += action == "delete" || action == "replace" ? 1 : 0;
+    destroy += is_loss(action) && !forgets(resource) ? 1 : 0;
   }
   for (const Json& resource : list_in(plan, "resource_drift")) {
     // Before 1.0.1 it has all resources, none of them with an address.
@@ -138,8 +226,14 @@ Json summary_of(const Json& plan) {
       drift.push_back(resource.at("address"));
     }
   }
-  return {{"changes", changes}, {"lost", lost},     {"drift", drift},
-          {"add", add},         {"change", change}, {"destroy", destroy}};
+  return {{"changes", changes},
+          {"lost", lost},
+          {"drift", drift},
+          {"add", add},
+          {"change", change},
+          {"destroy", destroy},
+          {"outputs", changed_outputs(plan)},
+          {"actions", invoked_actions(plan)}};
 }
 
 std::vector<std::string> unapproved(const Json& approved, const Json& rest) {
@@ -159,6 +253,11 @@ std::vector<std::string> unapproved(const Json& approved, const Json& rest) {
     if (!action_of(left).empty() &&
         !(has && is_configured_so("") && is_configured_so(without_instances(address)))) {
       others.push_back(address);
+    }
+  }
+  for (const Json& invocation : list_in(rest, "action_invocations")) {
+    if (!approves_invocation(approved, invocation) || !is_configured_so("")) {
+      others.push_back(invocation.at("address"));
     }
   }
   return others;

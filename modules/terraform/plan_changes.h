@@ -7,16 +7,14 @@
 
 namespace runbook::terraform {
 
-/// Returns { changes, lost, drift, add, change, destroy }, to which `plan` adds { id, at, empty }
-/// for recipes. It has no values. `changes` are { address, action, reason }, without a reason if
-/// terraform gives none. `lost` are the addresses of what is deleted, replaced or forgotten,
-/// `drift` those of what was changed outside of terraform. The rest are numbers of resources; a
-/// replaced one counts in `add` and in `destroy`.
+/// Returns { changes, outputs, actions, lost, drift, add, change, destroy }, as `plan` declares
+/// them. It contains names but no values, since any value may be a secret. A replaced resource
+/// counts in `add` and, unless the old object is only forgotten, in `destroy`.
 Json summary_of(const Json& plan);
 
-/// Returns the addresses of changes in the plan `rest` that the plan `approved` does not have, or
-/// has with other values or another configuration. Both are as terraform shows them, no summaries.
-/// A resource that an approved change has left half made may be made anew.
+/// Returns the addresses of the changes and actions in the plan `rest` that the plan `approved`
+/// does not have, or has with other values or another configuration. Both are results of
+/// show_plan(). A resource that an approved change left tainted may be replaced.
 std::vector<std::string> unapproved(const Json& approved, const Json& rest);
 
 /// Returns whether one of the patterns is the address. * stands for any text, everything else for

@@ -39,6 +39,7 @@ bool Progress::hear(std::string_view line) {
     prints_state_ = line != "}";
     return false;
   }
+  has_started_action_ = has_started_action_ || line.starts_with("Action started: ");
   for (const Word& word : kWords) {
     const std::size_t end = line.find(word.text);
     const auto change = changes_.find(std::string(line.substr(0, end)));

@@ -26,6 +26,8 @@ class Progress {
   /// Returns, by address, the id of everything that terraform has begun to make; empty if it had no
   /// answer yet.
   const std::map<std::string, std::string>& made() const { return made_; }
+  /// Returns whether terraform has started a provider action.
+  bool has_started_action() const { return has_started_action_; }
   /// Returns the state that terraform has printed on this stream; empty if it has stored it.
   const std::string& printed_state() const { return printed_state_; }
 
@@ -35,6 +37,7 @@ class Progress {
   std::size_t done_ = 0;
   std::string text_, printed_state_;
   bool prints_state_ = false;
+  bool has_started_action_ = false;
 };
 
 }  // namespace runbook::terraform

@@ -1,9 +1,11 @@
 // What the state of a workspace says: which it is, and its outputs.
 
-#include <fmt/format.h>
+#include <algorithm>
 
 #include "engine/base/secret_forms.h"
+#include "engine/base/secret_name.h"
 #include "modules/declaration.h"
+#include "modules/terraform/state.h"
 #include "modules/terraform/workspace.h"
 
 namespace runbook::terraform {
@@ -17,42 +19,75 @@ Task<Json> connect(Call& call) {
                  {"workspace", call.text("workspace")}};
 }
 
-/// `value` without what is too short to be masked; its texts are added to `secrets`, by name.
-Json masked(Call& call, const std::string& name, const Json& value, Json& secrets) {
-  if (value.is_string() && value.get_ref<const std::string&>().size() >= kShortestSecret) {
-    secrets[name] = value;
-    return value;
+/// A part of a sensitive output.
+struct OutputPart {
+  std::string path;  ///< "login.port"
+  std::string name;  ///< of the innermost field, or of the output: "port"
+  bool is_field = false;
+  bool is_named_like_secret = false;  ///< any name in the path is
+
+  OutputPart field(const std::string& key) const {
+    return {path + "." + key, key, true, is_named_like_secret || field_suggests_secret_number(key)};
   }
-  if (value.is_structured()) {
-    Json parts = value.is_array() ? Json::array() : Json::object();
-    for (const auto& [key, part] : value.items()) {
-      Json known = masked(call, name + "." + key, part, secrets);
+  OutputPart element(const std::string& index) const {
+    return {path + "." + index, name, is_field, is_named_like_secret};
+  }
+};
+
+/// Sorts the values in sensitive outputs into plain values, secrets, and those that can be neither.
+struct SensitiveOutputs {
+  std::vector<std::string> plain;  ///< the option
+  Json secrets = Json::object();   ///< by path
+  Json omitted = Json::array();    ///< paths
+
+  /// Returns `value` without its omitted parts.
+  Json filter(const OutputPart& part, const Json& value) {
+    if (!value.is_structured()) {
+      return filter_scalar(part, value);
+    }
+    Json kept = value.is_array() ? Json::array() : Json::object();
+    for (const auto& [key, inner] : value.items()) {
       if (value.is_array()) {
-        parts.push_back(std::move(known));
-      } else if (!known.is_null()) {
-        parts[key] = std::move(known);
+        kept.push_back(filter(part.element(key), inner));
+      } else if (Json field = filter(part.field(key), inner); !field.is_null()) {
+        kept[key] = std::move(field);
       }
     }
-    return parts;
+    return kept;
   }
-  if (!value.is_null()) {
-    call.log(Stream::err,
-             fmt::format("{} is sensitive and too short to be masked: left out", name));
+
+  Json filter_scalar(const OutputPart& part, const Json& value) {
+    const bool is_listed = std::ranges::any_of(
+        plain, [&](const std::string& name) { return name == part.name || name == part.path; });
+    const bool is_setting = !value.is_string() && part.is_field && !part.is_named_like_secret;
+    if (is_listed || is_setting || value.is_null()) {
+      return value;
+    }
+    const std::string text = value.is_string() ? value.get<std::string>() : value.dump();
+    if (text.size() >= kShortestSecret && (value.is_string() || part.is_named_like_secret)) {
+      secrets[part.path] = text;
+      return text;
+    }
+    omitted.push_back(part.path);
+    return nullptr;
   }
-  return nullptr;
-}
+};
 
 // The adapter keeps /secrets, and puts references to them wherever their values stand.
 Task<Json> output(Call& call) {
   co_await make_ready(call);
   tool::Command command = command_of(call, {"output", "-json"});
   const Json all = co_await read_json(call, std::move(command));
-  Json values = Json::object(), secrets = Json::object();
+  Json values = Json::object();
+  SensitiveOutputs sensitive{.plain = call.options().value("plain", std::vector<std::string>())};
   for (const auto& [name, found] : all.items()) {
     const Json& value = found.at("value");
-    values[name] = found.value("sensitive", false) ? masked(call, name, value, secrets) : value;
+    const OutputPart whole{name, name, false, field_suggests_secret_number(name)};
+    values[name] = found.value("sensitive", false) ? sensitive.filter(whole, value) : value;
   }
-  co_return Json{{"values", std::move(values)}, {"secrets", std::move(secrets)}};
+  co_return Json{{"values", std::move(values)},
+                 {"secrets", std::move(sensitive.secrets)},
+                 {"omitted", std::move(sensitive.omitted)}};
 }
 
 }  // namespace
@@ -63,7 +98,7 @@ Function connect_function() {
           .summary =
               "Initialises the folder, and says which state it has; terraform.workspace records "
               "that as its target.",
-          .options = with_workspace({}),
+          .options = with_variables({}),
           .returns = table_with({{"program", "string"},
                                  {"backend", "string", "such as \"s3 states/infra.tfstate\""},
                                  {"workspace", "string"}}),
@@ -78,8 +113,12 @@ Function output_function() {
   return {.name = "output",
           .effect = Effect::read,
           .summary = "Reads the outputs by name; what is sensitive is a secret of the run.",
-          .options = with_workspace({keep}),
-          .returns = {"table", "without what is sensitive and has less than 6 letters"},
+          .options = with_variables(
+              {keep,
+               {"plain", Type::strings, Required::no,
+                "fields of sensitive outputs that are not secret: \"user\", \"login.host\""}}),
+          .returns = {"table",
+                      "without sensitive values that cannot be masked, unless plain lists them"},
           .errors = with_errors({}),
           .run = output};
 }

@@ -1,8 +1,10 @@
 // Any other command of terraform.
 
-#include <algorithm>
+#include <fmt/format.h>
 
 #include "modules/passed_command.h"
+#include "modules/terraform/diagnosis.h"
+#include "modules/terraform/unsaved_state.h"
 #include "modules/terraform/variables.h"
 #include "modules/terraform/workspace.h"
 
@@ -10,23 +12,29 @@ namespace runbook::terraform {
 
 namespace {
 
-constexpr std::array<std::string_view, 6> kWithVariables{"plan",    "apply",  "destroy",
-                                                         "refresh", "import", "console"};
-
 Task<Json> run_other(Call& call) {
   co_await make_ready(call);
   auto argv = call.options().at("argv").get<std::vector<std::string>>();
   if (argv.empty()) {
     refuse(Code::option_missing, "terraform run: no command", "infra:run { \"import\", … }");
   }
-  const bool takes_variables =
-      std::ranges::find(kWithVariables, argv.front()) != kWithVariables.end();
-  tool::Command command = command_of(call, std::move(argv));
-  if (takes_variables) {
-    add_variables_beside_stdin(call, command);
+  const Variables variables = co_await variables_for(call, argv);
+  // Terraform 1.15.5 reports a bad variables file, continues with the defaults, and exits with 0.
+  const bool checks_errors = evaluates_configuration(argv) && call.flag("check");
+  if (checks_errors) {
+    require_variable_files(call, variables.files);
   }
+  const std::string name = fmt::format("{} {}", call.text("program"), argv.front());
+  tool::Command command = command_of(call, std::move(argv));
+  add_variables_beside_stdin(call, command, variables);
   const tool::Tool tool = tool_of(call);
-  co_return co_await tool::pass(call, tool, std::move(command));
+  const ErroredStateGuard guard(folder_of(call));
+  Json result = co_await tool::pass(call, tool, std::move(command));
+  const std::string err = result.at("stderr");
+  if (checks_errors && reports_error(err)) {
+    throw tool.diagnose({name, "", err, 0});
+  }
+  co_return result;
 }
 
 }  // namespace

@@ -12,9 +12,9 @@ namespace runbook::terraform {
 /// A saved plan.
 struct SavedPlan {
   std::filesystem::path folder;
-  /// { call, workspace, before, arguments, ephemeral, shown }: the call that has made it, its
-  /// workspace, the version of the state before it, its arguments, the names of variables that it
-  /// does not keep, and what `plan` returns.
+  /// { call, workspace, before, arguments, var_files, ephemeral, supplied, shown }: the call that
+  /// made it, its workspace, the state's version before it, its inputs (plan_variables.h), and the
+  /// result of `plan`. Plans of older versions lack `var_files` and `supplied`.
   Json about;
 
   std::string id() const { return folder.filename(); }

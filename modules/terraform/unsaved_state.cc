@@ -19,7 +19,7 @@ constexpr std::size_t kLargestState = std::size_t{1} << 30;
 Task<void> push_state(Call& call, fs::path file) {
   tool::Command command = command_of(call, {"state", "push", file.string()});
   try {
-    co_await run(call, std::move(command));
+    co_await run_with_variables(call, std::move(command));
   } catch (const Error& error) {
     refuse(Code::terraform_state_unsaved,
            fmt::format("what an apply has made stands in {} and cannot be stored: {}",
@@ -43,10 +43,26 @@ bool may_have_left(const SavedPlan& plan, const fs::path& file) {
          fs::last_write_time(plan.folder / "about.json") <= fs::last_write_time(file);
 }
 
+void restrict_to_owner(const fs::path& file) {
+  std::error_code ignored;  // usually the file is absent; no error may hide terraform's own
+  if (fs::is_regular_file(file, ignored)) {
+    fs::permissions(file, fs::perms::owner_read | fs::perms::owner_write, ignored);
+  }
+}
+
 }  // namespace
 
+ErroredStateGuard::ErroredStateGuard(const fs::path& directory)
+    : file_(directory / kErroredState), existed_(fs::exists(file_)) {}
+
+ErroredStateGuard::~ErroredStateGuard() {
+  if (!existed_) {
+    restrict_to_owner(file_);
+  }
+}
+
 Task<void> store_unsaved_state(Call& call) {
-  const fs::path file = folder_of(call) / "errored.tfstate";
+  const fs::path file = folder_of(call) / kErroredState;
   const std::string key = workspace_key(call);
   const std::vector<SavedPlan> plans = saved_plans(call);
   std::optional<SavedPlan> applied;
@@ -62,6 +78,7 @@ Task<void> store_unsaved_state(Call& call) {
     }
     if (fs::exists(file) && may_have_left(plan, file)) {
       applied = plan;
+      restrict_to_owner(file);  // the shell around terraform may have been killed first
     }
   }
   if (!fs::exists(file)) {

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
+#include <map>
 #include <sstream>
 
 #include "engine/base/file.h"
@@ -11,8 +11,10 @@
 #include "engine/base/suggestion.h"
 #include "engine/io/http_url.h"
 #include "modules/declaration.h"
+#include "modules/terraform/configuration.h"
 #include "modules/terraform/diagnosis.h"
-#include "modules/terraform/lock.h"
+#include "modules/terraform/hints.h"
+#include "modules/terraform/variables.h"
 
 namespace runbook::terraform {
 
@@ -44,18 +46,6 @@ const Json& backend_options(const Call& call) {
   return call.has("backend") ? call.options().at("backend") : none;
 }
 
-/// Where terraform keeps what init found. Two backends of one folder do not meet, and the person's
-/// own .terraform stays as it is.
-fs::path data_folder(Call& call) {
-  const Json& backend = backend_options(call);
-  if (!backend.empty()) {
-    const std::string hash = to_hex(sha256(backend.dump())).substr(0, 8);
-    return folder_of(call) / ".terraform" / ("runbook-" + hash);
-  }
-  const char* own = std::getenv("TF_DATA_DIR");
-  return folder_of(call) / (own == nullptr ? ".terraform" : own);
-}
-
 tool::Command command_in(Call& call, std::string_view workspace, std::vector<std::string> words) {
   tool::Command command{.name = words.front(), .cwd = folder_of(call)};
   command.arguments = std::move(words);
@@ -82,12 +72,9 @@ std::vector<std::string> workspaces_in(const std::string& out) {
 // Any command in a workspace that does not exist creates it: so it is looked for from `default`.
 Task<void> require_workspace(Call& call) {
   const std::string wanted = call.text("workspace");
-  if (wanted == kDefault || call.flag("create")) {
-    co_return;
-  }
   tool::Command command = command_in(call, kDefault, {"workspace", "list"});
   command.logged = tool::Logged::nothing;
-  const tool::Output ran = co_await run(call, std::move(command));
+  const tool::Output ran = co_await run_with_variables(call, std::move(command));
   const std::vector<std::string> there = workspaces_in(ran.out);
   if (std::ranges::find(there, wanted) == there.end()) {
     refuse(Code::terraform_workspace,
@@ -127,20 +114,43 @@ std::string place_of(const Json& config) {
   return place;
 }
 
-void explain_own_lock(Call& call, Error& error) {
-  const Lock lock{.id = error.detail.at("lock"),
-                  .who = error.detail.at("who"),
-                  .action{},
-                  .created = error.detail.at("since")};
-  if (is_left_by_this_run(call, lock)) {
-    error.message = "a terraform of this run was killed, and has left its lock on the state";
-    error.hint =
-        fmt::format("{} force-unlock -force {}, then runbook resume", kTyped, shell_word(lock.id));
+/// Runs init. Returns false if `tolerates_absence` and the backend has no such workspace; the
+/// backend is configured by then, so its workspaces can be listed.
+Task<bool> init_in(Call& call, std::string workspace, bool tolerates_absence) {
+  std::vector<std::string> words{"init", "-input=false", "-no-color"};
+  for (const auto& [key, value] : backend_options(call).items()) {
+    if (value.is_structured()) {
+      refuse(Code::option_invalid,
+             fmt::format("backend: {} is neither text, number nor boolean", key));
+    }
+    const std::string text = value.is_string() ? value.get<std::string>() : value.dump();
+    words.push_back(fmt::format("-backend-config={}={}", key, text));
   }
+  tool::Command command = command_in(call, workspace, std::move(words));
+  command.logged = tool::Logged::nothing;
+  command.accepted = {0, 1};
+  // A provider cache that several directories share supports only one init at a time.
+  co_await call.lease("terraform/init", std::chrono::minutes(10));
+  const tool::Output ran = co_await run_with_variables(call, std::move(command));
+  call.give_back_leases();
+  if (ran.exit != 0 && !(tolerates_absence && lacks_workspace(ran.err))) {
+    throw tool_of(call).diagnose({call.text("program") + " init", ran.out, ran.err, ran.exit});
+  }
+  if (!backend_options(call).empty() && !fs::exists(data_folder(call) / "terraform.tfstate")) {
+    refuse(Code::terraform_backend,  // terraform only warns, and keeps the state in the folder
+           "the recipe gives settings of a backend, and the .tf files have none",
+           "write terraform { backend \"s3\" {} } there, or leave backend out");
+  }
+  co_return ran.exit == 0;
 }
 
 struct Initialised {
-  std::set<std::string> folders;  ///< with the program and the workspace
+  /// By program, data directory and workspace: a digest of the variables that init was given.
+  std::map<std::string, std::string> variables;
+};
+
+struct Versions {
+  std::map<std::string, std::string> by_program_and_path;
 };
 
 const Option kBackendOption{
@@ -171,12 +181,7 @@ tool::Tool tool_of(Call& call) {
   tool::Tool tool = call.text("program") == "tofu" ? tofu() : terraform();
   tool.diagnose = [&call](const tool::Failure& failure) {
     Error error = diagnose(failure);
-    if (error.code == Code::terraform_locked) {
-      explain_own_lock(call, error);
-    }
-    for (std::size_t at = 0; (at = error.hint.find(kTyped, at)) != std::string::npos;) {
-      error.hint.replace(at, kTyped.size(), typed(call));
-    }
+    refine_error(call, error);
     return error;
   };
   return tool;
@@ -221,6 +226,16 @@ fs::path folder_of(Call& call) {
   return call.has("cwd") ? fs::path(call.text("cwd")) : call.host().root;
 }
 
+fs::path data_folder(Call& call) {
+  const Json& backend = backend_options(call);
+  if (!backend.empty()) {
+    const std::string hash = to_hex(sha256(backend.dump())).substr(0, 8);
+    return folder_of(call) / ".terraform" / ("runbook-" + hash);
+  }
+  const char* own = std::getenv("TF_DATA_DIR");
+  return folder_of(call) / (own == nullptr ? ".terraform" : own);
+}
+
 tool::Command command_of(Call& call, std::vector<std::string> words) {
   return command_in(call, call.text("workspace"), std::move(words));
 }
@@ -246,12 +261,25 @@ Task<tool::Output> run(Call& call, tool::Command command) {
   co_return co_await tool::run(call, tool, std::move(command));
 }
 
-Task<Json> read_json(Call& call, tool::Command command) {
-  tool::expect_json(command);
-  command.logged = tool::Logged::nothing;
-  const std::string name = fmt::format("{} {}", tool_of(call).program.name, command.name);
-  const tool::Output ran = co_await run(call, std::move(command));
-  co_return ran.out.find('{') == std::string::npos ? Json() : tool::json_in(ran, name);
+Task<tool::Output> run_with_variables(Call& call, tool::Command command) {
+  const Variables variables = co_await variables_for(call, command.arguments);
+  add_variables(command, variables);
+  co_return co_await run(call, std::move(command));
+}
+
+// Not tool::installed(), which ignores a PATH in the option `env`.
+Task<bool> has_version(Call& call, std::string_view range) {
+  const std::string key =
+      call.text("program") + call.options().value(Json::json_pointer("/env/PATH"), Json()).dump();
+  auto& known = call.host().of_session<Versions>().by_program_and_path;
+  if (!known.contains(key)) {
+    tool::Command command = command_of(call, {"version"});
+    command.logged = tool::Logged::nothing;
+    const tool::Output ran = co_await run(call, std::move(command));
+    known[key] = version_in(ran.out);
+  }
+  const std::string& version = known.at(key);  // empty for a development build: assume the newest
+  co_return version.empty() || VersionRange::parse(range).value().contains(version);
 }
 
 std::string lock_timeout(const Call& call) {
@@ -260,39 +288,33 @@ std::string lock_timeout(const Call& call) {
 }
 
 Task<void> initialise(Call& call) {
-  std::vector<std::string> words{"init", "-input=false", "-no-color"};
-  for (const auto& [key, value] : backend_options(call).items()) {
-    if (value.is_structured()) {
-      refuse(Code::option_invalid,
-             fmt::format("backend: {} is neither text, number nor boolean", key));
-    }
-    const std::string text = value.is_string() ? value.get<std::string>() : value.dump();
-    words.push_back(fmt::format("-backend-config={}={}", key, text));
+  const std::string wanted = call.text("workspace");
+  // A `cloud` block rejects any other workspace, and checks TF_WORKSPACE itself.
+  if (wanted == kDefault || call.flag("create") ||
+      read_configuration(folder_of(call)).has_cloud_block) {
+    co_await init_in(call, wanted, false);
+    co_return;
   }
-  const std::string workspace =
-      call.flag("create") ? call.text("workspace") : std::string(kDefault);
-  tool::Command command = command_in(call, workspace, std::move(words));
-  command.logged = tool::Logged::nothing;
-  // A cache of providers that several folders share bears one at a time.
-  co_await call.lease("terraform/init", std::chrono::minutes(10));
-  co_await run(call, std::move(command));
-  call.give_back_leases();
-  if (!backend_options(call).empty() && !fs::exists(data_folder(call) / "terraform.tfstate")) {
-    refuse(Code::terraform_backend,  // terraform only warns, and keeps the state in the folder
-           "the recipe gives settings of a backend, and the .tf files have none",
-           "write terraform { backend \"s3\" {} } there, or leave backend out");
+  // Init creates a missing workspace, so it starts in `default`. The `remote` backend with a prefix
+  // has none.
+  const bool has_default = co_await init_in(call, std::string(kDefault), true);
+  co_await require_workspace(call);
+  if (!has_default) {
+    co_await init_in(call, wanted, false);
   }
 }
 
 Task<void> make_ready(Call& call) {
   const std::string key = fmt::format("{}\n{}\n{}", call.text("program"),
                                       data_folder(call).string(), call.text("workspace"));
-  if (call.host().of_session<Initialised>().folders.contains(key)) {
-    co_return;
+  const std::vector<std::string> init{"init"};
+  const Variables variables = co_await variables_for(call, init);
+  const std::string digest = to_hex(sha256(Json(variables.files).dump() + variables.assignments));
+  auto& done = call.host().of_session<Initialised>().variables;
+  if (!done.contains(key) || done.at(key) != digest) {
+    co_await initialise(call);
+    done[key] = digest;
   }
-  co_await initialise(call);
-  co_await require_workspace(call);
-  call.host().of_session<Initialised>().folders.insert(key);
 }
 
 std::string backend_of(Call& call) {
@@ -305,21 +327,6 @@ std::string backend_of(Call& call) {
   const Json backend = known.value("backend", Json::object());
   const std::string place = place_of(backend.value("config", Json::object()));
   return backend.value("type", "local") + (place.empty() ? "" : " " + place);
-}
-
-Task<Json> read_state(Call& call) {
-  tool::Command command = command_of(call, {"state", "pull"});
-  Json state = co_await read_json(call, std::move(command));
-  const bool is_there = state.is_object() && !state.value("lineage", "").empty();
-  co_return is_there ? std::move(state) : Json();
-}
-
-Task<Json> state_version(Call& call) {
-  const Json state = co_await read_state(call);
-  if (state.is_null()) {
-    co_return nullptr;
-  }
-  co_return Json{{"lineage", state.at("lineage")}, {"serial", state.at("serial")}};
 }
 
 }  // namespace runbook::terraform

@@ -1,8 +1,9 @@
 // The stand-in asked by each terraform and tofu that is in the cache of tests/real/setup.sh. A part of the second tier.
 import { strict as assert } from 'node:assert';
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
 
 import { Started } from '../started.mjs';
 
@@ -89,4 +90,40 @@ for (const program of programs) {
     const output = await ask(`state-version-outputs/${relationships.outputs.data[0].id}`);
     assert.equal(output.attributes.value, 'first');
   });
+}
+
+const runbook = fileURLToPath(new URL('../../build/runbook', import.meta.url));
+const cloudBlock = () =>
+  '  cloud {\n    hostname = "app.terraform.io"\n    organization = "iohk"\n' +
+  '    workspaces {\n      name = "infra-production_core"\n    }\n  }';
+
+for (const program of programs) {
+  for (const [kind, backend, workspace] of [
+    ['the remote backend with a prefix', remote, 'core'],
+    ['a cloud block', cloudBlock, 'infra-production_core'],
+  ]) {
+    if (program === 'terraform-0.12' && backend === cloudBlock) continue;
+    test(`${program}: runbook connects to ${kind} without creating a workspace`, async (t) => {
+      const { cloud } = await begin(t, program, backend);
+      const { CLOUD_URL: url, CLOUD_TOKEN: token } = cloud.environment;
+      const headers = { authorization: `Bearer ${token}` };
+      const create = (path, attributes) =>
+        fetch(`${url}/api/v2/${path}`, { method: 'POST', headers, body: JSON.stringify({ data: { attributes } }) });
+      await create('organizations', { name: 'iohk', email: 'a@example.com' });
+      await create('organizations/iohk/workspaces', { name: 'infra-production_core', operations: false });
+      const name = program.split('-')[0];
+      symlinkSync(join(bin, program), join(cloud.folder, name));
+      const cwd = join(cloud.folder, 'checkout');
+      const connect = (wanted) => {
+        const call = `require('terraform').connect { program = '${name}', workspace = '${wanted}' }`;
+        writeFileSync(join(cwd, 'r.lua'), `step('connect', function() ${call} end)`);
+        const env = { PATH: `${cloud.folder}:${process.env.PATH}` };
+        return cloud.run([runbook, 'run', 'r.lua', '--fresh'], { cwd, env });
+      };
+      assert.match((await connect('typo')).error, /RB3503/);
+      const { code, error } = await connect(workspace);
+      assert.equal(code, 0, error);
+      assert.equal(cloud.count('POST workspaces'), 1);
+    });
+  }
 }

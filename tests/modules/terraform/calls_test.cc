@@ -273,8 +273,9 @@ TEST_CASE("Outputs that are sensitive are told apart, and what cannot be masked 
         {"value", {{"user", "ada"}, {"password", "hunter2-hunter2"}, {"port", 5432}}}}}};
   calls.terraform.play("output", {"output", "-json"}, output.dump());
   const Json found = calls.run("output", Json::object());
-  CHECK(found.at("values") ==
-        Json{{"address", "10.0.0.1"}, {"login", {{"password", "hunter2-hunter2"}}}});
+  CHECK(found.at("values") == Json{{"address", "10.0.0.1"},
+                                   {"login", {{"password", "hunter2-hunter2"}, {"port", 5432}}}});
+  CHECK(found.at("omitted") == Json::array({"login.user"}));
   CHECK(found.at("secrets") == Json{{"login.password", "hunter2-hunter2"}});
 }
 
@@ -337,6 +338,32 @@ TEST_CASE("Without its id a lock is freed if a killed terraform of this run has 
     CHECK(error.code == Code::terraform_locked);
     CHECK_THAT(error.hint, ContainsSubstring("infra:unlock(\"" + lock + "\")"));
   }
+}
+
+TEST_CASE("A plan saved by an older version is applied and settled", "[terraform]") {
+  TerraformCalls calls;
+  calls.play_state("state", state(3));
+  calls.play_plan("show-first");
+  const std::string id = calls.run("plan", Json::object()).at("id");
+  Json about = Json::parse(read_file(calls.saved(id) / "about.json"));
+  about.erase("var_files");
+  about.erase("supplied");
+  for (const char* field : {"actions", "outputs", "failed_checks", "warnings"}) {
+    about["shown"].erase(field);
+  }
+  write_file_atomically(calls.saved(id) / "about.json", about.dump());
+  write_file_atomically(calls.path("main.tf"), "variable \"mode\" { ephemeral = true }\n");
+  write_file_atomically(calls.path("prod.tfvars"), "size = 2\nmode = \"prod\"\n");
+  const Json options{{"plan", id},
+                     {"var_files", {"prod.tfvars"}},
+                     {"env", {{"PATH", calls.terraform.path_variable()}}}};
+  const Intent intent = calls.prepare("apply", options);
+  write_file_atomically(calls.saved(id) / "end", "begun\n");
+  CHECK(calls.probe("apply", options, intent).kind == Outcome::Kind::cannot_tell);
+  calls.play_apply(id, {"apply", "-var-file=/dev/stdin"});
+  calls.terraform.before("apply", "cp \"$asked.in\" " + calls.path("given"));
+  CHECK(calls.run_with("apply", options, intent).at("add") == 2);
+  CHECK(read_file(calls.path("given")) == "mode = \"prod\"\n");
 }
 
 TEST_CASE("Half a state that an apply has left is named as such", "[terraform]") {

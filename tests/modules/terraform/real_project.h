@@ -35,11 +35,13 @@ class Project {
  public:
   explicit Project(const std::string& configuration, const std::string& steps = kPlanned,
                    const std::string& more = "", const std::string& by = "terraform")
-      : program(by == kOldest ? "terraform" : by), is_oldest_(by == kOldest) {
+      : program(by.substr(0, by.find('-'))), installed_(by), is_oldest_(by == kOldest) {
+    if (by != program) {  // an older version, such as terraform-1.5
+      std::filesystem::create_directory(folder.path() / "older");
+      std::filesystem::create_symlink(real_program(), folder.path() / "older" / program);
+      environment["PATH"] = (folder.path() / "older").string() + ":" + environment["PATH"];
+    }
     if (is_oldest_) {
-      std::filesystem::create_directory(folder.path() / "oldest");
-      std::filesystem::create_symlink(real_program(), folder.path() / "oldest/terraform");
-      environment["PATH"] = (folder.path() / "oldest").string() + ":" + environment["PATH"];
       environment.erase("TF_CLI_CONFIG_FILE");  // its providers are beside it
     }
     configure("main.tf", configuration);
@@ -79,10 +81,9 @@ class Project {
   Environment environment = terraform_environment();
 
  private:
-  std::filesystem::path real_program() const {
-    return real_cache() / "bin" / (is_oldest_ ? kOldest : program);
-  }
+  std::filesystem::path real_program() const { return real_cache() / "bin" / installed_; }
 
+  const std::string installed_;
   const bool is_oldest_;
 };
 

@@ -13,6 +13,9 @@ TEST_CASE("A state that could not be stored is stored by the resume", "[.terrafo
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("RB3509"));
   REQUIRE(project.has("infra/errored.tfstate"));
+  CHECK_THAT(ran.err, ContainsSubstring("infra/errored.tfstate"));
+  CHECK(std::filesystem::status(project.folder.path() / "infra/errored.tfstate").permissions() ==
+        (std::filesystem::perms::owner_read | std::filesystem::perms::owner_write));
   CHECK_THAT(project.type({"resume", "@last"}).err, ContainsSubstring("cannot be stored"));
   server.stores = true;
   const Ran resumed = project.type({"resume", "@last"});

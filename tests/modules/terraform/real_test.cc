@@ -16,10 +16,11 @@ std::string either_program() {
   return GENERATE(as<std::string>(), "terraform", "tofu");
 }
 
-/// The oldest terraform too, once a part that needs it has built it.
+/// Older versions too: terraform 0.12 only once its providers are built.
 std::string any_program() {
-  std::vector<std::string> programs{"terraform", "tofu"};
-  if (std::filesystem::exists(real_cache() / "bin" / Project::kOldest)) {
+  std::vector<std::string> programs{"terraform", "tofu", "terraform-1.5"};
+  if (std::filesystem::exists(real_cache() /
+                              "conda/terraform012/bin/terraform-provider-null_v1.0.0")) {
     programs.emplace_back(Project::kOldest);
   }
   return GENERATE_COPY(from_range(programs));

@@ -84,3 +84,32 @@ TEST_CASE("A saved plan that is never applied goes when its run ends", "[terrafo
   CHECK(ran.exit == 0);
   CHECK(project.plans().empty());
 }
+
+TEST_CASE("tofu 1.9 applies a saved plan with the encryption's variables in its environment",
+          "[terraform]") {
+  const Folder folder;
+  const auto program = folder.write("bin/tofu", R"(#!/bin/sh
+case $1 in
+version) echo 'OpenTofu v1.9.1' ;;
+plan) for word; do case $word in -out=*) echo plan >"${word#-out=}" ;; esac; done; exit 2 ;;
+show) echo '{ "variables": { "phrase": { "value": "open sesame" }, "size": { "value": 2 } } }' ;;
+apply)
+  case $* in *-var*) echo "Error: Can't set variables when applying a saved plan" >&2; exit 1 ;; esac
+  env | grep ^TF_VAR_ >given ;;
+esac
+)");
+  std::filesystem::permissions(program, std::filesystem::perms::owner_all);
+  folder.write("main.tf", R"(terraform {
+  encryption {
+    key_provider "pbkdf2" "main" { passphrase = var.phrase }
+  }
+})");
+  folder.write("r.lua", R"(step("apply", function()
+  require("terraform").apply { program = "tofu", create = true }
+end))");
+  const Ran ran = run_runbook({"run", "r.lua"}, folder.path(),
+                              {{"PATH", program.parent_path().string() + ":" + getenv("PATH")}});
+  INFO(ran.err);
+  REQUIRE(ran.exit == 0);
+  CHECK(folder.read("given") == "TF_VAR_phrase=open sesame\n");
+}

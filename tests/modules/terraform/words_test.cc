@@ -6,8 +6,8 @@
 #include "modules/terraform/doubt.h"
 #include "modules/terraform/lock.h"
 #include "modules/terraform/plan_changes.h"
+#include "modules/terraform/plan_variables.h"
 #include "modules/terraform/progress.h"
-#include "modules/terraform/variables.h"
 #include "tests/catch.h"
 
 using namespace runbook;
@@ -166,7 +166,7 @@ TEST_CASE("An apply says how far it is, and keeps a state that it prints out of 
   CHECK(progress.printed_state() == "{\n  \"version\": 4\n}\n");
 }
 
-TEST_CASE("What a plan does not keep is known by what it shows", "[terraform]") {
+TEST_CASE("Ephemeral variables are those declared so, and those that a plan lacks", "[terraform]") {
   const Json declared{{"size", {{"default", "1"}}},
                       {"region", Json::object()},
                       {"token", Json::object()},
@@ -175,8 +175,7 @@ TEST_CASE("What a plan does not keep is known by what it shows", "[terraform]") 
       {"size", {{"value", "1"}}}, {"region", {{"value", "eu"}}}, {"login", {{"value", "none"}}}};
   const Json plan{{"variables", kept},
                   {"configuration", {{"root_module", {{"variables", declared}}}}}};
-  const Json given{{"size", 1}, {"region", "eu"}, {"token", "a"}, {"login", "b"}};
-  CHECK(ephemeral_in(plan, given) == std::vector<std::string>{"login", "token"});
+  CHECK(ephemeral_in(plan, {"login"}) == std::vector<std::string>{"login", "token"});
 }
 
 TEST_CASE("What a killed terraform was making is in doubt until the state has it", "[terraform]") {
