@@ -8,6 +8,7 @@
 #include "engine/base/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/helm/connection.h"
+#include "modules/helm/first_install.h"
 #include "modules/helm/record.h"
 #include "modules/helm/settle.h"
 #include "modules/helm/watch.h"
@@ -23,6 +24,8 @@ constexpr const char* kStuck = "stuck";  // the selector of what is to be forgot
 constexpr const char* kCall = "call";    // of which call it is, whatever the attempt
 /// true: it ended while it waited for what it had deployed; false: this attempt waits on
 constexpr const char* kCutOff = "cut_off";
+/// Runbook itself stopped helm because a pod exceeded a limit: a failure, not an interruption.
+constexpr const char* kGaveUp = "gave_up";
 
 /// Half-way, made by an attempt of this step that was examined since.
 bool is_left_by_attempt(Call& call, const std::vector<Revision>& history, const char* label) {
@@ -50,7 +53,7 @@ Task<void> forget_stuck(Call& call) {
   const std::string selector = call.intent().value(kStuck, "");
   if (!selector.empty()) {
     call.log(Stream::out,
-             "forgets the revision that an earlier attempt left half-way: " + selector);
+             "deleting the record of an earlier attempt's unfinished revision: " + selector);
     std::vector<std::string> words{"delete", "secrets", "--selector=" + selector};
     co_await ask_kubectl(call, std::move(words));
   }
@@ -157,6 +160,11 @@ Task<Json> conclude(Call& call, std::optional<Error> error) {
       throw error->with_effect(EffectDone::unknown);
     }
   }
+  if (error->code == Code::kubernetes_will_not_heal) {
+    Json intent = call.intent();
+    intent[kGaveUp] = true;
+    co_await call.amend(std::move(intent));
+  }
   Error explained = co_await with_hook(call, std::move(*error), change.record);
   add_way_back(call, change, explained);
   throw settled(std::move(explained), outcome);
@@ -182,6 +190,42 @@ Json begin_change(Call& call, const std::vector<Revision>& history, const char* 
     throw pending_error(call, Code::helm_pending, newest).with_transient();
   }
   return intent;
+}
+
+Task<Json> retry_as_install(Call& call, std::vector<Revision> history, Json intent) {
+  if (history.size() != 1 || history.front().status != "failed" || history.front().revision != 1) {
+    co_return intent;
+  }
+  bool is_own = false;
+  bool gave_up = false;
+  for (const Json& earlier : call.failed_intents()) {
+    if (own_revision(history, earlier)) {
+      is_own = true;
+      gave_up |= earlier.value(kGaveUp, false);
+    }
+  }
+  const Revision first = history.front();
+  const Json record = co_await record_of(call, first);
+  const FailedInstall install = failed_install(record, false);
+  if (!is_own) {
+    if (!install.skipped.empty()) {
+      call.log(Stream::err,
+               fmt::format("warning: the first install of {} failed outside this step, so helm "
+                           "upgrades it and skips the install hook {}",
+                           first.name, fmt::join(install.skipped, ", ")));
+    }
+    co_return intent;
+  }
+  // After an interruption, settle() has already decided that the hooks may run again.
+  const bool was_interrupted = !gave_up && is_cancellation(description_of(record));
+  if (was_interrupted || install.needs_install(call.flag("repeat_hooks"))) {
+    intent["before"] = 0;
+    intent[kStuck] = selector_of(first, kUpgradeLabel);
+  } else if (!install.skipped.empty()) {
+    throw install_conflict(Code::helm_hook, install, first.name, typed_kubectl(call, first.space),
+                           first.secret());
+  }
+  co_return intent;
 }
 
 std::optional<Intent> cut_off_intent(Call& call, const std::vector<Revision>& history) {

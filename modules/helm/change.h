@@ -14,6 +14,12 @@ namespace runbook::helm {
 /// of that revision, but none of its objects: the next helm knows them as its own. Only in prepare.
 Json begin_change(Call& call, const std::vector<Revision>& history, const char* label);
 
+/// Returns `intent`, changed so that run_change() first deletes the record of a first install that
+/// an earlier attempt of this step left failed, if the retry must be an install (first_install.h).
+/// Throws Error(Code::helm_hook) if an install would repeat one hook and an upgrade would skip
+/// another. Only in prepare.
+Task<Json> retry_as_install(Call& call, std::vector<Revision> history, Json intent);
+
 /// Returns the intent of this very call if it was cut off while it waited for what it had deployed;
 /// the new attempt then only waits. Otherwise returns nullopt. Only in prepare.
 std::optional<Intent> cut_off_intent(Call& call, const std::vector<Revision>& history);

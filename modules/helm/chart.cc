@@ -4,6 +4,8 @@
 
 #include <cstdlib>
 
+#include "engine/base/file.h"
+#include "engine/base/yaml_reader.h"
 #include "modules/declaration.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/flags.h"
@@ -27,6 +29,12 @@ constexpr std::string_view kRefusedFlags =
 constexpr std::string_view kFetchFlags =
     " ca-file cert-file devel insecure-skip-tls-verify key-file keyring pass-credentials "
     "plain-http verify ";
+
+/// Flags of `helm upgrade` that `helm template` lacks or interprets differently. None of them
+/// affects rendering.
+constexpr std::string_view kUpgradeOnlyFlags =
+    " cleanup-on-fail force force-replace hide-notes hide-secret history-max "
+    "render-subchart-notes server-side ";
 
 bool is_among(std::string_view flags, const std::string& name) {
   return flags.find(" " + name + " ") != std::string_view::npos;
@@ -64,7 +72,6 @@ void add_large_numbers(const Call& call, const Json& values, const std::string& 
 
 void add_values(const Call& call, tool::Command& command) {
   std::vector<std::string>& words = command.arguments;
-  words.emplace_back(call.flag("reuse_values") ? "--reset-then-reuse-values" : "--reset-values");
   for (const std::string& file : call.options().value("value_files", std::vector<std::string>())) {
     kubectl::refuse_option_like("value_files", file);
     words.push_back(list_flag("values", file));
@@ -76,6 +83,35 @@ void add_values(const Call& call, tool::Command& command) {
     command.input = values.empty() ? "{}\n" : dump_json(values) + "\n";
     add_large_numbers(call, values, "", words);
   }
+}
+
+/// Removes from `values` everything that `overrides` replaces.
+void remove_overridden(Json& values, const Json& overrides) {
+  for (const auto& [key, value] : overrides.items()) {
+    if (value.is_object() && values.contains(key) && values.at(key).is_object()) {
+      remove_overridden(values.at(key), value);
+    } else {
+      values.erase(key);
+    }
+  }
+}
+
+/// `helm template` cannot reuse values, so they share stdin with the option `values`. Stdin takes
+/// precedence over the value files, so the keys that those files set are removed first.
+void add_reused_values(Call& call, Json values, tool::Command& command) {
+  for (const std::string& file : call.options().value("value_files", std::vector<std::string>())) {
+    for (const Json& document : parse_yaml_documents(read_file(call.host().root / file), file)) {
+      if (document.is_object()) {
+        remove_overridden(values, document);
+      }
+    }
+  }
+  if (!call.has("values")) {
+    command.arguments.emplace_back("--values=-");
+  } else if (call.options().at("values").is_object()) {
+    values.update(call.options().at("values"), true);
+  }
+  command.input = dump_json(values) + "\n";
 }
 
 /// As a configuration of the registry client that only this helm reads, from memory: its own
@@ -97,6 +133,9 @@ void add_login(const Call& call, tool::Command& command) {
   const std::string host = chart.substr(begin, chart.find('/', begin) - begin);
   Json file;
   file["auths"][host]["auth"] = to_base64(user + ":" + password);
+  if (host == "docker.io" || host == "registry-1.docker.io" || host == "index.docker.io") {
+    file["auths"]["https://index.docker.io/v1/"] = file["auths"][host];  // Docker Hub's own key
+  }
   command.attached = file.dump();
   command.env.emplace_back("HELM_REGISTRY_CONFIG", "/dev/fd/3");
 }
@@ -154,9 +193,34 @@ tool::Command chart_command(Call& call, std::string name, const std::vector<std:
   return command;
 }
 
+bool flag_is(const Call& call, const char* name, bool value) {
+  const Json flags = call.options().value("flags", Json::object());
+  return flags.contains(name) &&
+         (flags.at(name) == Json(value) || flags.at(name) == Json(Json(value).dump()));
+}
+
+tool::Command template_command(Call& call, const Json& reused_values,
+                               const std::vector<std::string>& more) {
+  tool::Command command =
+      chart_command(call, "template", {"template", release_of(call), call.text("chart")});
+  add_values(call, command);
+  if (reused_values.is_object()) {
+    add_reused_values(call, reused_values, command);
+  }
+  command.arguments.insert(command.arguments.end(), more.begin(), more.end());
+  add_flags(call, command.arguments, false);
+  std::erase_if(command.arguments, [](const std::string& word) {
+    return word.starts_with("--") &&
+           is_among(kUpgradeOnlyFlags, word.substr(2, word.find('=') - 2));
+  });
+  return command;
+}
+
 tool::Command upgrade_command(Call& call, std::vector<std::string> more) {
   tool::Command command = chart_command(
       call, "upgrade", {"upgrade", release_of(call), call.text("chart"), "--install"});
+  command.arguments.emplace_back(call.flag("reuse_values") ? "--reset-then-reuse-values"
+                                                           : "--reset-values");
   add_values(call, command);
   command.arguments.insert(command.arguments.end(), more.begin(), more.end());
   add_flags(call, command.arguments, false);

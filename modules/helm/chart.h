@@ -19,4 +19,13 @@ tool::Command chart_command(Call& call, std::string name, const std::vector<std:
 /// no argument and no file has a secret. Throws as chart_command(), release_of() and dump_json().
 tool::Command upgrade_command(Call& call, std::vector<std::string> more);
 
+/// Returns the command helm template RELEASE CHART … MORE with the values of upgrade_command().
+/// `reused_values`, unless null, have the lowest precedence. Throws the errors of
+/// upgrade_command(), and with `reused_values` also if a value file cannot be read or parsed.
+tool::Command template_command(Call& call, const Json& reused_values,
+                               const std::vector<std::string>& more);
+
+/// Returns whether the option `flags` sets this flag to `value`, as a boolean or a string.
+bool flag_is(const Call& call, const char* name, bool value);
+
 }  // namespace runbook::helm

@@ -7,6 +7,7 @@
 #include "engine/base/yaml_reader.h"
 #include "modules/helm/chart.h"
 #include "modules/helm/connection.h"
+#include "modules/helm/rendering.h"
 #include "modules/kubectl/outcome.h"
 #include "modules/kubectl/waiting.h"
 #include "modules/kubectl/workload.h"
@@ -31,8 +32,35 @@ Task<void> wait_until_known(Call& call, Json applied) {
   co_await kubectl::wait_for(call, std::move(goal));
 }
 
-/// What `helm show crds` printed, without what it says of a registry before. Helm 3 puts nothing
-/// between the files: one begins where apiVersion or kind stands a second time.
+/// Returns the lines of a YAML stream that have content, without document markers and top-level
+/// comments.
+std::string significant_lines(const std::string& yaml) {
+  std::string text;
+  std::istringstream lines(yaml);
+  for (std::string line; std::getline(lines, line);) {
+    line.erase(line.find_last_not_of(" \t\r") + 1);
+    if (!line.empty() && !line.starts_with('#') && !line.starts_with("---")) {
+      text += line + "\n";
+    }
+  }
+  return text;
+}
+
+std::vector<std::string> yaml_documents(const std::string& yaml) {
+  std::vector<std::string> documents(1);
+  std::istringstream lines(yaml);
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with("---")) {
+      documents.emplace_back();
+    } else {
+      documents.back() += line + "\n";
+    }
+  }
+  return documents;
+}
+
+/// Returns the output of `helm show crds` as a YAML stream. Helm prints registry messages first,
+/// and helm 3 does not separate the files: a file starts where apiVersion or kind is repeated.
 std::string manifests_in(const std::string& out) {
   std::string text;
   std::set<std::string> keys;
@@ -57,29 +85,83 @@ std::string manifests_in(const std::string& out) {
   return text;
 }
 
-/// None where the text is no manifest, or one that Kubernetes reads and we do not.
-std::set<std::string> names_in(const std::string& manifests) {
-  std::set<std::string> names;
+/// Returns none if the text is not YAML that runbook can parse.
+std::vector<Json> definitions_in(const std::string& manifests) {
+  std::vector<Json> definitions;
   try {
-    for (const Json& object : parse_yaml_documents(manifests, "a file of the chart")) {
-      if (kubectl::text_at(object, "/kind") == "CustomResourceDefinition") {
-        names.insert(kubectl::text_at(object, "/metadata/name"));
-      }
-    }
+    definitions = parse_yaml_documents(manifests, "a file of the chart");
   } catch (const Error& error) {
     RB_CHECK(error.code == Code::yaml_invalid);
+  }
+  std::erase_if(definitions, [](const Json& object) {
+    return kubectl::text_at(object, "/kind") != "CustomResourceDefinition";
+  });
+  return definitions;
+}
+
+std::set<std::string> names_in(const std::string& manifests) {
+  std::set<std::string> names;
+  for (const Json& definition : definitions_in(manifests)) {
+    names.insert(kubectl::text_at(definition, "/metadata/name"));
   }
   return names;
 }
 
+/// Renders the chart with its CRDs. If that fails against the cluster, as it does for objects whose
+/// CRD is not installed yet, renders it as if all CRDs in `shown` were installed.
+Task<std::string> render_with_crds(Call& call, std::string shown, bool is_install) {
+  const RenderTarget target = co_await render_target(call, is_install);
+  try {
+    co_return co_await render_with_cluster(call, target);
+  } catch (const Error& error) {
+    if (error.transient) {
+      throw;
+    }
+  }
+  std::set<std::string> apis = co_await cluster_apis(call);
+  apis.merge(apis_defined_by(manifests_in(shown)));
+  co_return co_await render_without_validation(call, target, std::move(apis), true);
+}
+
 }  // namespace
 
-Task<std::string> crds_in_chart(Call& call) {
+// The "# Source:" comments cannot identify the files of crds/: those files often contain such
+// comments themselves.
+std::string enabled_crds(const std::string& shown, const std::string& rendered) {
+  const std::string all = significant_lines(shown);
+  std::string crds;
+  for (const std::string& document : yaml_documents(rendered)) {
+    const std::string content = significant_lines(document);
+    if (content.find("apiVersion") != std::string::npos && all.find(content) != std::string::npos) {
+      crds += "---\n" + document;
+    }
+  }
+  return crds;
+}
+
+std::set<std::string> apis_defined_by(const std::string& crds) {
+  std::set<std::string> apis;
+  for (const Json& definition : definitions_in(crds)) {
+    for (const Json& version : kubectl::at_path(definition, "/spec/versions")) {
+      const std::string api = fmt::format("{}/{}", kubectl::text_at(definition, "/spec/group"),
+                                          kubectl::text_at(version, "/name"));
+      apis.insert({api, api + "/" + kubectl::text_at(definition, "/spec/names/kind")});
+    }
+  }
+  return apis;
+}
+
+// `helm show crds` takes no values, so it includes the CRDs of disabled subcharts.
+Task<std::string> crds_in_chart(Call& call, bool is_install) {
   tool::Command show = chart_command(call, "show crds", {"show", "crds", call.text("chart")});
   const tool::Tool helm = tool_of(call);
-  tool::expect_json(show);  // as long, and as little to be logged
+  tool::expect_json(show);  // for its output limit and its logging
   const tool::Output shown = co_await tool::run(call, helm, std::move(show));
-  co_return manifests_in(shown.out);
+  if (shown.out.find("apiVersion") == std::string::npos) {
+    co_return "";
+  }
+  const std::string rendered = co_await render_with_crds(call, shown.out, is_install);
+  co_return enabled_crds(shown.out, rendered);
 }
 
 Task<void> apply_crds(Call& call, std::string crds) {

@@ -3,13 +3,20 @@
 // it. Helm installs missing ones with the first revision, and neither changes nor removes any. Its
 // record has only those of the chart itself, so labels of the revision name them all.
 
+#include <set>
+
 #include "modules/helm/history.h"
 
 namespace runbook::helm {
 
-/// Returns the definitions of the call's chart as YAML, or an empty string if it has none. Throws
-/// as chart_command() and tool::run().
-Task<std::string> crds_in_chart(Call& call);
+/// Returns the definitions that helm would install with the call's values as YAML, or an empty
+/// string if there are none. Throws the errors of helm and kubectl.
+Task<std::string> crds_in_chart(Call& call, bool is_install);
+/// Returns the documents of `rendered` (helm template --include-crds) that are also in `shown`
+/// (helm show crds).
+std::string enabled_crds(const std::string& shown, const std::string& rendered);
+/// Returns the APIs that the definitions add, as "example.test/v1" and "example.test/v1/Widget".
+std::set<std::string> apis_defined_by(const std::string& crds);
 /// Makes the cluster's definitions equal to these, and waits until the cluster knows them. Does
 /// nothing for an empty string. Throws as kubectl::run() and kubectl::wait_for().
 Task<void> apply_crds(Call& call, std::string crds);

@@ -79,7 +79,8 @@ constexpr std::array kReasons{
         "its path is relative to the project root"},
     // What is in the cluster
     Row{"release: not found", Code::helm_not_found, "there is no such release",
-        "HELM list --all shows those of the namespace"},
+        "HELM list --deployed --failed --pending --uninstalling --uninstalled shows the releases "
+        "of the namespace"},
     Row{"release has no ", Code::helm_not_found, "there is no such revision", kHistory},
     hook_failed("hooks failed"), hook_failed("failed pre-"), hook_failed("failed post-"),
     conflict("conflict occurred while applying object"), conflict("Apply failed with"),

@@ -2,13 +2,20 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <sstream>
+
+#include "engine/base/yaml_reader.h"
 #include "modules/declaration.h"
 #include "modules/helm/chart.h"
 #include "modules/helm/connection.h"
+#include "modules/helm/crd_changes.h"
+#include "modules/helm/crds.h"
 #include "modules/helm/hiding.h"
 #include "modules/helm/history.h"
 #include "modules/helm/manifest_diff.h"
 #include "modules/helm/record.h"
+#include "modules/helm/rendering.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/workload.h"
 
@@ -33,32 +40,138 @@ Json hooks_of(const Json& planned, bool is_installed) {
   return hooks;
 }
 
-/// The one whose objects are in the cluster.
-Task<Json> deployed_record(Call& call) {
-  const std::vector<Revision> history = co_await history_of(call);
-  for (auto release = history.rbegin(); release != history.rend(); ++release) {
-    if (release->status == "deployed") {
-      co_return co_await record_of(call, *release);
+/// The effect of the upgrade on the chart's CRDs.
+struct CrdPlan {
+  std::string manifests;
+  std::vector<std::string> changes;   ///< lines of the diff
+  std::vector<std::string> warnings;  ///< lines about differences that remain
+  std::vector<std::string> outdated;  ///< names of the CRDs with such differences
+  bool may_change = false;
+};
+
+Task<CrdPlan> plan_crds(Call& call, bool is_install) {
+  const int version = co_await major_version(call);
+  CrdPlan plan;
+  std::vector<CrdChange> changes;
+  try {
+    plan.manifests = co_await crds_in_chart(call, is_install);
+    changes = co_await crd_changes(call, plan.manifests);
+  } catch (const Error& error) {
+    if (call.flag("crds") || error.transient) {
+      throw;
+    }
+    plan.may_change = is_install;
+    plan.warnings.push_back("! cannot compare the chart's CRDs with the cluster: " + error.message);
+  }
+  for (const CrdChange& change : changes) {
+    if (call.flag("crds") || is_applied_by_helm(call, change, is_install, version)) {
+      std::ranges::move(crd_diff_lines(change), std::back_inserter(plan.changes));
+      plan.may_change = true;
+    } else {
+      plan.warnings.push_back("! " + outdated_crd_warning(change));
+      plan.outdated.push_back(change.name);
     }
   }
-  co_return nullptr;
+  co_return plan;
 }
 
-Task<Json> diff(Call& call) {
+Task<Json> dry_run(Call& call) {
   tool::Command command = upgrade_command(call, {"--dry-run=server", "--output=json"});
   const tool::Tool helm = tool_of(call);
   tool::expect_json(command);
   tool::Output ran = co_await tool::run(call, helm, std::move(command));
-  ran.out.erase(0, ran.out.find('{'));  // what it says of a registry
-  const Json planned = tool::json_in(ran, "helm upgrade");
-  const Json deployed = co_await deployed_record(call);
-  const std::vector<std::string> changes =
-      manifest_changes(objects_of(deployed), objects_of(planned));
-  co_return Json{{"changed", !changes.empty()},
-                 {"text", fmt::format("{}", fmt::join(changes, "\n"))},
-                 {"hooks", hooks_of(planned, !deployed.is_null())},
-                 {"chart", chart_of(planned)},
-                 {"version", text_at(planned, "/chart/metadata/version")}};
+  ran.out.erase(0, ran.out.find('{'));  // registry messages
+  co_return tool::json_in(ran, "helm upgrade");
+}
+
+/// Adds a rendered object to a release record, as a hook or to the manifest.
+void add_to_record(const Json& object, Json& record) {
+  std::string events = text_at(object, "/metadata/annotations/helm.sh~1hook");
+  if (events.empty()) {
+    record["manifest"].get_ref<std::string&>() += "---\n" + object.dump() + "\n";
+    return;
+  }
+  Json hook{{"kind", text_at(object, "/kind")}, {"name", text_at(object, "/metadata/name")}};
+  std::ranges::replace(events, ',', ' ');
+  std::istringstream words(events);
+  for (std::string event; words >> event;) {
+    hook["events"].push_back(event);
+  }
+  record["hooks"].push_back(std::move(hook));
+}
+
+/// Builds the record that a dry run would return once the chart's CRDs are applied. Throws
+/// `rejection` if an object's API is provided by neither the cluster nor those CRDs.
+Task<Json> record_with_crds(Call& call, std::string crds, bool is_install, Error rejection) {
+  std::set<std::string> apis = co_await cluster_apis(call);
+  apis.merge(apis_defined_by(crds));
+  const RenderTarget target = co_await render_target(call, is_install);
+  const std::string rendered = co_await render_without_validation(call, target, apis, false);
+  Json record{{"manifest", ""}};
+  for (const Json& object : objects_of({{"manifest", rendered}})) {
+    const std::string api = text_at(object, "/apiVersion");
+    if (api.empty()) {
+      continue;  // registry messages
+    }
+    const bool is_hook = !text_at(object, "/metadata/annotations/helm.sh~1hook").empty();
+    if (!is_hook && !apis.contains(api)) {
+      throw Error(std::move(rejection));
+    }
+    add_to_record(object, record);
+  }
+  tool::Command show = chart_command(call, "show chart", {"show", "chart", call.text("chart")});
+  const tool::Tool helm = tool_of(call);
+  const tool::Output shown = co_await tool::run(call, helm, std::move(show));
+  record["chart"]["metadata"] = parse_yaml(shown.out, "the output of helm show chart");
+  call.log(Stream::err,
+           "the chart's CRDs are not applied yet, so the cluster has not validated this diff");
+  co_return record;
+}
+
+/// Returns the record of the revision that the upgrade would create.
+Task<Json> planned_record(Call& call, const CrdPlan& crds, bool is_install) {
+  std::optional<Error> rejection;
+  try {
+    co_return co_await dry_run(call);
+  } catch (const Error& error) {
+    const bool may_need_crds = error.code == Code::kubernetes_type_unknown ||
+                               error.code == Code::kubernetes_invalid ||
+                               error.code == Code::helm_values;
+    if (!may_need_crds || !crds.may_change || crds.manifests.empty()) {
+      throw;
+    }
+    rejection = error;
+  }
+  co_return co_await record_with_crds(call, crds.manifests, is_install, std::move(*rejection));
+}
+
+Task<Json> diff(Call& call) {
+  upgrade_command(call, {});  // validates the options
+  const std::vector<Revision> history = co_await history_of(call);
+  const bool is_install = history.empty() || history.back().status == "uninstalled";
+  const CrdPlan crds = co_await plan_crds(call, is_install);
+  const Json planned = co_await planned_record(call, crds, is_install);
+  Json deployed;
+  for (auto release = history.rbegin(); release != history.rend(); ++release) {
+    if (release->status == "deployed") {
+      deployed = co_await record_of(call, *release);
+      break;
+    }
+  }
+  std::vector<std::string> lines = crds.changes;
+  std::ranges::move(
+      manifest_changes(objects_of(deployed), objects_of(planned), call.text("namespace")),
+      std::back_inserter(lines));
+  Json result{{"changed", !lines.empty()},
+              {"hooks", hooks_of(planned, !deployed.is_null())},
+              {"chart", chart_of(planned)},
+              {"version", text_at(planned, "/chart/metadata/version")}};
+  lines.insert(lines.end(), crds.warnings.begin(), crds.warnings.end());
+  result["text"] = fmt::format("{}", fmt::join(lines, "\n"));
+  if (!crds.outdated.empty()) {
+    result["outdated_crds"] = crds.outdated;
+  }
+  co_return result;
 }
 
 }  // namespace
@@ -71,16 +184,23 @@ Function diff_function() {
           "Shows what an upgrade would change of what the last one made, without the values of "
           "secrets. Changes made by hand are not in it (kubectl.diff has them), and a chart "
           "that makes up passwords differs each time.",
-      .options = kubectl::with_namespace(with_chart({})),
+      .options =
+          kubectl::with_namespace(with_chart({{"crds", Type::boolean, Required::no,
+                                               "shows the changes to CustomResourceDefinitions "
+                                               "that upgrade makes with crds = true"}})),
       .returns = table_with(
           {{"changed", "boolean", "true: it would change something"},
-           {"text", "string", "one line a field: ~ changed, + added, - removed"},
+           {"text", "string", "one line per field: ~ changed, + added, - removed, ! a warning"},
+           {"outdated_crds", "string[]?",
+            "CRDs of the chart that the upgrade would leave missing or different; nil if none was "
+            "found"},
            {"hooks", "string[]", "those that would run: \"pre-upgrade Job/migrate\""},
            {"chart", "string", "such as \"web-1.2.0\""},
            {"version", "string", "of the chart: give it to upgrade, which then takes the same"}}),
-      .errors = with_errors({Code::helm_chart, Code::helm_values, Code::helm_pending,
-                             Code::helm_owned, Code::kubernetes_invalid, Code::tool_output,
-                             Code::yaml_invalid, Code::secret_in_arguments}),
+      .errors =
+          with_errors({Code::helm_chart, Code::helm_values, Code::helm_pending, Code::helm_owned,
+                       Code::kubernetes_invalid, Code::kubernetes_type_unknown, Code::tool_output,
+                       Code::yaml_invalid, Code::secret_in_arguments}),
       .run = diff};
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/base/session_masking.h"
 #include "engine/base/shown_text.h"
 #include "modules/helm/hiding.h"
 #include "modules/kubectl/workload.h"
@@ -47,6 +48,19 @@ Values parts_of(const Value& value) {
     add(parts, name, {part, shown});
   }
   return parts;
+}
+
+/// Masks the strings before they are split into lines or escaped, which would disguise a secret.
+Json with_masked_strings(Json value) {
+  if (value.is_string()) {
+    return mask_session_secrets(value.get_ref<const std::string&>());
+  }
+  if (value.is_structured()) {
+    for (Json& part : value) {
+      part = with_masked_strings(std::move(part));
+    }
+  }
+  return value;
 }
 
 /// Of a longer text the first line that the other does not have.
@@ -93,16 +107,22 @@ void compare(const std::string& object, const std::string& path, const Value& be
   }
 }
 
-/// By kind and name; by namespace where the manifest says one.
-Values objects_by_name(const std::vector<Json>& objects) {
+/// Indexes the objects by kind and name, and by namespace unless it is that of the release.
+Values objects_by_name(const std::vector<Json>& objects, const std::string& release_namespace) {
   const HiddenSecrets hidden(objects);
   Values all;
-  for (const Json& object : objects) {
-    const std::string space = kubectl::text_at(object, "/metadata/namespace");
+  for (Json object : objects) {
+    std::string space = kubectl::text_at(object, "/metadata/namespace");
+    if (space == release_namespace) {
+      space.clear();
+    }
+    if (space.empty() && kubectl::at_path(object, "/metadata").is_object()) {
+      object.at("metadata").erase("namespace");
+    }
     add(all,
         fmt::format("{}/{}{}", kubectl::text_at(object, "/kind"), space.empty() ? "" : space + "/",
                     kubectl::text_at(object, "/metadata/name")),
-        {object, hidden.in_object(object)});
+        {object, with_masked_strings(hidden.in_object(object))});
   }
   return all;
 }
@@ -110,8 +130,10 @@ Values objects_by_name(const std::vector<Json>& objects) {
 }  // namespace
 
 std::vector<std::string> manifest_changes(const std::vector<Json>& before,
-                                          const std::vector<Json>& after) {
-  const Values old = objects_by_name(before), now = objects_by_name(after);
+                                          const std::vector<Json>& after,
+                                          const std::string& release_namespace) {
+  const Values old = objects_by_name(before, release_namespace);
+  const Values now = objects_by_name(after, release_namespace);
   std::vector<std::string> lines;
   for (const auto& [name, object] : now) {
     const auto was = old.find(name);

@@ -9,8 +9,10 @@ namespace runbook::helm {
 
 /// Returns lines such as `~ Deployment/web spec.replicas: 1 → 2`, `+ Service/api` and `- Job/old`;
 /// none if nothing changes. Of a secret they say only that it changes. Elements of a list are
-/// compared by their names if all have one.
+/// compared by their names if all have one. An object without a namespace is in
+/// `release_namespace`.
 std::vector<std::string> manifest_changes(const std::vector<Json>& before,
-                                          const std::vector<Json>& after);
+                                          const std::vector<Json>& after,
+                                          const std::string& release_namespace = {});
 
 }  // namespace runbook::helm

@@ -1,5 +1,6 @@
 // What there is of a release: its newest revision, or any other, and all of them.
 
+#include "engine/base/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/hiding.h"
@@ -30,7 +31,8 @@ void add_hidden(const Call& call, const Json& record, Json& result) {
   const HiddenSecrets hidden(objects);
   const Json values = kubectl::at_path(record, "/config");
   result["notes"] = hidden.in_text(std::move(notes));
-  result["description"] = hidden.in_text(description_of(record));
+  result["description"] =
+      one_line(hidden.in_text(text_at(record, "/info/description")), kDescriptionLimit);
   result["values"] = values.is_null() ? Json::object() : hidden.in_values(values);
   if (call.flag("manifest")) {
     result["manifest"] = Json::array();

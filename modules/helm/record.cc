@@ -3,10 +3,13 @@
 #include <fmt/core.h>
 #include <zlib.h>
 
+#include <algorithm>
+
 #include "engine/base/clock.h"
 #include "engine/base/error.h"
 #include "engine/base/hash.h"
 #include "engine/base/shown_text.h"
+#include "modules/kubectl/progress.h"
 #include "modules/kubectl/workload.h"
 
 namespace runbook::helm {
@@ -45,10 +48,6 @@ Timestamp time_of(const Json& object, const std::string& pointer) {
   return text.empty() ? 0 : parse_timestamp(text);
 }
 
-std::string name_of(const Json& hook) {
-  return fmt::format("{}/{}", text_at(hook, "/kind"), text_at(hook, "/name"));
-}
-
 }  // namespace
 
 Json record_in(const std::string& data) {
@@ -64,11 +63,36 @@ Json record_in(const std::string& data) {
 }
 
 std::string description_of(const Json& record) {
-  return one_line(text_at(record, "/info/description"), 600);
+  return one_line(text_at(record, "/info/description"), kDescriptionLimit);
 }
 
 bool has_failed(const Json& record) {
   return description_of(record).find("\" failed: ") != std::string::npos;
+}
+
+bool is_cancellation(const std::string& message) {
+  return message.find("context canceled") != std::string::npos;
+}
+
+std::string hook_name(const Json& hook) {
+  return fmt::format("{}/{}", text_at(hook, "/kind"), text_at(hook, "/name"));
+}
+
+std::string object_name(const Json& object) {
+  return fmt::format("{}/{}", text_at(object, "/kind"), text_at(object, "/metadata/name"));
+}
+
+bool runs_on(const Json& hook, const char* event) {
+  const Json events = kubectl::at_path(hook, "/events");
+  return std::find(events.begin(), events.end(), Json(event)) != events.end();
+}
+
+bool is_unfinished_job(const Json& object) {
+  const std::string kind = text_at(object, "/kind");
+  if (kind == "Job") {
+    return text_at(kubectl::named_condition(object, "Complete"), "/status") != "True";
+  }
+  return kind == "Pod" && text_at(object, "/status/phase") != "Succeeded";
 }
 
 std::string begun_hook(const Json& record, const char* moment) {
@@ -76,7 +100,7 @@ std::string begun_hook(const Json& record, const char* moment) {
   for (const Json& hook : kubectl::at_path(record, "/hooks")) {
     const Timestamp begun = time_of(hook, "/last_run/started_at");
     if (begun > 0 && begun >= since) {  // Go's "no time" is in the year 1, before 0
-      return fmt::format("{}, begun at {}", name_of(hook), format_timestamp(begun));
+      return fmt::format("{}, begun at {}", hook_name(hook), format_timestamp(begun));
     }
   }
   return "";
@@ -85,7 +109,7 @@ std::string begun_hook(const Json& record, const char* moment) {
 std::string failed_hook(const Json& record) {
   for (const Json& hook : kubectl::at_path(record, "/hooks")) {
     if (text_at(hook, "/last_run/phase") == "Failed") {
-      return name_of(hook);
+      return hook_name(hook);
     }
   }
   return "";

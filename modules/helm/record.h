@@ -10,12 +10,27 @@ namespace runbook::helm {
 /// cannot be read.
 Json record_in(const std::string& data);
 
+/// The length in bytes to which a description is shortened.
+inline constexpr std::size_t kDescriptionLimit = 600;
+
 /// Returns why the revision has its status, on one line: "Upgrade "app" failed: context deadline
 /// exceeded". Empty if the record does not say.
 std::string description_of(const Json& record);
 
 /// Returns whether helm has noted that it could not make the revision.
 bool has_failed(const Json& record);
+
+/// Returns whether a description or an error message says that a signal stopped helm.
+bool is_cancellation(const std::string& message);
+
+/// Returns the name of an entry of the record's `hooks`: "Job/migrate".
+std::string hook_name(const Json& hook);
+/// Returns the name of a Kubernetes object: "Deployment/web".
+std::string object_name(const Json& object);
+/// Returns whether an entry of the record's `hooks` runs on this event, such as "post-install".
+bool runs_on(const Json& hook, const char* event);
+/// Returns whether the object is a Job or a Pod that has not completed successfully.
+bool is_unfinished_job(const Json& object);
 
 /// Returns the hook that has begun since `moment` of the record ("last_deployed" or "deleted"), for
 /// people: "Job/migrate, begun at 2026-11-20T17:09:20Z". Empty if none has. Helm notes a hook

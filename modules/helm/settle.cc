@@ -12,11 +12,6 @@ namespace runbook::helm {
 
 namespace {
 
-/// helm was only asked to end.
-bool was_cancelled(const std::string& description) {
-  return description.find("context canceled") != std::string::npos;
-}
-
 Outcome done(const std::vector<Revision>& history, const Revision& own, const Json& intent,
              const Json& record) {
   Json result{{"release", own.name},       {"namespace", own.space},
@@ -78,7 +73,7 @@ Outcome settle(const Call& call, const std::vector<Revision>& history, const Jso
   if (own->status == "deployed" || (own->status == "superseded" && !is_failure)) {
     return done(history, *own, intent, record);
   }
-  if (is_failure && !was_cancelled(description)) {
+  if (is_failure && !is_cancellation(description)) {
     return failed(call, history, *own, description);
   }
   // As helm itself does with a first install that failed, where it is to roll back.
@@ -104,9 +99,11 @@ std::optional<Outcome> at_work(Call& call) {
 }
 
 Error settled(Error said, const Outcome& outcome) {
-  // One that ended by itself has given up, also where it leaves a revision half-way.
-  const bool is_known =
-      said.code != Code::process_signalled || outcome.kind != Outcome::Kind::cannot_tell;
+  // Helm handles SIGINT and SIGTERM in an upgrade, and then exits with status 1.
+  const bool was_interrupted =
+      said.code == Code::process_signalled ||
+      (said.code != Code::kubernetes_will_not_heal && is_cancellation(said.message));
+  const bool is_known = !was_interrupted || outcome.kind != Outcome::Kind::cannot_tell;
   return said.with_effect(is_known ? EffectDone::none : EffectDone::unknown);
 }
 

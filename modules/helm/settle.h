@@ -19,8 +19,8 @@ Outcome settle(const Call& call, const std::vector<Revision>& history, const Jso
 /// settles anything. Otherwise returns nullopt.
 std::optional<Outcome> at_work(Call& call);
 
-/// Returns the error with which helm ended. Its effect is none, or unknown if helm was killed and
-/// nobody can tell what it did.
+/// Returns the error with which helm ended. Its effect is none, or unknown if a signal stopped helm
+/// and its records do not settle the outcome.
 Error settled(Error said, const Outcome& outcome);
 
 /// Returns the fields of a result: those that settle() fills, and then `more`, which stand in

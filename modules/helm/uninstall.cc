@@ -1,7 +1,7 @@
 // A release taken out of the cluster, done once: the one that was there when the call began, known
 // by the uid of its newest record.
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <sstream>
@@ -10,12 +10,36 @@
 #include "modules/helm/change.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/crds.h"
+#include "modules/helm/leftovers.h"
+#include "modules/helm/record.h"
 #include "modules/helm/settle.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/workload.h"
 
 namespace runbook::helm {
 
 namespace {
+
+// Members of the intent. Intents of earlier versions have none of them.
+constexpr const char* kInventory = "inventory";   // from uninstall_inventory()
+constexpr const char* kHookError = "hook_error";  // helm's error, if a post-delete hook failed
+constexpr const char* kWasThere = "was_there";    // an earlier attempt removed the records
+
+/// Returns whether an earlier attempt of this step began to uninstall the release. Throws if
+/// objects of that release remain.
+Task<bool> verify_earlier_attempt(Call& call, std::string text) {
+  Json inventory;
+  for (const Json& earlier : call.failed_intents()) {
+    if (earlier.value("text", "") == text && earlier.contains(kInventory)) {
+      inventory = earlier.at(kInventory);
+    }
+  }
+  const std::vector<std::string> remaining = co_await remaining_objects(call, inventory);
+  if (!remaining.empty()) {
+    throw remaining_error(call, remaining);
+  }
+  co_return !inventory.is_null();
+}
 
 Task<Intent> prepare_uninstall(Call& call) {
   const std::vector<Revision> history = co_await history_of(call);
@@ -30,7 +54,11 @@ Task<Intent> prepare_uninstall(Call& call) {
   if (!is_gone) {
     Json record = co_await record_of(call, newest);
     intent["uid"] = newest.uid;
+    intent[kInventory] = uninstall_inventory(call, record);
     intent["crds"] = co_await crds_of(call, newest, std::move(record));
+  } else {
+    const std::string text = intent.at("text");
+    intent[kWasThere] = co_await verify_earlier_attempt(call, text);
   }
   co_return Intent{std::move(intent), {}};
 }
@@ -75,9 +103,63 @@ std::vector<std::string> kept_in(const std::string& out) {
   return kept;
 }
 
+Outcome hook_not_completed(const Call& call, const std::string& evidence) {
+  return for_person(fmt::format(
+      "helm removed release {}, but a post-delete hook did not complete, and helm cannot run it "
+      "again: {}. See: {} get jobs,pods; do the hook's work by hand, then mark the call as done",
+      call.text("release"), evidence, typed_kubectl(call, call.text("namespace"))));
+}
+
+/// Returns the outcome of an uninstall whose records are gone and whose helm is not known to have
+/// succeeded.
+Task<Outcome> verify_removal(Call& call) {
+  const Json intent = call.intent();
+  const Json inventory = intent.value(kInventory, Json());
+  const std::vector<std::string> remaining = co_await remaining_objects(call, inventory);
+  const std::vector<std::string> hooks = co_await unfinished_hooks(call, inventory);
+  if (intent.contains(kHookError)) {
+    co_return hook_not_completed(call, intent.at(kHookError).get<std::string>());
+  }
+  if (!hooks.empty()) {
+    co_return hook_not_completed(call, fmt::format("{}", fmt::join(hooks, ", ")));
+  }
+  if (!remaining.empty()) {
+    co_return Outcome::failed(remaining_error(call, remaining));
+  }
+  co_return Outcome::done(uninstalled(call, true));
+}
+
+/// Returns the error for a helm that failed although it removed the records. Helm counts one error
+/// for the wait and one for the post-delete hooks.
+Task<Error> failure_after_removal(Call& call, Error error) {
+  Json intent = call.intent();
+  const Json inventory = intent.value(kInventory, Json());
+  std::vector<std::string> remaining;
+  try {
+    remaining = co_await remaining_objects(call, inventory);
+  } catch (Error& unanswered) {
+    unanswered.effect = EffectDone::unknown;
+    throw;
+  }
+  const bool has_hooks = !kubectl::at_path(inventory, "/hooks").empty();
+  const bool only_wait_failed =
+      !remaining.empty() && error.message.find("with 1 error(s)") != std::string::npos;
+  if (has_hooks && !only_wait_failed) {
+    intent[kHookError] = error.message;
+    co_await call.amend(std::move(intent));
+    co_return error.with_effect(EffectDone::unknown);
+  }
+  if (!remaining.empty()) {
+    const Error explained = remaining_error(call, remaining);
+    error.message = explained.message;
+    error.hint = explained.hint;
+  }
+  co_return error.with_effect(EffectDone::none);
+}
+
 Task<Json> uninstall(Call& call) {
   if (!call.intent().contains("uid")) {
-    co_return uninstalled(call, false);
+    co_return uninstalled(call, call.intent().value(kWasThere, false));
   }
   const int version = co_await major_version(call);
   std::vector<std::string> words{
@@ -106,7 +188,11 @@ Task<Json> uninstall(Call& call) {
     unanswered.effect = EffectDone::unknown;
     throw;
   }
-  if (error) {  // also where the release is gone, and objects of it are left
+  if (error && outcome.kind == Outcome::Kind::done) {
+    const Error explained = co_await failure_after_removal(call, std::move(*error));
+    throw Error(explained);
+  }
+  if (error) {
     throw settled(std::move(*error), outcome);
   }
   std::vector<std::string> kept = kept_in(ran.out);
@@ -120,12 +206,20 @@ Task<Json> uninstall(Call& call) {
 
 Task<Outcome> probe_uninstall(Call& call) {
   if (!call.intents().back().contains("uid")) {
-    co_return Outcome::done(uninstalled(call, false));
+    co_return Outcome::done(uninstalled(call, call.intent().value(kWasThere, false)));
   }
   if (std::optional<Outcome> busy = at_work(call)) {
     co_return std::move(*busy);
   }
-  co_return co_await outcome_of_uninstall(call);
+  const Outcome outcome = co_await outcome_of_uninstall(call);
+  if (outcome.kind != Outcome::Kind::done) {
+    co_return outcome;
+  }
+  const std::vector<Revision> history = co_await history_of(call);
+  if (!history.empty() && history.back().status != "uninstalled") {
+    co_return outcome;  // the objects belong to a release that was installed since
+  }
+  co_return co_await verify_removal(call);
 }
 
 }  // namespace

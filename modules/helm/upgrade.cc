@@ -8,6 +8,7 @@
 #include "modules/helm/change.h"
 #include "modules/helm/chart.h"
 #include "modules/helm/connection.h"
+#include "modules/helm/crd_changes.h"
 #include "modules/helm/crds.h"
 #include "modules/helm/settle.h"
 #include "modules/kubectl/connection.h"
@@ -23,6 +24,7 @@ Task<Intent> prepare_upgrade(Call& call) {
     co_return std::move(*cut_off);
   }
   Json intent = begin_change(call, history, kUpgradeLabel);
+  intent = co_await retry_as_install(call, history, std::move(intent));
   const bool is_first = std::ranges::none_of(history, [](const Revision& release) {
     return release.status == "deployed" || release.status == "superseded";
   });
@@ -33,20 +35,39 @@ Task<Intent> prepare_upgrade(Call& call) {
   co_return Intent{std::move(intent), {}};
 }
 
-/// Those that this revision brings into the cluster.
-Task<std::string> brought_crds(Call& call) {
-  const bool is_wanted = call.flag("crds");
-  if (is_wanted || call.intent().at("brings_crds") == true) {
-    try {
-      co_return co_await crds_in_chart(call);
-    } catch (const Error&) {
-      if (is_wanted) {
-        throw;
-      }
-      // helm upgrade will say what is wrong with the chart
+/// Returns the chart's CRDs. Without `crds = true` they are needed only for labels and warnings, so
+/// a failure to read them does not stop the upgrade.
+Task<std::string> crds_for_upgrade(Call& call, bool is_install) {
+  try {
+    co_return co_await crds_in_chart(call, is_install);
+  } catch (const Error& error) {
+    if (call.flag("crds")) {
+      throw;
     }
+    call.log(Stream::err, "cannot read the chart's CRDs: " + error.message);
   }
   co_return "";
+}
+
+/// Logs the CRDs that will still differ from the chart's after the upgrade, and adds them to the
+/// result. That is part of the intent, so it survives an interruption.
+Task<void> report_outdated_crds(Call& call, std::string crds, bool is_install, int version) {
+  std::vector<CrdChange> changes;
+  try {
+    changes = co_await crd_changes(call, std::move(crds));
+  } catch (const Error& error) {  // upgrading a release does not require access to CRDs
+    call.log(Stream::err, "cannot compare the chart's CRDs with the cluster: " + error.message);
+  }
+  Json intent = call.intent();
+  for (const CrdChange& change : changes) {
+    if (!is_applied_by_helm(call, change, is_install, version)) {
+      call.log(Stream::err, "warning: " + outdated_crd_warning(change));
+      intent["result"]["outdated_crds"].push_back(change.name);
+    }
+  }
+  if (intent != call.intent()) {
+    co_await call.amend(std::move(intent));
+  }
 }
 
 Task<Json> upgrade(Call& call) {
@@ -54,10 +75,12 @@ Task<Json> upgrade(Call& call) {
     co_return co_await wait_on(call);
   }
   const int version = co_await major_version(call);
-  std::string crds = co_await brought_crds(call);
+  const bool is_install = call.intent().at("brings_crds") == true;
+  std::string crds = co_await crds_for_upgrade(call, is_install);
+  const bool brings_crds = is_install || call.flag("crds");
   std::vector<std::string> more{fmt::format("--labels={}={}{}", kUpgradeLabel,
                                             call.intent().at("mark").get<std::string>(),
-                                            labels_for_crds(crds))};
+                                            brings_crds ? labels_for_crds(crds) : "")};
   for (const auto& [option, flag] :
        {std::pair{"create_namespace", "--create-namespace"},
         std::pair{"take_ownership", "--take-ownership"},
@@ -70,6 +93,8 @@ Task<Json> upgrade(Call& call) {
   tool::Command command = upgrade_command(call, std::move(more));
   if (call.flag("crds")) {
     co_await apply_crds(call, std::move(crds));
+  } else {
+    co_await report_outdated_crds(call, std::move(crds), is_install, version);
   }
   co_return co_await run_change(call, std::move(command));
 }
@@ -79,8 +104,8 @@ std::vector<Option> upgrade_options() {
       {{"create_namespace", Type::boolean, Required::no, "if it is not there"},
        {.name = "crds",
         .type = Type::boolean,
-        .help = "makes the chart's CustomResourceDefinitions what they are in this chart first; "
-                "helm itself installs those that are missing, with a first revision"},
+        .help = "first applies the CustomResourceDefinitions in crds/ of the chart and its enabled "
+                "subcharts; helm itself applies them only in an install"},
        {"take_ownership", Type::boolean, Required::no, "takes over objects that are there already"},
        {"rollback_on_failure", Type::boolean, Required::no,
         "brings the last revision back, or uninstalls a first one, if this one fails"}});
@@ -100,7 +125,10 @@ Function upgrade_function() {
           "of the chart had begun.",
       .options = upgrade_options(),
       .returns =
-          table_with(revision_fields({{"installed", "boolean", "true: none was deployed before"}})),
+          table_with(revision_fields({{"installed", "boolean", "true: none was deployed before"},
+                                      {"outdated_crds", "string[]?",
+                                       "CRDs of the chart that are missing from the cluster or "
+                                       "differ there; nil if none was found"}})),
       .errors =
           with_errors({Code::helm_chart, Code::helm_values, Code::helm_pending, Code::helm_owned,
                        Code::helm_hook, Code::kubernetes_not_ready, Code::kubernetes_will_not_heal,

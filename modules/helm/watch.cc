@@ -2,7 +2,12 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <iterator>
+
 #include "modules/helm/connection.h"
+#include "modules/helm/history.h"
+#include "modules/helm/record.h"
 #include "modules/kubectl/pod_watch.h"
 #include "modules/kubectl/waiting.h"
 #include "modules/kubectl/workload.h"
@@ -21,6 +26,7 @@ struct Unready {
   std::string pod;
   Timestamp gives_up = 0;
   bool will_not_heal = false;
+  bool is_job = false;
 };
 
 /// What does not roll out by itself, or was told to pause, is as it is to be.
@@ -33,10 +39,10 @@ kubectl::Progress progress_of(const Json& object) {
   }
 }
 
-/// The deployments, stateful sets and daemon sets of the release.
-Task<Json> workloads_of(Call& call) {
-  std::vector<std::string> words{"get", "deployments,statefulsets,daemonsets",
-                                 "--selector=app.kubernetes.io/managed-by=Helm", "--output=json"};
+/// Returns the release's objects of these kinds.
+Task<Json> workloads_of(Call& call, const char* kinds = "deployments,statefulsets,daemonsets") {
+  std::vector<std::string> words{"get", kinds, "--selector=app.kubernetes.io/managed-by=Helm",
+                                 "--output=json"};
   const Json found = co_await kubectl::read_quietly(call, "get", std::move(words), true);
   Json own = Json::array();
   for (const Json& object : found.at("items")) {
@@ -48,8 +54,43 @@ Task<Json> workloads_of(Call& call) {
   co_return own;
 }
 
-std::string workload_name(const Json& object) {
-  return fmt::format("{}/{}", text_at(object, "/kind"), text_at(object, "/metadata/name"));
+/// Returns the Jobs and Pods of the hooks that helm has started for the pending revision. Hooks do
+/// not have the release's labels, so their names come from the record.
+Task<Json> started_hooks(Call& call) {
+  Json objects = Json::array();
+  const std::vector<Revision> history = co_await history_of(call);
+  if (history.empty() || !history.back().is_pending()) {
+    co_return objects;
+  }
+  const Json record = co_await record_of(call, history.back());
+  const Json hooks = kubectl::at_path(record, "/hooks");
+  for (const Json& hook : hooks) {
+    const std::string kind = text_at(hook, "/kind");
+    if (text_at(hook, "/last_run/phase") == "Running" && (kind == "Job" || kind == "Pod")) {
+      std::vector<std::string> words{"get", hook_name(hook), "--ignore-not-found", "--output=json"};
+      Json object = co_await kubectl::read_quietly(call, "get", std::move(words), true);
+      objects.push_back(std::move(object));
+    }
+  }
+  co_return objects;
+}
+
+/// Returns the objects that helm is waiting for: a hook, or else the release's workloads.
+Task<std::vector<Json>> awaited_objects(Call& call) {
+  std::vector<Json> awaited;
+  const Json hooks = co_await started_hooks(call);
+  std::ranges::copy_if(hooks, std::back_inserter(awaited), is_unfinished_job);
+  if (!awaited.empty() || call.text("wait") == "no") {
+    co_return awaited;
+  }
+  const Json workloads = co_await workloads_of(call);
+  std::ranges::copy_if(workloads, std::back_inserter(awaited),
+                       [](const Json& object) { return !progress_of(object).is_done; });
+  if (call.flag("wait_for_jobs")) {
+    const Json jobs = co_await workloads_of(call, "jobs");
+    std::ranges::copy_if(jobs, std::back_inserter(awaited), is_unfinished_job);
+  }
+  co_return awaited;
 }
 
 class ReleaseWatch {
@@ -80,7 +121,8 @@ class ReleaseWatch {
         try {
           co_await look();
         } catch (const Error& error) {
-          if (!error.transient) {
+          // Helm deletes the record of a failed install if it is told to roll back.
+          if (!error.transient && error.code != Code::kubernetes_not_found) {
             throw;
           }
         }
@@ -103,10 +145,10 @@ class ReleaseWatch {
   }
 
   Task<void> look() {
-    const Json all = co_await workloads_of(call_);
+    const std::vector<Json> all = co_await awaited_objects(call_);
     Unready worst;
     for (const Json& object : all) {
-      if (!progress_of(object).is_done && !worst.will_not_heal) {
+      if (!worst.will_not_heal) {
         Unready unready = co_await explained(object);
         if (worst.why.empty() || unready.will_not_heal) {
           worst = std::move(unready);
@@ -119,24 +161,30 @@ class ReleaseWatch {
         call_.log(Stream::out, "waits for " + worst.why);
       }
     }
-    if (!worst.why.empty()) {  // what was seen last: a way back removes the pods
+    // The last problem of a workload is kept for the error, because a rollback removes its pods.
+    if (!worst.why.empty() || unready_.is_job) {
       unready_ = std::move(worst);
     }
   }
 
   Task<Unready> explained(Json object) {
-    const std::string name = workload_name(object);
+    const std::string name = object_name(object);
     const auto before = generations_.find(text_at(object, "/metadata/uid"));
     const bool is_changed = before == generations_.end() ||
                             before->second != kubectl::number_at(object, "/metadata/generation");
     std::vector<kubectl::PodProblem> problems = co_await pods_.problems_of(object);
+    const bool is_job = is_unfinished_job(object);
     if (problems.empty()) {
-      co_return Unready{.why = fmt::format("{}: {}", name, progress_of(object).why)};
+      const std::string why = is_job ? "it has not completed yet" : progress_of(object).why;
+      co_return Unready{.why = fmt::format("{}: {}", name, why), .is_job = is_job};
     }
     kubectl::PodProblem worst = std::move(problems.front());
+    // A Job limits its own retries with backoffLimit.
+    const bool has_limit = is_changed && !(is_job && worst.has_crashed);
     Unready unready{.pod = worst.pod,
-                    .gives_up = is_changed ? worst.gives_up : 0,
-                    .will_not_heal = is_changed && worst.will_not_heal};
+                    .gives_up = has_limit ? worst.gives_up : 0,
+                    .will_not_heal = has_limit && worst.will_not_heal,
+                    .is_job = is_job};
     const std::string sentence = co_await pods_.sentence(std::move(worst));
     unready.why = fmt::format("{}: {}", name, sentence);
     co_return unready;
@@ -174,7 +222,7 @@ Task<std::optional<Error>> run_watched(Call& call, const tool::Tool& tool, tool:
   const CancelPtr looking = call.cancel()->child();
   const CancelPtr helm = call.cancel()->child();
   command.cancel = helm;
-  bool is_seen = false;
+  bool is_seen = true;
   if (call.text("wait") != "no") {
     is_seen = co_await watch.look_before();
   }
@@ -216,7 +264,7 @@ Task<std::vector<std::string>> unready_of(Call& call) {
     const Json all = co_await workloads_of(call);
     for (const Json& object : all) {
       if (!progress_of(object).is_done) {
-        unready.push_back(workload_name(object));
+        unready.push_back(object_name(object));
       }
     }
   } catch (const Error& error) {

@@ -5,10 +5,10 @@
 
 namespace runbook::helm {
 
-/// Runs helm, and meanwhile looks at the deployments, stateful sets and daemon sets of the release,
-/// unless the option `wait` is "no". Returns the error with which helm ended, which names the pod
-/// and the reason if helm waited in vain; nullopt if it ended well. Ends helm early with
-/// kubernetes_will_not_heal if a changed object will not heal. Throws Cancelled.
+/// Runs helm, and meanwhile polls the objects that it waits for: running hooks and, unless `wait`
+/// is "no", the release's Deployments, StatefulSets, DaemonSets and, with `wait_for_jobs`, Jobs.
+/// Returns helm's error, with the pod and the reason if a wait failed, or nullopt on success. Stops
+/// helm with kubernetes_will_not_heal if a changed object exceeds a limit. Throws Cancelled.
 Task<std::optional<Error>> run_watched(Call& call, const tool::Tool& tool, tool::Command command);
 
 /// Returns what is not ready yet, such as "Deployment/web": helm 3 calls a release deployed

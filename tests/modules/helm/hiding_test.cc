@@ -2,6 +2,8 @@
 #include "modules/helm/hiding.h"
 
 #include "engine/base/hash.h"
+#include "engine/base/redactor.h"
+#include "engine/base/session_masking.h"
 #include "modules/helm/manifest_diff.h"
 #include "tests/catch.h"
 
@@ -103,4 +105,30 @@ TEST_CASE("Of a longer text the first line that differs is told", "[helm]") {
         std::vector<std::string>{"~ ConfigMap/files data.a.conf: \"two\" → \"2\""});
   CHECK(manifest_changes(files("x"), files("y")) ==
         std::vector<std::string>{"~ ConfigMap/files data.a.conf: \"x\" → \"y\""});
+}
+
+TEST_CASE("An object without a namespace is in the namespace of the release", "[helm]") {
+  const Json before{
+      {"kind", "ConfigMap"}, {"metadata", {{"name", "c"}}}, {"data", {{"size", "1"}}}};
+  Json after = before;
+  after["metadata"]["namespace"] = "web";
+  CHECK(manifest_changes({before}, {after}, "web").empty());
+  after["data"]["size"] = "2";
+  CHECK(manifest_changes({before}, {after}, "web") ==
+        std::vector<std::string>{"~ ConfigMap/c data.size: \"1\" → \"2\""});
+  CHECK(manifest_changes({before}, {after}, "other") ==
+        std::vector<std::string>{"+ ConfigMap/web/c", "- ConfigMap/c"});
+}
+
+TEST_CASE("A diff masks a secret before it splits or shortens the value", "[helm]") {
+  const std::string secret = "k3y\"\n" + std::string(150, 'x') + "%{end";
+  Redactor redactor;
+  redactor.add("token", secret);
+  const SessionMasking masking(redactor);
+  const auto objects = [](const std::string& text) {
+    return std::vector<Json>{
+        {{"kind", "ConfigMap"}, {"metadata", {{"name", "c"}}}, {"data", {{"motd", text}}}}};
+  };
+  CHECK(manifest_changes(objects("none"), objects("is " + secret)) ==
+        std::vector<std::string>{"~ ConfigMap/c data.motd: \"none\" → \"is [secret token]\""});
 }

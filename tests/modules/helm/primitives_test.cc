@@ -1,6 +1,7 @@
 // The primitives with a helm and a kubectl that answer as the real ones did, helm 4 and 3: what
 // they are asked, and what becomes of the answers.
 #include "engine/base/file.h"
+#include "modules/helm/chart.h"
 #include "modules/modules.h"
 #include "tests/catch.h"
 #include "tests/fakes/fake_tool.h"
@@ -47,8 +48,8 @@ const char* recorded_version() {
 TEST_CASE("A release is installed by values on stdin, and whole numbers stay whole", "[helm]") {
   HelmCalls calls(recorded_version());
   calls.kubectl.play({"releases-none", "workloads-none", "releases-installed", "record-installed",
-                      "workloads-installed"});
-  calls.helm.play({"crds-of-chart", "install"});
+                      "workloads-installed", "crds-applied", "crds-live"});
+  calls.helm.play({"crds-of-chart", "template", "install"});
   const Json done = calls.run_once(
       "upgrade",
       HelmCalls::options({{"chart", "charts/web"},
@@ -83,7 +84,8 @@ TEST_CASE("What would show secrets or change the target is no flag", "[helm]") {
 TEST_CASE("The login of a registry is read from memory, and stands in no argument", "[helm]") {
   HelmCalls calls(recorded_version());
   const Json login{{"username", "ci"}, {"password", "hunter2"}};
-  calls.helm.play({"registry"});
+  calls.kubectl.play({"releases-none"});
+  calls.helm.play({"registry-crds", "registry"});
   calls.helm.before("registry", "cat \"$HELM_REGISTRY_CONFIG\" >" + calls.path("seen"));
   const Error error = calls.error_of(
       "diff", HelmCalls::options({{"chart", "oci://127.0.0.1:1/charts/web"}, {"login", login}}));
@@ -92,6 +94,38 @@ TEST_CASE("The login of a registry is read from memory, and stands in no argumen
         R"({"auths":{"127.0.0.1:1":{"auth":")" + to_base64("ci:hunter2") + R"("}}})");
   CHECK(calls.error_of("diff", HelmCalls::options({{"chart", "charts/web"}, {"login", login}}))
             .code == Code::option_invalid);
+}
+
+TEST_CASE("Credentials for Docker Hub are stored under the key that helm looks up", "[helm]") {
+  HelmCalls calls("4");
+  RecordedCall call = calls.make(
+      "diff", HelmCalls::options({{"chart", "oci://registry-1.docker.io/team/web"},
+                                  {"login", {{"username", "ci"}, {"password", "hunter2"}}}}));
+  const Json config = Json::parse(helm::upgrade_command(call, {}).attached);
+  CHECK(config.at("auths").at("https://index.docker.io/v1/").at("auth") == to_base64("ci:hunter2"));
+}
+
+TEST_CASE("A rendering takes reused values, then value files, then values", "[helm]") {
+  HelmCalls calls("4");
+  write_file_atomically(calls.path("base.yaml"), "op: {enabled: false}\n");
+  RecordedCall call =
+      calls.make("diff", HelmCalls::options({{"chart", "charts/web"},
+                                             {"value_files", {"base.yaml"}},
+                                             {"values", {{"image", "web:2"}}},
+                                             {"flags", {{"history-max", 3}, {"no-hooks", true}}}}));
+  const Json reused{{"op", {{"enabled", true}, {"size", 2}}}, {"image", "web:1"}};
+  const tool::Command command = helm::template_command(call, reused, {});
+  CHECK(Json::parse(command.input) == Json{{"op", {{"size", 2}}}, {"image", "web:2"}});
+  CHECK(command.arguments ==
+        std::vector<std::string>{"--kube-context=admin", "--namespace=web", "template", "web",
+                                 "charts/web", "--values=base.yaml", "--values=-", "--no-hooks"});
+}
+
+TEST_CASE("An uninstall intent without an inventory is settled by the records alone", "[helm]") {
+  HelmCalls calls("4");
+  calls.kubectl.play({"releases-none"});
+  const Intent intent{{{"text", "helm uninstall"}, {"uid", "gone"}, {"crds", Json::array()}}, {}};
+  CHECK(calls.probe("uninstall", HelmCalls::options(), intent).kind == Outcome::Kind::done);
 }
 
 TEST_CASE("A value that is not UTF-8, such as a binary key, is refused by its name", "[helm]") {
@@ -124,7 +158,7 @@ TEST_CASE("A failed upgrade says why, and what takes back the fields that helm 3
   HelmCalls calls(version.c_str());
   calls.kubectl.play(
       {"releases-installed", "workloads-installed", "releases-failed", "record-failed"});
-  calls.helm.play({"fail"});
+  calls.helm.play({"no-crds", "fail"});
   const Error error = calls.failure_of(
       "upgrade", HelmCalls::options({{"chart", "charts/web"},
                                      {"values", {{"claim", true}, {"node", "still"}}},
@@ -175,7 +209,7 @@ TEST_CASE("Who may not see what helm waits for may upgrade all the same", "[helm
 TEST_CASE("What is there is read from helm's record, without its secrets", "[helm]") {
   HelmCalls calls(recorded_version());
   calls.kubectl.play({"releases-installed", "record-installed"});
-  calls.helm.play({"history", "diff"});
+  calls.helm.play({"history", "no-crds", "diff"});
   const Json status = calls.run("status", HelmCalls::options({{"manifest", true}}));
   CHECK(status.at("values") == Json{{"chain", 11155111}, {"claim", true}, {"image", "web:1"}});
   CHECK(status.at("manifest").size() == 4);

@@ -59,8 +59,8 @@ for version in 4 3; do
   recorded=$here/recorded/$version
   rm -rf "$recorded"
   mkdir -p "$recorded"
-  helm=helm wait=--wait=watcher
-  [ $version = 4 ] || helm=helm3 wait=--wait
+  helm=helm wait=--wait=watcher validate=
+  [ $version = 4 ] || helm=helm3 wait=--wait validate=--validate
   kubectl create namespace web >/dev/null
   . "$here/record_cases.sh"
   kubectl --namespace=web delete pods --all --grace-period=0 --force >/dev/null 2>&1

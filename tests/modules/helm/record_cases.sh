@@ -17,6 +17,16 @@ quietly uninstall back
 # Charts and values
 helm_asked crds-of-chart show crds charts/web --version=1.2.0 </dev/null
 printf '{"chain":11155111,"claim":true,"image":"web:1"}\n' |
+  helm_asked template template web charts/web --version=1.2.0 --values=base.yaml --values=- --set=chain=11155111 \
+    --dry-run=server --take-ownership $validate --skip-schema-validation --include-crds
+keep crds-applied kubectl --context=admin --request-timeout=30s apply --server-side --force-conflicts --dry-run=server \
+  --filename=- --output=json <charts/web/crds/widgets.yaml
+keep crds-live kubectl --context=admin --request-timeout=30s get --ignore-not-found --filename=- --output=json \
+  <charts/web/crds/widgets.yaml
+rm "$recorded/crds-applied.in" "$recorded/crds-live.in" # the primitive passes helm's rendering of this file
+mkdir -p plain/charts && cp -r "$here/chart" plain/charts/web
+(cd plain && helm_asked no-crds show crds charts/web </dev/null)
+printf '{"chain":11155111,"claim":true,"image":"web:1"}\n' |
   helm_asked install upgrade web charts/web --install --version=1.2.0 --reset-values --values=base.yaml --values=- \
     --set=chain=11155111 "--labels=runbook-upgrade=$(mark ''),example.test/widgets=crd" --create-namespace $wait --timeout=300s --skip-schema-validation
 releases releases-installed web
@@ -26,6 +36,7 @@ helm_asked history history web --max=10 --output=json </dev/null
 helm_asked history-none history nope --max=10 --output=json </dev/null
 printf '{"image":"web:2"}\n' |
   helm_asked diff upgrade web charts/web --install --reset-values --values=- --dry-run=server --output=json
+helm_asked registry-crds show crds oci://127.0.0.1:1/charts/web </dev/null
 helm_asked registry upgrade web oci://127.0.0.1:1/charts/web --install --reset-values --dry-run=server --output=json </dev/null
 
 # Who may read the releases, and not what helm waits for
@@ -62,8 +73,13 @@ mistake type upgrade web charts/web --install --reuse-values --set-json 'node=[5
 mistake template upgrade web charts/web --install --set-json 'hook=5'
 mistake file upgrade web charts/web --install --values=nope.yaml
 mistake selector upgrade web charts/web --install --reuse-values --set=label=other
-timeout -s KILL 3 "$helm" --kube-context=admin --namespace=web upgrade web charts/web --reuse-values --set=node=still $wait \
-  >/dev/null 2>&1 </dev/null || :
+"$helm" --kube-context=admin --namespace=web upgrade web charts/web --reuse-values --set=node=still $wait \
+  >/dev/null 2>&1 </dev/null &
+upgrading=$!
+until kubectl --namespace=web get pods --field-selector=spec.nodeName=still --output=name | grep -q . &&
+  kubectl --namespace=web get secrets --selector=name=web,status=pending-upgrade --output=name | grep -q .; do sleep 0.1; done
+kill -9 $upgrading
+wait $upgrading || :
 mistake pending upgrade web charts/web --install
 quietly rollback web 1 $wait --timeout=60s
 kubectl --context=admin --namespace=web create configmap taken >/dev/null

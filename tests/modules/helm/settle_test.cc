@@ -137,3 +137,9 @@ TEST_CASE("Where somebody has gone on since, a person is asked", "[helm]") {
   CHECK_THAT(call.outcome(kOld + call.own(2, "pending-upgrade") + "web\t3\tdeployed\tuid-3\n").text,
              ContainsSubstring("somebody has made revision 3 since"));
 }
+
+TEST_CASE("A helm that handles a signal during a hook leaves the outcome unknown", "[helm]") {
+  const Error cancelled(Code::helm_failed, "helm upgrade: it could not finish: context canceled");
+  CHECK(settled(cancelled, for_person("a hook began")).effect == EffectDone::unknown);
+  CHECK(settled(cancelled, Outcome::not_done()).effect == EffectDone::none);
+}
