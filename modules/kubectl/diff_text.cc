@@ -3,7 +3,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <span>
+#include <vector>
 
+#include "engine/base/session_masking.h"
 #include "modules/kubectl/redaction.h"
 
 namespace runbook::kubectl {
@@ -99,6 +102,74 @@ class ObjectDiff {
   Side live_, merged_;
 };
 
+/// Returns whether a secret appears only once these lines of a diff are unfolded.
+bool spans_secret(std::span<const std::string> lines) {
+  std::string joined;
+  std::string masked;
+  for (const std::string& line : lines) {
+    const std::string_view text = std::string_view(line).substr(1);
+    const std::string_view unindented = text.substr(indentation(text));
+    joined.append(unindented) += ' ';
+    masked += mask_session_secrets(unindented) + ' ';
+  }
+  return mask_session_secrets(joined) != masked;
+}
+
+/// kubectl folds long strings at spaces, and diff puts a marker before each piece, so the redactor
+/// misses a folded passphrase. Marks the lines that hold one, on the side with this marker.
+void find_folded_secrets(const std::vector<std::string>& lines, char marker,
+                         std::vector<bool>& is_hidden) {
+  constexpr std::size_t kWindow = 16;  // lines of about 80 columns
+  std::vector<std::string> side;
+  std::vector<std::size_t> positions;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    if (!lines[i].starts_with(marker) && !lines[i].starts_with(' ')) {
+      continue;
+    }
+    side.push_back(lines[i]);
+    positions.push_back(i);
+    auto window = std::span<const std::string>(side).last(std::min(side.size(), kWindow));
+    if (!spans_secret(window)) {
+      continue;
+    }
+    while (spans_secret(window.subspan(1))) {
+      window = window.subspan(1);
+    }
+    if (spans_secret(window.first(window.size() - 1))) {
+      continue;  // it ended on an earlier line
+    }
+    for (const std::size_t position : std::span(positions).last(window.size())) {
+      is_hidden[position] = true;
+    }
+  }
+}
+
+/// Returns the line with its marker, its indentation and its key, but without its value.
+std::string without_value(const std::string& line) {
+  std::size_t kept = std::min(line.find_first_not_of(' ', 1), line.size());
+  const std::size_t space = line.find(' ', kept);
+  if (space != std::string::npos && line[space - 1] == ':') {
+    kept = space + 1;
+  }
+  return line.substr(0, kept).append(kRedacted);
+}
+
+std::string without_folded_secrets(std::string_view text) {
+  std::vector<std::string> lines;
+  while (!text.empty()) {
+    lines.emplace_back(text.substr(0, text.find('\n')));
+    text.remove_prefix(std::min(lines.back().size() + 1, text.size()));
+  }
+  std::vector<bool> is_hidden(lines.size());
+  find_folded_secrets(lines, '-', is_hidden);
+  find_folded_secrets(lines, '+', is_hidden);
+  std::string shown;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    shown += (is_hidden[i] ? without_value(lines[i]) : lines[i]) + "\n";
+  }
+  return shown;
+}
+
 }  // namespace
 
 std::string readable_diff(std::string_view text) {
@@ -122,7 +193,7 @@ std::string readable_diff(std::string_view text) {
       readable += object.line(line) + "\n";
     }
   }
-  return readable;
+  return without_folded_secrets(readable);
 }
 
 }  // namespace runbook::kubectl

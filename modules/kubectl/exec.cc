@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "engine/base/shown_text.h"
 #include "engine/io/last_lines.h"
 #include "modules/declaration.h"
+#include "modules/interruption.h"
 #include "modules/kubectl/diagnosis.h"
 #include "modules/kubectl/waiting.h"
 #include "modules/kubectl/words.h"
@@ -64,6 +66,14 @@ Error command_failed(const Call& call, const tool::Output& ran, std::vector<std:
     std::erase(lines, last_word_of(ran.exit));  // kubectl's own
     detail["lines"] = std::move(lines);
   }
+  const std::string_view signal = tool::interrupting_signal(ran.exit);
+  if (!signal.empty() && effect_by_options(call.options()) == Effect::once) {
+    return Error(Code::kubernetes_exec_failed,
+                 fmt::format("kubectl exec: in {}, {} was interrupted by {} (exit status {})",
+                             call.text("object"), shown, signal, ran.exit),
+                 {}, std::move(detail))
+        .with_effect(EffectDone::unknown);
+  }
   Error error(Code::kubernetes_exec_failed,
               fmt::format("kubectl exec: in {}, {} ended with exit status {}", call.text("object"),
                           shown, ran.exit),
@@ -79,10 +89,19 @@ bool has_begun(const tool::Output& ran) {
   return !ran.out.empty() || foreign > 1;
 }
 
-/// The way there failed: whether the command ran is known only where kubectl says so.
+/// Returns whether kubectl failed on an established connection. Such a line may end like a failure
+/// to connect: "read tcp …: no route to host".
+bool is_lost_connection(std::string_view line) {
+  return std::ranges::any_of(
+      std::array{"error stream", "read tcp ", "write tcp ", "websocket: "},
+      [&](std::string_view words) { return line.find(words) != std::string_view::npos; });
+}
+
+/// Returns the error for a failure of kubectl itself. Its effect is unknown unless kubectl reports
+/// that the command did not start.
 Error way_failed(const tool::Output& ran, const std::string& last) {
   Error error = diagnose({"kubectl exec", "", last, ran.exit});
-  if (error.code == Code::tool_failed || has_begun(ran)) {
+  if (error.code == Code::tool_failed || has_begun(ran) || is_lost_connection(last)) {
     error.with_effect(EffectDone::unknown);
   }
   return error;
@@ -129,10 +148,10 @@ Task<Intent> prepare_exec(Call& call) {
 }
 
 Task<Outcome> probe_exec(Call& call) {
-  co_return Outcome::cannot_tell(
-      fmt::format("a command in {} leaves no trace that runbook knows of, and may still run there; "
-                  "idempotent = true, or a probe of the step, settles it",
-                  call.text("object")));
+  co_return Outcome::cannot_tell(fmt::format(
+      "a command in {} leaves no trace that runbook knows of, and may still run there; "
+      "idempotent = true, or a probe of the step, settles it; on_unknown decides without asking",
+      call.text("object")));
 }
 
 std::vector<Option> exec_options() {

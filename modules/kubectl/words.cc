@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/session_masking.h"
 #include "modules/kubectl/redaction.h"
 
 namespace runbook::kubectl {
@@ -63,7 +64,7 @@ std::string without_objects(std::string_view line) {
   if (line.starts_with('{')) {
     return std::string(kRedacted);
   }
-  std::string shown(line);
+  std::string shown = mask_session_secrets(line);  // a secret may contain the markers below
   for (const std::string_view begin : {"\"{", "\"map["}) {
     for (std::size_t at = shown.find(begin); at != std::string::npos; at = shown.find(begin, at)) {
       shown.replace(at, end_of_quoted(shown, at) - at, kRedacted);

@@ -252,3 +252,21 @@ TEST_CASE("kubectl.cp says what is missing here or there, where kubectl itself e
   options["object"] = "deployment/web";
   CHECK(calls.error_of("cp", options).code == Code::option_invalid);
 }
+
+TEST_CASE("kubectl.exec has an unknown outcome after a signal or a lost connection", "[kubectl]") {
+  KubectlCalls calls({});
+  const std::vector<std::string> argv{
+      "--context=admin", "--namespace=web", "exec", "deployment/web", "--", "migrate"};
+  calls.kubectl.play("pipe", argv, "", "command terminated with exit code 141\n", 141);
+  calls.kubectl.play("lost", argv, "",
+                     "error: error reading from error stream: read tcp 10.0.0.1:5->10.0.0.2:443: "
+                     "read: no route to host\n",
+                     1);
+  calls.kubectl.play("killed", argv, "", "command terminated with exit code 137\n", 137);
+  CHECK(calls.error_of("exec", in_container({"migrate"})).effect == EffectDone::none);
+  CHECK(calls.error_of("exec", in_container({"migrate"})).effect == EffectDone::unknown);
+  const Error killed = calls.error_of("exec", in_container({"migrate"}));
+  CHECK(killed.effect == EffectDone::unknown);
+  CHECK_THAT(killed.message, ContainsSubstring("interrupted by SIGKILL"));
+  CHECK(calls.run("exec", in_container({"migrate"}, {{"check", false}})).at("code") == 137);
+}
