@@ -3,15 +3,30 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <array>
+
 #include "modules/declaration.h"
 #include "modules/devspace/diagnosis.h"
 #include "modules/devspace/output.h"
 #include "modules/devspace/project.h"
+#include "modules/interruption.h"
 #include "modules/passed_command.h"
 
 namespace runbook::devspace {
 
 namespace {
+
+/// Returns whether `devspace enter` failed after it may have started the program.
+bool lost_container(const tool::Output& ran) {
+  const std::string fatal = fatal_text(ran.err);
+  const bool never_started = std::ranges::any_of(
+      std::array{"unable to upgrade connection", "is forbidden",
+                 "unable to start container process"},
+      [&](const char* words) { return fatal.find(words) != std::string::npos; });
+  return !fatal.empty() && !never_started &&
+         ran.out.find("info Opening shell to ") != std::string::npos;
+}
 
 /// A status other than 0 is devspace's failure if it said `fatal`, else the program's answer.
 Task<Json> pass_through(Call& call, std::vector<std::string> arguments, std::string name) {
@@ -21,10 +36,16 @@ Task<Json> pass_through(Call& call, std::vector<std::string> arguments, std::str
   tool::leave_to_recipe(call, command);
   const tool::Output ran = co_await tool::run(call, devspace, std::move(command));
   if (ran.exit != 0 && (call.flag("check") || is_fatal(ran.err))) {
-    throw devspace.diagnose({.command = "devspace " + name,
-                             .out = call.keeps() ? "" : ran.out,  // what is kept is a secret
-                             .err = ran.err,
-                             .exit = ran.exit});
+    Error error = devspace.diagnose({.command = "devspace " + name,
+                                     .out = call.keeps() ? "" : ran.out,  // kept output is secret
+                                     .err = ran.err,
+                                     .exit = ran.exit});
+    if (effect_by_options(call.options()) == Effect::once &&
+        (!tool::interrupting_signal(ran.exit).empty() || lost_container(ran))) {
+      error.message += "; the program was interrupted, so its outcome is unknown";
+      error.effect = EffectDone::unknown;
+    }
+    throw Error(std::move(error));
   }
   co_return Json{{"code", ran.exit},
                  {"stdout", without_greeting(ran.out)},

@@ -14,7 +14,9 @@
 #include "modules/devspace/project.h"
 #include "modules/devspace/releases.h"
 #include "modules/helm/connection.h"
+#include "modules/helm/first_install.h"
 #include "modules/helm/flags.h"
+#include "modules/helm/record.h"
 
 namespace runbook::devspace {
 
@@ -84,6 +86,41 @@ void refuse_pending(Call& call, const std::vector<helm::Revision>& releases) {
   }
 }
 
+/// Returns whether the description says that helm was stopped together with devspace.
+bool was_cancelled(const std::string& description) {
+  return helm::is_cancellation(description) ||
+         description.find("has been cancelled") != std::string::npos;
+}
+
+/// Returns whether the release is a failed first install that an earlier attempt of this step made:
+/// that attempt expected the release, and did not find it.
+bool is_own_failed_install(const Call& call, const helm::Revision& release) {
+  const auto is_release = [&](const Json& entry) {
+    return entry.at("namespace") == release.space && entry.at("name") == release.name;
+  };
+  return release.revision == 1 && release.status == "failed" &&
+         std::ranges::any_of(call.failed_intents(), [&](const Json& intent) {
+           return std::ranges::any_of(intent.value("expected", Json::array()), is_release) &&
+                  std::ranges::none_of(intent.value("before", Json::array()), is_release);
+         });
+}
+
+/// Returns whether the release's record must be deleted, so that helm installs it instead of
+/// upgrading it. Throws if an install would repeat one hook and an upgrade would skip another.
+Task<bool> needs_reinstall(Call& call, helm::Revision release) {
+  if (!is_own_failed_install(call, release)) {
+    co_return false;
+  }
+  const Json record = co_await record_of_release(call, release);
+  const helm::FailedInstall install =
+      helm::failed_install(record, was_cancelled(helm::description_of(record)));
+  if (!install.skipped.empty() && !install.repeated.empty()) {
+    throw helm::install_conflict(Code::devspace_failed, install, release.name,
+                                 helm::typed_kubectl(call, release.space), release.secret());
+  }
+  co_return install.needs_install(false);
+}
+
 Task<Intent> prepare_deploy(Call& call) {
   require_cluster(call);
   deploy_arguments(call);  // refuses what is wrong with the flags
@@ -93,18 +130,36 @@ Task<Intent> prepare_deploy(Call& call) {
   const Json config = printed_config(printed.out).at("config");
   const std::vector<ExpectedRelease> expected = expected_releases(config, space);
   const std::vector<std::string> spaces = spaces_of(space, expected);
-  const std::vector<helm::Revision> before = co_await newest_releases(call, spaces);
-  refuse_pending(call, before);
+  const std::vector<helm::Revision> found = co_await newest_releases(call, spaces);
+  refuse_pending(call, found);
+  std::vector<helm::Revision> before;
+  std::vector<helm::Revision> reinstalled;
+  for (const helm::Revision& release : found) {
+    const bool is_reinstalled = co_await needs_reinstall(call, release);
+    (is_reinstalled ? reinstalled : before).push_back(release);
+  }
   Json intent{
       {"text", fmt::format("devspace deploy to {}, context {}", space, call.text("context"))},
       {"namespaces", spaces},
       {"before", to_json(before)},
       {"expected", to_json(expected)},
       {"ends_with_releases", ends_with_releases(config, call.text_or("pipeline", "deploy"))}};
+  if (!reinstalled.empty()) {
+    intent["reinstalled"] = to_json(reinstalled);
+  }
   co_return Intent{std::move(intent), {}};
 }
 
 Task<Json> run_deploy(Call& call) {
+  const Json reinstalled = call.intent().value("reinstalled", Json::array());
+  for (const Json& release : reinstalled) {
+    const std::string name = release.at("name");
+    call.log(Stream::out, "deleting the record of the failed first install of " + name);
+    std::vector<std::string> words{
+        "delete", "secrets", "--namespace=" + release.at("namespace").get<std::string>(),
+        fmt::format("--selector=owner=helm,name={},version=1,status=failed", name)};
+    co_await ask_kubectl(call, std::move(words));
+  }
   std::vector<std::string> arguments = deploy_arguments(call);
   const tool::Output ran = co_await run_devspace(call, std::move(arguments));
   co_return Json{{"namespace", call.text("namespace")},
@@ -145,15 +200,10 @@ Json all_deployed(const Json& intent, const std::vector<helm::Revision>& moved) 
   return deployments;
 }
 
-/// A helm that was ended with its devspace says so, and may be run again.
-bool was_cancelled(const std::string& description) {
-  return description.find("context canceled") != std::string::npos ||
-         description.find("has been cancelled") != std::string::npos;
-}
-
 /// What helm wrote down as failed; nullopt if it was only ended.
 Task<std::optional<Outcome>> judge_failed(Call& call, helm::Revision release) {
-  const std::string why = co_await description_of(call, release);
+  const Json record = co_await record_of_release(call, release);
+  const std::string why = helm::description_of(record);
   if (was_cancelled(why)) {
     co_return std::nullopt;
   }

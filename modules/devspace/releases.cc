@@ -17,12 +17,12 @@ Task<std::vector<helm::Revision>> newest_releases(Call& call, std::vector<std::s
   co_return releases;
 }
 
-Task<std::string> description_of(Call& call, helm::Revision release) {
+Task<Json> record_of_release(Call& call, helm::Revision release) {
   std::vector<std::string> question{"get", "secret", release.secret(),
                                     "--namespace=" + release.space,
                                     "--output=jsonpath={.data.release}"};
   const tool::Output ran = co_await ask_kubectl(call, std::move(question));
-  co_return helm::description_of(helm::record_in(ran.out));
+  co_return helm::record_in(ran.out);
 }
 
 }  // namespace runbook::devspace

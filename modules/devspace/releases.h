@@ -10,8 +10,8 @@ namespace runbook::devspace {
 /// as ask_kubectl(). REQUIRES: the option `context` is given.
 Task<std::vector<helm::Revision>> newest_releases(Call& call, std::vector<std::string> spaces);
 
-/// Returns why helm says that the release has its status, or an empty string if its record does not
-/// tell. Throws as ask_kubectl().
-Task<std::string> description_of(Call& call, helm::Revision release);
+/// Returns helm's record of the revision, or null if it cannot be decoded. Throws the errors of
+/// kubectl.
+Task<Json> record_of_release(Call& call, helm::Revision release);
 
 }  // namespace runbook::devspace

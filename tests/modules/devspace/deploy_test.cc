@@ -218,3 +218,30 @@ TEST_CASE("A release that is stuck half-way fails its cut-off deploy with the wa
              ContainsSubstring("delete secret sh.helm.release.v1.app.v1") &&
                  ContainsSubstring("helm --kube-context x -n crib-a uninstall app"));
 }
+
+TEST_CASE("An interrupted first install with an install hook is installed again", "[devspace]") {
+  Deploying project;
+  project.tools.devspace.play({"print-crib", "deploy"});
+  project.tools.releases("");
+  project.tools.releases("app\t1\tfailed\n");
+  project.description(1, "record-install-cancelled");
+  const Json first = project.prepare("deploy", Deploying::options()).data;
+  // Without an earlier attempt, the failed release is not this step's.
+  CHECK_FALSE(project.prepare("deploy", Deploying::options()).data.contains("reinstalled"));
+
+  RecordedCall retry = project.make("deploy", Deploying::options());
+  retry.failed = {first};
+  Intent intent;
+  const auto prepare = [&]() -> Task<void> {
+    intent = co_await project.function("deploy").prepare(retry);
+  };
+  project.loop.spawn(prepare());
+  project.loop.run();
+  CHECK(intent.data.at("before").empty());
+  project.tools.kubectl.play("forget",
+                             {"--context=x", "delete", "secrets", "--namespace=crib-a",
+                              "--selector=owner=helm,name=app,version=1,status=failed"},
+                             "");
+  project.run_with("deploy", Deploying::options(), intent);
+  CHECK(project.tools.kubectl.played().back() == "forget");
+}

@@ -224,3 +224,24 @@ TEST_CASE("The version of devspace is understood", "[devspace]") {
   REQUIRE(module.tools.size() == 1);
   CHECK(module.tools[0].version_in(recorded_text("version.out")) == "6.3.15");
 }
+
+TEST_CASE("An interrupted program has an unknown outcome", "[devspace]") {
+  Project project;
+  Json options = Project::in(
+      "c", "dsns", {{"argv", {"/bin/sh", "-c", "echo in; exit 5"}}, {"selector", "app=web"}});
+  const auto answer = [&](const char* name, const std::string& err, int status) {
+    project.tools.devspace.play(name, recorded_arguments("enter"), recorded_text("enter.out"), err,
+                                status);
+  };
+  answer("pipe", "", 141);
+  answer("lost", "fatal read tcp 10.0.0.1:5->10.0.0.2:443: read: no route to host\n", 1);
+  answer("killed", "", 137);
+  CHECK(project.error_of("enter", options).effect == EffectDone::none);
+  CHECK(project.error_of("enter", options).effect == EffectDone::unknown);
+  CHECK(project.error_of("enter", options).effect == EffectDone::unknown);
+  options["check"] = false;
+  CHECK(project.run("enter", options).at("code") == 137);
+  project.tools.devspace.play("terminated", recorded_arguments("run-fails"), "", "", 143);
+  CHECK(project.error_of("run", Project::in_crib({{"command", "fails"}})).effect ==
+        EffectDone::unknown);
+}
