@@ -47,14 +47,21 @@ Json linked_libraries(const Json& deployment) {
   return libraries;
 }
 
+/// Like hardhat-deploy, keeps the mode of an existing file.
+void write_keeping_mode(const std::filesystem::path& file, std::string_view content) {
+  std::error_code missing;
+  const std::filesystem::file_status old = std::filesystem::status(file, missing);
+  write_file_atomically(file, content,
+                        missing ? kReadableByAll : static_cast<int>(old.permissions()));
+}
+
 /// What the compiler was given: explorers verify a contract by it.
 void keep_input(const std::filesystem::path& folder, const Json& deployment) {
   const Json hash = deployment.value("solcInputHash", Json());
   const Json input = deployment.value("solcInput", Json());
   if (hash.is_string() && input.is_string()) {
     std::filesystem::create_directories(folder);
-    write_file_atomically(folder / (hash.get<std::string>() + ".json"), input.get<std::string>(),
-                          kReadableByAll);
+    write_keeping_mode(folder / (hash.get<std::string>() + ".json"), input.get<std::string>());
   }
 }
 
@@ -130,7 +137,7 @@ void DeploymentsFolder::write_pending(const Json& pending) const {
   if (pending.empty()) {
     std::filesystem::remove(file);
   } else {
-    write_file_atomically(file, pending.dump(2), kReadableByAll);
+    write_keeping_mode(file, pending.dump(2));
   }
 }
 
@@ -158,7 +165,7 @@ void DeploymentsFolder::save(const std::string& name, Json content) const {
   const std::filesystem::path file = path_ / (name + ".json");
   const Json old = std::filesystem::exists(file) ? read_json(file) : Json::object();
   content["numDeployments"] = old.empty() ? 1 : old.value("numDeployments", 1) + 1;
-  write_file_atomically(file, content.dump(2), kReadableByAll);
+  write_keeping_mode(file, content.dump(2));
 }
 
 void DeploymentsFolder::remove() const {

@@ -286,6 +286,15 @@ Sentence sentence_of(const Failure& failure, const std::string& output) {
   return otherwise(failure, error, output);
 }
 
+/// Returns whether a request may have reached the node without Hardhat getting the response: a
+/// timeout (HH109) or a broken connection. A refused connection (HH108) sent nothing.
+bool lost_connection(const std::string& err) {
+  constexpr std::array<std::string_view, 4> kSigns = {"HH109:", "other side closed", "ECONNRESET",
+                                                      "Headers Timeout Error"};
+  return std::ranges::any_of(
+      kSigns, [&err](std::string_view sign) { return err.find(sign) != std::string::npos; });
+}
+
 }  // namespace
 
 Error diagnose(const Failure& failure) {
@@ -293,10 +302,12 @@ Error diagnose(const Failure& failure) {
   const std::string output = tool::plain_output(failure.out) + "\n" + err;
   Sentence sentence = sentence_of(failure, output);
   Json detail{{"task", failure.task}, {"exit", failure.exit}, {"lines", last_lines(output)}};
+  // deploy examines the sender's account itself.
+  const bool is_unknown = failure.task != "deploy" && lost_connection(err);
   return Error(sentence.code, std::move(sentence.message), std::move(sentence.hint),
                std::move(detail))
       .with_transient(sentence.transient)
-      .with_effect(EffectDone::none);
+      .with_effect(is_unknown ? EffectDone::unknown : EffectDone::none);
 }
 
 bool begins_question(std::string_view line) {

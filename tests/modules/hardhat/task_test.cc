@@ -1,3 +1,4 @@
+#include "modules/hardhat/deployments.h"
 #include "tests/modules/hardhat/hardhat_project.h"
 
 using namespace runbook;
@@ -147,4 +148,26 @@ TEST_CASE("A line too long to be masked is not logged", "[hardhat_module]") {
   for (const std::string& line : call.lines) {
     CHECK(line.size() < 100);
   }
+}
+
+TEST_CASE("A script that lost its connection may have sent a transaction", "[hardhat_module]") {
+  HardhatProject project;
+  const Json options = {{"script", "pay.js"}, {"compile", false}};
+  const std::string message = GENERATE("HardhatError: HH109: Network connection timed out.",
+                                       "SocketError: other side closed");
+  project.hardhat("echo '" + message + "' >&2; exit 1");
+  CHECK(project.once_error("run", options).effect == EffectDone::unknown);
+  project.hardhat(project.as_recorded("HH108", 1));
+  CHECK(project.once_error("run", options).effect == EffectDone::none);
+}
+
+TEST_CASE("Rewriting a file of hardhat-deploy keeps its mode", "[hardhat_module]") {
+  namespace fs = std::filesystem;
+  const HardhatProject project;
+  const fs::path file = project.path("deployments/local/.pendingTransactions");
+  const fs::perms private_mode = fs::perms::owner_read | fs::perms::owner_write;
+  project.write("deployments/local/.pendingTransactions", "{}");
+  fs::permissions(file, private_mode);
+  runbook::hardhat::DeploymentsFolder(file.parent_path()).write_pending({{"0x01", Json::object()}});
+  CHECK(fs::status(file).permissions() == private_mode);
 }
