@@ -211,7 +211,12 @@ Task<Json> send_transfer(Call& call) {
     failure = error;
   }
   for (;;) {
-    const Outcome outcome = co_await look_for_transfer(call, call.intent());
+    Outcome outcome;
+    try {
+      outcome = co_await look_for_transfer(call, call.intent());
+    } catch (const Error& error) {  // that the lookup had no effect says nothing about the transfer
+      outcome = Outcome::cannot_tell("looking it up failed too: " + error.message);
+    }
     if (outcome.kind == Outcome::Kind::done) {
       call.log(Stream::err, failure->message + "; it was done all the same");
       co_return outcome.value;

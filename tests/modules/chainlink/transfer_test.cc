@@ -96,3 +96,18 @@ TEST_CASE("Accounts and transactions that a node tells badly are refused", "[cha
                                {"value", "much"}});
   CHECK(calls.node.count("transfers") == 0);
 }
+
+TEST_CASE("A transfer stays unknown if its response is lost and the lookup fails", "[chainlink]") {
+  Transfers calls;
+  const Json no_transactions = {{"data", Json::array()}};
+  calls.node.fault({{"kind", "status"},
+                    {"path", "/v2/transactions"},
+                    {"status", 200},
+                    {"body", no_transactions.dump()}});
+  calls.node.fault({{"kind", "drop_after"}, {"method", "POST"}, {"path", "/v2/transfers"}});
+  calls.node.fault({{"kind", "fail"}, {"path", "/v2/transactions"}, {"times", -1}});
+  const Error error =
+      expect_error(Code::chainlink_unreachable, [&] { calls.act("transfer", calls.half()); });
+  CHECK(error.effect == EffectDone::unknown);
+  CHECK(calls.node.count("transfers") == 1);
+}
