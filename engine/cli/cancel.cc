@@ -1,14 +1,64 @@
 // runbook cancel RUN: ends an unfinished run for good. Whoever drives it does so; without a driver
 // its finally steps run here.
 
+#include <fmt/format.h>
+
 #include "engine/cli/run_facts.h"
 #include "engine/cli/session.h"
 #include "engine/cli/steering_command.h"
+#include "engine/journal/damaged_run.h"
 #include "engine/recipe/run_options.h"
+#include "engine/service/service.h"
 
 namespace runbook {
 
 namespace {
+
+Task<void> stop_services(Context& context, Loop& loop, Services& services) {
+  constexpr std::chrono::seconds kGrace{10};
+  for (const std::string& name : services.names()) {
+    try {
+      if (services.status(name).supervised) {
+        co_await services.stop(name, kGrace);
+        context.err.write(fmt::format("service {}: stopped\n", name));
+      }
+    } catch (const Error& error) {
+      context.err.write(fmt::format("service {} was not stopped: {}\n", name, error.message));
+    }
+  }
+  loop.stop();
+}
+
+/// --reason is not recorded: it may contain a secret, and only the journal can recognise one.
+int cancel_damaged(Context& context, const SteeringCommand& command) {
+  Store& store = *command.store;
+  const std::string& run = command.row.id;
+  const std::unique_ptr<RunLock> lock =
+      store.lock_run(run, fmt::format("{}, runbook cancel", command.instruction.actor));
+  const std::vector<OpenIntent> open =
+      set_aside(store, store.find_run(run).value(), context.clock.now(),
+                {.reason = "its journal is damaged", .actor = command.instruction.actor});
+  const std::filesystem::path folder = run_folder(command.project, run);
+  Loop loop(context.clock);
+  Services services(loop, folder, run);
+  loop.spawn(stop_services(context, loop, services));
+  loop.run();
+  std::error_code failed;
+  std::filesystem::remove_all(folder / "until_end", failed);
+  if (failed) {
+    context.err.write(
+        fmt::format("cannot remove {}/until_end: {}\n", folder.string(), failed.message()));
+  }
+  for (const OpenIntent& one : open) {
+    context.err.write(fmt::format("It may still happen: {} in {}.\n", one.primitive, one.step));
+  }
+  context.err.write(
+      fmt::format("Run {} has a damaged journal. It is now cancelled and blocks no other run.\n"
+                  "Its finally steps did not run. Before you start the recipe again, check what "
+                  "the run did: its logs are in {}\n",
+                  run, (folder / "logs").string()));
+  return 0;
+}
 
 int cancel(Context& context) {
   const SteeringCommand command = begin_steering(context, Instruction::Kind::cancel);
@@ -16,6 +66,9 @@ int cancel(Context& context) {
   if (force) {
     refuse_finished(command.row);
     refuse_driven(*command.store, command.row.id);
+    if (!read_intact_run_state(*command.store, command.row.id)) {
+      return cancel_damaged(context, command);
+    }
   } else if (give_instruction(context, command).by_driver) {
     return 0;
   }

@@ -9,6 +9,7 @@
 #include "engine/cli/chosen_run.h"
 #include "engine/cli/doctor.h"
 #include "engine/journal/load.h"
+#include "engine/journal/shared_rows.h"
 
 namespace runbook {
 
@@ -30,6 +31,28 @@ Finding try_writing(const fs::path& folder, std::size_t runs) {
           fmt::format("{} {}, can be read and written", runs, runs == 1 ? "run" : "runs"), ""};
 }
 
+void look_at_shared_rows(Store& store, const RunRow& row, const RunState& state,
+                         std::vector<Finding>& findings) {
+  const std::vector<std::string> damaged = damaged_rows(store, row.id, state);
+  if (store.find_run(row.id).value().head != state.last) {
+    return;  // it is running, and its rows are newer than `state`
+  }
+  for (const std::string& text : damaged) {
+    findings.push_back({Is::wrong, "store", text, "restore state.db from a backup"});
+  }
+}
+
+void look_at_project_state(Store& store, std::vector<Finding>& findings) {
+  StateCheck check;
+  for (const StateEntry& entry : store.list_state("")) {
+    try {
+      check.check(store, entry);
+    } catch (const Error& error) {
+      findings.push_back(wrong("state", error));
+    }
+  }
+}
+
 /// Reads every journal: the chain of hashes shows what was changed or cut off.
 void look_at_journals(Store& store, const std::vector<RunRow>& runs,
                       std::vector<Finding>& findings) {
@@ -37,10 +60,16 @@ void look_at_journals(Store& store, const std::vector<RunRow>& runs,
   Sequence events = 0;
   for (const RunRow& row : runs) {
     try {
-      events += read_run_state(store, row.id).last;
+      const RunState state = read_run_state(store, row.id);
+      events += state.last;
       ++whole;
+      look_at_shared_rows(store, row, state, findings);
     } catch (const Error& error) {
       findings.push_back(wrong("journal", error));
+      if (error.code == Code::journal_corrupt &&
+          static_cast<RunPhase>(row.state) == RunPhase::cancelled) {
+        findings.back() = {Is::remark, "journal", error.message + "; the run is cancelled", ""};
+      }
     }
   }
   if (whole == runs.size()) {
@@ -80,6 +109,7 @@ void look_at_runs(const Project& project, std::vector<Finding>& findings) {
     findings.push_back(wrong("store", error));
   }
   look_at_journals(*store, runs, findings);
+  look_at_project_state(*store, findings);
   for (const RunRow& row : runs) {
     try {
       look_at_lock(*store, run_folder(project, row.id), row, findings);

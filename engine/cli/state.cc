@@ -6,6 +6,7 @@
 #include "engine/base/suggestion.h"
 #include "engine/cli/state_folder.h"
 #include "engine/cli/terminal.h"
+#include "engine/journal/shared_rows.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -58,14 +59,22 @@ int state(Context& context) {
   const bool json = output_format(arguments, false) == OutputFormat::json;
   const Project project = existing_project(arguments);
   const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
+  StateCheck check;
   if (!arguments.has("key")) {
-    print_list(context, store->list_state(""), json);
+    const std::vector<StateEntry> entries = store->list_state("");
+    for (const StateEntry& entry : entries) {
+      check.check(*store, entry);
+    }
+    print_list(context, entries, json);
     return 0;
   }
   const StateEntry entry = get_entry(*store, arguments.text("key"));
   if (arguments.has("history")) {
     print_list(context, store->state_history(entry.key), json);
-  } else if (json) {
+    return 0;
+  }
+  check.check(*store, entry);
+  if (json) {
     context.out.write(entry_json(entry).dump() + "\n");
   } else {
     // Bare, so that a script can use it as it is.

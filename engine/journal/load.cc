@@ -19,8 +19,13 @@ namespace runbook {
 namespace {
 
 [[noreturn]] void damaged(std::string_view run, Sequence sequence, std::string_view what) {
-  throw Error(Code::journal_corrupt, fmt::format("run {}, event {}: {}", run, sequence, what), {},
+  Error error(Code::journal_corrupt, fmt::format("run {}, event {}: {}", run, sequence, what), {},
               Json{{"run", run}, {"sequence", sequence}});
+  error.hint += fmt::format(
+      "\nor, if the run is unfinished, give it up and keep the rest of the store: runbook cancel "
+      "{} --force",
+      run);
+  throw error;
 }
 
 constexpr std::size_t kBatch = 256;

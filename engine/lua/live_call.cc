@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "engine/base/secret.h"
+#include "engine/journal/shared_rows.h"
 #include "engine/lua/outside.h"
 #include "engine/lua/values.h"
 #include "engine/step/fingerprint.h"
@@ -168,7 +169,13 @@ Task<std::optional<Json>> LiveCall::state_get(std::string key) {
     co_return own->second;
   }
   std::optional<StateEntry> entry;
-  std::function<void(Store&)> read = [&](Store& store) { entry = store.read_state(key); };
+  StateCheck& check = host().of_session<StateCheck>();
+  std::function<void(Store&)> read = [&](Store& store) {
+    entry = store.read_state(key);
+    if (entry) {
+      check.check(store, *entry);
+    }
+  };
   co_await session_.journal.on_store(std::move(read));
   if (!entry) {
     co_return std::nullopt;
@@ -181,7 +188,13 @@ Task<std::optional<Json>> LiveCall::state_get(std::string key) {
 Task<std::vector<StateEntry>> LiveCall::state_list(std::string prefix) {
   co_await session_.journal.durable();
   std::vector<StateEntry> entries;
-  std::function<void(Store&)> read = [&](Store& store) { entries = store.list_state(prefix); };
+  StateCheck& check = host().of_session<StateCheck>();
+  std::function<void(Store&)> read = [&](Store& store) {
+    entries = store.list_state(prefix);
+    for (const StateEntry& entry : entries) {
+      check.check(store, entry);
+    }
+  };
   co_await session_.journal.on_store(std::move(read));
   for (const StateEntry& entry : entries) {
     refuse_reference(session_.vault, entry.key, parse_json(entry.value, "project state"));

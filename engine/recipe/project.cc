@@ -10,7 +10,7 @@
 #include "engine/base/file.h"
 #include "engine/base/installed.h"
 #include "engine/base/suggestion.h"
-#include "engine/journal/load.h"
+#include "engine/journal/damaged_run.h"
 #include "engine/recipe/catalogue.h"
 
 namespace runbook {
@@ -217,7 +217,7 @@ bool shares_state(const Project& project) {
 RunPlace place_of(const Project& project, Store& store, const RunRow& run) {
   std::string name = run.recipe;
   if (shares_state(project)) {
-    const fs::path root = read_run_state(store, run.id).created.root;
+    const fs::path root = recorded_root(store, run.id);
     const fs::path recipe = recipe_of_name(root, name);
     std::error_code unreadable;  // then it is there
     if (fs::exists(root, unreadable) || unreadable) {

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "engine/base/path.h"
-#include "engine/journal/load.h"
+#include "engine/journal/damaged_run.h"
 #include "engine/journal/open_call.h"
 #include "engine/lua/targets.h"
 #include "engine/recipe/run_services.h"
@@ -104,7 +104,7 @@ std::optional<RunState> last_finished_run(Store& store, const std::string& recip
   for (const RunRow& row : store.list_runs()) {
     if (row.recipe == recipe && row.state == static_cast<int>(RunPhase::ok) &&
         row.head <= kLongestRun) {
-      return read_run_state(store, row.id);
+      return read_intact_run_state(store, row.id);
     }
   }
   return std::nullopt;
