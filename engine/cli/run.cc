@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <optional>
 #include <utility>
@@ -20,6 +21,7 @@
 #include "engine/cli/typed_steps.h"
 #include "engine/journal/load.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/unattended.h"
 #include "engine/journal/undo_order.h"
 #include "engine/recipe/admission.h"
 #include "engine/recipe/cancelling.h"
@@ -149,15 +151,20 @@ bool ends_by_failure(const RunState& state) {
 /// Throws Error(outcome_unknown | input_needed) if a person has to know of the run before it ends.
 void refuse_to_end(const RunState& state, const std::string& run) {
   const RunPhase phase = phase_now(state, false);
-  if (!state.open_calls.empty() || phase == RunPhase::unknown) {
-    const std::string what = state.open_calls.empty()
-                                 ? std::string("one of its steps")
-                                 : open_call_text(state.calls[state.open_calls.front()]);
+  const auto open = std::ranges::find_if(state.open_calls, [&state](std::uint32_t index) {
+    const CallState& call = state.calls[index];
+    return !call.resource.empty() || !is_unattended_step(state, call.step);
+  });
+  if (open != state.open_calls.end() || phase == RunPhase::unknown) {
+    const std::string what = open == state.open_calls.end() ? std::string("one of its steps")
+                                                            : open_call_text(state.calls[*open]);
     throw Error(
         Code::outcome_unknown,
         fmt::format("run {} was cut off, and nobody can tell whether this happened: {}", run, what),
-        fmt::format("{} says what is known; {} examines it and goes on",
-                    command_text("status", {run}), command_text("resume", {run})));
+        fmt::format(
+            "{} says what is known; {} examines it and goes on. In later runs, the step option "
+            "on_unknown = \"fail\" or \"rerun\" avoids this stop, except for payments",
+            command_text("status", {run}), command_text("resume", {run})));
   }
   if (phase == RunPhase::waiting) {
     throw Error(Code::input_needed, fmt::format("run {} waits for a person", run),

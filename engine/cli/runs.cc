@@ -7,11 +7,13 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
+#include "engine/base/shown_text.h"
 #include "engine/base/suggestion.h"
 #include "engine/cli/chosen_run.h"
 #include "engine/cli/run_facts.h"
 #include "engine/cli/terminal.h"
-#include "engine/journal/load.h"
+#include "engine/journal/damaged_run.h"
+#include "engine/view/answered_question.h"
 #include "engine/view/run_json.h"
 
 namespace runbook {
@@ -30,8 +32,51 @@ constexpr std::array<std::pair<const char*, RunPhase>, 4> kStates = {
      {"unknown", RunPhase::unknown},
      {"running", RunPhase::running}}};
 
+/// Returns why a cancelled run ended by an error; empty if a person cancelled it. A run that
+/// cancels itself keeps the exit code of its failure. One that the next `runbook run` cancels exits
+/// 0, and is recognised by the reason in its journal.
+std::string failure_of_cancelled(Store& store, const RunRow& row) {
+  constexpr int kCancelledWhileRunning = 143;
+  if (static_cast<RunPhase>(row.state) != RunPhase::cancelled) {
+    return {};
+  }
+  const std::optional<RunState> state = read_intact_run_state(store, row.id);
+  if (!state || !state->cancel) {
+    return {};
+  }
+  const std::string& reason = state->cancel->reason;
+  const bool has_failed = (row.exit > 0 && row.exit != kCancelledWhileRunning) ||
+                          reason == "it was cut off" || reason == "it failed again" ||
+                          reason.starts_with("it failed (") ||
+                          reason.starts_with("its recipe ended it: ");
+  return has_failed ? one_line(reason) : std::string();
+}
+
+/// Returns what the line of a run adds to its state; usually nothing.
+std::string remark_on(const Arguments& arguments, Store& store, const RunEntry& listed) {
+  if (row_phase(listed.row, listed.driver) != RunPhase::waiting) {
+    return arguments.has("failed") ? failure_of_cancelled(store, listed.row) : std::string();
+  }
+  const RunState state = read_intact_run_state(store, listed.row.id).value_or(RunState());
+  std::string remark;
+  for (const auto& [path, question] : state.questions) {
+    const StepState* step = state.find_step(path);
+    if (step == nullptr || step->state != State::waiting) {
+      continue;
+    }
+    if (!question.answer) {
+      return {};  // it still waits for a person
+    }
+    remark = answered_text(state, *step);
+  }
+  return remark;
+}
+
 /// In one of the states that were asked for; in any, if none was.
-bool has_wanted_state(const Arguments& arguments, const RunEntry& listed) {
+bool has_wanted_state(const Arguments& arguments, Store& store, const RunEntry& listed) {
+  if (arguments.has("failed") && !failure_of_cancelled(store, listed.row).empty()) {
+    return true;
+  }
   bool any = true;
   for (const auto& [option, phase] : kStates) {
     if (arguments.has(option)) {
@@ -72,11 +117,22 @@ std::vector<RunEntry> wanted_runs(Context& context, Store& store, const Project&
   for (const RunRow& row : rows) {
     const RunEntry listed{row, store.driver_of(row.id).pid};
     if (row.updated >= since && (recipe.empty() || is_of_recipe(project, row, recipe)) &&
-        has_wanted_state(arguments, listed)) {
+        has_wanted_state(arguments, store, listed)) {
       wanted.push_back(listed);
     }
   }
   return wanted;
+}
+
+/// What is known of a run whose journal is damaged.
+RunState state_of_row(const RunRow& row) {
+  RunState state;
+  state.created.recipe = row.recipe;
+  state.created_time = row.created;
+  state.updated = row.updated;
+  state.phase = row_phase(row, 0);
+  state.exit = row.exit;
+  return state;
 }
 
 std::string as_json(Context& context, Store& store, const std::vector<RunEntry>& runs) {
@@ -86,7 +142,8 @@ std::string as_json(Context& context, Store& store, const std::vector<RunEntry>&
     facts.row = listed.row;
     facts.driver = listed.driver;
     facts.now = context.clock.now();
-    list.push_back(run_head_json(read_run_state(store, listed.row.id), facts));
+    const std::optional<RunState> state = read_intact_run_state(store, listed.row.id);
+    list.push_back(run_head_json(state ? *state : state_of_row(listed.row), facts));
   }
   return list.dump() + "\n";
 }
@@ -101,7 +158,11 @@ int runs(Context& context) {
     return 0;
   }
   for (const RunEntry& listed : wanted) {
-    context.out.write(run_line(listed.row, listed.driver, context.clock.now(), ""));
+    std::string line = run_line(listed.row, listed.driver, context.clock.now(), "");
+    if (const std::string remark = remark_on(context.arguments, *store, listed); !remark.empty()) {
+      line.insert(line.size() - 1, fmt::format("  ({})", remark));
+    }
+    context.out.write(line);
   }
   if (wanted.empty()) {
     context.err.write("no run is like that\n");
@@ -116,7 +177,8 @@ Command runs_command() {
   return {"Look",
           "runs",
           "the runs of this project",
-          {{"--failed", "", "those that failed", optional},
+          {{"--failed", "", "runs that failed, including those cancelled because of an error",
+            optional},
            {"--waiting", "", "those that wait for a person", optional},
            {"--unknown", "", "those with an outcome that nobody knows", optional},
            {"--running", "", "those that are driven now", optional},

@@ -5,9 +5,10 @@
 #include <set>
 
 #include "engine/base/normal_form.h"
-#include "engine/journal/load.h"
+#include "engine/journal/damaged_run.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/signed_nonce.h"
+#include "engine/recipe/opened_run.h"
 
 namespace runbook {
 
@@ -31,7 +32,11 @@ std::vector<std::string> replace_runs(Store& store, const Project& project, cons
     if (store.driver_of(id).pid != 0) {
       continue;
     }
-    const RunState other = read_run_state(store, id);
+    const std::optional<RunState> readable = read_intact_run_state(store, id);
+    if (!readable) {
+      continue;
+    }
+    const RunState& other = *readable;
     const std::optional<RunRow> row = store.find_run(id);
     if (other.finished || !row || !is_run_of(project, store, *row, by.recipe) ||
         !has_same_parameters(other.created, by)) {
@@ -49,6 +54,28 @@ std::vector<std::string> replace_runs(Store& store, const Project& project, cons
     }
   }
   return replaced;
+}
+
+std::vector<std::string> open_call_warnings(Store& store, const Project& project,
+                                            const Replacement& by) {
+  std::vector<std::string> warnings;
+  for (const RunRow& row : store.list_runs()) {
+    if (is_for_good(static_cast<RunPhase>(row.state)) || store.driver_of(row.id).pid != 0 ||
+        !is_run_of(project, store, row, by.recipe)) {
+      continue;
+    }
+    const RunState other = read_intact_run_state(store, row.id).value_or(RunState());
+    for (const std::uint32_t index : other.open_calls) {
+      const CallState& call = other.calls[index];
+      if (call.resource.empty()) {
+        warnings.push_back(
+            fmt::format("warning: run {} was interrupted in a call that may have taken effect or "
+                        "still be running: {}",
+                        row.id, open_call_text(call)));
+      }
+    }
+  }
+  return warnings;
 }
 
 }  // namespace runbook

@@ -22,4 +22,9 @@ struct Replacement {
 /// "run 7f3a…: eth.transfer in pay: nonce 7, …". Throws as the store does.
 std::vector<std::string> replace_runs(Store& store, const Project& project, const Replacement& by);
 
+/// Returns a warning for each open call, other than a payment, of the recipe's unfinished runs that
+/// no process drives. Its command may still be running on another machine.
+std::vector<std::string> open_call_warnings(Store& store, const Project& project,
+                                            const Replacement& by);
+
 }  // namespace runbook

@@ -1,6 +1,7 @@
 #include "engine/recipe/running_session.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "engine/lua/session_end.h"
@@ -116,8 +117,8 @@ Task<void> RunningSession::drive_recipe() {
   if (!replaced.empty()) {
     co_await parts_.journal.durable();  // the screen has the run's beginning first
   }
-  for (const std::string& call : replaced) {
-    context_.reporter.notice("this run takes the place of " + call);
+  for (const std::string& sentence : replaced) {
+    context_.reporter.notice(sentence);
   }
   former_results_ = record_reruns(parts_, std::exchange(options_.rerun, {}));
   if (run_->opened.resumed) {
@@ -142,8 +143,9 @@ Task<void> RunningSession::run_recipe() {
   }
 }
 
-/// Returns what a new run takes over from unfinished ones. It does so before it is on record: if it
-/// is killed in between, it begins as a new one again, and does it then.
+/// Takes over the payments of unfinished runs, and returns the notices for the operator. It does so
+/// before it is on record: if it is killed in between, it begins as a new one again, and does it
+/// then.
 Task<std::vector<std::string>> RunningSession::replace_others() {
   std::vector<std::string> replaced;
   if (run_->opened.resumed) {
@@ -153,7 +155,13 @@ Task<std::vector<std::string>> RunningSession::replace_others() {
                        .recipe = options_.recorded_recipe(),
                        .parameters = parts_.vault.to_references(run_->inputs.values)};
   std::function<void(Store&)> replace = [&](Store& store) {
-    replaced = replace_runs(store, options_.project(), by);
+    for (const std::string& call : replace_runs(store, options_.project(), by)) {
+      replaced.push_back("this run takes the place of " + call);
+    }
+    if (options_.beside_others) {
+      std::ranges::move(open_call_warnings(store, options_.project(), by),
+                        std::back_inserter(replaced));
+    }
   };
   co_await parts_.journal.on_store(std::move(replace));
   co_return replaced;
@@ -168,6 +176,9 @@ Task<void> RunningSession::cancel_run() {
   co_await parts_.journal.durable();
   co_await wait_for_dead_session();
   co_await replay_record();
+  if (!options_.force) {
+    co_await wait_for_open_calls(parts_.session);
+  }
   record_reruns(parts_, reruns_of_cancel(parts_.journal.state(), options_.rerun));
   result_.report = {.phase = RunPhase::cancelled, .exit = exit_, .error = std::nullopt};
   co_await run_endings(parts_, run_->globals, result_.report);
@@ -184,6 +195,7 @@ Task<void> RunningSession::undo_run() {
   record_reruns(parts_, options_.rerun);
   record_exceptions(parts_, options_.except, options_.reason);
   co_await wait_for_dead_session();
+  co_await wait_for_open_calls(parts_.session);
   co_await undo_steps(parts_, std::move(undos));
   result_.report = {.phase = RunPhase::undone, .exit = 0, .error = std::nullopt};
   co_await run_endings(parts_, run_->globals, result_.report);

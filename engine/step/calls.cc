@@ -7,6 +7,7 @@
 #include "engine/base/secret.h"
 #include "engine/base/valid_text.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/unattended.h"
 #include "engine/step/deadline.h"
 #include "engine/step/examination.h"
 #include "engine/step/fingerprint.h"
@@ -71,6 +72,7 @@ struct CallRunner {
   bool is_said_to_be_new(const CallRequest& request) const;
   const CallState* find_former(const CallRequest& request) const;
   CallAction take_moved(const CallRequest& request) const;
+  void record_unattended() const;
   Task<Json> act(Sequence call, std::vector<Json> intents);
   Json record_end(Sequence call, Json result) const;
   void record_failure(Sequence call, const Error& error) const;
@@ -117,6 +119,7 @@ Task<Json> CallRunner::run_once() {
                          .occurrence = request.occurrence,
                          .arguments = spec.arguments,
                          .intent = std::move(recorded)};
+  record_unattended();
   const Sequence call = session.journal.append(std::move(begun), attempt.path, attempt.number);
   attempt.claimed.insert(call);
   co_await session.journal.durable();
@@ -192,6 +195,25 @@ const CallState* CallRunner::find_former(const CallRequest& request) const {
     session.former_calls.emplace(state);
   }
   return session.former_calls->find(state, session.view, request);
+}
+
+/// With --cancel-on-failure, the next run cancels this one after a crash without loading the
+/// recipe. So the journal must say whether the step needs a person if the call is left open.
+void CallRunner::record_unattended() const {
+  const Json& flags = session.state().session.options;
+  const Attempt& attempt = *scope.attempt;
+  if (!flags.is_object() || !flags.value("cancel_on_failure", false) ||
+      attempt.retries == nullptr) {
+    return;
+  }
+  const StepOptions& options = attempt.retries->options;
+  const bool is_unattended = options.on_unknown != OnUnknown::ask || options.idempotent;
+  if (is_unattended != is_unattended_step(session.state(), attempt.path)) {
+    session.journal.append(
+        event::ValueRecorded{
+            .function = std::string(kUnattended), .key = {}, .value = is_unattended},
+        attempt.path, attempt.number);
+  }
 }
 
 /// Does what a durable intent says, and records the end; none if nobody knows whether it happened.

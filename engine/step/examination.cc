@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/path.h"
 #include "engine/base/secret.h"
@@ -36,6 +37,9 @@ Error unknown_error(const std::string& path, const CallState& call, const Outcom
                     ? Error(Code::outcome_unknown, evidence_of(path, call, outcome.text))
                     : Error::from_json(outcome.error);
   error.path = path;
+  if (error.code == Code::outcome_unknown && call.resource.empty()) {
+    error.hint += "; the step option on_unknown = \"rerun\" or \"fail\" decides in advance";
+  }
   const bool was_looked_at = !outcome.text.empty() || !outcome.error.is_null();
   if (was_looked_at && !outcome.is_over && (error.detail.is_null() || error.detail.is_object())) {
     error.detail["looked"] = true;
@@ -128,6 +132,45 @@ Task<Outcome> ask_primitive(Session& session, const CallState& call,
                                 outcome.text.empty() ? "" : "; ", ended);
   }
   co_return outcome;
+}
+
+void report_open(Session& session, const CallState& call, const std::string& reason) {
+  session.notice(fmt::format("the outcome of {} in {} is unknown{}{}", call.primitive, call.step,
+                             reason.empty() ? "" : ": ", reason));
+}
+
+/// Unlike ask_primitive(), does not wait for a probe that fails: a host that is gone must not keep
+/// a run from being ended.
+Task<void> wait_for_open_call(Session& session, const CallState& call) {
+  bool is_in_progress = false;
+  Probe probe = [&]() -> Task<Outcome> {
+    Outcome found = Outcome::cannot_tell({});
+    try {
+      const std::optional<Outcome> probed = co_await session.probe_call(call, session.root.cancel);
+      found = probed.value_or(found);
+    } catch (const Error& error) {
+      found = Outcome::cannot_tell(error.message);
+    }
+    const bool was_in_progress =
+        std::exchange(is_in_progress, found.kind == Outcome::Kind::in_progress);
+    if (is_in_progress && !was_in_progress) {
+      session.notice(fmt::format(
+          "waiting for {} in {} to finish. To end the run now, without its finally steps: Ctrl-C, "
+          "then {}",
+          call.primitive, call.step, command_text("cancel", {session.journal.run()}, "--force")));
+    }
+    co_return found;
+  };
+  const Outcome outcome = co_await ask_until_settled(session, std::move(probe), call.step,
+                                                     kSettleLimit, session.root.cancel);
+  if (is_in_progress) {
+    throw SessionStop(RunPhase::unknown, unknown_error(call.step, call, outcome));
+  }
+  if (outcome.kind == Outcome::Kind::cannot_tell) {
+    report_open(session, call, outcome.text);
+  } else {
+    record_outcome(session, call, outcome, "probe");
+  }
 }
 
 /// The examination of one step. Lives in the frame of examine_step().
@@ -269,6 +312,31 @@ Task<std::optional<Error>> examine_failure(Session& session, const CallState& ca
     }
   }
   co_return failure;
+}
+
+Task<void> wait_for_open_calls(Session& session) {
+  std::vector<const CallState*> open;
+  for (const std::uint32_t index : session.state().open_calls) {
+    const CallState& call = session.state().calls[index];
+    if (call.resource.empty() && !is_under(call.step, "finally") && !is_under(call.step, "undo")) {
+      open.push_back(&call);
+    }
+  }
+  if (open.empty() || !session.probe_call) {
+    co_return;
+  }
+  session.replayed.next = "finally";  // only steps that end the run follow
+  try {
+    co_await session.prepare_to_act();
+  } catch (const SessionStop& stop) {  // a probe must not look at another target
+    for (const CallState* call : open) {
+      report_open(session, *call, stop.error.message);
+    }
+    co_return;
+  }
+  for (const CallState* call : open) {
+    co_await wait_for_open_call(session, *call);
+  }
 }
 
 Task<void> settle_calls(Session& session, OpenCalls which) {

@@ -28,6 +28,12 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
 Task<std::optional<Error>> examine_failure(Session& session, const CallState& call, Error failure,
                                            CancelPtr cancel);
 
+/// For cancel and undo: asks the probes of the recipe's open calls that hold no resource, waits
+/// while one is in progress, and records the outcomes. A call whose probe fails or cannot tell is
+/// reported and stays open. Throws SessionStop if one is still in progress after 15 minutes, and
+/// Cancelled.
+Task<void> wait_for_open_calls(Session& session);
+
 /// Which open calls settle_calls() is about.
 enum class OpenCalls {
   before_finally,  ///< all but those of `finally`, whose steps may have probes

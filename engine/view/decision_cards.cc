@@ -47,6 +47,12 @@ void add_intent(Card& card, const CallState& call) {
   }
 }
 
+/// The option does not apply to payments, nor to a run that is being cancelled.
+bool takes_on_unknown(const RunState& state, const StepState& step) {
+  const std::vector<const CallState*> open = state.open_calls_of(step.path);
+  return !open.empty() && open.front()->resource.empty() && !state.cancel;
+}
+
 std::string until(Timestamp expires, Timestamp now) {
   if (expires == 0) {
     return {};
@@ -134,6 +140,9 @@ std::string unknown_card(const CardFacts& facts, const Style& style) {
   card.block("evidence", facts.error.message);
   if (const std::string log = log_of(facts, step); !log.empty()) {
     card.exact("log", log);
+  }
+  if (step != nullptr && takes_on_unknown(facts.state, *step)) {
+    card.block("option", R"(on_unknown = "rerun" or "fail" on the step decides in advance)");
   }
   card.exact("more", "runbook explain " + code_text(facts.error.code));
   card.say(kept_sentence(facts.state) + (facts.state.cancel

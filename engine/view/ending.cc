@@ -14,6 +14,18 @@ std::string reason_of(const event::CancelRequested& cancel) {
   return cancel.reason.empty() ? "" : ": " + one_line(cancel.reason);
 }
 
+std::string remaining_text(const RunState& state) {
+  if (state.open_calls.empty()) {
+    return "Nothing is left to do.";
+  }
+  const CallState& first = state.calls[state.open_calls.front()];
+  const std::size_t others = state.open_calls.size() - 1;
+  return fmt::format(
+      "Check {} in {}{}: it may have taken effect or still be in progress.", first.primitive,
+      first.step,
+      others == 0 ? "" : fmt::format(" (and {} more, listed by runbook status)", others));
+}
+
 }  // namespace
 
 std::string output_lines(const RunState& state) {
@@ -39,13 +51,13 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
     failure_ = card(event, state, *ended);
   } else if (ended->state == RunPhase::cancelled && state.cancel) {
     // After the card of a failure that was to cancel it (--cancel-on-failure), if that was why.
-    const std::string sentence = fmt::format("Cancelled for good by {}{}. Nothing is left to do.",
-                                             state.cancel->actor, reason_of(*state.cancel));
+    const std::string sentence = fmt::format("Cancelled for good by {}{}. {}", state.cancel->actor,
+                                             reason_of(*state.cancel), remaining_text(state));
     for (const std::string& line : wrapped(sentence, style().width)) {
       failure_ += line + "\n";
     }
   } else if (ended->state == RunPhase::undone) {
-    failure_ = "Undone. Nothing is left to do.\n";
+    failure_ = fmt::format("Undone. {}\n", remaining_text(state));
   }
 }
 

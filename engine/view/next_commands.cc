@@ -12,6 +12,7 @@
 #include "engine/base/path.h"
 #include "engine/journal/undo_order.h"
 #include "engine/view/after_failure.h"
+#include "engine/view/answered_question.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -218,6 +219,10 @@ std::string busy_steps(const RunState& state, Timestamp now) {
       continue;
     }
     ++shown;
+    if (const std::string answered = answered_text(state, *step); !answered.empty()) {
+      text += fmt::format("{}{}: {}", text.empty() ? "" : "; ", step->path, answered);
+      continue;
+    }
     text += fmt::format("{}{} since {}", text.empty() ? "" : "; ", step->path,
                         ago(step->started_time, now));
     if (!step->waiting_for.empty()) {

@@ -57,7 +57,9 @@ OrderedJson open_call_json(const CallState& call) {
   json["primitive"] = call.primitive;
   json["resource"] = text_or_null(call.resource);
   json["since"] = time_or_null(call.begun_time);
-  json["text"] = text_or_null(intent_text(call));
+  const std::string text = intent_text(call);
+  json["text"] = text.empty() ? arguments_text(call) : text;
+  json["arguments"] = OrderedJson(call.arguments);
   json["intent"] = call.intents.empty() ? OrderedJson(nullptr) : OrderedJson(call.intents.back());
   return json;
 }

@@ -10,6 +10,7 @@
 #include "engine/base/path.h"
 #include "engine/base/value_outline.h"
 #include "engine/journal/open_call.h"
+#include "engine/view/answered_question.h"
 #include "engine/view/next_commands.h"
 #include "engine/view/transitions.h"
 #include "engine/view/wording.h"
@@ -40,7 +41,7 @@ std::string step_remark(const StepState& step, State state) {
   return step.handled ? text + " (handled by the recipe)" : text;
 }
 
-std::string step_line(const StepState& step, const RunFacts& facts) {
+std::string step_line(const RunState& run, const StepState& step, const RunFacts& facts) {
   const State state = step_state_now(step, facts.driver != 0);
   std::string time;
   if (step.finished_time != 0 && step.started_time != 0) {
@@ -53,7 +54,8 @@ std::string step_line(const StepState& step, const RunFacts& facts) {
     line += fmt::format("  attempt {}", step.attempts);
   }
   line += time.empty() ? "" : "  " + time;
-  const std::string remark = step_remark(step, state);
+  const std::string answered = answered_text(run, step);
+  const std::string remark = answered.empty() ? step_remark(step, state) : answered;
   return line + (remark.empty() ? "" : "  " + remark) + "\n";
 }
 
@@ -95,7 +97,7 @@ std::string step_lines(const RunState& state, const RunFacts& facts) {
     }
     const StepState* item = folded_item(state, step, large);
     if (item == nullptr) {
-      text += step_line(step, facts);
+      text += step_line(state, step, facts);
     } else if (const std::string loop(parent_path(item->path)); said.insert(loop).second) {
       text += fmt::format("  {:<11} {}/*  {} items (--all lists them)\n", "ok", loop, large[loop]);
     }

@@ -21,3 +21,8 @@ runbook_test(test_secret_values
   SOURCES test_secret_sources.cc test_plain_fields.cc program.cc
   LINK runbook_io dependency_boost)
 add_dependencies(test_secret_values runbook)
+
+runbook_test(test_recovery
+  SOURCES test_open_calls.cc test_damaged_store.cc test_run_summaries.cc program.cc
+  LINK runbook_io dependency_boost dependency_sqlite)
+add_dependencies(test_recovery runbook)

@@ -122,7 +122,7 @@ TEST_CASE("status lists what is open with step, age and the words of its newest 
   const Json open = status_json(script.state(), facts_of(script))["open"];
   CHECK(open == Json::parse(R"([{"step":"pay","primitive":"eth.send","resource":"eth/0x11/1/0xabc",
     "since":"2026-09-21T14:13:23.000Z","text":"nonce 7, 0xcd34, at most 3 gwei",
-    "intent":{"text":"nonce 7, 0xcd34, at most 3 gwei"}}])"));
+    "arguments":null,"intent":{"text":"nonce 7, 0xcd34, at most 3 gwei"}}])"));
 }
 
 TEST_CASE("what is open stays listed when its step was marked or rewound", "[view]") {
