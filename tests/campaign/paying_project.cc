@@ -128,6 +128,24 @@ void PayingProject::write_recipe(const std::string& name, const std::vector<Paym
                                            fmt::arg("payments", rows), fmt::arg("group", group)));
 }
 
+int PayingProject::run_with_pause(const std::string& name, const std::function<void()>& meanwhile) {
+  const std::string file = name + ".lua";
+  folder_.write(file, folder_.read(file) + R"lua(
+local fs = require 'fs'
+step('pause', function() fs.write('paused', 'yes') end)
+wait_until('continue', { timeout = '1m', every = '50ms' }, function() return fs.exists 'continue' end)
+)lua");
+  std::thread other([this, &meanwhile] {
+    if (test::eventually([this] { return folder_.read("paused") == "yes"; })) {
+      meanwhile();
+    }
+    folder_.write("continue", "");
+  });
+  const int exit = type({"run", file});
+  other.join();
+  return exit;
+}
+
 int PayingProject::wait(int pid, const std::optional<Kill>& kill, const std::string& command) {
   const auto begun = std::chrono::steady_clock::now();
   bool is_killed = false;

@@ -3,6 +3,7 @@
 // and a person's commands. Looks after each session whether `runbook status` is right.
 
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <random>
@@ -35,6 +36,8 @@ class PayingProject {
                     const std::string& group = "pay") const;
   /// Types the command; its exit code. All that it prints is a part of the story.
   int type(const std::vector<std::string>& arguments, const std::optional<Kill>& kill = {});
+  /// Runs the recipe, and calls `meanwhile` after its last payment and before its end.
+  int run_with_pause(const std::string& name, const std::function<void()>& meanwhile);
   /// Null where the store has no run yet.
   Json status(const std::string& run = "") const;
   /// What a person can read of all runs: their pages, and all that one step did.

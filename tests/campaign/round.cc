@@ -96,8 +96,12 @@ class Round {
     if (!shares_keys) {
       weather.lose_newest_transaction();
     }
-    close(own, "c");
-    close(other, "d");
+    close(own, "c", [&] {
+      if (!shares_keys) {
+        weather.lose_newest_transaction();  // only the run's final check can notice it
+      }
+    });
+    close(other, "d", [] {});
     weather.stop();
     person.check_promise();
     RoundResult result{.seed = plan_.seed};
@@ -155,10 +159,11 @@ class Round {
   }
 
   /// One more payment of each sender, which sends what a reorganisation took away.
-  void close(PayingProject& project, const std::string& letter) {
+  void close(PayingProject& project, const std::string& letter,
+             const std::function<void()>& before_end) {
     const std::vector<Payment> last = make_payments(plan_.seed, letter, 2);
     project.write_recipe("last", last);
-    if (const int exit = project.type({"run", "last.lua"}); exit != 0) {
+    if (const int exit = project.run_with_pause("last", before_end); exit != 0) {
       story_.complain("a payment fails where nothing is wrong", fmt::format("exit {}", exit));
     }
     for (const Payment& payment : last) {
