@@ -91,9 +91,11 @@ test('limits', { concurrency: 2 }, async (t) => {
 
 test('check reports source that is nested too deeply', async (t) => {
   const project = new Project(t);
-  project.write('recipe.lua', CASES['nesting of Lua source']);
-  const { code, output } = await limited(project, 'check', 'recipe.lua');
-  assert.ok(code === 3 && output.includes('RB0202'), `exit ${code}\n${output.slice(0, 1000)}`);
+  for (const depth of [300, 3000, 100_000]) {
+    project.write('recipe.lua', `return ${'{'.repeat(depth)}${'}'.repeat(depth)}`);
+    const { code, output } = await limited(project, 'check', 'recipe.lua');
+    assert.ok(code === 3 && output.includes('RB0202'), `${depth} levels: exit ${code}\n${output.slice(0, 1000)}`);
+  }
 });
 
 test('the time limit names the primitive that exceeded it', async (t) => {
