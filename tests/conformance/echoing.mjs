@@ -52,6 +52,8 @@ case "\${0##*/} $* " in ${preambles.join(' ')} esac`;
 /** Responses to the requests that modules send before they send a secret, by a pattern of method and path. */
 const RESPONSES = [
   [/^GET \/v1\/sys\/internal\/ui\/mounts/, 200, { data: { path: 'secret/', options: { version: '1' } } }],
+  [/^\w+ \/v1\/jobs\/parse/, 200, { ID: 'a', Name: 'yes' }],
+  [/^GET \/v1\/job\/a\/versions/, 200, { Versions: [{ ID: 'a', Version: 1, Priority: 2 }, { ID: 'a', Version: 0, Priority: 1 }] }],
   [/^GET \/v1\/(secret|kv|job)\//, 404, { errors: [] }],
 ];
 

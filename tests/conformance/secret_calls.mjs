@@ -1,11 +1,13 @@
 // Builds, from the declarations, one call for each option of each primitive that accepts a secret.
 // The Lua expressions may use `s`, the secret, and `url`, the address of the mock server.
 
+const OTHER_SECRET = `secret('key', { env = 'KEY' })`;
+
 /** The options that carry a secret besides those of type `secret`, and their values. */
 const CARRIERS = {
   env: '{ VALUE = s }',
   stdin: 's',
-  script: `'echoing ' .. require('process').quote(s) .. ' <<<' .. require('process').quote(s)`,
+  script: `'echoing <<<' .. require('process').quote(s)`,
   json: '{ value = s }',
   body: 's',
   form: '{ value = s }',
@@ -32,6 +34,14 @@ const OWN_CARRIERS = {
   'sops.encrypt': { data: '{ value = s }' },
   'kubectl.create_secret': { data: '{ value = s }' },
   'chainlink.create_job': { toml: `'name = "a"\\ntype = "cron"\\nvalue = ' .. require('json').encode(s)` },
+};
+
+/** Options that a carrier needs or excludes, by module and carrier. */
+const COMPANIONS = {
+  'chainlink credentials': { email: null, password: null, credentials: `'a@example.test\\n' .. s` },
+  'chainlink api_key': { email: null, password: null, api_secret: OTHER_SECRET },
+  'chainlink api_secret': { email: null, password: null, api_key: OTHER_SECRET },
+  'vault env': { method: `'aws'` },
 };
 
 /** Options that have a carrier's name, but take no secret. */
@@ -61,20 +71,22 @@ const CLUSTER = { context: `'test'`, namespace: `'test'` };
 const NEEDED = {
   aws: { region: `'eu-west-1'`, list: `'ec2', 'run-instances'` },
   chainlink: {
-    email: `'a@example.test'`, password: `'password'`, chain_type: `'evm'`, id: '1', job: '1', block: '1', chain_id: '1',
+    email: `'a@example.test'`, password: OTHER_SECRET, chain_type: `'evm'`, id: '1', job: '1', block: '1', chain_id: '1',
     from: ADDRESS, to: ADDRESS, value: '1', toml: `'name = "a"\\ntype = "cron"'`,
   },
   compose: { project: `'a'` },
+  docker: { name: `'a'` },
   consul: { address: 'url' },
   devspace: CLUSTER,
   eth: {
-    address: ADDRESS, to: ADDRESS, hash: KEY, key: `secret('key', { env = 'KEY' })`, value: '1', target: '1', slot: '1', from_block: '1',
-    chain_id: '1', nonce: '1', data: `'0x'`, recorded: '{ chain_id = 1 }', artifact: `{ abi = {}, bytecode = '0x00' }`,
+    address: ADDRESS, to: ADDRESS, hash: KEY, key: OTHER_SECRET, value: '1', target: '1', slot: '1', from_block: '1',
+    chain_id: '1', nonce: '1', patience: `'1ms'`, timeout: `'200ms'`, reads: `{ { read = 'balance', address = ${ADDRESS} } }`,
+    data: `'0x'`, recorded: '{ chain_id = 1 }', artifact: `{ abi = {}, bytecode = '0x00' }`,
   },
   hardhat: { script: `'script.js'` },
   helm: { ...CLUSTER, chart: `'oci://registry.test/a'` },
   kubectl: CLUSTER,
-  nomad: { text: `'variable "value" { default = "" }\\njob "a" {}'`, path: `'/v1/a'` },
+  nomad: { text: `'variable "value" { default = "" }\\njob "a" {}'`, id: `'a'`, path: `'/v1/a'`, version: '0' },
   ssh: { host: `'web'` },
   template: { text: `'{{value}}{{#value}}'`, file: `'template'` },
   terraform: { create: 'true' },
@@ -83,12 +95,14 @@ const NEEDED = {
 
 function call(declaration, carrier, value) {
   const [module, name] = declaration.primitive.split('.');
+  const companions = COMPANIONS[`${module} ${carrier}`] ?? {};
   const fields = declaration.options.flatMap((option) => {
     const isList = option.name === 'argv' || option.name === 'list';
     let given = NEEDED[module]?.[option.name];
     if (option.required || isList) given ??= REQUIRED[option.name] ?? `'a'`;
     if (option.name === carrier) given = value;
-    if (given === undefined) return [];
+    if (option.name in companions) given = companions[option.name];
+    if (given === undefined || given === null) return [];
     return isList ? given : `${option.name} = ${given}`;
   });
   return `require('${module}').${name} { ${fields.join(', ')} }`;

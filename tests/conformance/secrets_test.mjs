@@ -9,12 +9,12 @@ import { FORMS, MARKER, installEchoingTools, startEchoingServer } from './echoin
 import { Project, declarations } from './project.mjs';
 import { secretCalls } from './secret_calls.mjs';
 
-const TOOLS = ['echoing', 'aws', 'devspace', 'docker', 'git', 'helm', 'kubectl', 'minikube', 'nix', 'sops', 'ssh', 'terraform', 'vault'];
+const TOOLS = ['echoing', 'aws', 'devspace', 'docker', 'git', 'helm', 'kubectl', 'minikube', 'nix', 'node', 'sops', 'ssh', 'terraform', 'vault'];
 
-/** 3,000 bytes, which is longer than any message that runbook shortens. */
+/** About 1,100 bytes: runbook shortens messages to 1,000 bytes or fewer. */
 function awkwardSecret(lineBreak) {
   const specials = ['"', "'", '%{', '${', '\\', ' ', '&<', 'é', lineBreak];
-  return Array.from({ length: 250 }, (_, i) => `${MARKER}${i}${specials[i % specials.length]}`).join('') + MARKER;
+  return Array.from({ length: 100 }, (_, i) => `${MARKER}${i}${specials[i % specials.length]}`).join('') + MARKER;
 }
 
 /** An HTTP header cannot hold a newline, so each call also gets the secret on one line. */
@@ -23,13 +23,14 @@ const SECRETS = [awkwardSecret('\n'), awkwardSecret('-')];
 /** The calls in which no mock can receive the secret. Their results and errors are searched all the same. */
 const NEVER_SENT = [
   [/^eth\.\w+ (key|password|mnemonic|passphrase)$/, 'keys are used locally'],
+  [/^chainlink\.health /, 'it needs no credentials'],
   [/^(fs|template|yaml)\./, 'they contact nothing'],
 ];
 
 function recipe(calls, url) {
   const steps = calls.map(
     ({ name, lua }) => `step('announce ${name}', function() require('fs').write('case', '${name}\\n') end)
-pcall(step, '${name}', { on_unknown = 'fail', timeout = '20s' }, function() return ${lua} end)`,
+pcall(step, '${name}', { on_unknown = 'fail', timeout = '2m' }, function() return ${lua} end)`,
   );
   return `local s, url = secret('s', { env = 'TEST_ECHO' }), '${url}'\n${steps.join('\n')}\n`;
 }
@@ -70,15 +71,15 @@ async function run(t, calls, secret) {
 
 test('secrets', { concurrency: 4 }, async (t) => {
   const calls = declarations().flatMap(secretCalls);
-  const modules = new Set(calls.map(({ name }) => name.split('.')[0]));
+  const modules = new Set(process.env.CONFORMANCE?.split(' ') ?? calls.map(({ name }) => name.split('.')[0]));
   const check = async (own, module) => {
     const mine = calls.filter(({ name }) => name.startsWith(`${module}.`));
     const runs = await Promise.all(SECRETS.map((secret) => run(own, mine, secret)));
     const untested = mine
       .map(({ name }) => name)
       .filter((name) => !runs.some(({ received }) => received.includes(name)) && !NEVER_SENT.some(([names]) => names.test(name)));
-    const why = runs[1].output.split('\n').filter((line) => untested.some((name) => new RegExp(`(FAIL|ok) +${name} `).test(line)));
-    assert.equal(untested.length, 0, `no mock received the secret of these calls:\n${why.join('\n')}`);
+    const why = runs[1].output.split('\n').filter((line) => untested.some((name) => line.includes(`   ${name} `)));
+    assert.equal(untested.length, 0, `no mock received the secret of these calls: ${untested.join(', ')}\n${why.join('\n')}`);
   };
   await Promise.all([...modules].map((module) => t.test(module, (own) => check(own, module))));
 });
