@@ -130,6 +130,12 @@ class Check {
         unknown_[given.name()].push_back(value.name);
       } else {
         take(name, {value.value, source});
+        if (value.value.find("${") != std::string::npos) {
+          checked_.notices.push_back(fmt::format(
+              "{}: the value of {} contains ${{…}}, which is not expanded; to expand it, export "
+              "the variable in a shell",
+              given.name(), value.name));
+        }
       }
     }
   }

@@ -158,6 +158,17 @@ TEST_CASE("An env file may have names of other programs, but none that is nearly
              ContainsSubstring("pager is no parameter"));
 }
 
+TEST_CASE("A reference to a variable in an env file stays as it is, with a notice", "[recipe]") {
+  const Folder folder;
+  const auto file = folder.write(".env", "a=/srv\nb=\"${a}/x\"\n");
+  const CheckedParameters checked =
+      check({{"a", typed("string")}, {"b", typed("string")}}, {.files = {file}});
+  CHECK(checked.values["b"] == "${a}/x");
+  REQUIRE(checked.notices.size() == 1);
+  CHECK_THAT(checked.notices.front(),
+             ContainsSubstring("of b contains ${…}, which is not expanded"));
+}
+
 TEST_CASE("What a later value of the same source replaces is said", "[recipe]") {
   const Json params = {{"limit", {{"type", "list"}}},
                        {"region", typed("string")},
