@@ -27,11 +27,11 @@ helm_releases | 30 | 30 | kubernetes | modules/devspace modules/helm modules/kub
 threads | 200 | 200 | clang | tests/journal
 crib_kills | 180 | 45 | | recipes/crib modules/eth modules/chainlink tests/recipes
 crib_provisioning_kills | 240 | 60 | | recipes/crib modules/eth modules/chainlink tests/recipes
-benchmarks | 240 | 240 | hardhat | tests/bench modules/eth
+benchmarks | 320 | 320 | peers | tests/bench modules/eth modules/ssh
 sanitizers | 700 | 240 | clang | stdlib tests
 fuzzing | 700 | 200 | clang | modules/eth tests/fuzz
 docker | 130 | 130 | containers | modules/docker modules/compose tests/modules/docker tests/real/docker_daemon.sh
-nomad | 300 | 300 | nomad | modules/nomad tests/modules/nomad tests/real/nomad_agent.sh
+nomad | 300 | 300 | jobs | modules/nomad tests/modules/nomad tests/real/nomad_agent.sh
 helm | 600 | 180 | releases | modules/helm modules/kubectl tests/modules/helm
 nix | 15 | 15 | nix | modules/nix tests/modules/nix
 sops | 15 | 15 | secrets | modules/sops tests/modules/sops
@@ -39,7 +39,7 @@ vault | 50 | 50 | tokens | modules/vault tests/modules/vault tests/real/vault_se
 consul | 40 | 40 | consul | modules/consul tests/modules/consul tests/real/consul_agent.sh
 bitte_bootstrap | 600 | 300 | clusters | recipes/bitte modules/nix modules/sops modules/vault modules/terraform modules/ssh tests/bitte tests/bitte_bootstrap tests/aws tests/hashicorp_cloud
 packages | 240 | 240 | packages | engine/packages tests/real/packages.sh
-aws_stand_in | 180 | 60 | accounts | tests/aws tests/stand_in.mjs tests/started.mjs
+aws_stand_in | 180 | 60 | accounts | modules/aws tests/aws tests/stand_in.mjs tests/started.mjs
 END
 }
 

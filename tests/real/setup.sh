@@ -13,7 +13,7 @@ top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
 all='age arm64 aws aws1 aws_provider cfssl clang compose consul crane cue debian docker geth hardhat helm helm3 kubernetes
-lua_language_server nginx nix nomad nomad16 provider registry sops ssh terraform terraform012 terraform15
+lua_language_server nginx nix nomad nomad16 provider pyinfra registry sops ssh terraform terraform012 terraform15
 terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
@@ -166,10 +166,19 @@ fetch_debian() {
   mv "$there.begun" "$there"
 }
 
-have_ssh() { [ -f "$cache/debian/ssh/complete" ]; }
+# busybox and tcsh are login shells for the tests.
+have_ssh() { [ -f "$cache/debian/ssh/complete" ] && [ -x "$cache/debian/ssh/bin/tcsh" ]; }
 fetch_ssh() {
-  unpack ssh openssh-server libwrap0
+  unpack ssh openssh-server libwrap0 busybox-static tcsh
   : >"$cache/debian/ssh/complete"
+}
+
+# The peer of the ssh benchmark.
+have_pyinfra() { [ -x "$cache/pyinfra/bin/pyinfra" ]; }
+fetch_pyinfra() {
+  need python3 pyinfra
+  { python3 -m venv "$cache/pyinfra" && "$cache/pyinfra/bin/pip" install -q pyinfra==3.10.0; } >&2 ||
+    lack pyinfra 'pip install failed'
 }
 
 have_nginx() { [ -f "$cache/debian/nginx/complete" ]; }
@@ -263,7 +272,7 @@ seconds_for() {
   case $1 in
     age | cfssl | nginx | nix | registry | ssh) echo 5 ;;
     docker) echo 20 ;;
-    clang | cue) echo 40 ;;
+    clang | cue | pyinfra) echo 40 ;;
     arm64 | debian | hardhat) echo 60 ;;
     aws_provider | provider | terraform012_providers) echo 70 ;;
     aws1 | geth | kwok) echo 100 ;;
@@ -289,6 +298,8 @@ members_of() {
     hosts) echo compose docker hardhat nginx ssh ;;
     infrastructure) echo terraform terraform15 tofu provider ;;
     kubernetes) echo control_plane kwok ;;
+    jobs) echo docker nomad nomad16 ;;
+    peers) echo hardhat pyinfra ssh ;;
     linters) echo clang lua_language_server ;;
     packages) echo debian docker ;;
     releases) echo control_plane kwok helm helm3 ;;
