@@ -105,7 +105,8 @@ bool may_module_include(const std::string& module, const std::string& included) 
                                      "engine/store/store.h",     "engine/service/service.h",
                                      "modules/modules.h",        "modules/declaration.h",
                                      "modules/plain_option.h",   "modules/tool.h",
-                                     "modules/passed_command.h", "modules/hcl.h"};
+                                     "modules/passed_command.h", "modules/hcl.h",
+                                     "modules/interruption.h"};
   return kDeclaring.contains(included) || included.starts_with("engine/base/") ||
          included.starts_with("engine/io/") ||
          (included.starts_with("modules/") &&

@@ -69,10 +69,19 @@ TEST_CASE("No file or folder has a name that says nothing", "[lint]") {
 }
 
 TEST_CASE("The top of the tree is fixed", "[lint]") {
-  const std::set<std::string> known = {"CMakeLists.txt", "engine",       "stdlib",
-                                       "recipes",        "modules",      "examples",
-                                       "tests",          "README.md",    "LICENSE",
-                                       "vcpkg.json",     "package.json", "debian-packages.txt"};
+  const std::set<std::string> known = {"CMakeLists.txt",
+                                       "engine",
+                                       "stdlib",
+                                       "recipes",
+                                       "modules",
+                                       "examples",
+                                       "tests",
+                                       "README.md",
+                                       "LICENSE",
+                                       "vcpkg.json",
+                                       "package.json",
+                                       "debian-packages.txt",
+                                       "docs"};
   std::set<std::string> complaints;
   for (const File& file : all_files()) {
     const std::string top = split(file.path, '/').front();

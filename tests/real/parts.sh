@@ -30,9 +30,12 @@ crib_provisioning_kills | 240 | 60 | | recipes/crib modules/eth modules/chainlin
 benchmarks | 320 | 320 | peers | tests/bench modules/eth modules/ssh
 sanitizers | 700 | 240 | clang | stdlib tests
 fuzzing | 700 | 200 | clang | modules/eth tests/fuzz
-docker | 130 | 130 | containers | modules/docker modules/compose tests/modules/docker tests/real/docker_daemon.sh
-nomad | 300 | 300 | jobs | modules/nomad tests/modules/nomad tests/real/nomad_agent.sh
-helm | 600 | 180 | releases | modules/helm modules/kubectl tests/modules/helm
+docker | 200 | 200 | containers | modules/docker modules/compose tests/modules/docker tests/real/docker_daemon.sh
+docker_current | 60 | 60 | containers | modules/docker modules/compose tests/modules/docker
+git | 20 | 20 | git | modules/git tests/modules/git
+nomad | 300 | 300 | nomad | modules/nomad tests/modules/nomad tests/real/nomad_agent.sh
+nomad_oldest | 90 | 90 | nomad16 | modules/nomad tests/modules/nomad tests/real/nomad_agent.sh
+helm | 800 | 180 | releases | modules/helm modules/kubectl tests/modules/helm
 nix | 15 | 15 | nix | modules/nix tests/modules/nix
 sops | 15 | 15 | secrets | modules/sops tests/modules/sops
 vault | 50 | 50 | tokens | modules/vault tests/modules/vault tests/real/vault_server.sh
@@ -46,7 +49,7 @@ END
 # The same for parts that run only when they are named: run.sh plutus.
 named_parts() {
   cat <<'END'
-bitte_stand_ins | 240 | 80 | clusters | tests/bitte tests/hashicorp_cloud tests/stand_in.mjs tests/started.mjs
+bitte_stand_ins | 240 | 80 | clusters | modules/terraform tests/bitte tests/hashicorp_cloud tests/stand_in.mjs tests/started.mjs
 bitte_generation_c | 600 | 600 | clusters | recipes/bitte tests/bitte tests/bitte_bootstrap tests/aws
 bitte_prepare | 300 | 100 | accounts | recipes/bitte modules/aws tests/aws tests/bitte_prepare tests/real/moto_server.sh
 plutus | 900 | 200 | deployments | recipes/plutus modules/nomad modules/git tests/plutus tests/github tests/bitte/plutus
@@ -63,6 +66,9 @@ program() {
   shift
   "$path" "$@"
 }
+
+# offline COMMAND…: in a network namespace with only loopback, for tools that call update servers or metadata addresses.
+offline() { unshare --net sh -c 'ip link set lo up && exec "$@"' - "$@"; }
 
 # some_cases PATH TAG: as many of its cases as there is time for, others each time.
 some_cases() {
@@ -90,7 +96,7 @@ prove_conformance() {
   systems=$(grep -l '^export const isReal' tests/conformance/systems/*.mjs | sed 's|.*/||; s|\.mjs$||' | shuf)
   count=$(printf '%s\n' "$systems" | wc -l)
   systems=$(printf '%s\n' "$systems" | head -n $(((count * RUNBOOK_SHARE + 99) / 100)) | paste -s -d ' ' -)
-  alone env CONFORMANCE="$systems" node tests/conformance/once_test.mjs
+  offline env CONFORMANCE="$systems" node tests/conformance/once_test.mjs
 }
 
 prove_campaign() {
@@ -99,13 +105,18 @@ prove_campaign() {
 }
 prove_random_kills() { program crash/test_crash '[.random]'; }
 prove_terraform() {
-  program cli/test_outliving '[.terraform]' &&
-    program modules/terraform/test_modules_terraform '[.terraform]'
+  offline build/tests/cli/test_outliving '[.terraform]' &&
+    offline build/tests/modules/terraform/test_modules_terraform '[.terraform]'
 }
 prove_geth() { program modules/test_chains '[.geth]'; }
 # From a git URL, too, is a build of its own: packages.sh git.
 prove_packages() { sh tests/real/packages.sh deb tarball container; }
 prove_docker() { program modules/docker/test_modules_docker '[.docker]'; }
+prove_docker_current() {
+  RUNBOOK_TEST_DOCKER=current program modules/docker/test_modules_docker -# \
+    '[#interruption_test],logins override*,A missing compose*,What goes wrong with containers*'
+}
+prove_git() { PATH="$cache/conda/git/bin:$PATH" program modules/git/test_modules_git; }
 prove_coophive() { node --test tests/coophive/chain_test.mjs; }
 prove_kaleido() { node --test tests/quorum/cluster_test.mjs; }
 prove_coophive_stack() { sh tests/real/setup.sh geth hardhat && node --test tests/coophive/stack_test.mjs; }
@@ -133,7 +144,9 @@ apart() {
     node --test-name-pattern "$only" --test "$file"
 }
 prove_aws_stand_in() {
-  apart tests/aws/aws_test.mjs 'profile|principal|caller' 'client token|have little|zones' 'ours|file|organisation|answers'
+  apart tests/aws/aws_test.mjs 'profile|principal|caller' 'client token|have little|zones' 'ours|file|organisation|answers' &&
+    apart tests/aws/module_test.mjs 'server fault|errors are' 'secrets|binary|new key' &&
+    RUNBOOK_TEST_AWS=aws1 apart tests/aws/module_test.mjs 'server fault|errors are' 'secrets|binary|new key'
 }
 prove_bitte_stand_ins() {
   apart tests/hashicorp_cloud/terraform_test.mjs . &&
@@ -157,11 +170,15 @@ prove_teranode_infrastructure() { node --test tests/teranode/infrastructure_test
 prove_teranode_release() { apart tests/teranode/release_test.mjs .; }
 
 prove_helm_releases() { program modules/devspace/test_modules_devspace '[.kubernetes]'; }
-prove_nomad() { RUNBOOK_TEST_NOMAD=real program modules/nomad/test_modules_nomad '[cluster],[.nomad]'; }
+prove_nomad() { offline env RUNBOOK_TEST_NOMAD=real build/tests/modules/nomad/test_modules_nomad '[cluster],[.nomad]'; }
+prove_nomad_oldest() {
+  offline env RUNBOOK_TEST_NOMAD=real RUNBOOK_TEST_NOMAD_PROGRAM=nomad-1.6 build/tests/modules/nomad/test_modules_nomad \
+    "A job is deployed*,A change that*,A plan reports*,A system job with*,Nomad's API and*"
+}
 prove_nix() { program modules/nix/test_modules_nix '[.nix]'; }
-prove_sops() { program modules/sops/test_modules_sops '[.sops]'; }
-prove_vault() { RUNBOOK_TEST_VAULT=real program modules/vault/test_modules_vault '[vault],[.aws]'; }
-prove_consul() { RUNBOOK_TEST_CONSUL=real program modules/consul/test_modules_consul; }
+prove_sops() { offline build/tests/modules/sops/test_modules_sops '[.sops]'; }
+prove_vault() { offline env RUNBOOK_TEST_VAULT=real build/tests/modules/vault/test_modules_vault '[vault],[.aws]'; }
+prove_consul() { offline env RUNBOOK_TEST_CONSUL=real build/tests/modules/consul/test_modules_consul; }
 prove_helm() { some_cases modules/helm/test_modules_helm '[.releases]'; }
 prove_crib_on_geth() { program recipes/test_crib '[.geth]'; }
 prove_crib_in_kubernetes() { program recipes/test_crib '[.kubernetes]'; }

@@ -12,7 +12,7 @@ set -eu
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
-all='age arm64 aws aws1 aws_provider cfssl clang compose consul crane cue debian docker geth hardhat helm helm3 kubernetes
+all='age arm64 aws aws1 aws_provider cfssl clang compose consul crane cue debian docker docker_cli geth git hardhat helm helm3 kubernetes
 lua_language_server nginx nix nomad nomad16 provider pyinfra registry sops ssh terraform terraform012 terraform15
 terraform012_providers tofu vault'
 
@@ -290,15 +290,14 @@ members_of() {
       echo aws aws1 aws_provider cfssl consul cue docker nix nomad provider sops ssh terraform012 terraform012_providers tofu vault
       ;;
     conformance) echo aws aws1 compose control_plane docker hardhat helm kwok nix nomad ssh terraform vault ;;
-    containers) echo docker compose ;;
+    containers) echo docker compose docker_cli ;;
     deployments)
       echo age aws_provider cue docker nix nomad provider sops ssh terraform terraform012 terraform012_providers vault
       ;;
     images) echo arm64 crane registry ssh ;;
     hosts) echo compose docker hardhat nginx ssh ;;
-    infrastructure) echo terraform terraform15 tofu provider ;;
+    infrastructure) echo terraform terraform15 tofu provider terraform012 terraform012_providers ;;
     kubernetes) echo control_plane kwok ;;
-    jobs) echo docker nomad nomad16 ;;
     peers) echo hardhat pyinfra ssh ;;
     linters) echo clang lua_language_server ;;
     packages) echo debian docker ;;

@@ -1,5 +1,5 @@
 local process = require "process"
-local password = secret("password", { env = "DB_PASSWORD" })
-step("write the password file", function()
-  process.sh("printf '%s' " .. process.quote(password) .. " > db.password")
+local token = secret("token", { env = "API_TOKEN" })
+step("write the token file", function()
+  process.sh("printf '%s' " .. process.quote(token) .. " > api.token")
 end)

@@ -19,6 +19,7 @@ function row(request, call, count, prepare) {
   return async (project, { url }) => {
     const aws = (args) => project.sh(`aws --endpoint-url ${url} --output text ${args}`);
     await prepare?.(aws, project.id);
+    project.install('date', 'echo $(($(/bin/date +%s) + 3600))'); // or a probe waits minutes for a resource to be listed
     project.env.AWS_ENDPOINT_URL = await trapRequest(project, url, request);
     return { setup: `local id = '${project.id}'`, call, count: async () => Number(await count(aws, project.id)) };
   };
