@@ -35,7 +35,8 @@ Task<InstalledTool> find_tool(Processes& processes, const ToolProgram& tool,
            fmt::format("{} does not say its version: {}", path->string(),
                        one_line(result.err.empty() ? result.out : result.err)),
            fmt::format("see what `{} {}` prints", tool.name,
-                       tool.version_arguments.empty() ? "" : tool.version_arguments.front()));
+                       tool.version_arguments.empty() ? "" : tool.version_arguments.front()),
+           {{"exit", result.exit.value_or(-1)}});
   }
   co_return installed;
 }

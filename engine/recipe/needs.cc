@@ -94,7 +94,12 @@ Task<void> look_at_need(Processes& processes, std::string path_variable, std::fi
   } catch (const Error& error) {
     found.problem = error;
     const auto& [path, version] = found.installed;
-    if (found.need.tool != found.tool.name && !path.empty()) {  // a plug-in
+    const bool is_plugin = found.need.tool != found.tool.name && !path.empty();
+    if (is_plugin && error.detail.is_object() && error.detail.value("exit", -1) == 0) {
+      // It runs, but prints no version number: some builds of compose call themselves "dev".
+      found.installed.version = "unknown version";
+      found.problem.reset();
+    } else if (is_plugin) {
       found.problem =
           version.empty()
               ? Error(Code::tool_missing, fmt::format("{} has no {}", path, found.need.tool))

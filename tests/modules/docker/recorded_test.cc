@@ -192,3 +192,20 @@ TEST_CASE("A run goes on with the daemon that it began with, and with no other",
   CHECK(resumed.exit == 12);
   CHECK_THAT(resumed.err, ContainsSubstring("laptop") && ContainsSubstring("production"));
 }
+
+TEST_CASE("A compose without a version number satisfies needs, and a missing one does not",
+          "[recorded]") {
+  const bool is_installed = GENERATE(true, false);
+  const Folder folder;
+  FakeTool docker("docker", TEST_FOLDER "/recorded");
+  if (is_installed) {
+    docker.play("dev", {"compose", "version"}, "Docker Compose version dev\n");
+  } else {
+    docker.play("missing", {"compose", "version"}, "", "docker: unknown command: docker compose\n",
+                1);
+  }
+  folder.write("r.lua", "recipe { needs = { compose = '>=2.22' } }\nstep('it', function() end)\n");
+  const Ran ran = run_runbook({"run", "r.lua"}, folder.path(), {{"PATH", docker.path_variable()}});
+  INFO(ran.err);
+  CHECK((ran.exit == 0) == is_installed);
+}
