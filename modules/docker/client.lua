@@ -46,6 +46,8 @@ client.MEANINGS = {
 -- The same for compose. Said by a build or by a container, such words would mean something else.
 local MEANINGS_OF_COMPOSE = joined({}, client.MEANINGS, {
   { 'unknown flag: --project-name', 'the compose plug-in is not installed', INSTALL_COMPOSE },
+  -- docker 20.10 prints its whole usage text after that message, so only the end of the text is among the last lines.
+  { "run 'docker command --help'", 'the compose plug-in is not installed', INSTALL_COMPOSE },
   { 'no such service', 'the files have no such service', 'docker compose config --services lists them' },
   { 'is missing a value', 'a variable that the files want has no value', 'env = { NAME = … }; its words name it' },
   { 'services.', 'the file is not valid', 'correct what its words name' },

@@ -46,6 +46,12 @@ TEST_CASE("A container outlives a killed or stopped run, and the resume takes it
   const int pid = start_paying(
       project, payment(project, std::string("trap \"exit 1\" INT TERM; ") + kUntilReleased));
   kill(pid, signal);
+  if (signal == SIGINT && DockerDaemon::uses_current_client()) {  // it ignores the first Ctrl-C
+    REQUIRE(eventually([&] {
+      return project.folder.read("background.out").find("Ctrl-C again") != std::string::npos;
+    }));
+    kill(pid, signal);
+  }
   CHECK(wait_for(pid) != 0);
   wait_for_reaper(project);
   project.folder.write("go", "");
