@@ -34,6 +34,10 @@ std::string module_name(std::string_view prefix, std::string_view file) {
   const char* text = lua_tostring(L, -1);
   Error error(Code::internal, fmt::format("runbook check: {}", text == nullptr ? "?" : text));
   lua_pop(L, 1);
+  if (error.message.ends_with("stack overflow")) {
+    refuse(Code::recipe_syntax, "an expression is too long or too deeply nested to be checked",
+           "split it into several statements");
+  }
   throw error;
 }
 

@@ -59,9 +59,6 @@ return function(path, text)
   local file = setmetatable({ path = path, text = text, line_offsets = {}, comment_lines = {} }, File)
   local ok, tree, comments = pcall(parser.parse, setmetatable({ text = text }, Bytes), file.line_offsets)
   if not ok then
-    if type(tree) == 'string' and tree:find 'stack overflow$' then
-      return file, { msg = 'the code is nested deeper than 200 levels', line = 1, offset = 1 }
-    end
     if type(tree) ~= 'table' then
       error(tree, 0)
     end
