@@ -193,7 +193,9 @@ const Option kKeep{
     .type = Type::data,
     .help =
         "name of a secret that holds all of stdout, or { name = \"/json/pointer into value\" }; or "
-        "{ \"/pointer\" }: each text there is a secret, and stdout is left out"};
+        "{ \"/pointer\" }: each text there is a secret, and stdout is left out; "
+        "an entry { name = \"token\", fields = { \"Token\" } } finds fields of JSON output at any "
+        "depth"};
 const Option kUnencrypted{
     "unencrypted", Type::strings, Required::no,
     "with keep, for modules: JSON pointers of fields that their source stores "
