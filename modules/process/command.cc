@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include <algorithm>
+#include <array>
 #include <fstream>
 
 #include "engine/base/hash.h"
@@ -99,6 +100,20 @@ std::string hint_for_status(const Ended& ended) {
                                 : "see its last lines; runbook logs shows all of them";
 }
 
+/// Whether a client's last line reports that its connection broke, in the words of Go programs such
+/// as docker and compose.
+bool has_lost_connection(const Ended& ended) {
+  constexpr std::array<std::string_view, 5> kPhrases = {
+      "unexpected EOF", "connection reset by peer", "broken pipe", "error during connect",
+      "error waiting for container"};
+  if (!ended.call.flag("remote") || ended.lines == nullptr || ended.lines->empty()) {
+    return false;
+  }
+  return std::ranges::any_of(kPhrases, [&](std::string_view phrase) {
+    return ended.lines->back().find(phrase) != std::string::npos;
+  });
+}
+
 Error bad_status(const Ended& ended) {
   std::string message =
       fmt::format("{} exited with status {}", ended.name(), ended.result.exit.value_or(-1));
@@ -111,6 +126,11 @@ Error bad_status(const Ended& ended) {
     message += fmt::format(": a command was interrupted by {}", signal);
     return failure(Code::process_failed, message, ended,
                    std::string(code_info(Code::process_signalled).hint))
+        .with_effect(EffectDone::unknown);
+  }
+  if (has_lost_connection(ended)) {
+    return failure(Code::process_failed, message + ": its connection was lost", ended,
+                   "the command may still be running; check that before runbook resume")
         .with_effect(EffectDone::unknown);
   }
   message += ended.was_silent() ? "; it printed nothing" : "";

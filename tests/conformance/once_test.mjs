@@ -10,7 +10,7 @@ const WITHOUT_ROW = {
   'eth.random_key': 'it links one local file, so no trap can hold it; tests/modules/eth/key_file_test.cc tests its probe',
   'eth.keystore_write': 'it links one local file, like eth.random_key',
 };
-const FULL_MATRIX = ['process.run', 'ssh.run', 'docker.run', 'kubectl.run', 'http.post'];
+const FULL_MATRIX = ['process.run', 'ssh.run', 'docker.run', 'docker.command', 'kubectl.run', 'http.post'];
 const FAULTS = ['a signal to the command', 'a server fault', 'loss of the evidence'];
 
 const systems = {};

@@ -34,28 +34,33 @@ async function relay(project, daemon) {
 const ledger = (project) => () => project.lines('ledger').length;
 const mount = (project) => `${project.root}:${project.root}`;
 
+/** The faults for a container with the label `case`. */
+async function faults(project, daemon) {
+  const label = `--filter label=case=${project.id}`;
+  const container = () => project.sh(`docker ps -aq ${label}`);
+  return {
+    'a signal to the command': async () => project.sh(`docker kill ${await container()}`),
+    'a server fault': await relay(project, daemon),
+    'loss of the evidence': async (session) => {
+      session.child.kill('SIGKILL');
+      release(project);
+      await project.sh(`docker wait ${await container()}; docker container prune --force ${label}`);
+    },
+  };
+}
+
 export const rows = {
-  'docker.run': async (project, { socket }) => {
-    const container = () => project.sh(`docker ps -aq --filter label=case=${project.id}`);
-    return {
-      call: `docker.run { 'box:1', 'sh', '-c', [=[${effect(project.root)}]=], volumes = { '${mount(project)}' },
-        network = 'none', flags = { '--label', 'case=${project.id}' }, timeout = limit }`,
-      count: ledger(project),
-      faults: {
-        'a signal to the command': async () => project.sh(`docker kill ${await container()}`),
-        'a server fault': await relay(project, socket),
-        'loss of the evidence': async (session) => {
-          session.child.kill('SIGKILL');
-          release(project);
-          await project.sh(`docker wait ${await container()}; docker container prune --force --filter label=case=${project.id}`);
-        },
-      },
-    };
-  },
-  'docker.command': (project) => ({
-    call: `docker.command { 'run', '--rm', '--network', 'none', '-v', '${mount(project)}', 'box:1', 'sh', '-c',
-      [=[${effect(project.root)}]=], timeout = limit }`,
+  'docker.run': async (project, { socket }) => ({
+    call: `docker.run { 'box:1', 'sh', '-c', [=[${effect(project.root)}]=], volumes = { '${mount(project)}' },
+      network = 'none', flags = { '--label', 'case=${project.id}' }, timeout = limit }`,
     count: ledger(project),
+    faults: await faults(project, socket),
+  }),
+  'docker.command': async (project, { socket }) => ({
+    call: `docker.command { 'run', '--label', 'case=${project.id}', '--network', 'none', '-v', '${mount(project)}', 'box:1',
+      'sh', '-c', [=[${effect(project.root)}]=], timeout = limit }`,
+    count: ledger(project),
+    faults: await faults(project, socket),
   }),
   'compose.run': (project) => {
     project.write('job.sh', effect(project.root));
