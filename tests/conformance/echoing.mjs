@@ -54,6 +54,8 @@ const RESPONSES = [
   [/^GET \/v1\/sys\/internal\/ui\/mounts/, 200, { data: { path: 'secret/', options: { version: '1' } } }],
   [/^\w+ \/v1\/jobs\/parse/, 200, { ID: 'a', Name: 'yes' }],
   [/^GET \/v1\/job\/a\/versions/, 200, { Versions: [{ ID: 'a', Version: 1, Priority: 2 }, { ID: 'a', Version: 0, Priority: 1 }] }],
+  [/^GET \/v2\/jobs\//, 404, { errors: [{ detail: 'job not found' }] }],
+  [/^GET \/v2\/jobs/, 200, { data: [], meta: { count: 0 } }],
   [/^GET \/v1\/(secret|kv|job)\//, 404, { errors: [] }],
 ];
 
@@ -68,6 +70,7 @@ export function startEchoingServer(project) {
       const errors = request.url.startsWith('/v1/') ? [message] : [{ detail: message }];
       [status, reply] = [400, { jsonrpc: '2.0', id: 1, error: { code: -32602, message }, errors }];
     }
-    response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(reply));
+    response.writeHead(status, { 'content-type': 'application/json', 'set-cookie': 'clsession=0123456789abcdef0123' });
+    response.end(JSON.stringify(reply));
   });
 }
