@@ -110,7 +110,9 @@ function M.run(options)
   return result
 end
 
-M.probe.run = recovery.probe
+function M.probe.run(call)
+  return recovery.probe(call)
+end
 
 --- @class docker.up.Options: docker.Words
 --- @field restart? string what the daemon does when it ends: "always", "on-failure:3"; nothing if absent
