@@ -110,8 +110,8 @@ export class Project {
     return value;
   }
 
-  /** Starts a server by its script in tests/real, in this directory. */
+  /** Starts a server by its script in tests/real, in this directory. Its mounts are private, and end with it. */
   serveReal(script) {
-    return this.serve(['sh', join(top, 'tests/real', script), this.root], () => this.exists('ready'));
+    return this.serve(['unshare', '--mount', 'sh', join(top, 'tests/real', script), this.root], () => this.exists('ready'));
   }
 }

@@ -11,9 +11,11 @@ export const rows = {
   'nix.run': async (project) => {
     project.env.PATH += `:${join(cache, 'bin')}`;
     project.install('act', effect(project.root));
-    const app = `{ type = "app"; program = "\${self}/act"; }`;
-    project.write('flake/flake.nix', `{ outputs = { self }: { apps.\${"${process.arch === 'arm64' ? 'aarch64' : 'x86_64'}-linux"}.act = ${app}; }; }`);
-    await project.sh('cp bin/act flake/; git init -q flake; git -C flake add .');
+    const system = process.arch === 'arm64' ? 'aarch64-linux' : 'x86_64-linux';
+    const build = `/bin/mkdir -p $out/bin; /bin/cp ${project.path('bin/act')} $out/bin/; exit 0`;
+    const derivation = `derivation { name = "act"; system = "${system}"; builder = "/bin/bash"; args = [ "-c" "${build}" ]; }`;
+    project.write('flake/flake.nix', `{ outputs = { self }: { act = ${derivation}; }; }`);
+    await project.sh('git init -q flake; git -C flake add .');
     project.defer(() => project.sh('chmod -R u+w .'));
     return { call: `nix.run { 'act', folder = 'flake', timeout = limit }`, count: () => project.lines('ledger').length };
   },
