@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/cli/chosen_run.h"
 #include "engine/cli/log_follower.h"
@@ -46,8 +47,25 @@ bool is_there(const fs::path& log) {
   return fs::status(log, hidden).type() != fs::file_type::not_found;
 }
 
+/// For an attempt without a log: names the latest earlier attempt that has one. Returns false if
+/// there is none.
+bool name_earlier_log(Context& context, const std::string& run, const fs::path& logs,
+                      const StepState& step, std::uint32_t attempt) {
+  for (std::uint32_t earlier = attempt; earlier-- > 1;) {
+    if (is_there(log_of(logs, step, earlier))) {
+      context.err.write(fmt::format(
+          "{} printed nothing in attempt {}. To see the output of attempt {}: {}\n", step.path,
+          attempt, earlier,
+          command_text("logs", {run, step.path}, fmt::format("--attempt {}", earlier))));
+      return true;
+    }
+  }
+  return false;
+}
+
 /// The log of the newest attempt of each step that wrote one.
-void print_all(Context& context, const fs::path& logs, const std::vector<const StepState*>& steps) {
+void print_all(Context& context, const std::string& run, const fs::path& logs,
+               const std::vector<const StepState*>& steps) {
   bool printed = false;
   for (const StepState* step : steps) {
     const fs::path file = log_of(logs, *step, step->attempts);
@@ -55,6 +73,8 @@ void print_all(Context& context, const fs::path& logs, const std::vector<const S
       printed = true;
       context.out.write(fmt::format("== {} (attempt {})\n", step->path, step->attempts));
       print_log(context.out, file);
+    } else if (name_earlier_log(context, run, logs, *step, step->attempts)) {
+      printed = true;
     }
   }
   if (!printed) {
@@ -62,11 +82,13 @@ void print_all(Context& context, const fs::path& logs, const std::vector<const S
   }
 }
 
-void print_one(Context& context, const fs::path& logs, const StepState& step) {
-  const fs::path file = log_of(logs, step, wanted_attempt(context.arguments, step));
+void print_one(Context& context, const std::string& run, const fs::path& logs,
+               const StepState& step) {
+  const std::uint32_t attempt = wanted_attempt(context.arguments, step);
+  const fs::path file = log_of(logs, step, attempt);
   if (is_there(file)) {
     print_log(context.out, file);
-  } else {
+  } else if (!name_earlier_log(context, run, logs, step, attempt)) {
     context.err.write(fmt::format("{} printed nothing in that attempt\n", step.path));
   }
 }
@@ -154,11 +176,11 @@ int logs(Context& context) {
     steps = steps_meant(state, what.step);
   }
   if (!what.step.empty() && steps.size() == 1) {
-    print_one(context, folder, *steps.front());
+    print_one(context, what.row.id, folder, *steps.front());
   } else if (arguments.has("attempt")) {
     refuse_attempt(arguments, what.row.id, what.step);
   } else {
-    print_all(context, folder, steps);
+    print_all(context, what.row.id, folder, steps);
   }
   return 0;
 }
