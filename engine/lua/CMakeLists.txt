@@ -9,5 +9,5 @@ runbook_library(runbook_lua
   SOURCES scheduler.cc arguments.cc passing.cc permissions.cc leases.cc live_call.cc kept_secrets.cc outcome.cc unusable.cc outside.cc made_secrets.cc module_probes.cc primitive.cc effect_calls.cc adapter.cc
           globals.cc step_arguments.cc step_globals.cc question_globals.cc value_globals.cc run_globals.cc targets.cc situation.cc escaped_secrets.cc
           session_end.cc secret_fields.cc
-          secret_sources.cc secret_numbers.cc plain_fields.cc probed_options.cc
+          secret_sources.cc secret_numbers.cc plain_fields.cc probed_options.cc resumed_secrets.cc plain_hint.cc
   LINK runbook_sandbox runbook_step)

@@ -12,7 +12,9 @@
 #include "engine/io/passing_clock.h"
 #include "engine/lua/kept_secrets.h"
 #include "engine/lua/outside.h"
+#include "engine/lua/plain_hint.h"
 #include "engine/lua/probed_options.h"
+#include "engine/lua/resumed_secrets.h"
 #include "engine/lua/secret_numbers.h"
 #include "engine/lua/unusable.h"
 #include "engine/lua/values.h"
@@ -181,7 +183,9 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
     refuse_taken(name, primitives_);
     co_await probes_.watch(scope, spec, known);
   }
-  Json result = co_await make_call(session_, scope, std::move(spec));
+  record_rotations(session_, spec);
+  Task<Json> call = make_call(session_, scope, std::move(spec));
+  Json result = co_await with_plain_hint(vault, asked->options, std::move(call));
   throw_unusable(result);
   co_return result;
 }
@@ -344,6 +348,9 @@ Task<std::optional<Outcome>> EffectCalls::probe(const CallState& call, CancelPtr
   if (!is_probed) {
     co_return std::nullopt;
   }
+  if (auto refusal = check_maskable(session_, call, is_named ? nullptr : known->function)) {
+    co_return refusal;
+  }
   if (is_named) {
     const bool is_real = host_.answers != nullptr && host_.answers->makes_real(call.primitive);
     co_return co_await probes_.settle(call, is_real, std::move(cancel));
@@ -369,9 +376,7 @@ Task<std::optional<Outcome>> EffectCalls::probe(const CallState& call, CancelPtr
     if (error.code != Code::secret_missing) {
       throw;
     }
-    co_return Outcome::cannot_tell(
-        "it has a secret that its step declares, and a resume knows only those that are declared "
-        "outside of steps");
+    co_return Outcome::cannot_tell(error.message);
   }
 }
 

@@ -8,6 +8,7 @@
 #include "engine/lua/loader.h"
 #include "engine/lua/plain_fields.h"
 #include "engine/lua/question_globals.h"
+#include "engine/lua/resumed_secrets.h"
 #include "engine/lua/run_globals.h"
 #include "engine/lua/state.h"
 #include "engine/lua/step_globals.h"
@@ -38,7 +39,9 @@ Globals::Globals(Scheduler& the_scheduler, Session& the_session, Hooks the_hooks
     : scheduler(the_scheduler),
       session(the_session),
       hooks(std::move(the_hooks)),
-      functions_(all_functions()) {}
+      functions_(all_functions()) {
+  restore_secrets(session, hooks.root);
+}
 
 // What a function throws before it waits becomes (false, error), like what an operation throws.
 int Globals::call(lua_State* L) {

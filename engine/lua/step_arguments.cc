@@ -10,6 +10,7 @@
 #include "engine/base/path.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/outcome.h"
+#include "engine/lua/resumed_secrets.h"
 #include "engine/lua/source.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
@@ -27,6 +28,11 @@ void tell_failure(Scope& scope, std::optional<Error> failure) {
 StepProbe probe_of(Globals& globals, Ref function) {
   return [&globals, function = std::move(function)](Scope& scope, Json intents) -> Task<Outcome> {
     const StepState& step = *globals.session.state().find_step(scope.attempt->path);
+    for (const CallState* call : globals.session.state().open_calls_of(step.path)) {
+      if (std::optional<Outcome> refusal = check_maskable(globals.session, *call, nullptr)) {
+        co_return *refusal;
+      }
+    }
     tell_failure(scope, step.state == runbook::State::interrupted && !step.value.empty()
                             ? std::optional(Error::from_json(
                                   globals.session.vault.from_references(step.value.parse())))

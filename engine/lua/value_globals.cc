@@ -12,6 +12,7 @@
 #include "engine/base/secret_name.h"
 #include "engine/base/text_file.h"
 #include "engine/base/valid_text.h"
+#include "engine/lua/resumed_secrets.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
 #include "engine/step/recorded_values.h"
@@ -182,6 +183,7 @@ std::optional<std::string> accept_secret(Globals& globals, const std::string& na
   if (is_recorded && !is_same && !globals.hooks.may_change(name)) {
     return std::nullopt;
   }
+  record_rotation(session, name, print);
   if (declaration != nullptr) {
     globals.secret_sources.assign(session, *declaration, name);
   }
@@ -205,6 +207,9 @@ int global_secret(Globals& globals, lua_State* L) {
   ReadSecret read = read_secret(globals, variable, source_option(options, "file"));
   const std::string latest = globals.secret_sources.latest(*given);
   std::string name = latest.empty() ? *given : latest;
+  // A restored value is that of the name's first source, which need not be the one that is meant.
+  const bool is_only_restored =
+      latest.empty() && has_recorded_source(session, name) && session.vault.declared(name);
   std::optional<SecretSources::Declaration> declaration;
   if (read.value && !session.state().created.secrets.contains(*given)) {
     refuse_short_secret(*given, *read.value);
@@ -213,7 +218,7 @@ int global_secret(Globals& globals, lua_State* L) {
                    .step = globals.scheduler.scope().attempt->path,
                    .fingerprint = session.vault.fingerprint(*read.value)};
     name = globals.secret_sources.vault_name(session, *declaration);
-  } else if (!read.value && (read.source.empty() || latest.empty())) {
+  } else if (!read.value && (read.source.empty() || latest.empty()) && !is_only_restored) {
     read.value =
         known_secret(session.vault, name);  // an unset variable never gets another source's
   }

@@ -30,6 +30,12 @@ std::string evidence_of(const std::string& path, const CallState& call, const st
                      seen.empty() ? "; nothing can tell whether it happened" : ": ", seen);
 }
 
+/// Returns whether the probe was not run for lack of a secret. The evidence may still exist, so
+/// on_unknown does not apply.
+bool needs_secret(const Outcome& outcome) {
+  return outcome.error.contains("detail") && outcome.error.at("detail").contains("needs_secret");
+}
+
 /// Returns the error for an outcome that nobody can tell: the probe's own if it has one. `looked`
 /// in its detail says that a later look may tell more.
 Error unknown_error(const std::string& path, const CallState& call, const Outcome& outcome) {
@@ -37,7 +43,7 @@ Error unknown_error(const std::string& path, const CallState& call, const Outcom
                     ? Error(Code::outcome_unknown, evidence_of(path, call, outcome.text))
                     : Error::from_json(outcome.error);
   error.path = path;
-  if (error.code == Code::outcome_unknown && call.resource.empty()) {
+  if (error.code == Code::outcome_unknown && call.resource.empty() && !needs_secret(outcome)) {
     error.hint += "; the step option on_unknown = \"rerun\" or \"fail\" decides in advance";
   }
   const bool was_looked_at = !outcome.text.empty() || !outcome.error.is_null();
@@ -235,7 +241,8 @@ Task<Outcome> StepExaminer::ask_step(CancelPtr cancel) const {
 
 /// Does what on_unknown says. What uses up a resource is never made again before its end is known.
 void StepExaminer::settle_unknown(const CallState& call, const Outcome& outcome) const {
-  if (spec.options.on_unknown == OnUnknown::ask || !call.resource.empty()) {
+  if (spec.options.on_unknown == OnUnknown::ask || !call.resource.empty() ||
+      needs_secret(outcome)) {
     stop_unknown(session, path, number, unknown_error(path, call, outcome));
   }
   const std::string evidence = evidence_of(path, call, outcome.text);
@@ -270,7 +277,7 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
       step.fail(Error::from_json(outcome.error));
     }
     if (outcome.kind == Outcome::Kind::cannot_tell) {
-      if (spec.options.on_unknown == OnUnknown::ask) {
+      if (spec.options.on_unknown == OnUnknown::ask || needs_secret(outcome)) {
         stop_unknown(session, path, step.number,
                      unknown_error(path, *step.open().front(), outcome));
       }

@@ -220,7 +220,7 @@ end)
   unsetenv("KEY");
 }
 
-TEST_CASE("A call that was cut off with a secret of its own step is decided by a person") {
+TEST_CASE("A call that was interrupted with a secret that is now unset is decided by a person") {
   setenv("KEY", "hunter2secret", 1);
   Shop shop(R"(
 local shop = require 'shop'
@@ -229,10 +229,12 @@ step('pay', function()
 end)
 )");
   CHECK(shop.run.session().exit == 11);
+  unsetenv("KEY");
   const RunReport resumed = shop.run.session();
   CHECK(resumed.exit == 11);
   CHECK(error_of(resumed).code == Code::outcome_unknown);
-  CHECK_THAT(error_of(resumed).message, ContainsSubstring("declared outside of steps"));
+  CHECK_THAT(error_of(resumed).message, ContainsSubstring("set KEY to the value"));
+  setenv("KEY", "hunter2secret", 1);
   shop.run.steer_now(Instruction::Kind::not_done, "pay");
   CHECK(shop.run.session().exit == 0);
   CHECK(shop.run.result_of("pay") == "paid");
