@@ -141,7 +141,8 @@ std::string unknown_card(const CardFacts& facts, const Style& style) {
   if (const std::string log = log_of(facts, step); !log.empty()) {
     card.exact("log", log);
   }
-  if (step != nullptr && takes_on_unknown(facts.state, *step)) {
+  if (step != nullptr && takes_on_unknown(facts.state, *step) &&
+      !facts.error.detail.contains("needs_secret")) {
     card.block("option", R"(on_unknown = "rerun" or "fail" on the step decides in advance)");
   }
   card.exact("more", "runbook explain " + code_text(facts.error.code));

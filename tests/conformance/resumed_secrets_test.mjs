@@ -152,7 +152,9 @@ for (const [probe, options] of [['module', `{ on_unknown = 'rerun' }`], ['step',
     const project = await interrupted(t, inStep(FROM_ENV, options));
     for (const value of [undefined, ROTATED]) {
       project.env.P = value;
-      assert.match(await expectClean(project, 11, 'resume'), /set P to the value that the secret "p" had/);
+      const output = await expectClean(project, 11, 'resume');
+      assert.match(output, /set P to the value that the secret "p" had/);
+      assert.doesNotMatch(output, /decides in advance/);
     }
     project.env.P = VALUE;
     await expectRecovered(project, 'resume');
