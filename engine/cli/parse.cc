@@ -109,6 +109,17 @@ void check_choice(const Command& command, const CommandParameter& parameter,
                           fmt::join(words, ", "), value, did_you_mean(value, words)));
 }
 
+/// An empty step name is usually an unset shell variable. It would match every step, or none.
+void check_step_name(const Command& command, const CommandParameter& parameter,
+                     const std::string& value) {
+  if (parameter.value == "STEP" && value.empty()) {
+    throw Error(Code::usage,
+                fmt::format("{}: {} needs the name of a step, but its value is empty", command.name,
+                            parameter.long_name()),
+                "name a step; if the value comes from a shell variable, check that it is set");
+  }
+}
+
 }  // namespace
 
 Parsed parse(const Command& command, const std::vector<std::string>& arguments) {
@@ -137,6 +148,7 @@ Parsed parse(const Command& command, const std::vector<std::string>& arguments) 
     name.erase(0, slot.parameter->is_option() ? 2 : 0);
     for (std::string& value : slot.values) {
       check_choice(command, *slot.parameter, value);
+      check_step_name(command, *slot.parameter, value);
       parsed.arguments.add(name, std::move(value));
     }
     if (slot.set) {
