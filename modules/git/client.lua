@@ -31,6 +31,8 @@ local MEANINGS = {
   { "couldn't find remote ref", 'the remote does not have a branch or tag that this clone fetches',
     'git -C FOLDER config --get-all remote.origin.fetch lists them; git ls-remote URL shows what the remote has' },
   { 'not our ref', 'the remote does not have this commit', 'git ls-remote URL shows its branches and tags' },
+  { 'untracked working tree file', 'the update would overwrite untracked files',
+    'set them aside: git -C FOLDER stash -u; then runbook resume' },
   { 'would be overwritten', 'files were changed here and there', 'git -C FOLDER stash; then runbook resume' },
   { 'not possible to fast-forward', 'here are commits that the remote has not, and the other way round',
     'git -C FOLDER pull --rebase; then runbook resume' },
@@ -72,7 +74,7 @@ local function explained(failure, options, call, url)
   local problem = handles.explained(failure, 'git ' .. call[1], MEANINGS, call.reads or call.idempotent)
   local detail = problem.detail or {}
   local output = table.concat(detail.lines or {}, '\n')
-  local lock = output:match "'([^'\n]+index%.lock)'"
+  local lock = output:match "'([^\n]+index%.lock)'"
   local owned = output:match "dubious ownership in repository at '([^\n]+)'"
   if problem ~= failure then
     problem.hint = problem.hint:gsub('%u+', {

@@ -35,6 +35,19 @@ local function resolve(clone, revision)
   return client.query(clone.options, 'rev-parse', '--verify', revision)
 end
 
+--- Returns `name`, with a number appended if the clone already has such a branch.
+--- @param clone git.Clone
+--- @param name string
+--- @return string
+local function unused_branch(clone, name)
+  local candidate, number = name, 1
+  while resolve(clone, 'refs/heads/' .. candidate) do
+    number = number + 1
+    candidate = ('%s-%d'):format(name, number)
+  end
+  return candidate
+end
+
 --- @param clone git.Clone
 --- @param ancestor string
 --- @param descendant string
@@ -95,7 +108,7 @@ local function check_out_branch(clone, branch, previous_tip)
   else
     reject(clone, ('%s has commits on %s that the remote does not have'):format(clone.options.folder, branch),
       ('push them, or set them aside: git -C FOLDER branch --move %s; then runbook resume'):format(
-        handles.shell_line { branch, branch .. '-local' }))
+        handles.shell_line { branch, unused_branch(clone, branch .. '-local') }))
   end
 end
 
@@ -192,7 +205,31 @@ local function reject_local_changes(clone, submodule)
         handles.shell_line { folder .. '/' .. submodule }))
   elseif local_changes.has_detached_commits(clone.options) then
     reject(clone, ('%s has commits that are on no branch'):format(folder),
-      'keep them: git -C FOLDER branch saved; then runbook resume')
+      ('keep them: git -C FOLDER branch %s; then runbook resume'):format(unused_branch(clone, 'saved')))
+  end
+end
+
+--- Removes the parts of a URL that do not affect which repository it names.
+--- @param url string
+--- @return string
+local function normalized_url(url)
+  return (client.without_credentials(url):gsub('^file:///', '/'):gsub('/+$', ''):gsub('/%.git$', ''))
+end
+
+--- Rejects a clone of another repository.
+--- @param clone git.Clone
+local function check_origin(clone)
+  local origin = client.query(clone.options, 'config', 'remote.origin.url')
+  if not origin or normalized_url(origin) ~= normalized_url(clone.url) then
+    local url = client.without_credentials(clone.url)
+    local command = handles.shell_line { 'remote', origin and 'set-url' or 'add', 'origin', url }
+    reject(clone,
+      ('%s is a clone of %s, not of %s'):format(
+        clone.options.folder, client.without_credentials(origin or 'nothing'), url),
+      ('if it is the same repository: git -C FOLDER %s; then runbook resume\n'):format(command)
+        .. 'otherwise remove it, or name another folder')
+  elseif origin ~= clone.url then
+    client.mask_configured_credentials(clone.options)
   end
 end
 
@@ -223,14 +260,7 @@ end
 function clones.update(options, url)
   local clone = { options = options, url = url, is_ours = false }
   local git_dir = client.run(options, { 'rev-parse', '--absolute-git-dir', reads = true, quiet = true }).text
-  local origin = client.query(options, 'config', 'remote.origin.url') or 'nothing'
-  local shown_origin, shown_url = client.without_credentials(origin), client.without_credentials(url)
-  if shown_origin ~= shown_url then
-    reject(clone, ('%s is a clone of %s, not of %s'):format(options.folder, shown_origin, shown_url),
-      'remove it, or name another folder')
-  elseif origin ~= url then
-    client.mask_configured_credentials(options)
-  end
+  check_origin(clone)
   clone.is_ours = local_changes.are_of_this_run(options, git_dir)
   local changed_submodule = local_changes.submodule(options)
   if not clone.is_ours then
