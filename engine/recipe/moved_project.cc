@@ -10,6 +10,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/former_steps.h"
 #include "engine/recipe/path_parameters.h"
 
 namespace runbook {
@@ -30,6 +31,11 @@ bool mentions_path(const std::string& json, std::string path) {
   });
 }
 
+/// Returns whether a resume takes the step's outcome from the journal, without running its body.
+bool is_replayed(const StepState& step) {
+  return has_result(step.state) || (step.state == State::failed && (step.handled || step.marked));
+}
+
 /// Decides which paths a session uses.
 class ProjectMove {
  public:
@@ -39,6 +45,7 @@ class ProjectMove {
         state_(state),
         record_(vault.from_references(recorded_paths(state))),
         old_root_(path_root(state)),
+        new_root_(options.root),
         relative_(record_.value("relative", Json::object())) {
     const Json created = vault.from_references(state.created.parameters);
     for (const Parameter& parameter : header.parameters) {
@@ -51,12 +58,12 @@ class ProjectMove {
     }
   }
 
-  SessionPaths decide() const {
+  SessionPaths decide() {
     std::error_code absent;
     const bool has_moved = options_.files.empty() && old_root_ != options_.root &&
                            !std::filesystem::equivalent(old_root_, options_.root, absent);
     if (!has_moved) {
-      return unchanged();
+      return options_.paths == "old" && record_.contains("previous") ? restored() : unchanged();
     }
     const bool was_kept = record_.value("keep", false) && options_.paths.empty();
     if (options_.paths == "old" || was_kept) {
@@ -103,7 +110,7 @@ class ProjectMove {
   Json affected() const {
     Json values = Json::object();
     for (const auto& [name, value] : relative_.items()) {
-      if (resolved_paths(value, old_root_) != resolved_paths(value, options_.root)) {
+      if (resolved_paths(value, old_root_) != resolved_paths(value, new_root_)) {
         values[name] = resolved_paths(value, old_root_);
       }
     }
@@ -142,14 +149,22 @@ class ProjectMove {
     return nullptr;
   }
 
+  /// Returns whether --paths new may change the arguments of this call. Without --rerun or --new,
+  /// its step would stop at the changed call.
+  bool may_differ(const CallState& call) const {
+    return options_.paths == "new" &&
+           (options_.purpose != Purpose::run || is_named(options_.rerun, call.step) ||
+            is_named(options_.as_new, call.step));
+  }
+
   /// Returns a once call with an old path in a step that will run again. With a new path it would
   /// not be recognised as the same call.
   const CallState* call_with_path() const {
     const std::vector<std::string> paths = affected_paths();
     for (const CallState& call : state_.calls) {
       const StepState* step = state_.find_step(call.step);
-      if (step == nullptr || has_result(step->state) || call.forgotten ||
-          call.end == CallState::End::failed) {
+      if (step == nullptr || is_replayed(*step) || call.forgotten ||
+          call.end == CallState::End::failed || may_differ(call)) {
         continue;
       }
       const std::string arguments = call.arguments.dump();
@@ -166,14 +181,11 @@ class ProjectMove {
     if (const StepState* step = step_named_by_path()) {
       return fmt::format("step \"{}\" is named after an old path and would run again", step->path);
     }
-    if (options_.paths == "new") {
-      return {};
-    }
     if (const CallState* call = call_with_path()) {
       return fmt::format("unfinished step \"{}\" has already called {} with an old path",
                          call->step, call->primitive);
     }
-    if (is_guessed_ && old_exists) {
+    if (is_guessed_ && old_exists && options_.paths != "new") {
       return "an earlier release started the run and did not record which paths were relative";
     }
     return {};
@@ -210,6 +222,7 @@ class ProjectMove {
     paths.record = record_;
     paths.record.erase("keep");
     paths.record["root"] = options_.root.string();
+    paths.record["previous"] = old_root_.string();
     paths.record["relative"] = relative_;
     for (const auto& [name, value] : relative_.items()) {
       paths.values[name] = resolved_paths(value, options_.root);
@@ -228,12 +241,61 @@ class ProjectMove {
     return paths;
   }
 
+  /// Returns to the paths that the run used before they followed the project.
+  SessionPaths restored() {
+    new_root_ = record_.at("previous").get<std::string>();
+    const StepState* named = step_named_by_path();
+    const CallState* call = call_with_path();
+    if (named != nullptr || call != nullptr) {
+      throw Error(Code::target_changed,
+                  fmt::format("--paths old: step \"{}\" has already used a path in {}",
+                              named != nullptr ? named->path : call->step, old_root_.string()),
+                  "run the command without --paths old");
+    }
+    SessionPaths paths;
+    paths.record = record_;
+    paths.record.erase("previous");
+    paths.record["root"] = new_root_.string();
+    paths.record["keep"] = true;
+    for (const auto& [name, value] : relative_.items()) {
+      paths.values[name] = resolved_paths(value, new_root_);
+    }
+    if (affected().empty()) {
+      return paths;
+    }
+    paths.notices.push_back(fmt::format("these parameters use their paths in {} again: {}",
+                                        new_root_.string(), affected_names()));
+    for (const StepState& step : state_.steps) {
+      if (step.state == State::unknown && state_.open_calls_of(step.path).empty()) {
+        paths.notices.push_back(fmt::format(
+            "if only the paths had changed in step \"{}\", {} continues it and repeats no call",
+            step.path, command_text("resume", {options_.run}, "--new " + shell_word(step.path))));
+      }
+    }
+    return paths;
+  }
+
+  /// Returns the hint lines for reaching the new location although `call` has an old path.
+  std::string ways_past(const CallState& call) const {
+    const std::string step = shell_word(call.step);
+    return fmt::format(
+        "\nor finish that step:   {}\n  and then switch:     {}\nor repeat its calls:   {}",
+        command_text("resume", {options_.run}, "--paths old --until " + step),
+        command_text("resume", {options_.run}, "--paths new"),
+        command_text("resume", {options_.run}, "--paths new --rerun " + step));
+  }
+
   [[noreturn]] void reject(const std::string& obstacle) const {
     const char* const command = options_.purpose == Purpose::undo ? "undo" : "resume";
     std::string hint =
         "keep the old paths:    " + command_text(command, {options_.run}, "--paths old");
     if (step_named_by_path() == nullptr) {
-      hint += "\nuse the new location:  " + command_text(command, {options_.run}, "--paths new");
+      const CallState* call = options_.purpose == Purpose::run ? call_with_path() : nullptr;
+      if (call != nullptr) {
+        hint += ways_past(*call);
+      } else {
+        hint += "\nuse the new location:  " + command_text(command, {options_.run}, "--paths new");
+      }
     }
     throw Error(Code::target_changed,
                 fmt::format("{}, which affects these parameters: {}; {}", move_text(),
@@ -245,8 +307,9 @@ class ProjectMove {
   const RunState& state_;
   Json record_;  ///< of the previous session
   std::filesystem::path old_root_;
-  Json relative_;            ///< by parameter: as recorded, or guessed
-  bool is_guessed_ = false;  ///< for at least one parameter
+  std::filesystem::path new_root_;  ///< where the paths would point after the change
+  Json relative_;                   ///< by parameter: as recorded, or guessed
+  bool is_guessed_ = false;         ///< for at least one parameter
 };
 
 }  // namespace

@@ -5,6 +5,7 @@
 //   root      the directory that relative paths were resolved against
 //   relative  by parameter, its value before it was resolved
 //   typed     by parameter, the value given with -p
+//   previous  the root before the paths last followed the project
 //   keep      true after --paths old
 // Runs of earlier releases have no such record.
 
