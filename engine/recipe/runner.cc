@@ -50,6 +50,22 @@ OpenedRun open(const RunContext& context, const RunOptions& options, std::unique
   }
 }
 
+/// Warns about -p and -P for a recipe without recipe{}. Shows no value, since it may be a secret.
+void warn_of_ignored_parameters(const RunOptions& options, RunReporter& reporter) {
+  std::vector<std::string> ignored;
+  for (const std::string& argument : options.parameters) {
+    const std::size_t equals = argument.find('=');
+    ignored.push_back(equals == std::string::npos ? "-p" : "-p " + argument.substr(0, equals));
+  }
+  for (const GivenFile& file : options.parameter_files) {
+    ignored.push_back("-P " + file.name());
+  }
+  if (!ignored.empty()) {
+    reporter.notice(fmt::format("ignoring {}: {} has no recipe{{}} to declare parameters",
+                                fmt::join(ignored, ", "), options.recorded_recipe()));
+  }
+}
+
 /// Says what is to be known of the parameters, once for each command.
 void tell_inputs(const PreparedRun& run, RunReporter& reporter) {
   for (const std::string& notice : run.inputs.notices) {
@@ -90,6 +106,9 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
   }
   if (options.purpose == Purpose::run && is_first) {
     tell_inputs(*run, context.reporter);
+    if (!run->opened.file.header) {
+      warn_of_ignored_parameters(options, context.reporter);
+    }
   }
   return RunningSession(context, options, std::move(run), exit).run();
 }
