@@ -6,7 +6,9 @@
 
 #include <algorithm>
 
+#include "engine/base/command_text.h"
 #include "engine/base/file.h"
+#include "engine/base/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/terraform/approval.h"
 #include "modules/terraform/doubt.h"
@@ -35,6 +37,18 @@ constexpr const char* kScript =
 
 // --- what is applied -----------------------------------------------------------------------------
 
+[[noreturn]] void reject_other_workspace(const SavedPlan& plan) {
+  const std::string call = plan.about.at("call");
+  const std::string step = shell_word(call.substr(std::min(call.find(' ') + 1, call.size())));
+  refuse(Code::option_invalid,
+         fmt::format("the plan {} was made for another directory, backend or workspace", plan.id()),
+         fmt::format("if the project was moved or copied, plan again: {}\n"
+                     "that keeps earlier approvals; to review the new plan at its gate: {}\n"
+                     "otherwise call apply on the workspace that made the plan",
+                     command_text("resume", {"@last"}, "--rerun " + step),
+                     command_text("rewind", {"@last"}, "--to " + step)));
+}
+
 SavedPlan get_plan(Call& call) {
   const std::string id = call.text("plan");
   const auto plan = find_plan(call, id);
@@ -46,7 +60,7 @@ SavedPlan get_plan(Call& call) {
            plan_again(*plan));
   }
   if (plan->about.at("workspace") != workspace_key(call)) {
-    refuse(Code::option_invalid, fmt::format("the plan {} is one of another workspace", id));
+    reject_other_workspace(*plan);
   }
   return *plan;
 }
