@@ -366,5 +366,14 @@ return function(query)
     end
     visit(found, tree, { is_top = path == query.recipe })
   end
-  return judge(found, query.path, query.seen)
+  local result = judge(found, query.path, query.seen)
+  local unspaced = query.path:gsub(' */ *', '/')
+  if result.verdict == 'missing' and unspaced ~= query.path then
+    local second = judge(found, unspaced, query.seen)
+    result.suggestion = second.suggestion
+    if second.verdict ~= 'missing' then
+      result.suggestion = unspaced
+    end
+  end
+  return result
 end

@@ -307,6 +307,7 @@ class Check {
     if (found == candidates_.end() || is_null(found->second)) {
       if (parameter.required && !is_incomplete_) {
         add_problem(parameter.name, missing(parameter));
+        is_any_missing_ = true;
       }
       return;
     }
@@ -357,9 +358,13 @@ class Check {
                              entry["name"].get_ref<const std::string&>(),
                              entry["problem"].get_ref<const std::string&>());
     }
-    throw Error(Code::parameters_invalid, std::move(message),
-                is_incomplete_ ? "correct the file, or give what is in it with -p name=value" : "",
-                problems_)
+    std::string hint;  // the code's own hint says how to give a missing parameter
+    if (is_incomplete_) {
+      hint = "correct the file, or give what is in it with -p name=value";
+    } else if (!is_any_missing_) {
+      hint = "correct the name or value, and run the command again";
+    }
+    throw Error(Code::parameters_invalid, std::move(message), std::move(hint), problems_)
         .with_effect(EffectDone::none);
   }
 
@@ -369,6 +374,7 @@ class Check {
   std::map<std::string, Candidate> candidates_;
   std::map<std::string, std::vector<std::string>> unknown_;  ///< by env file
   bool is_incomplete_ = false;  ///< a file could not be read: what is missing may stand in it
+  bool is_any_missing_ = false;
   CheckedParameters checked_;
   Json problems_ = Json::array();
 };

@@ -121,7 +121,9 @@ std::string open_call_lines(const RunState& state, Timestamp now) {
   std::string text;
   for (const std::uint32_t index : state.open_calls) {
     const CallState& call = state.calls[index];
-    text += fmt::format("  {}  begun {} ({}){}{}\n", open_call_text(call),
+    const bool shows_arguments = intent_text(call).empty() && !call.arguments.empty();
+    text += fmt::format("  {}{}  begun {} ({}){}{}\n", open_call_text(call),
+                        shows_arguments ? ": " + arguments_text(call) : "",
                         date_and_time(call.begun_time), ago(call.begun_time, now),
                         call.resource.empty() ? "" : "  uses up " + call.resource,
                         what_became_of_its_step(state, call));
