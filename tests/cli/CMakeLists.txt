@@ -26,3 +26,6 @@ runbook_test(test_recovery
   SOURCES test_open_calls.cc test_damaged_store.cc test_run_summaries.cc program.cc
   LINK runbook_io dependency_boost dependency_sqlite)
 add_dependencies(test_recovery runbook)
+
+add_test(NAME "cli: operator mistakes" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/operator_mistakes_test.mjs)
+set_tests_properties("cli: operator mistakes" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
