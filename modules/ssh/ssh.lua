@@ -82,6 +82,10 @@ function M.probe.run(call)
   return command.outcome_of(call)
 end
 
+-- Reads a script up to the line $0, and runs it with the rest of the input.
+local READ_SCRIPT = [[script=; while IFS= read -r line && [ "$line" != "$0" ]; do script+=$line$'\n'; done; ]]
+  .. [[exec bash -euo pipefail /dev/fd/3 3< <(printf %s "$script")]]
+
 --- @class ssh.sh.Result: ssh.run.Result
 
 --- Runs a bash script on a host, strictly: it ends at the first command that fails. The script may hold secrets.
@@ -93,8 +97,13 @@ end
 function M.sh(script, options)
   local first, more = script:match '^%s*([^\n]*)(.*)$'
   -- bash reads it as descriptor 3, so that no command in it reads the rest of it.
-  options.stdin = 'exec 3<&-; ' .. script .. '\n'
+  local input = 'exec 3<&-; ' .. script .. '\n'
   local words = { 'bash', '-c', 'exec 3<&0 </dev/null; exec bash -euo pipefail /dev/fd/3' }
+  if (options.stdin or '') ~= '' then
+    local delimiter = 'stdin-' .. uuid 'ssh.sh'
+    words, input = { 'bash', '-c', READ_SCRIPT, delimiter }, input .. delimiter .. '\n' .. options.stdin
+  end
+  options.stdin = input
   return command.run(options, words, ('sh [[%s%s]]'):format(first, more:find '%S' and ' …' or ''), 'ssh.sh')
 end
 

@@ -114,6 +114,7 @@ local root = ssh.host { 'web1', sudo = secret('sudo', { env = 'SUDO' }) }
 step('it', function()
   local variables = { DB = password, EMPTY = '', VALUE = false }
   web:sh('printf %s "$DB|$EMPTY|${VALUE-unset}" >script', { env = variables })
+  web:sh('printf %s "$DB|" >piped\ncat >>piped', { env = variables, stdin = 'two\nlines' })
   root:run { 'sh', '-c', '{ printf %s "$DB|"; cat /dev/stdin; } >command', env = variables, stdin = 'input' }
 end)
 step('invalid', function() web:run { 'true', env = { ['A B'] = 'x' } } end)
@@ -122,6 +123,7 @@ step('invalid', function() web:run { 'true', env = { ['A B'] = 'x' } } end)
   const Ran ran = project.type({"run", "r.lua"}, {{"VALUE", value}, {"SUDO", "correct-horse"}});
   CHECK_THAT(ran.err, ContainsSubstring("\"A B\" is not a valid name"));
   CHECK(read_file(hosts.home() / "script") == value + "||unset");
+  CHECK(read_file(hosts.home() / "piped") == value + "|two\nlines");
   CHECK(read_file(hosts.home() / "command") == value + "|input");
   CHECK_FALSE(project.is_anywhere("hunter2"));
 }
