@@ -79,7 +79,7 @@ add_test(NAME "recipes: Teranode without containers"
   COMMAND node --test "--test-name-pattern=^(a|the|what)" ${CMAKE_CURRENT_SOURCE_DIR}/teranode/binary_test.mjs)
 
 # The rules that all modules keep. The systems that need real tools run in tests/real.
-foreach(suite once secrets resumed_secrets limits)
+foreach(suite once secrets resumed_secrets limits replay)
   add_test(NAME "conformance: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${suite}_test.mjs)
   set_tests_properties("conformance: ${suite}" PROPERTIES TIMEOUT 600 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
 endforeach()

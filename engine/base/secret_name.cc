@@ -60,7 +60,7 @@ bool field_suggests_secret_number(std::string_view name) {
               "hours",  "index",    "interval", "length",   "lifetime",   "limit",   "max",
               "min",    "minutes",  "ms",       "num",      "period",     "port",    "retries",
               "rounds", "seconds",  "shares",   "size",     "threshold",  "time",    "timeout",
-              "ttl",    "type",     "uses",     "version"});
+              "ttl",    "type",     "uses",     "version",  "amount",     "id",      "supply"});
 }
 
 }  // namespace runbook

@@ -157,6 +157,9 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
     spec.arguments.erase("plain");
     spec.arguments.erase("unencrypted");
   }
+  if (primitive.name == "process.run") {  // it affects only how a status is judged
+    spec.arguments.erase("remote");
+  }
   Json with_numbers = options_with_numbers(vault, function, options);
   const auto asked = std::make_shared<Asked>(
       Asked{.scope = scope, .primitive = primitive, .options = vault.reveal(std::move(options))});

@@ -92,6 +92,9 @@ std::string MadeSecrets::placeholder_for(const std::string& name, const std::str
   if (vault.is_placeholder(value)) {
     return value;
   }
+  if (const std::optional<std::string> known = vault.name_of(value)) {
+    return vault.placeholder(*known);  // under a second name it would make other calls
+  }
   if (session_.state().values.contains(value_key("", "secret", "=" + name))) {
     vault.declare(name);  // by a finished step, so the name is taken
   }

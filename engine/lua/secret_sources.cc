@@ -72,6 +72,14 @@ std::string SecretSources::vault_name(const Session& session, const Declaration&
   if (found != list.end()) {
     return found->vault_name;
   }
+  // A retry may declare the same value from a new source, such as a temporary file.
+  found = std::ranges::find_if(list, [&](const Slot& slot) {
+    return !slot.step.empty() && slot.step == declaration.step &&
+           has_same_value(session, slot.vault_name, declaration);
+  });
+  if (found != list.end()) {
+    return found->vault_name;
+  }
   // Under another name, the finished calls of that step would not be recognised and run again.
   if (slots.was_shared && is_in_unfinished_step(session, declaration.name)) {
     return declaration.name;

@@ -98,6 +98,9 @@ Task<void> check_target(Globals& globals, Target target) {
 
 Task<void> check_target_finally(Globals& globals, Target target) {
   Session& session = globals.session;
+  if (!session.state().targets.contains(target.name)) {
+    co_return;  // it could not be read, and the recipe caught that error
+  }
   const Json recorded = session.vault.from_references(session.state().targets.at(target.name));
   const Json found = co_await call_check(globals, target.final_check, recorded);
   if (found.is_object() && found.contains("warning")) {

@@ -17,7 +17,7 @@ Task<void> declare_target(Globals& globals, Scope& scope, Target target);
 Task<void> check_target(Globals& globals, Target target);
 
 /// Calls the target's final check, and reports its warning if it returns one. Throws as
-/// check_target(). REQUIRES: the target is recorded and has a final check.
+/// check_target(). Does nothing if the target is not recorded. REQUIRES: it has a final check.
 Task<void> check_target_finally(Globals& globals, Target target);
 
 }  // namespace runbook::lua

@@ -134,9 +134,29 @@ Task<Json> CallRunner::run_once() {
 }
 
 /// Asks the record, and stops the session if the call may be a former step's under another name.
+/// Returns the finished call that differs from the request only in holding a value that has become
+/// a secret since, or null. Earlier versions recognised fewer secrets in responses.
+const CallState* recorded_before_it_was_secret(const Session& session, const Scope& scope,
+                                               const CallRequest& request) {
+  const RunState& state = session.state();
+  for (const CallState* call : state.calls_of(*state.find_step(request.step))) {
+    if (call->end == CallState::End::ok && call->primitive == request.primitive &&
+        call->occurrence == request.occurrence && !scope.attempt->claimed.contains(call->begun) &&
+        fingerprint(recordable(session.vault, call->arguments)) == request.fingerprint) {
+      return call;
+    }
+  }
+  return nullptr;
+}
+
 CallAction CallRunner::decide(const CallRequest& request) const {
   const RunState& state = session.state();
   CallAction action = next_call_action(state, request, scope.attempt->claimed);
+  if (std::holds_alternative<Stuck>(action)) {
+    if (const CallState* same = recorded_before_it_was_secret(session, scope, request)) {
+      return Claim{same};
+    }
+  }
   if (!std::holds_alternative<Act>(action) || is_said_to_be_new(request)) {
     return action;
   }

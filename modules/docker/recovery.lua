@@ -1,7 +1,7 @@
 -- Determines the outcome of a docker.run whose client failed or was interrupted. The container outlives its client, and
 -- is removed only after its result is recorded.
 local recovery, handles = ...
-local fs = require 'fs'
+local fs, process = require 'fs', require 'process'
 local client, containers = require 'runbook.docker.client', require 'runbook.docker.containers'
 
 --- @class docker.RunIntent: docker.Options
@@ -28,6 +28,14 @@ local LOST_WITH_DAEMON = 255
 --- @return table outcome
 local function unknown(seen)
   return outcome.cannot_tell(seen .. '; on_unknown = "rerun" or "fail" in the step decides this without asking')
+end
+
+--- A step may retry the call with the same arguments, and docker rejects an id file that exists.
+--- @param call docker.RunCall
+local function remove_cidfile(call)
+  if call.failure and call.intent.cidfile then
+    process.run { 'rm', '-f', '--', call.intent.cidfile, reads = true, quiet = true }
+  end
 end
 
 --- @param call docker.RunCall
@@ -100,6 +108,7 @@ local function of_exited(call, container)
   if logs.code == 0 then
     lines = containers.last_lines(logs)
   end
+  remove_cidfile(call)
   return outcome.failed {
     code = 'RB0612', message = ('the command in %s %s'):format(intent.image, containers.ailment(container)),
     hint = lines and 'see its last lines' or 'runbook logs shows what it printed before the interruption',
@@ -122,6 +131,7 @@ function recovery.probe(call)
   local status = container.state.Status
   local has_timed_out = call.failure and call.failure.code == 'RB0613'
   if status == 'created' then
+    remove_cidfile(call)
     return outcome.not_done()
   elseif container.name:find(TIMED_OUT, 1, true) == 1 or has_timed_out and status ~= 'exited' then
     return stop_timed_out(call, container)

@@ -219,9 +219,10 @@ local SHORTEST_TOKEN = 20
 --- @param options git.Options
 function client.mask_configured_credentials(options)
   local config = client.run(options, { 'config', '--list', reads = true, check = false, quiet = true }).stdout
-  for credentials in config:gmatch 'https?://([^/%s]+)@' do
+  for credentials, rest in config:gmatch 'https?://([^/%s]+)@(%S*)' do
+    local is_name = rest:find(credentials, 1, true) -- Azure DevOps: https://ORG@dev.azure.com/ORG/…
     local has_password = credentials:find ':.' and #credentials >= 8
-    if (has_password or #credentials >= SHORTEST_TOKEN) and not credentials:find 'rbsecret%-%x' then
+    if (has_password or #credentials >= SHORTEST_TOKEN and not is_name) and not credentials:find 'rbsecret%-%x' then
       client.run(options, { 'stripspace', stdin = credentials, keep = 'git.remote', reads = true })
     end
   end

@@ -6,6 +6,7 @@
 
 #include "engine/base/unusable.h"
 #include "engine/base/utf8.h"
+#include "engine/io/chain_resets.h"
 #include "engine/io/http_text.h"
 #include "modules/http/request.h"
 
@@ -71,6 +72,21 @@ Json decode(const std::string& what, const HttpResponse& response, Decode how) {
   throw error.with_effect(EffectDone::done);
 }
 
+/// Lets the eth module tell transactions that the run removed from those that the chain lost, as
+/// the jsonrpc module does.
+void note_chain_reset(Call& call, const HttpResponse& response) {
+  const Json sent = call.has("body") ? Json::parse(call.text("body"), nullptr, false)
+                                     : call.options().value("json", Json());
+  const Json method = sent.is_object() ? sent.value("method", Json()) : Json();
+  if (!method.is_string() || !is_chain_reset(method.get<std::string>())) {
+    return;
+  }
+  const Json reply = Json::parse(response.body, nullptr, false);
+  if (reply.is_object() && reply.value("result", Json(false)) != false) {
+    record_chain_reset(call.host().run_folder, call.text("url"));
+  }
+}
+
 Json headers_of(const HttpResponse& response) {
   Json headers = Json::object();
   for (const auto& [name, value] : response.headers) {
@@ -97,6 +113,7 @@ Task<Json> exchange(Call& call, std::string method) {
   if (!is_expected(response.status, expected)) {
     throw_status(call, what, response);
   }
+  note_chain_reset(call, response);
   Json result = {{"status", response.status},
                  {"headers", headers_of(response)},
                  {"value", nullptr},

@@ -143,16 +143,6 @@ Task<Json> sh(Call& call) {
   co_return co_await execute_marked(call, std::move(spec), std::move(shown), &line);
 }
 
-// `remote` affects only how a status is judged, so adding it must not make another call.
-Json identity(Call& call) {
-  if (!call.has("remote")) {
-    return nullptr;
-  }
-  Json options = call.options();
-  options.erase("remote");
-  return options;
-}
-
 Json quote(Call& call) {
   std::string word = "'";
   for (const char c : call.text("text")) {
@@ -285,7 +275,6 @@ Module process_module() {
                        kRemote},
            .returns = output(),
            .errors = run_errors,
-           .identity = identity,
            .run = run,
            .prepare = prepare,
            .probe = probe},

@@ -107,9 +107,14 @@ end
 --- @return string[] pointers
 local function unencrypted(value, pointer, pointers)
   if type(value) == 'table' then
+    local comments = 0 -- an encrypted comment is an item of the stored list, but not of the decrypted one
     for key, part in pairs(value) do
-      local token = type(key) == 'number' and key - 1 or key:gsub('[~/]', { ['~'] = '~0', ['/'] = '~1' })
-      unencrypted(part, pointer .. '/' .. token, pointers)
+      if type(key) == 'number' and type(part) == 'string' and part:find '^ENC%[.*,type:comment%]$' then
+        comments = comments + 1
+      else
+        local token = type(key) == 'number' and key - 1 - comments or key:gsub('[~/]', { ['~'] = '~0', ['/'] = '~1' })
+        unencrypted(part, pointer .. '/' .. token, pointers)
+      end
     end
   elseif type(value) == 'string' and not value:find('ENC[', 1, true) then
     pointers[#pointers + 1] = pointer

@@ -123,6 +123,9 @@ local usual = {
   ['eth.verify'] = function()
     return true
   end,
+  ['crypto.random'] = function(call)
+    return require('crypto').random { bytes = call.bytes, encoding = call.encoding }
+  end,
   -- Which daemon it is: of the modules docker and compose.
   ['process.run'] = function(call)
     return call.argv[1] == 'docker' and call.argv[2] == 'info' and { stdout = 'test daemon\n' } or nil

@@ -121,3 +121,13 @@ TEST_CASE("An interrupted docker exec has an unknown outcome", "[.docker]") {
   INFO(ran.err);
   CHECK(ran.exit == 11);
 }
+
+TEST_CASE("A step that may repeat its calls retries a container that failed", "[.docker]") {
+  const DockerProject project;
+  const Ran ran = project.run(
+      "step('pay', { retry = { attempts = 3, delay = '10ms' }, idempotent = true }, function()\n" +
+      payment(project, "test $(wc -l </v/ledger) = 2") + "\nend)");
+  INFO(ran.err);
+  CHECK(ran.exit == 0);
+  CHECK(project.folder.read("ledger") == "paid\npaid\n");
+}

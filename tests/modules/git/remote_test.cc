@@ -63,3 +63,14 @@ TEST_CASE("A URL with a secret in it is rejected with a hint that names password
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("RB0616") && ContainsSubstring("password = secret("));
 }
+
+TEST_CASE("An organisation's name as the user of a remote is not a secret", "[git]") {
+  const Repositories all;
+  const std::string name = "a-long-organisation-name";
+  all.git({"remote", "set-url", "origin", "https://" + name + "@git.example/" + name + "/site"});
+  const Ran ran = all.run(
+      step_of("git.run { 'config', 'user.name', 'ci' } and git.run { 'config', 'user.name', '" +
+              name + "' }"));
+  INFO(ran.err);
+  CHECK(ran.exit == 0);
+}

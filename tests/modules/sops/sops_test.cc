@@ -262,3 +262,16 @@ TEST_CASE("The environment does not change who can decrypt a new file", "[.sops]
   CHECK_THAT(project.run(step_of("sops.encrypt('list.json', { 1, 2 })")).err,
              ContainsSubstring("a list cannot be all of"));
 }
+
+TEST_CASE("An encrypted comment in a list does not make the next item plain", "[.sops]") {
+  const Project project;
+  project.folder.write("a.yaml",
+                       "args:\n  # a comment\n  # sops:dec\n  - --login\n  - hidden-one\n");
+  REQUIRE(project
+              .type({"sops", "-e", "-i", "--age", project.environment.at("AGE_RECIPIENT"),
+                     "--unencrypted-comment-regex", "sops:dec", "a.yaml"})
+              .exit == 0);
+  const Ran ran = project.run("output(step('read', function() return sops.decrypt 'a.yaml' end))");
+  INFO(ran.err);
+  CHECK_THAT(ran.out, ContainsSubstring("--login") && !ContainsSubstring("hidden-one"));
+}
