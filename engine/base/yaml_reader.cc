@@ -149,7 +149,9 @@ class Reader final : public YAML::EventHandler {
     }
     Json value = scalar(mark, tag, text);
     if (wants_key()) {
-      check_colon_after_key(mark, text);
+      if (tag == "?") {
+        check_colon_after_key(mark, text);
+      }
       if (value.is_null()) {
         refuse(mark, "a key is null");
       }
@@ -200,7 +202,7 @@ class Reader final : public YAML::EventHandler {
   void check_colon_after_key(const YAML::Mark& mark, const std::string& key) const {
     const auto begin = std::min(static_cast<std::size_t>(mark.pos), text_.size());
     if (!open_.back().is_block || key.empty() || !text_.substr(begin).starts_with(key)) {
-      return;  // quoted, tagged or anchored
+      return;  // in a flow mapping, or after an anchor
     }
     const std::size_t before = text_.substr(0, begin).find_last_not_of(" \t\r\n");
     const bool is_explicit = before != std::string_view::npos && text_[before] == '?';
