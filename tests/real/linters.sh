@@ -1,8 +1,8 @@
 #!/bin/sh
 # Runs clang-tidy on new C++ files, and the type checks of lua-language-server on new Lua libraries.
 #   sh tests/real/linters.sh
-# A file is new if it was added after BASE, the last commit before these checks; a moved file is not. A C++ file that has
-# passed is not checked again until it or .clang-tidy changes. luacheck runs on all Lua files in tests/run.sh.
+# A file is new if it was added after BASE, the last commit before these checks; a moved file is not.
+# luacheck runs on all Lua files in tests/run.sh.
 set -eu
 
 BASE=b798ade3
@@ -20,26 +20,23 @@ new_files() { git diff --name-only --find-renames --diff-filter=A -l0 "$BASE" --
 
 check_cpp() {
   cmake -S . -B build/clang -G Ninja -DCMAKE_CXX_COMPILER=clang++-14 -DCMAKE_C_COMPILER=clang-14 >/dev/null
-  mkdir -p "$cache/tidy"
-  # New headers are checked where new sources include them. With none, the filter matches nothing.
-  headers=$(new_files '*.h' | paste -s -d '|' -)
-  # shellcheck disable=SC2016  # for the inner shell
-  new_files '*.cc' | xargs -r -n 1 -P "$(nproc)" sh -c '
-    stamp=$0/$(cat .clang-tidy "$2" | sha256sum | cut -c 1-32)
-    [ ! -e "$stamp" ] || exit 0
-    clang-tidy-14 -p build/clang --quiet --header-filter="/($1)\$" "$2" 2>&1 && : >"$stamp"' "$cache/tidy" "$headers"
+  # shellcheck disable=SC2046  # one word per file
+  node tests/real/clang_tidy.mjs build/clang "$cache/tidy" $(new_files '*.cc' '*.h')
 }
 
-# Only the new files are diagnosed, with the rest of the tree and the definitions of `runbook meta` as their library.
+# The workspace has the directories of the new files, and the definitions of `runbook meta`. The whole tree takes minutes.
 check_lua() {
   files=$(new_files 'modules/*.lua' 'stdlib/*.lua' 'engine/*.lua' 'recipes/*/lib/*.lua' ':!*/examples/*' ':!*_test.lua')
   [ -n "$files" ] || return 0
-  report=build/lua-types.json
-  rm -f "$report"
-  build/runbook meta --write build/meta >/dev/null
+  workspace=$top/build/lua-types
+  report=$workspace/report.json
+  rm -rf "$workspace"
+  build/runbook meta --write "$workspace/build/meta" >/dev/null
+  cp .luarc.json "$workspace"
+  for file in $files; do cp --parents "${file%/*}"/*.lua "$workspace"; done
   # Its exit status also counts findings in old files, so the report decides.
-  "$cache/bin/lua-language-server" --check "$top" --checklevel=Warning --check_format=json --check_out_path="$report" \
-    --logpath="$cache/lua-language-server" >/dev/null || :
+  "$cache/bin/lua-language-server" --check "$workspace" --checklevel=Warning --check_format=json \
+    --check_out_path="$report" --logpath="$workspace/build/log" >/dev/null || :
   # shellcheck disable=SC2086  # one word per file
   node -e '
     const [report, ...files] = process.argv.slice(1);
