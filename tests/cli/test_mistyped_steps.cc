@@ -27,7 +27,8 @@ struct UntilCase {
 
 }  // namespace
 
-TEST_CASE("--until rejects a step that the recipe cannot create, and starts no run", "[cli]") {
+TEST_CASE("The option --until rejects a step that the recipe cannot create, and starts no run",
+          "[cli]") {
   for (const UntilCase& one : std::initializer_list<UntilCase>{
            {"step('check', nothing)", "chek", "did you mean check?"},
            {"step('check', nothing)", "verify", "r.lua has no step \"verify\""},
@@ -52,7 +53,7 @@ TEST_CASE("--until rejects a step that the recipe cannot create, and starts no r
   }
 }
 
-TEST_CASE("--until accepts computed names and steps of libraries", "[cli]") {
+TEST_CASE("The option --until accepts computed names and steps of libraries", "[cli]") {
   for (const UntilCase& one : std::initializer_list<UntilCase>{
            {"pcall(step, 'check', nothing)", "check"},
            {"step(('wave %d (eu)'):format(2), nothing)", "wave 2 (eu)", "cannot be verified"},
@@ -74,7 +75,7 @@ TEST_CASE("--until accepts computed names and steps of libraries", "[cli]") {
   }
 }
 
-TEST_CASE("--until learns from the last run that a step is inside a group", "[cli]") {
+TEST_CASE("The option --until learns from the last run that a step is inside a group", "[cli]") {
   const Folder folder;
   write_dangerous_recipe(folder, "local function f() step('dump', nothing) end group('db', f)");
   REQUIRE(run_runbook({"run", "r.lua"}, folder.path()).exit == 0);
@@ -83,7 +84,7 @@ TEST_CASE("--until learns from the last run that a step is inside a group", "[cl
   CHECK_THAT(ran.err, ContainsSubstring("did you mean db/dump?"));
 }
 
-TEST_CASE("--until stops after a loop that did not have the named item", "[cli]") {
+TEST_CASE("The option --until stops after a loop that did not have the named item", "[cli]") {
   const Folder folder;
   write_dangerous_recipe(folder, "each('hosts', { 'web1' }, nothing)");
   const Ran ran = run_runbook({"run", "r.lua", "--until", "hosts/web7"}, folder.path());

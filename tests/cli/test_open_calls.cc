@@ -77,7 +77,7 @@ TEST_CASE("cancel --force names an open call without calling its probe", "[cli]"
                                 !ContainsSubstring("it is running"));
 }
 
-TEST_CASE("--fresh names the open calls of the unfinished run", "[cli]") {
+TEST_CASE("The option --fresh names the open calls of the unfinished run", "[cli]") {
   const Folder folder;
   kill_in_migration(folder);
   folder.write("r.lua", "step('other', function() end)");

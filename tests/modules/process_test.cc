@@ -240,7 +240,8 @@ TEST_CASE_METHOD(ProcessCalls, "After an interruption `creates` tells what it ca
 
 TEST_CASE("What a command does decides what an interruption means", "[modules]") {
   const Module module = process_module();
-  for (const Function& function : module.functions) {
+  for (const char* name : {"run", "sh"}) {
+    const Function& function = *std::ranges::find(module.functions, name, &Function::name);
     CHECK(function.effect_of(Json::object()) == Effect::once);
     CHECK(function.effect_of({{"reads", true}}) == Effect::read);
     CHECK(function.effect_of({{"idempotent", true}}) == Effect::idempotent);

@@ -156,9 +156,9 @@ TEST_CASE("A script that lost its connection may have sent a transaction", "[har
   const std::string message = GENERATE("HardhatError: HH109: Network connection timed out.",
                                        "SocketError: other side closed");
   project.hardhat("echo '" + message + "' >&2; exit 1");
-  CHECK(project.once_error("run", options).effect == EffectDone::unknown);
+  CHECK(project.error_of("run", options).effect == EffectDone::unknown);
   project.hardhat(project.as_recorded("HH108", 1));
-  CHECK(project.once_error("run", options).effect == EffectDone::none);
+  CHECK(project.error_of("run", options).effect == EffectDone::none);
 }
 
 TEST_CASE("Rewriting a file of hardhat-deploy keeps its mode", "[hardhat_module]") {
