@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/base/command_text.h"
+#include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
 #include "engine/check/step_lookup.h"
