@@ -31,10 +31,10 @@ const Json& setting(const Json& object, const std::string& name) {
 }
 
 const Json& element_named(const Json& list, const Json& name) {
-  static const Json kAbsent;
+  static const Json absent;
   const auto found = std::find_if(list.begin(), list.end(),
                                   [&](const Json& one) { return setting(one, "Name") == name; });
-  return found == list.end() ? kAbsent : *found;
+  return found == list.end() ? absent : *found;
 }
 
 /// Returns the members of `defaults`, with the values that `block` sets.

@@ -24,7 +24,7 @@ Task<void> AccountNonces::void_unwanted(std::optional<std::uint64_t> spared) {
     if (*nonce != spared && is_free_of_owner(*nonce)) {
       Fees offered = most_offered(*nonce);
       const bool is_first = find(*nonce, State::empty) == nullptr;
-      co_await take_with_nothing(*nonce, std::move(offered), is_first);
+      co_await take_with_nothing(*nonce, offered, is_first);
     }
   }
 }
@@ -35,7 +35,7 @@ const TransactionIntent* AccountNonces::empty_transfer_with(std::uint64_t nonce)
 }
 
 Task<void> AccountNonces::fill_gap(Fees fees) {
-  co_await take_with_nothing(latest_, std::move(fees), false);
+  co_await take_with_nothing(latest_, fees, false);
   const std::string text =
       fmt::format("nobody has nonce {}: a transfer of nothing takes it", latest_);
   call_.log(Stream::err, text);
@@ -115,7 +115,7 @@ Task<std::optional<Fees>> AccountNonces::raised(Fees offered, std::uint64_t gas)
 
 Task<void> AccountNonces::keep_signed(TransactionIntent& empty, Fees fees) {
   Alternative alternative =
-      co_await signed_alternative(*account_, client_, empty, std::move(fees), call_.cancel());
+      co_await signed_alternative(*account_, client_, empty, fees, call_.cancel());
   empty.alternatives.push_back(std::move(alternative));
   SignedNonce kept{.account = resource_,
                    .nonce = empty.nonce,
