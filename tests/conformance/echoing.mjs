@@ -24,7 +24,8 @@ const KUBECONFIG = JSON.stringify({
 const PREAMBLES = {
   "kubectl*' config view '*": KUBECONFIG,
   "kubectl*' version '*": '{"clientVersion":{"gitVersion":"v1.34.0"}}',
-  "kubectl*' get '*secret*": '{"items":[]}',
+  "kubectl*' get '*--output=json\\ *": '{"items":[]}',
+  "git*' get-url '*": 'https://git.example.test/a.git',
   "helm*' version '*": 'v4.2.0',
   "terraform*' version '*": '{"terraform_version":"1.15.5"}',
   "devspace*'--version'*": 'devspace version 6.3.21',

@@ -51,7 +51,7 @@ test('a retry may declare a secret from a new temporary file', async (t) => {
   project.write(
     'recipe.lua',
     `local fs, process = require 'fs', require 'process'
-step('act', { retry = { attempts = 2, delay = '1ms' } }, function()
+step('act', { retry = { attempts = 2, initial = '1ms' } }, function()
   local file = fs.temp() .. '/token'
   process.sh { 'printf %s-%s new token >"$FILE"', env = { FILE = file }, idempotent = true }
   process.sh { 'echo done >>ledger', env = { TOKEN = secret('token', { file = file }) } }

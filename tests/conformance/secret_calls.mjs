@@ -83,13 +83,14 @@ const NEEDED = {
     chain_id: '1', nonce: '1', patience: `'1ms'`, timeout: `'200ms'`, reads: `{ { read = 'balance', address = ${ADDRESS} } }`,
     data: `'0x'`, recorded: '{ chain_id = 1 }', artifact: `{ abi = {}, bytecode = '0x00' }`,
   },
+  git: { list: `'fetch'` },
   hardhat: { script: `'script.js'` },
   helm: { ...CLUSTER, chart: `'oci://registry.test/a'` },
   kubectl: CLUSTER,
   nomad: { text: `'variable "value" { default = "" }\\njob "a" {}'`, id: `'a'`, path: `'/v1/a'`, version: '0' },
   ssh: { host: `'web'` },
   template: { text: `'{{value}}{{#value}}'`, file: `'template'` },
-  terraform: { create: 'true' },
+  terraform: { create: 'true', argv: `'plan'` },
   vault: { address: 'url', path: `'secret/a'` },
 };
 

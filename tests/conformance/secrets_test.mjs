@@ -24,6 +24,11 @@ const SECRETS = [awkwardSecret('\n'), awkwardSecret('-')];
 const NEVER_SENT = [
   [/^eth\.\w+ (key|password|mnemonic|passphrase)$/, 'keys are used locally'],
   [/^chainlink\.health /, 'it needs no credentials'],
+  [
+    /^(devspace\.connect|terraform\.connect|compose\.status) |^(docker\.remove logins|git\.commit password)$/,
+    'the option comes from the handle, and the command of this primitive does not need it',
+  ],
+  [/^terraform\.(output|unlock) vars$/, 'only OpenTofu takes variables in these commands'],
   [/^(fs|template|yaml)\./, 'they contact nothing'],
 ];
 
