@@ -125,7 +125,8 @@ TEST_CASE("An interrupted docker exec has an unknown outcome", "[.docker]") {
 TEST_CASE("A step that may repeat its calls retries a container that failed", "[.docker]") {
   const DockerProject project;
   const Ran ran = project.run(
-      "step('pay', { retry = { attempts = 3, initial = '10ms' }, idempotent = true }, function()\n" +
+      "step('pay', { retry = { attempts = 3, initial = '10ms' }, idempotent = true }, "
+      "function()\n" +
       payment(project, "test $(wc -l </v/ledger) = 2") + "\nend)");
   INFO(ran.err);
   CHECK(ran.exit == 0);
