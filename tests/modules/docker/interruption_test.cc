@@ -124,10 +124,10 @@ TEST_CASE("An interrupted docker exec has an unknown outcome", "[.docker]") {
 
 TEST_CASE("A step that may repeat its calls retries a container that failed", "[.docker]") {
   const DockerProject project;
-  const Ran ran = project.run(
-      "step('pay', { retry = { attempts = 3, initial = '10ms' }, idempotent = true }, "
-      "function()\n" +
-      payment(project, "test $(wc -l </v/ledger) = 2") + "\nend)");
+  const Ran ran = project.run("local volume = '" + project.folder.path().string() + R"lua(:/v'
+step('pay', { retry = { attempts = 3, initial = '10ms' }, idempotent = true }, function()
+  docker.run { 'box:1', 'sh', '-c', 'echo paid >>/v/ledger; test $(wc -l </v/ledger) = 2', volumes = { volume } }
+end))lua");
   INFO(ran.err);
   CHECK(ran.exit == 0);
   CHECK(project.folder.read("ledger") == "paid\npaid\n");
