@@ -2,6 +2,7 @@
 // A mock that receives the secret appends the name of the current case (the file `case`) to the file `received`.
 import { appendFileSync } from 'node:fs';
 
+import { KUBECONFIG } from './project.mjs';
 import { listen } from './traps.mjs';
 
 /** A test secret repeats this marker every few characters, so a leaked part of the secret is found too. */
@@ -13,12 +14,6 @@ export const FORMS = [
   Buffer.from(MARKER).toString('hex'),
   ...[0, 1, 2].map((shift) => Buffer.from(MARKER.slice(shift, shift + 6)).toString('base64')),
 ];
-
-const KUBECONFIG = JSON.stringify({
-  'current-context': 'test',
-  contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
-  clusters: [{ name: 'test', cluster: { server: 'https://127.0.0.1:1' } }],
-});
 
 /** Responses to the commands that modules run before they send a secret, by a shell pattern of name and arguments. */
 const PREAMBLES = {

@@ -10,6 +10,13 @@ export const top = fileURLToPath(new URL('../..', import.meta.url));
 export const runbook = process.env.RUNBOOK_BINARY ?? join(top, 'build/runbook');
 export const cache = process.env.RUNBOOK_REAL_CACHE ?? join(homedir(), '.cache/runbook-real');
 
+/** The output of `config view` for a mock of kubectl. */
+export const KUBECONFIG = JSON.stringify({
+  'current-context': 'test',
+  contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
+  clusters: [{ name: 'test', cluster: { server: 'https://127.0.0.1:1' } }],
+});
+
 /** The declarations of all primitives, from `runbook tools`. */
 export function declarations() {
   return JSON.parse(execFileSync(runbook, ['tools', '--output', 'json'], { maxBuffer: 1 << 26 }));

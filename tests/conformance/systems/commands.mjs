@@ -4,16 +4,10 @@ import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { release } from '../interruptions.mjs';
-import { top } from '../project.mjs';
+import { KUBECONFIG, top } from '../project.mjs';
 import { effect, trapTool } from '../traps.mjs';
 
 const ledger = (project) => () => project.lines('ledger').length;
-
-const KUBECONFIG = JSON.stringify({
-  'current-context': 'test',
-  contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
-  clusters: [{ name: 'test', cluster: { server: 'https://127.0.0.1:1' } }],
-});
 
 /** Installs a tool whose command `act` has the side effect. It fails with the content of `release`, if there is any. */
 function mockTool(project, name) {
