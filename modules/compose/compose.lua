@@ -94,7 +94,7 @@ local function missed_path(options, directory, names)
 end
 
 --- Checks a call that may start containers. Without `folder` relative paths start at the project's root, whereas
---- compose by itself starts them beside the first file: rejects a project that would miss its settings or data.
+--- compose starts them in the first file's directory. Rejects a project that would miss its settings or data.
 local function check_project(options, names)
   local directory = not options.folder and options.files and (options.files[1] or ''):match '^(.+)/[^/]+$'
   containers_of(options)
