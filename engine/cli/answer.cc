@@ -45,7 +45,7 @@ Json answers_typed(const Arguments& arguments) {
     const std::size_t equals = argument.find('=');
     if (equals == std::string::npos || equals == 0) {
       // Not quoted: it may be a secret that was typed without its name.
-      throw Error(Code::usage, "answer: a field is given as field=value");
+      throw Error(Code::usage, "answer: fields must have the form field=value");
     }
     answers[argument.substr(0, equals)] = value_typed(argument.substr(equals + 1));
   }
@@ -65,7 +65,7 @@ std::optional<std::string> ask_field(Context& context, const Parameter& field,
                                                 ? ask_hidden_line(context, label)
                                                 : ask_line(context, label);
     if (!text) {
-      throw Error(Code::answer_invalid, fmt::format("{} was not answered", field.name));
+      throw Error(Code::answer_invalid, fmt::format("no value was entered for {}", field.name));
     }
     if (text->empty() && !is_needed(field)) {
       return std::nullopt;
@@ -121,12 +121,12 @@ Command answer_command() {
   using enum CommandParameter::Count;
   return {"Everyday",
           "answer",
-          "give the values that an ask or manual step wants",
+          "provide the values that an ask or manual step is waiting for",
           {kRunParameter,
            kStepParameter,
-           {"field", "", "field=value, or field=@FILE (default: asked for one by one)", many},
+           {"field", "", "field=value or field=@FILE (default: prompt for each field)", many},
            kCommentParameter,
-           {"--no-input", "", "never ask: fail and say which fields are missing", optional},
+           {"--no-input", "", "never prompt; fail and list the missing fields instead", optional},
            kStateParameter},
           answer};
 }

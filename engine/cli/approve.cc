@@ -21,7 +21,7 @@ int deny(Context& context) {
 Command approve_command() {
   return {"Everyday",
           "approve",
-          "say yes to a gate",
+          "approve a pending approval gate",
           {kRunParameter, kStepParameter, kCommentParameter, kStateParameter},
           approve};
 }
@@ -29,7 +29,7 @@ Command approve_command() {
 Command deny_command() {
   return {"Everyday",
           "deny",
-          "say no to a gate: its step fails",
+          "deny a pending approval gate, which fails its step",
           {kRunParameter, kStepParameter, kCommentParameter, kStateParameter},
           deny};
 }

@@ -23,7 +23,7 @@ Task<void> stop_services(Context& context, Loop& loop, Services& services) {
         context.err.write(fmt::format("service {}: stopped\n", name));
       }
     } catch (const Error& error) {
-      context.err.write(fmt::format("service {} was not stopped: {}\n", name, error.message));
+      context.err.write(fmt::format("failed to stop service {}: {}\n", name, error.message));
     }
   }
   loop.stop();
@@ -50,12 +50,13 @@ int cancel_damaged(Context& context, const SteeringCommand& command) {
         fmt::format("cannot remove {}/until_end: {}\n", folder.string(), failed.message()));
   }
   for (const OpenIntent& one : open) {
-    context.err.write(fmt::format("It may still happen: {} in {}.\n", one.primitive, one.step));
+    context.err.write(
+        fmt::format("This call may still take effect: {} in {}.\n", one.primitive, one.step));
   }
   context.err.write(
-      fmt::format("Run {} has a damaged journal. It is now cancelled and blocks no other run.\n"
-                  "Its finally steps did not run. Before you start the recipe again, check what "
-                  "the run did: its logs are in {}\n",
+      fmt::format("Run {} has a damaged journal. It is now cancelled and no longer blocks other "
+                  "runs.\nIts finally steps did not run. Before you start the recipe again, check "
+                  "what the run did: its logs are in {}\n",
                   run, (folder / "logs").string()));
   return 0;
 }
@@ -84,14 +85,13 @@ int cancel(Context& context) {
 
 Command cancel_command() {
   using enum CommandParameter::Count;
-  return {
-      "Repair", "cancel", "end an unfinished run for good; its finally steps run",
-      ending_parameters(
-          {kRunParameter,
-           {"--reason", "TEXT", "why: kept in the journal", optional},
-           {"--force", "",
-            "end it as it is: nothing of it runs any more, not even its finally steps", optional}}),
-      cancel};
+  return {"Repair", "cancel", "cancel an unfinished run permanently and run its finally steps",
+          ending_parameters(
+              {kRunParameter,
+               {"--reason", "TEXT", "reason to record in the journal", optional},
+               {"--force", "", "cancel without running anything else, not even the finally steps",
+                optional}}),
+          cancel};
 }
 
 }  // namespace runbook

@@ -105,10 +105,9 @@ void print(Context& context, const std::vector<Mistake>& mistakes, std::size_t r
     }
   }
   const std::string checked = fmt::format("{} recipe{}", recipes, recipes == 1 ? "" : "s");
-  context.err.write(mistakes.empty()
-                        ? fmt::format("{} checked: nothing is wrong that can be seen\n", checked)
-                        : fmt::format("{} mistake{} in {}\n", mistakes.size(),
-                                      mistakes.size() == 1 ? "" : "s", checked));
+  context.err.write(mistakes.empty() ? fmt::format("{} checked: no problems found\n", checked)
+                                     : fmt::format("{} problem{} in {}\n", mistakes.size(),
+                                                   mistakes.size() == 1 ? "" : "s", checked));
 }
 
 int check(Context& context) {
@@ -142,9 +141,10 @@ Command check_command() {
   using enum CommandParameter::Count;
   return {"Everyday",
           "check",
-          "find mistakes in recipes before anything runs",
-          {{"recipe", "", "a recipe or a folder of them; all of the project if absent", many},
-           {"-o,--output", "FORMAT", "plain, json, or annotations for GitHub", optional,
+          "check recipes for errors without running them",
+          {{"recipe", "",
+            "a recipe or a directory of recipes (default: all recipes in the project)", many},
+           {"-o,--output", "FORMAT", "output format: plain, json or github (annotations)", optional,
             "auto plain json github"},
            kStateParameter},
           check};

@@ -19,7 +19,7 @@ RunRow newest_failed(const std::vector<RunRow>& runs) {
     return row.state == static_cast<int>(RunPhase::failed);
   });
   if (found == runs.end()) {
-    throw Error(Code::run_not_found, "no run has failed");
+    throw Error(Code::run_not_found, "there are no failed runs");
   }
   return *found;
 }
@@ -54,11 +54,11 @@ std::vector<std::string> ids_of(const std::vector<RunRow>& runs) {
 [[noreturn]] void refuse_run(const std::vector<RunRow>& runs, const std::string& text) {
   if (text.starts_with('@')) {
     throw Error(Code::run_not_found,
-                fmt::format("there is no {}{}", text,
+                fmt::format("unknown run selector {}{}", text,
                             did_you_mean(text, std::vector<std::string_view>{"@last", "@failed"})));
   }
-  throw Error(Code::run_not_found,
-              fmt::format("no run begins with \"{}\"{}", text, did_you_mean(text, ids_of(runs))));
+  throw Error(Code::run_not_found, fmt::format("no run ID starts with \"{}\"{}", text,
+                                               did_you_mean(text, ids_of(runs))));
 }
 
 }  // namespace
@@ -91,7 +91,7 @@ RunRow choose_run(Store& store, const std::string& text) {
     for (const RunRow* row : matches) {
       ids += (ids.empty() ? "" : ", ") + row->id;
     }
-    throw Error(Code::run_ambiguous, fmt::format("\"{}\" begins {}", text, ids));
+    throw Error(Code::run_ambiguous, fmt::format("\"{}\" matches several runs: {}", text, ids));
   }
   return *matches.front();
 }

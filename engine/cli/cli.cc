@@ -36,7 +36,7 @@ bool looks_like_recipe(const std::string& word) {
 
 [[noreturn]] void refuse_command(const std::string& word) {
   if (word.starts_with('-')) {
-    throw Error(Code::unknown_option, fmt::format("there is no option {} before the command", word),
+    throw Error(Code::unknown_option, fmt::format("unexpected option {} before the command", word),
                 "options come after the command: runbook COMMAND " + word);
   }
   std::vector<std::string_view> names;
@@ -44,7 +44,7 @@ bool looks_like_recipe(const std::string& word) {
     names.push_back(command.name);
   }
   throw Error(Code::usage,
-              fmt::format("there is no command \"{}\"{}", word, did_you_mean(word, names)));
+              fmt::format("unknown command \"{}\"{}", word, did_you_mean(word, names)));
 }
 
 /// `help`, `help COMMAND` and --version as the commands they mean; nullptr: none of them.
@@ -121,8 +121,8 @@ int report(const std::exception& error, TextStream& err, const StateOption& stat
   const bool is_limit =
       system != nullptr && system->code() == boost::system::errc::too_many_files_open;
   if (is_limit) {
-    err.write(error_lines(Error(Code::spawn_failed, "too few files may be open at once",
-                                "ulimit -n 1024, then the same command again"),
+    err.write(error_lines(Error(Code::spawn_failed, "the limit on open files is too low",
+                                "run ulimit -n 1024, then repeat the command"),
                           state_option));
     return code_info(Code::program_not_found).exit;  // as for all that is missing here
   }
@@ -155,7 +155,7 @@ int cli_main(const std::vector<std::string>& arguments, const ModuleList& module
   }
   if (exit == 0 && out.failure() != 0 && out.failure() != EPIPE) {
     err.write(
-        fmt::format("error: the results could not be written: {}\n", std::strerror(out.failure())));
+        fmt::format("error: cannot write to standard output: {}\n", std::strerror(out.failure())));
     return 1;
   }
   return exit;

@@ -68,9 +68,12 @@ struct Command {
 
 // Parameters that several commands share.
 inline constexpr CommandParameter kStateParameter{
-    "--state", "FOLDER", "the .runbook folder (default: $RUNBOOK_STATE, or found by walking up)",
+    "--state", "DIR",
+    "state directory (default: $RUNBOOK_STATE, or the nearest .runbook in or above the current "
+    "directory)",
     CommandParameter::Count::optional};
 inline constexpr CommandParameter kOutputParameter{
-    "-o,--output", "FORMAT", "plain or json", CommandParameter::Count::optional, "auto plain json"};
+    "-o,--output", "FORMAT", "output format: plain or json", CommandParameter::Count::optional,
+    "auto plain json"};
 
 }  // namespace runbook

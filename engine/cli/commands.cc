@@ -45,7 +45,7 @@ const std::vector<Command>& all_commands() {
 }
 
 const std::vector<std::string_view>& command_groups() {
-  static const std::vector<std::string_view> groups = {"Everyday", "Repair", "Look",
+  static const std::vector<std::string_view> groups = {"Everyday", "Repair", "Inspect",
                                                        "Housekeeping"};
   return groups;
 }

@@ -72,7 +72,7 @@ Candidates option_names(const Command& command) {
       found.list.push_back({std::string(parameter.long_name()), std::string(parameter.help)});
     }
   }
-  found.list.push_back({"--help", "what this command does and takes"});
+  found.list.push_back({"--help", "show help for this command"});
   return found;
 }
 
@@ -81,7 +81,7 @@ void offer_mark(Candidates& found) {
   if (std::erase_if(found.list, [](const Candidate& candidate) {
         return candidate.word.starts_with('-');
       }) != 0) {
-    found.list.push_back({"--", "for what begins with -"});
+    found.list.push_back({"--", "end of options; later arguments may start with a dash"});
   }
 }
 
@@ -90,7 +90,7 @@ Candidates command_names() {
   for (const Command& command : all_commands()) {
     found.list.push_back({std::string(command.name), std::string(command.summary)});
   }
-  found.list.push_back({"help", "what a command does and takes"});
+  found.list.push_back({"help", "show help for a command"});
   return found;
 }
 
@@ -175,7 +175,8 @@ int complete(Context& context, const std::vector<std::string>& arguments) {
     return 0;
   }
   if (shell != "zsh" && shell != "fish") {
-    throw Error(Code::usage, "__complete is for the scripts of runbook completion");
+    throw Error(Code::usage,
+                "__complete is an internal command for the scripts that runbook completion prints");
   }
   print_lines(context, candidates_for(context, {arguments.begin() + 1, arguments.end()}));
   return 0;

@@ -8,7 +8,7 @@ namespace runbook {
 namespace {
 
 constexpr std::string_view kBash =
-    R"(# bash completion of runbook:   source <(runbook completion bash)
+    R"(# bash completion for runbook:   source <(runbook completion bash)
 _runbook() {
   mapfile -t COMPREPLY < <("$1" __complete bash "$COMP_WORDBREAKS" "${COMP_LINE:0:COMP_POINT}" 2>/dev/null)
   local last=$((${#COMPREPLY[@]} - 1))
@@ -23,7 +23,7 @@ complete -o nosort -F _runbook runbook 2>/dev/null || complete -F _runbook runbo
 )";
 
 constexpr std::string_view kZsh = R"(#compdef runbook
-# zsh completion of runbook:   runbook completion zsh > a folder of $fpath/_runbook
+# zsh completion for runbook:   runbook completion zsh > DIR/_runbook, where DIR is in $fpath
 _runbook() {
   local line word
   local -a found open
@@ -49,7 +49,7 @@ fi
 )";
 
 constexpr std::string_view kFish =
-    R"(# fish completion of runbook:   runbook completion fish | source
+    R"(# fish completion for runbook:   runbook completion fish | source
 function __runbook_complete
     set -l typed (commandline -opc)
     for line in ($typed[1] __complete fish $typed[2..-1] (commandline -ct | string unescape) 2>/dev/null)
@@ -75,7 +75,7 @@ Command completion_command() {
   using enum CommandParameter::Count;
   return {"Housekeeping",
           "completion",
-          "a script that lets the shell complete commands, runs and steps",
+          "print a shell completion script for commands, runs and steps",
           {{"shell", "", "bash, zsh or fish", required, "bash zsh fish"}},
           completion};
 }

@@ -42,7 +42,7 @@ Candidates runs(Context& context, const std::string& /*word*/) {
                                                 ago(row.updated, context.clock.now()))});
     }
     found.list.insert(found.list.end() - (rows.end() - ended),
-                      {{"@last", "the newest run"}, {"@failed", "the newest that failed"}});
+                      {{"@last", "the latest run"}, {"@failed", "the latest failed run"}});
   }
   return found;
 }
@@ -212,7 +212,7 @@ constexpr std::array<std::pair<std::string_view, Source>, 20> kSources = {
      {"STEP", steps},
      {"RECIPE", recipes},
      {"FILE", files},
-     {"FOLDER", files},
+     {"DIR", files},
      {"NAME=VALUE", parameters},
      {"JSON|@FILE", files}}};
 

@@ -39,7 +39,8 @@ bool is_confirmed(Context& context, const std::string& question) {
     return true;
   }
   if (!can_ask(context.arguments)) {
-    throw Error(Code::usage, "nobody can be asked whether this is meant", "add --yes to say so");
+    throw Error(Code::usage, "this command needs confirmation, but input is not interactive",
+                "add --yes to confirm");
   }
   return ask_yes(context, question);
 }

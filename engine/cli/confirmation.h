@@ -13,7 +13,7 @@ inline constexpr int kNotConfirmed = 12;  ///< the exit code after a "no"
 /// are a no. With --yes it returns true at once. Throws Error(usage) if nobody can be asked.
 bool is_confirmed(Context& context, const std::string& question);
 
-inline constexpr CommandParameter kYesParameter{"--yes", "", "do not ask",
+inline constexpr CommandParameter kYesParameter{"--yes", "", "skip the confirmation prompt",
                                                 CommandParameter::Count::optional};
 
 }  // namespace runbook

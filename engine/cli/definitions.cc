@@ -75,8 +75,8 @@ std::string parameters_of(const Primitive& primitive, std::vector<std::string>& 
 std::string definition(const Primitive& primitive) {
   const Function& function = *primitive.function;
   std::string text = comment_line(function.summary);
-  text += comment_line(fmt::format("Class: {}; after it was cut off: {}.", effect_text(function),
-                                   settled_text(function)));
+  text += comment_line(fmt::format("Effect class: {}; after an interruption: {}.",
+                                   effect_text(function), settled_text(function)));
   std::string errors;
   for (const Code code : function.errors) {
     errors += fmt::format("{}{} {}", errors.empty() ? "Errors: " : " · ", code_text(code),
@@ -100,10 +100,9 @@ bool is_redefined(const std::vector<LuaFunction>& functions, std::string_view na
 std::string global_definitions() {
   return source_definitions(lua::stdlib_source("core/globals").value_or(""), "G", "", nullptr) +
          source_definitions(lua::stdlib_source("param").value_or(""), "M", "param.", nullptr) +
-         "--- @type param\nparam = {}\n\n--- @type bigint.make\nbigint = nil\n\n"
-         "--- @alias path string relative to the project root\n"
-         "--- @alias duration string such as \"30s\"\n--- @alias url string\n"
-         "--- @alias secret string of secret()\n";
+         "--- @type param\nparam = {}\n\n--- @type bigint.make\nbigint = nil\n\n--- @alias path "
+         "string relative to the project root\n--- @alias duration string such as \"30s\"\n--- "
+         "@alias url string\n--- @alias secret string returned by secret()\n";
 }
 
 std::string module_definitions(const Module& module) {
@@ -124,18 +123,18 @@ std::string module_definitions(const Module& module) {
 }
 
 std::string data_definitions() {
-  return R"(--- What JSON has and Lua has not.
+  return R"(--- Helpers for JSON values that Lua cannot represent directly: null and empty arrays.
 --- @class data
---- @field null userdata a null: what lists hold, and pairs gives for a field that reads as nil. A recipe that names it
---- gets it for such fields, too
+--- @field null userdata JSON null, as stored in lists and returned by pairs. A null field reads as nil, unless the
+--- recipe refers to data.null; then the field reads as data.null too
 local data = {}
 
---- Marks a table as a list, also while it is empty; without one it makes a new list.
+--- Marks a table as a list, even if it is empty. Without an argument, creates a new list.
 --- @param list? table
 --- @return table
 function data.array(list) end
 
---- True for nil and for data.null.
+--- Returns true for nil and for data.null.
 --- @param value any
 --- @return boolean
 function data.is_null(value) end

@@ -73,7 +73,7 @@ int doctor(Context& context) {
     const bool is_recipe = context.arguments.has("recipe");
     context.out.write(findings_page(
         findings, columns_of(context.out),
-        is_recipe ? "nothing is wrong; what the steps call was not tried" : "all is well"));
+        is_recipe ? "no problems found; the recipe's steps were not run" : "no problems found"));
   }
   constexpr int kSomethingMissing = 40;
   return problems == 0 ? 0 : kSomethingMissing;
@@ -105,15 +105,17 @@ std::string findings_page(const std::vector<Finding>& findings, std::size_t colu
 
 Command doctor_command() {
   using enum CommandParameter::Count;
-  return {"Housekeeping",
-          "doctor",
-          "is all well here, and is all there that a recipe needs (exit 40)",
-          {{"recipe", "", "a recipe: its tools, logins, parameters, lib/ (default: no recipe)",
-            optional},
-           {"-p,--param", "NAME=VALUE", "a parameter that the recipe will be run with", many},
-           kOutputParameter,
-           kStateParameter},
-          doctor};
+  return {
+      "Housekeeping",
+      "doctor",
+      "check the installation and a recipe's prerequisites",
+      {{"recipe", "",
+        "check this recipe's tools, credentials, parameters and libraries (exit 40 on a problem)",
+        optional},
+       {"-p,--param", "NAME=VALUE", "a parameter that you will run the recipe with", many},
+       kOutputParameter,
+       kStateParameter},
+      doctor};
 }
 
 }  // namespace runbook

@@ -28,7 +28,7 @@ Finding wrong(std::string what, const Error& error);
 /// Returns the findings as a table. Its last line says how many problems there are, or `well` if
 /// there is none. `columns` is 0 if it is not for a terminal.
 std::string findings_page(const std::vector<Finding>& findings, std::size_t columns,
-                          std::string_view well = "all is well");
+                          std::string_view well = "no problems found");
 
 /// Looks at the state folder and its disk. Each of these functions adds what it finds.
 void look_at_state(const Project& project, std::vector<Finding>& findings);

@@ -32,17 +32,18 @@ Finding look_at_curl() {
 
 Finding look_at_terminal(const Arguments& arguments) {
   if (isatty(STDERR_FILENO) != 1) {
-    return {Is::ok, "terminal", "none: progress is plain lines, nothing is asked", ""};
+    return {Is::ok, "terminal",
+            "none: progress is printed as plain lines, and prompts are disabled", ""};
   }
   const Style style = screen_style(arguments, OutputFormat::tree);
   const char* term = std::getenv("TERM");
   winsize size{};
   ioctl(STDERR_FILENO, TIOCGWINSZ, &size);
-  return {
-      Is::ok, "terminal",
-      fmt::format("{}, {} columns, {} lines, {}{}", term == nullptr ? "no TERM" : term, size.ws_col,
-                  size.ws_row, style.unicode ? "UTF-8" : "ASCII", style.color ? ", colours" : ""),
-      ""};
+  return {Is::ok, "terminal",
+          fmt::format("{}, {} columns, {} lines, {}{}", term == nullptr ? "TERM not set" : term,
+                      size.ws_col, size.ws_row, style.unicode ? "UTF-8" : "ASCII",
+                      style.color ? ", colours" : ""),
+          ""};
 }
 
 }  // namespace

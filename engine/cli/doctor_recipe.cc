@@ -67,11 +67,12 @@ std::optional<std::string> value_of(const Parameter& parameter,
 Finding missing_parameter(const Parameter& parameter) {
   const bool is_secret = parameter.type == ParameterType::secret;
   return {Is::remark, "parameter",
-          fmt::format("{} is required and nothing gives it yet{}{}", parameter.name,
+          fmt::format("{} is required but not set{}{}", parameter.name,
                       parameter.help.empty() ? "" : ": ", parameter.help),
-          fmt::format("{}{}",
-                      is_secret ? "in a file: -P FILE" : fmt::format("-p {}=...", parameter.name),
-                      parameter.env.empty() ? "" : fmt::format(", or set {}", parameter.env))};
+          fmt::format(
+              "{}{}",
+              is_secret ? "pass it in a file: -P FILE" : fmt::format("-p {}=...", parameter.name),
+              parameter.env.empty() ? "" : fmt::format(", or set {}", parameter.env))};
 }
 
 void look_at_parameters(const Header& header, const std::filesystem::path& root,
@@ -109,7 +110,7 @@ void look_at_typed(const Header& header, const std::vector<std::string>& typed,
       findings.push_back(
           {Is::wrong, "parameter",
            fmt::format("the recipe has no parameter {}{}", name, did_you_mean(name, names)),
-           "runbook show RECIPE lists them"});
+           "runbook show RECIPE lists the parameters"});
     }
   }
 }
@@ -151,7 +152,7 @@ void look_at_recipe(const std::vector<Module>& modules, const Project& project,
   if (findings.size() == before) {
     findings.push_back(
         {Is::ok, "recipe",
-         fmt::format("{} loads, and all that it requires", recipe_name(project, path)), ""});
+         fmt::format("{} and all its required modules load", recipe_name(project, path)), ""});
   }
   const auto value = [&](const std::string& parameter) {
     const auto declared = std::ranges::find(header.parameters, parameter, &Parameter::name);

@@ -34,12 +34,13 @@ Finding look_at_disk(const fs::path& folder) {
   if (statvfs(folder.c_str(), &disk) != 0) {
     return {Is::wrong, "disk",
             fmt::format("{}: {}", folder.string(), std::generic_category().message(errno)),
-            "check the folder's permissions and the disk"};
+            "check the directory's permissions and the disk"};
   }
   const std::uintmax_t free = std::uintmax_t{disk.f_bavail} * disk.f_frsize;
   const Is state = free < kTooLittle ? Is::wrong : free < kLittle ? Is::remark : Is::ok;
-  return {state, "disk", fmt::format("{} free for {}", size_text(free), folder.string()),
-          state == Is::ok ? "" : "free some space: a journal that cannot be written stops its run"};
+  return {
+      state, "disk", fmt::format("{} free for {}", size_text(free), folder.string()),
+      state == Is::ok ? "" : "free up disk space: a run stops if its journal cannot be written"};
 }
 
 Finding look_at_folder(const fs::path& folder) {
@@ -47,24 +48,25 @@ Finding look_at_folder(const fs::path& folder) {
   if (stat(folder.c_str(), &status) != 0) {
     return {Is::wrong, "folder",
             fmt::format("{}: {}", folder.string(), std::generic_category().message(errno)),
-            "check its permissions, or name another with --state"};
+            "check the directory's permissions, or choose another directory with --state"};
   }
   const std::string name = folder.string();
   if (status.st_uid != geteuid()) {
-    return {Is::wrong, "folder", fmt::format("{} belongs to user {}", name, status.st_uid),
-            "run as that user, or name another folder with --state"};
+    return {Is::wrong, "folder", fmt::format("{} is owned by user {}", name, status.st_uid),
+            "run as that user, or choose another directory with --state"};
   }
   if (access(folder.c_str(), R_OK | W_OK | X_OK) != 0) {
-    return {Is::wrong, "folder", fmt::format("{} cannot be read and written", name),
+    return {Is::wrong, "folder", fmt::format("{} is not readable and writable", name),
             fmt::format("chmod 700 {}", name)};
   }
   if ((status.st_mode & 077) != 0) {
-    return {Is::remark, "folder",
-            fmt::format("{} is open to others (mode {:o}): logs may say much", name,
-                        status.st_mode & 0777),
-            fmt::format("chmod 700 {}", name)};
+    return {
+        Is::remark, "folder",
+        fmt::format("{} is accessible to other users (mode {:o}): logs may contain sensitive data",
+                    name, status.st_mode & 0777),
+        fmt::format("chmod 700 {}", name)};
   }
-  return {Is::ok, "folder", fmt::format("{}, for you alone", name), ""};
+  return {Is::ok, "folder", fmt::format("{}, accessible only to you", name), ""};
 }
 
 /// Where the state folder will be made.
@@ -73,11 +75,12 @@ Finding look_at_root(const Project& project) {
   if (access(folder.c_str(), W_OK | X_OK) != 0) {
     return {
         Is::wrong, "folder",
-        fmt::format("{} does not exist, and {} cannot be written", project.state.string(), folder),
-        "go to the project's folder, or name the state with --state FOLDER"};
+        fmt::format("{} does not exist, and {} is not writable", project.state.string(), folder),
+        "change to the project directory, or specify the state directory with --state DIR"};
   }
   return {Is::remark, "folder",
-          fmt::format("{} does not exist yet: the first run makes it", project.state.string()), ""};
+          fmt::format("{} does not exist yet: the first run creates it", project.state.string()),
+          ""};
 }
 
 }  // namespace
@@ -90,8 +93,8 @@ void look_at_state(const Project& project, std::vector<Finding>& findings) {
   findings.push_back(look_at_disk(folder));
   if (const std::string network = network_filesystem(folder); !network.empty()) {
     findings.push_back(wrong(
-        "disk",
-        Error(Code::store_on_network, fmt::format("{} lies on {}", folder.string(), network))));
+        "disk", Error(Code::store_on_network, fmt::format("{} is on a network file system ({})",
+                                                          folder.string(), network))));
   }
 }
 

@@ -28,7 +28,7 @@ Finding try_writing(const fs::path& folder, std::size_t runs) {
     store->remove_message(message.id);
   }
   return {Is::ok, "store",
-          fmt::format("{} {}, can be read and written", runs, runs == 1 ? "run" : "runs"), ""};
+          fmt::format("{} {}, readable and writable", runs, runs == 1 ? "run" : "runs"), ""};
 }
 
 void look_at_shared_rows(Store& store, const RunRow& row, const RunState& state,
@@ -74,7 +74,7 @@ void look_at_journals(Store& store, const std::vector<RunRow>& runs,
   }
   if (whole == runs.size()) {
     findings.push_back(
-        {Is::ok, "journals", fmt::format("{} events, no chain is broken", events), ""});
+        {Is::ok, "journals", fmt::format("{} events, all hash chains intact", events), ""});
   }
 }
 
@@ -84,19 +84,20 @@ void look_at_lock(Store& store, const fs::path& folder, const RunRow& row,
   const int reaper = FileLock::holder_pid(folder / "children.lock");
   if (driver.pid != 0) {
     findings.push_back({Is::remark, "lock",
-                        fmt::format("run {} is driven by {} ({})", row.id, process_text(driver.pid),
-                                    one_line(driver.name)),
+                        fmt::format("run {} is being executed by {} ({})", row.id,
+                                    process_text(driver.pid), one_line(driver.name)),
                         ""});
   } else if (reaper != 0) {
-    findings.push_back({Is::remark, "lock",
-                        fmt::format("children of run {} still end ({} waits for them)", row.id,
-                                    process_text(reaper)),
-                        "a resume waits for them"});
-  } else if (!row.lock.empty() && is_unfinished(row)) {
     findings.push_back(
         {Is::remark, "lock",
-         fmt::format("\"{}\" is held by run {}, which nobody drives", row.lock, row.id),
-         fmt::format("runbook resume {}", row.id)});
+         fmt::format("child processes of run {} are still exiting ({} is waiting for them)", row.id,
+                     process_text(reaper)),
+         "runbook resume waits until they have exited"});
+  } else if (!row.lock.empty() && is_unfinished(row)) {
+    findings.push_back({Is::remark, "lock",
+                        fmt::format("\"{}\" is held by run {}, which is unfinished but not running",
+                                    row.lock, row.id),
+                        fmt::format("runbook resume {}", row.id)});
   }
 }
 
@@ -130,7 +131,7 @@ void look_at_store(const Project& project, std::vector<Finding>& findings) {
     if (has_store(project.state)) {
       look_at_runs(project, findings);
     } else {
-      findings.push_back({Is::remark, "store", "there is none yet", ""});
+      findings.push_back({Is::remark, "store", "not created yet", ""});
     }
   } catch (const Error& error) {
     findings.push_back(wrong("store", error));

@@ -27,7 +27,7 @@ Finding of_tool(const FoundNeed& found) {
   const bool any = found.need.version == "*";
   return {Is::ok, found.need.tool,
           fmt::format("{}{}{}", version, found.installed.path,
-                      any ? "" : fmt::format(" ({} is needed)", found.need.version)),
+                      any ? "" : fmt::format(" (required: {})", found.need.version)),
           ""};
 }
 
@@ -53,7 +53,8 @@ void judge_check(const ToolCheck& check, const ProcessResult& result, Finding& f
   }
   const std::string said = first_line(result.err.empty() ? result.out : result.err);
   finding.state = Is::wrong;
-  finding.text = fmt::format("{}: {}", check.what, result.timed_out ? "no answer in 10 s" : said);
+  finding.text =
+      fmt::format("{}: {}", check.what, result.timed_out ? "no response within 10 s" : said);
   finding.hint = check.hint;
 }
 

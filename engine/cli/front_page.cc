@@ -17,10 +17,10 @@ namespace {
 
 constexpr std::size_t kShown = 10;
 constexpr std::string_view kFirstRecipe = R"text(
-There is no recipe here yet. To begin:
+This project has no recipes yet. To get started:
   echo "step('say hello', function() log 'hello' end)" > hello.lua
   runbook run hello.lua
-  runbook explain step   # has a whole recipe to paste; runbook explain lists all that one can use
+  runbook explain step   # shows a complete example recipe; runbook explain lists all topics
 )text";
 
 std::string rest_line(std::size_t count, const std::string& command) {
@@ -52,9 +52,10 @@ std::string recipe_lines(const Context& context, const Project& project) {
 }
 
 std::string installed_line(const Context& context) {
-  return installed_folder().empty() ? ""
-                                    : context.state_option.put_into(
-                                          "\nrunbook list shows the recipes that came with it\n");
+  return installed_folder().empty()
+             ? ""
+             : context.state_option.put_into(
+                   "\nrunbook list shows the recipes that are installed with runbook\n");
 }
 
 }  // namespace
@@ -71,7 +72,7 @@ int front_page(Context& context) {
   context.out.write(short_help());
   if (!unfinished.empty()) {
     context.out.write(context.state_option.put_into(
-        "\nUnfinished runs (runbook status RUN says why, and what to type)\n"));
+        "\nUnfinished runs (runbook status RUN shows the cause and the next command)\n"));
     context.out.write(unfinished);
   }
   if (!recipes.empty()) {

@@ -9,7 +9,7 @@ namespace runbook {
 
 namespace {
 
-constexpr std::string_view kTitle = "runbook: resumable recipes for operators\n";
+constexpr std::string_view kTitle = "runbook: run Lua workflows in checkpointed, resumable steps\n";
 
 std::string command_line(const Command& command) {
   return fmt::format("  {:<11} {}\n", command.name, command.summary);
@@ -32,15 +32,15 @@ std::string exit_code_lines() {
 }  // namespace
 
 const std::vector<ExitCode>& exit_codes() {
-  static const std::vector<ExitCode> codes = {{"0", "done"},
+  static const std::vector<ExitCode> codes = {{"0", "success"},
                                               {"1", "a step failed"},
-                                              {"2", "usage or parameters"},
-                                              {"3", "the recipe does not load"},
-                                              {"10", "waiting"},
-                                              {"11", "unknown outcome needs a decision"},
-                                              {"12", "needs a choice"},
-                                              {"20", "locked by a live process"},
-                                              {"30", "permission refused"},
+                                              {"2", "invalid usage or parameters"},
+                                              {"3", "the recipe failed to load"},
+                                              {"10", "waiting for input"},
+                                              {"11", "unknown outcome, decision required"},
+                                              {"12", "operator choice required"},
+                                              {"20", "locked by a running process"},
+                                              {"30", "permission denied"},
                                               {"40", "prerequisite missing"},
                                               {"50", "store unusable"},
                                               {"70", "internal error"},
@@ -58,8 +58,8 @@ std::string overview() {
     }
   }
   text +=
-      "\n`runbook COMMAND --help` shows the options of a command; `runbook deploy.lua` is `runbook "
-      "run deploy.lua`.\n\nExit codes\n";
+      "\nRun `runbook COMMAND --help` for the options of a command.\n`runbook deploy.lua` is short "
+      "for `runbook run deploy.lua`.\n\nExit codes\n";
   return text + exit_code_lines();
 }
 

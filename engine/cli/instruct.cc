@@ -47,7 +47,8 @@ class Sender {
         refuse_silence();
       }
       if (waited > kLong && !std::exchange(noticed, true)) {
-        with_.notice(fmt::format("Waiting for {}, which drives run {}.", driver(), said_.run));
+        with_.notice(
+            fmt::format("Waiting for {}, which is executing run {}.", driver(), said_.run));
       }
       ::poll(nullptr, 0, kAnswerLookEvery);
     }
@@ -141,9 +142,10 @@ class Sender {
   }
 
   [[noreturn]] void refuse_silence() const {
-    throw Error(Code::run_locked,
-                fmt::format("{} drives run {} and does not reply", driver(), said_.run),
-                fmt::format("it may still take this up: runbook status {}", said_.run));
+    throw Error(
+        Code::run_locked,
+        fmt::format("{} is executing run {} but is not responding", driver(), said_.run),
+        fmt::format("the request may still be processed; check with runbook status {}", said_.run));
   }
 
   const InstructionContext& with_;

@@ -29,7 +29,7 @@ void add_map(std::string& page, std::string_view title, const std::map<std::stri
 }
 
 std::string call_text(const CallState& call) {
-  std::string_view end = "no end recorded";
+  std::string_view end = "no outcome recorded";
   if (call.end != CallState::End::open) {
     end = call.end == CallState::End::ok ? "ok" : "failed";
   }
@@ -89,7 +89,7 @@ std::string journal_page(const RunState& state, const RunRow& row, bool driven) 
                    {"root", state.created.root},
                    {"created", fmt::format("{} by {}@{}", date_and_time(state.created_time),
                                            state.created.user, state.created.host)},
-                   {"sessions", fmt::format("{}, the last with pid {} on {}", state.sessions,
+                   {"sessions", fmt::format("{}, the latest with pid {} on {}", state.sessions,
                                             state.session.pid, state.session.host)},
                    {"journal", fmt::format("{} events", row.head)}},
                   "  ");
@@ -136,7 +136,7 @@ std::string journal_page(const RunState& state, const StepState& step, bool driv
     rows.emplace_back("waiting", one_line(step.waiting_for.text()));
   }
   if (step.handled) {
-    rows.emplace_back("handled", "the recipe went on after this failure");
+    rows.emplace_back("handled", "the recipe caught this failure and continued");
   }
   page += aligned(rows, "  ");
   if (const auto asked = state.questions.find(step.path); asked != state.questions.end()) {

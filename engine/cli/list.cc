@@ -25,7 +25,7 @@ constexpr std::size_t kMostSilent = 50;
 
 std::string summary_of(const CatalogueEntry& entry) {
   if (entry.problem) {
-    return one_line(fmt::format("(does not load: {} {})", code_text(entry.problem->code),
+    return one_line(fmt::format("(failed to load: {} {})", code_text(entry.problem->code),
                                 entry.problem->message));
   }
   return entry.header ? one_line(entry.header->summary) : "";
@@ -68,7 +68,7 @@ std::string page(std::vector<CatalogueEntry> entries, const Context& context) {
   const std::size_t columns = columns_of(context.out);
   std::string text = catalogue_lines(listing.recipes, "", columns);
   for (const auto& [folder, count] : listing.left_out) {
-    text += fmt::format("... and {} in {} that say nothing of themselves: {}\n", count, folder,
+    text += fmt::format("... and {} more in {} without a summary: {}\n", count, folder,
                         context.state_option.put_into("runbook list " + shell_word(folder)));
   }
   return text;
@@ -103,8 +103,8 @@ std::vector<CatalogueEntry> chosen_entries(const Context& context, const Project
   const std::string& name = context.arguments.text("folder");
   const auto folder = find_folder(project, std::filesystem::current_path(), name);
   if (!folder) {
-    throw Error(Code::usage, fmt::format("there is no folder {}", name),
-                "runbook show RECIPE tells of one recipe");
+    throw Error(Code::usage, fmt::format("directory {} not found", name),
+                "to describe a single recipe, use runbook show RECIPE");
   }
   return read_catalogue(project, modules, *folder);
 }
@@ -123,9 +123,9 @@ int list(Context& context) {
   }
   const bool is_one_folder = context.arguments.has("folder");
   if (entries.empty()) {
-    context.err.write(fmt::format("no recipes below {}\n", is_one_folder
-                                                               ? context.arguments.text("folder")
-                                                               : project.root.string()));
+    context.err.write(fmt::format("no recipes found in {}\n", is_one_folder
+                                                                  ? context.arguments.text("folder")
+                                                                  : project.root.string()));
   }
   context.out.write(page(entries, context) +
                     (is_one_folder ? "" : installed_page(context, project, !entries.empty())));
@@ -183,8 +183,10 @@ std::string catalogue_lines(const std::vector<CatalogueEntry>& entries, std::str
 Command list_command() {
   return {"Everyday",
           "list",
-          "the recipes of this project, and those that came with runbook",
-          {{"folder", "", "only those below it"}, kOutputParameter, kStateParameter},
+          "list the project's recipes and those installed with runbook",
+          {{"folder", "", "list only the recipes in this directory"},
+           kOutputParameter,
+           kStateParameter},
           list};
 }
 

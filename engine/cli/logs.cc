@@ -35,7 +35,7 @@ std::uint32_t wanted_attempt(const Arguments& arguments, const StepState& step) 
   const unsigned long attempt = std::strtoul(text.c_str(), nullptr, 10);
   if (attempt == 0 || attempt > step.attempts) {
     throw Error(Code::usage,
-                fmt::format("{} has {} {}, and no attempt \"{}\"", step.path, step.attempts,
+                fmt::format("{} has {} {}; there is no attempt \"{}\"", step.path, step.attempts,
                             step.attempts == 1 ? "attempt" : "attempts", text));
   }
   return static_cast<std::uint32_t>(attempt);
@@ -78,7 +78,7 @@ void print_all(Context& context, const std::string& run, const fs::path& logs,
     }
   }
   if (!printed) {
-    context.err.write("no command of these steps has printed anything\n");
+    context.err.write("these steps produced no output\n");
   }
 }
 
@@ -96,15 +96,15 @@ void print_one(Context& context, const std::string& run, const fs::path& logs,
 /// --attempt N means one of a step's.
 void refuse_attempt(const Arguments& arguments, const std::string& run, const std::string& step) {
   if (arguments.has("follow")) {
-    throw Error(Code::usage,
-                "--attempt prints one attempt, and --follow all that are still to come",
-                "leave one of them out");
+    throw Error(Code::usage, "--attempt and --follow cannot be used together",
+                "use --attempt for one attempt, or --follow for current and future output");
   }
-  throw Error(Code::usage,
-              step.empty()
-                  ? "--attempt is of one step, and none is named"
-                  : fmt::format("--attempt is of one step, and {} has several below it", step),
-              fmt::format("runbook logs {} STEP --attempt {}", run, arguments.text("attempt")));
+  throw Error(
+      Code::usage,
+      step.empty()
+          ? "--attempt requires a step"
+          : fmt::format("--attempt requires a single step, but {} contains several steps", step),
+      fmt::format("runbook logs {} STEP --attempt {}", run, arguments.text("attempt")));
 }
 
 /// What was typed as run and step. `logs X`: a run if one is called so, else a step of the newest,
@@ -138,7 +138,7 @@ int follow(Context& context, const Project& project, Store& store, const LogTarg
       break;
     }
     if (!said && !follower.has_begun()) {
-      context.err.write(fmt::format("{} has not begun yet\n", what.step));
+      context.err.write(fmt::format("{} has not started yet\n", what.step));
       said = true;
     }
     std::this_thread::sleep_for(kLookEvery);
@@ -189,18 +189,19 @@ int logs(Context& context) {
 
 Command logs_command() {
   using enum CommandParameter::Count;
-  return {
-      "Everyday",
-      "logs",
-      "what the commands of steps printed; on a terminal, and in a GitHub job, made harmless",
-      {{"run", "RUN|STEP",
-        "id or its beginning, @last, @failed, or a recipe for its newest run (default: the newest)",
-        optional},
-       {"step", "", "path of a step, or of what it lies under (default: all)", optional},
-       {"-f,--follow", "", "go on printing, attempt by attempt, while the run is driven", optional},
-       {"--attempt", "N", "an earlier attempt of the step", optional},
-       kStateParameter},
-      logs};
+  return {"Everyday",
+          "logs",
+          "show step output (sanitized on a terminal and in GitHub Actions)",
+          {{"run", "RUN|STEP",
+            "run ID or prefix, @last, @failed, or a recipe to select its latest run (default: the "
+            "latest run)",
+            optional},
+           {"step", "", "path of a step or group (default: all steps)", optional},
+           {"-f,--follow", "", "stream new output, across attempts, while the run is executing",
+            optional},
+           {"--attempt", "N", "show the output of this attempt of the step", optional},
+           kStateParameter},
+          logs};
 }
 
 }  // namespace runbook

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::string_view kHead = R"(.TH RUNBOOK 1 "" "runbook {}" "User Commands"
 .SH NAME
-runbook \- resumable recipes for operators
+runbook \- run Lua workflows in checkpointed, resumable steps
 .SH SYNOPSIS
 .B runbook
 .I COMMAND
@@ -23,43 +23,45 @@ runbook \- resumable recipes for operators
 .B runbook
 .IR RECIPE .lua
 .SH DESCRIPTION
-A recipe is a Lua script that reads top to bottom like the document it replaces.
-Runbook runs it and keeps a journal: a finished step is never done twice, a failed run continues at the
-step that failed, and a step that was cut off in the middle is examined, not guessed at.
-Killing runbook, at any instant, is safe.
+Runbook is a workflow engine. A recipe is a Lua script that describes a procedure as a sequence of steps.
+Runbook executes the recipe and records its progress in a journal: a finished step is never repeated, a failed run
+resumes at the step that failed, and the outcome of an interrupted step is checked before the run continues.
+It is safe to kill runbook at any time.
 .PP
 Results are written to standard output, progress and errors to standard error.
-A run is named by its id, by a beginning of it that no other has, by @last or by @failed;
-a step by its path, as
-.B runbook status
-prints it.
-An argument that begins with \- goes behind
-.BR \-\- .
+To select a run, use its ID, a unique prefix of its ID, @last or @failed.
+To select a step, use its path, as printed by
+.BR "runbook status" .
+Put
+.B \-\-
+before arguments that start with a dash.
 )";
 
 constexpr std::string_view kTail = R"(.SH ENVIRONMENT
 .TP
 .B RUNBOOK_STATE
-the state folder; \fB\-\-state\fR wins over it. Projects may share one: each run goes on in its own
+The state directory; \fB\-\-state\fR overrides it.
+Projects can share a state directory: each run resumes in its own project.
 .TP
 .B CI
-if set, nothing is asked
+If set, runbook never prompts for input.
 .TP
 .B GITHUB_ACTIONS
-if set, a session is shown as GitHub's runner wants it, and nothing that a step prints is a command to the runner.
-runbook masks secrets in its own output; later steps of the workflow mask them only if \fB\-\-add\-mask\fR is given
+If set, output is formatted for GitHub Actions, and step output cannot issue workflow commands.
+Runbook masks secrets in its own output; later steps of the workflow mask them only if \fB\-\-add\-mask\fR is given.
 .TP
 .B GITHUB_STEP_SUMMARY
-the file to which such a session appends how it ended
+The file to which runbook appends a summary of the session in GitHub Actions.
 .SH FILES
 .TP
 .I .runbook/
-the state of a project, found by walking up from the current folder: the journal of its runs
+The project's state directory, found by searching upward from the current directory.
+It contains the journals of all runs
 .RI ( state.db ),
-their logs and files
+and their logs and files.
 .SH SEE ALSO
 .B runbook explain
-prints the page of an error number or of a function, offline.
+prints offline documentation for an error code or a function.
 )";
 
 /// Text that roff takes as it stands.
@@ -143,7 +145,8 @@ int man(Context& context) {
 }  // namespace
 
 Command man_command() {
-  return {"Housekeeping", "man", "the manual page: runbook man | man -l -", {}, man};
+  return {
+      "Housekeeping", "man", "print the man page (view it with: runbook man | man -l -)", {}, man};
 }
 
 }  // namespace runbook

@@ -27,7 +27,7 @@ int mark(Context& context) {
   const bool has_result =
       kind == Instruction::Kind::mark_done || kind == Instruction::Kind::call_done;
   if (!has_result && arguments.has("result")) {
-    throw Error(Code::usage, "mark: what did not happen has no --result");
+    throw Error(Code::usage, "mark: --result can only be used with done or call-done");
   }
   Json result = result_argument(arguments);
   SteeringCommand command = begin_steering(context, kind);
@@ -42,13 +42,15 @@ Command mark_command() {
   using enum CommandParameter::Count;
   return {"Repair",
           "mark",
-          "say by hand what happened to a step, or to the call in which it was cut off",
+          "manually record the outcome of a step or an interrupted call",
           {kRunParameter,
            kStepParameter,
-           {"as", "", "done or failed: the whole step; call-done or not-done: the call", required,
-            "done failed call-done not-done"},
+           {"as", "",
+            "done or failed for the whole step; call-done or not-done for its interrupted call",
+            required, "done failed call-done not-done"},
            kReasonParameter,
-           {"--result", "JSON|@FILE", "done, call-done: what the next lines will read", optional},
+           {"--result", "JSON|@FILE", "with done or call-done: the result to return to the recipe",
+            optional},
            kStateParameter},
           mark};
 }

@@ -45,8 +45,8 @@ int meta(Context& context) {
     const std::filesystem::path folder = std::filesystem::absolute(context.arguments.text("write"));
     write_folder(folder, modules);
     context.err.write(
-        fmt::format("{} files for editors in {}; name the folder in .luarc.json: "
-                    "\"workspace.library\"\n",
+        fmt::format("wrote {} definition files to {}; add this directory to \"workspace.library\" "
+                    "in .luarc.json\n",
                     modules.size() + 2, folder.string()));
     return 0;
   }
@@ -64,8 +64,9 @@ Command meta_command() {
   using enum CommandParameter::Count;
   return {"Housekeeping",
           "meta",
-          "definitions that let editors complete and check recipes (LuaCATS)",
-          {{"--write", "FOLDER", "as files there, one per module, as editors want it", optional}},
+          "print LuaCATS definitions for editor completion and type checks",
+          {{"--write", "DIR", "write the definitions to this directory, one file per module",
+            optional}},
           meta};
 }
 

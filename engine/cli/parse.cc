@@ -66,8 +66,8 @@ constexpr std::array<std::string_view, 6> kOnlyLooks{"--dry-run", "--dryrun", "-
   const std::string name = word.substr(0, word.find('='));
   if (std::find(kOnlyLooks.begin(), kOnlyLooks.end(), name) != kOnlyLooks.end()) {
     throw Error(Code::unknown_option, fmt::format("{} has no option {}", command.name, name),
-                "to look first: runbook run RECIPE --step asks before each step, runbook doctor "
-                "RECIPE looks whether all that it needs is there");
+                "there is no dry run: runbook run RECIPE --step prompts before each step, and "
+                "runbook doctor RECIPE checks the prerequisites");
   }
   std::vector<std::string> known;
   for (const CommandParameter& parameter : command.parameters) {
@@ -78,8 +78,9 @@ constexpr std::array<std::string_view, 6> kOnlyLooks{"--dry-run", "--dryrun", "-
   throw Error(
       Code::unknown_option,
       fmt::format("{} has no option {}{}", command.name, name, did_you_mean(name, known)),
-      fmt::format("runbook {} --help{}", command.name,
-                  has_arguments(command) ? "; an argument that begins with - goes behind --" : ""));
+      fmt::format(
+          "runbook {} --help{}", command.name,
+          has_arguments(command) ? "; put -- before arguments that start with a dash" : ""));
 }
 
 /// What no parameter took. CLI11 leaves the mark "--" there as well.
@@ -104,9 +105,9 @@ void check_choice(const Command& command, const CommandParameter& parameter,
   if (words.empty() || std::find(words.begin(), words.end(), value) != words.end()) {
     return;
   }
-  throw Error(Code::usage,
-              fmt::format("{}: {} is one of {}, not \"{}\"{}", command.name, parameter.long_name(),
-                          fmt::join(words, ", "), value, did_you_mean(value, words)));
+  throw Error(Code::usage, fmt::format("{}: {} must be one of {}, not \"{}\"{}", command.name,
+                                       parameter.long_name(), fmt::join(words, ", "), value,
+                                       did_you_mean(value, words)));
 }
 
 /// An empty step name is usually an unset shell variable. It would match every step, or none.
@@ -116,7 +117,7 @@ void check_step_name(const Command& command, const CommandParameter& parameter,
     throw Error(Code::usage,
                 fmt::format("{}: {} needs the name of a step, but its value is empty", command.name,
                             parameter.long_name()),
-                "name a step; if the value comes from a shell variable, check that it is set");
+                "specify a step; if the value comes from a shell variable, check that it is set");
   }
 }
 
@@ -135,7 +136,7 @@ Parsed parse(const Command& command, const std::vector<std::string>& arguments) 
   } catch (const CLI::CallForHelp&) {
     parsed.help = app.help();
     if (has_arguments(command)) {
-      parsed.help += "\nAn argument that begins with - goes behind --.\n";
+      parsed.help += "\nPut -- before arguments that start with a dash.\n";
     }
     return parsed;
   } catch (const CLI::ParseError& error) {

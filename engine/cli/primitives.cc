@@ -19,9 +19,9 @@ std::string type_text(std::string_view type, bool many = false) {
   static const std::map<std::string_view, std::pair<std::string_view, std::string_view>> kWords = {
       {"any", {"any value", "values"}},
       {"string", {type_name(Type::string), "strings"}},
-      {"integer", {type_name(Type::integer), "whole numbers"}},
+      {"integer", {type_name(Type::integer), "integers"}},
       {"number", {type_name(Type::number), "numbers"}},
-      {"boolean", {type_name(Type::boolean), "true or false"}},
+      {"boolean", {type_name(Type::boolean), "booleans"}},
       {"bigint", {"a bigint", "bigints"}},
       {"table", {type_name(Type::table), "tables"}}};
   if (type.ends_with('?')) {
@@ -33,7 +33,8 @@ std::string type_text(std::string_view type, bool many = false) {
   if (type.starts_with(kByName)) {
     type.remove_prefix(kByName.size());
     type.remove_suffix(1);
-    return fmt::format("{} of {} by name", many ? "tables" : "a table", type_text(type, true));
+    return fmt::format("{} of {} keyed by name", many ? "tables" : "a table",
+                       type_text(type, true));
   }
   const auto& [one, several] = kWords.at(type);
   return std::string(many ? several : one);
@@ -77,9 +78,9 @@ std::vector<Primitive> primitives(const std::vector<Module>& modules, const std:
   }
   if (found.empty()) {
     refuse(Code::usage,
-           fmt::format("no primitive begins with \"{}\"{}", prefix,
+           fmt::format("no primitive starts with \"{}\"{}", prefix,
                        did_you_mean(prefix, primitive_names(modules))),
-           "runbook tools lists them all");
+           "runbook tools lists all primitives");
   }
   return found;
 }
@@ -97,18 +98,18 @@ std::vector<std::string> primitive_names(const std::vector<Module>& modules) {
 
 std::string effect_text(const Function& function) {
   return fmt::format("{}{}", effect_name(function.effect),
-                     function.effect_of == nullptr ? "" : ", or what its options say");
+                     function.effect_of == nullptr ? "" : ", depending on its options");
 }
 
 std::string_view settled_text(const Function& function) {
   if (function.effect == Effect::pure && function.effect_of == nullptr) {
-    return "nothing to settle";
+    return "no recovery needed";
   }
   if (function.effect != Effect::once && function.effect_of == nullptr) {
     return "runs again";
   }
-  return function.probe == nullptr && !function.probed_in_lua ? "a person decides"
-                                                              : "its probe looks";
+  return function.probe == nullptr && !function.probed_in_lua ? "the operator decides"
+                                                              : "checked by its probe";
 }
 
 std::string words_text(const Option& option) {
@@ -119,7 +120,7 @@ std::string option_type_text(const Option& option) {
   return fmt::format(
       "{}{}{}", option.one_of.empty() ? std::string(type_name(option.type)) : words_text(option),
       option.required == Required::yes ? ", required" : "",
-      option.fallback.is_null() ? "" : ", default " + value_text(option.fallback));
+      option.fallback.is_null() ? "" : ", default: " + value_text(option.fallback));
 }
 
 std::string field_text(const Field& field) {
@@ -143,7 +144,7 @@ std::string result_type(const Primitive& primitive) {
 
 std::string primitive_table(const std::vector<Module>& modules) {
   std::string table =
-      "| primitive | class | after it was cut off | what it does |\n|---|---|---|---|\n";
+      "| primitive | class | after an interruption | description |\n|---|---|---|---|\n";
   for (const Primitive& primitive : primitives(modules, "")) {
     const Function& function = *primitive.function;
     table += fmt::format("| `{}` | {} | {} | {} |\n", primitive.name(), effect_text(function),

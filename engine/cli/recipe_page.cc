@@ -33,7 +33,7 @@ std::string type_text(const Parameter& parameter) {
 std::string parameter_text(const Parameter& parameter) {
   std::string text = type_text(parameter);
   if (!parameter.fallback.is_null()) {
-    text += ", default " + one_line(value_text(parameter.fallback));
+    text += ", default: " + one_line(value_text(parameter.fallback));
   } else {
     text += parameter.required ? ", required" : ", optional";
   }
@@ -84,12 +84,12 @@ std::string header_lines(const Header& header, std::size_t columns) {
   rows.clear();
   for (const Need& need : header.needs) {
     rows.emplace_back(need.tool, need.unless.empty() ? need.version
-                                                     : fmt::format("{}, unless {} is given",
+                                                     : fmt::format("{}, unless {} is set",
                                                                    need.version, need.unless));
   }
   page += rows.empty() ? "" : "\nNeeds\n" + wrapped_table(rows, columns);
   if (header.lock || header.has_lock) {
-    page += fmt::format("\nLock  {}\n", header.lock.value_or("its name depends on the parameters"));
+    page += fmt::format("\nLock  {}\n", header.lock.value_or("(name depends on the parameters)"));
   }
   return page;
 }
@@ -119,15 +119,16 @@ std::string recipe_page(const ShownRecipe& recipe, const StateOption& state_opti
   std::string page = header && !header->name.empty() ? header->name + "  " : "";
   page += recipe.name + (header && !header->version.empty() ? "  " + header->version : "") + "\n";
   if (is_installed(recipe.path)) {
-    page += fmt::format("Came with runbook: {}\n", recipe.path.string());
+    page += fmt::format("Installed with runbook: {}\n", recipe.path.string());
   }
-  page += header ? header_lines(*header, columns) : "it has no recipe{} header: no parameters\n";
+  page += header ? header_lines(*header, columns)
+                 : "This recipe has no recipe{} header, so it takes no parameters.\n";
   if (recipe.last) {
-    page += fmt::format("\nSteps of its last finished run, {} ({}); the next may take others\n",
+    page += fmt::format("\nSteps of the last finished run, {} ({}); the next run may differ\n",
                         recipe.last->id, ago(recipe.last->state.updated, now));
     page += step_outline(recipe.last->state);
   } else {
-    page += "\nSteps are known once a run of it has finished.\n";
+    page += "\nThe steps are listed here after the first run has finished.\n";
   }
   return page + fmt::format("\nNext\n  {}\n", state_option.put_into(command_to_run(recipe)));
 }

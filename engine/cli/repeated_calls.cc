@@ -52,9 +52,8 @@ std::string repeated_calls(const RunState& state, const std::vector<const CallSt
       (call->end == CallState::End::open ? open : finished).push_back(call);
     }
   }
-  return lines_of("These effects happened, and will happen again:", finished) +
-         lines_of("Nobody knows whether these happened, and they will happen again:", open) +
-         skipped;
+  return lines_of("These calls already took effect and will be repeated:", finished) +
+         lines_of("These calls may have taken effect and will be repeated:", open) + skipped;
 }
 
 std::string repeated_by_reruns(const RunState& state, const std::vector<std::string>& steps) {
@@ -73,7 +72,7 @@ bool confirm_reruns(Context& context, const RunState& state,
   if (text.empty() || !can_ask(context.arguments)) {
     return true;
   }
-  if (is_confirmed(context, "Do this again?")) {
+  if (is_confirmed(context, "Repeat these calls?")) {
     return true;
   }
   context.err.write("Nothing was changed.\n");

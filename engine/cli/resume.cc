@@ -42,7 +42,9 @@ std::vector<RunRow> resumable(Store& store) {
   }
   throw Error(
       Code::unfinished_run,
-      fmt::format("{} runs are unfinished, and the newest run is none of them", runs.size()),
+      fmt::format(
+          "{} runs are unfinished and the latest run is not one of them; specify which to resume",
+          runs.size()),
       commands);
 }
 
@@ -51,7 +53,7 @@ RunRow ask_which(Context& context, const std::vector<RunRow>& runs) {
   for (std::size_t i = 0; i < runs.size(); ++i) {
     question += fmt::format("{:>3}  {}", i + 1, run_line(runs[i], 0, context.clock.now(), ""));
   }
-  question += fmt::format("Which one goes on? [1-{}]: ", runs.size());
+  question += fmt::format("Resume which run? [1-{}]: ", runs.size());
   while (const std::optional<std::string> answer = ask_line(context, question)) {
     for (std::size_t i = 0; i < runs.size(); ++i) {
       if (*answer == std::to_string(i + 1) || *answer == runs[i].id) {
@@ -91,11 +93,11 @@ bool confirm_older(Context& context, const Project& project, Store& store, const
   if (newer == runs.end()) {
     return true;
   }
-  context.err.write(fmt::format(
-      "Run {} of this recipe began later, and is done ({}). What run {} still does may replace "
-      "what that did.\n",
-      newer->id, ago(newer->updated, context.clock.now()), row.id));
-  if (!can_ask(context.arguments) || is_confirmed(context, "Go on with the older run?")) {
+  context.err.write(
+      fmt::format("Run {} of this recipe started later and has finished ({}). Resuming run {} may "
+                  "overwrite its changes.\n",
+                  newer->id, ago(newer->updated, context.clock.now()), row.id));
+  if (!can_ask(context.arguments) || is_confirmed(context, "Resume the older run?")) {
     return true;
   }
   context.err.write("Nothing was changed.\n");
@@ -123,10 +125,10 @@ std::string result_events(Store& store, const std::string& run) {
 /// Nothing is left to do: says so, and gives the results again.
 int say_finished(Context& context, const Project& project, Store& store, const RunRow& row) {
   if (static_cast<RunPhase>(row.state) != RunPhase::ok) {
-    throw Error(
-        Code::run_finished,
-        fmt::format("run {} has ended: {}", row.id, phase_name(static_cast<RunPhase>(row.state))),
-        "start a new one: " + command_text("run", {row.recipe}));
+    throw Error(Code::run_finished,
+                fmt::format("run {} has already ended: {}", row.id,
+                            phase_name(static_cast<RunPhase>(row.state))),
+                "start a new run: " + command_text("run", {row.recipe}));
   }
   context.err.write(fmt::format("Nothing left to do: run {} of {} is done.\n", row.id, row.recipe));
   if (output_format(context.arguments, true) == OutputFormat::json) {
@@ -163,7 +165,7 @@ int resume(Context& context) {
   options.as_same = context.arguments.all("same");
   const OutputFormat format = output_format(context.arguments, true);
   if (format != OutputFormat::json && format != OutputFormat::quiet) {
-    context.err.write(fmt::format("Run {} of {} goes on.\n", row.id, row.recipe));
+    context.err.write(fmt::format("Resuming run {} of {}.\n", row.id, row.recipe));
   }
   return report_session(context, project, *store, std::move(options)).exit;
 }
@@ -173,14 +175,15 @@ int resume(Context& context) {
 Command resume_command() {
   using enum CommandParameter::Count;
   return {
-      "Everyday", "resume", "continue a run where it stopped",
+      "Everyday", "resume", "resume a run from where it stopped",
       session_parameters(
           {{"run", "",
-            "id or its beginning, @last, @failed, or a recipe for its newest run (default: the "
-            "newest run, or the only unfinished one)",
+            "run ID or prefix, @last, @failed, or a recipe to select its latest run (default: the "
+            "latest run, or the only unfinished run)",
             optional},
-           {"--same", "STEP", "it is a former step under another name: keep what that did", many},
-           {"--new", "STEP", "it is a new step, also if it does what a former one did", many},
+           {"--same", "STEP", "treat this step as a renamed step and keep its recorded work", many},
+           {"--new", "STEP",
+            "treat this step as new, even if it makes the same calls as a recorded step", many},
            kMayChangeParameter}),
       resume};
 }

@@ -28,16 +28,16 @@ namespace {
 void refuse_ended(const RunState& state, const std::string& run) {
   if (state.finished) {
     throw Error(Code::run_finished,
-                fmt::format("run {} has ended: {}", run, phase_name(state.phase)));
+                fmt::format("run {} has already ended: {}", run, phase_name(state.phase)));
   }
   if (state.cancel) {
     throw Error(Code::run_finished,
                 fmt::format("run {} was cancelled by {}", run, state.cancel->actor),
-                fmt::format("runbook resume {} ends it", run));
+                fmt::format("finish cancelling it: runbook resume {}", run));
   }
   if (undo_has_begun(state)) {
-    throw Error(Code::undo_begun, fmt::format("an undo of run {} has begun", run),
-                fmt::format("runbook undo {} goes on with it", run));
+    throw Error(Code::undo_begun, fmt::format("run {} is being undone", run),
+                fmt::format("continue the undo: runbook undo {}", run));
   }
 }
 
@@ -49,13 +49,13 @@ void refuse_open(const std::vector<const CallState*>& calls, const std::string& 
     }
     throw Error(
         Code::outcome_unknown,
-        fmt::format("nobody knows whether {} of {} (attempt {}) happened, and it would be made "
-                    "again",
-                    call->primitive, call->step, call->attempt),
+        fmt::format(
+            "the outcome of {} in {} (attempt {}) is unknown, and rewinding would repeat the call",
+            call->primitive, call->step, call->attempt),
         call->resource.empty()
             ? command_text("mark", {run, call->step, "call-done"}, "--reason '...'") +
                   "   (or not-done)"
-            : fmt::format("runbook resume {} finds out", run));
+            : fmt::format("determine the outcome first: runbook resume {}", run));
   }
 }
 
@@ -72,11 +72,11 @@ std::string plan_text(const RunState& state, const std::string& to,
     ++count;
     text += fmt::format("  {}\n", path);
   }
-  text = fmt::format("Forgotten, with answers and recorded values ({} {}):\n", count,
+  text = fmt::format("Results, answers and recorded values to be discarded ({} {}):\n", count,
                      count == 1 ? "step" : "steps") +
          text;
   if (calls.empty()) {
-    return text + "No effect that must happen once is among them.\n";
+    return text + "No non-idempotent calls will be repeated.\n";
   }
   return text + repeated_calls(state, calls);
 }
@@ -134,12 +134,12 @@ Command rewind_command() {
   using enum CommandParameter::Count;
   return {"Repair",
           "rewind",
-          "forget results from a step on: the next resume does them again",
+          "discard results from a step onward, so that resume repeats them",
           {kRunParameter,
-           {"--to", "STEP", "the first step to do again: path of a step, group or each", required},
-           {"--reason", "TEXT", "why: kept in the journal", optional},
+           {"--to", "STEP", "path of the first step, group or each loop to run again", required},
+           {"--reason", "TEXT", "reason to record in the journal", optional},
            kYesParameter,
-           {"--no-input", "", "never ask: fail and say which flag answers", optional},
+           {"--no-input", "", "never prompt; fail and name the required flag instead", optional},
            kStateParameter},
           rewind};
 }

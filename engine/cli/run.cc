@@ -46,9 +46,9 @@ enum class Choice { resume, fresh };
 std::optional<Error> refusal_of_resume(Context& context, const Project& project,
                                        const RunState& state, const RunOptions& resumed) {
   if (undo_has_begun(state) && !state.cancel) {
-    return Error(
-        Code::undo_begun,
-        fmt::format("an undo of it has begun; runbook undo {} goes on with that", resumed.run));
+    return Error(Code::undo_begun,
+                 fmt::format("the run is being undone; continue the undo with runbook undo {}",
+                             resumed.run));
   }
   Header header =
       read_recipe_file(resumed.root, resumed.recipe, context.modules).header.value_or(Header());
@@ -78,14 +78,15 @@ std::string choices(const std::optional<Error>& refusal) {
     return "[R]esume  [n]ew run  [s]how: ";
   }
   if (refusal->code == Code::secret_changed) {
-    return fmt::format("{}.\n[N]ew run  [r]esume: it was rotated  [s]how: ", refusal->message);
+    return fmt::format("{}.\n[N]ew run  [r]esume with the rotated secret  [s]how: ",
+                       refusal->message);
   }
-  return can_resume(refusal)
-             ? fmt::format(
-                   "It began with other parameters: {}.\n"
-                   "[N]ew run  [r]esume with those it began with  [s]how: ",
-                   refusal->message)
-             : fmt::format("It cannot go on: {}.\n[N]ew run  [s]how: ", refusal->message);
+  return can_resume(refusal) ? fmt::format(
+                                   "That run has different parameters: {}.\n[N]ew run  [r]esume "
+                                   "with the original parameters  [s]how: ",
+                                   refusal->message)
+                             : fmt::format("That run cannot be resumed: {}.\n[N]ew run  [s]how: ",
+                                           refusal->message);
 }
 
 /// Returns what the person chooses. Throws Error(unfinished_run) if that is nothing.
@@ -95,7 +96,7 @@ Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& s
   const std::string question = fmt::format(
       "An unfinished run of this recipe exists: {} ({}, {}).\n{}{}", facts.row.id,
       phase_name(phase_now(state, facts.driver != 0)), ago(state.updated, facts.now),
-      payments.empty() ? "" : fmt::format("Resume looks what became of {}.\n", payments),
+      payments.empty() ? "" : fmt::format("Resuming checks the outcome of {}.\n", payments),
       choices(refusal));
   while (std::optional<std::string> answer = ask_line(context, question)) {
     if (answer->empty()) {
@@ -111,7 +112,7 @@ Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& s
       context.err.write(status_page(state, facts));
     }
   }
-  throw Error(Code::unfinished_run, "nothing was chosen");
+  throw Error(Code::unfinished_run, "no option was selected");
 }
 
 /// Asks whether the unfinished run goes on, or another one begins, and sets `options` for that.
@@ -160,15 +161,16 @@ void refuse_to_end(const RunState& state, const std::string& run) {
                                                             : open_call_text(state.calls[*open]);
     throw Error(
         Code::outcome_unknown,
-        fmt::format("run {} was cut off, and nobody can tell whether this happened: {}", run, what),
-        fmt::format(
-            "{} says what is known; {} examines it and goes on. In later runs, the step option "
-            "on_unknown = \"fail\" or \"rerun\" avoids this stop, except for payments",
-            command_text("status", {run}), command_text("resume", {run})));
+        fmt::format("run {} was interrupted, and the outcome of this operation is unknown: {}", run,
+                    what),
+        fmt::format("{} shows the details; {} checks the outcome and continues. To avoid this stop "
+                    "in later runs, set the step option on_unknown = \"fail\" or \"rerun\" (does "
+                    "not apply to payments)",
+                    command_text("status", {run}), command_text("resume", {run})));
   }
   if (phase == RunPhase::waiting) {
-    throw Error(Code::input_needed, fmt::format("run {} waits for a person", run),
-                fmt::format("{} says for what", command_text("status", {run})));
+    throw Error(Code::input_needed, fmt::format("run {} is waiting for operator input", run),
+                fmt::format("{} shows the pending question", command_text("status", {run})));
   }
 }
 
@@ -194,12 +196,12 @@ class RunStart {
       const bool was_said = ends_by_failure(read_run_state(store_, in_the_way->id));
       if (!was_said &&
           !is_confirmed(context_,
-                        fmt::format("{}.\nEnd that run for good, and go on with this one?",
+                        fmt::format("{}.\nCancel that run permanently and start a new run?",
                                     report.error->message))) {
         throw Error(*report.error);
       }
-      if (const std::optional<int> exit =
-              cancel(*in_the_way, was_said ? "it was cut off" : "a new run takes its place")) {
+      if (const std::optional<int> exit = cancel(
+              *in_the_way, was_said ? "it was interrupted" : "it is replaced by a new run")) {
         return *exit;
       }
     }
@@ -211,7 +213,7 @@ class RunStart {
     const std::optional<Rival> rival = find_rival(store_, project_, options_.recorded_recipe());
     if (rival && rival->driver != 0) {
       throw Error(Code::run_locked,
-                  fmt::format("run {} of this recipe is being driven ({})", rival->run.id,
+                  fmt::format("run {} of this recipe is already running ({})", rival->run.id,
                               process_text(rival->driver)),
                   fmt::format("follow it: {}", command_text("logs", {rival->run.id}, "-f")));
     }
@@ -225,7 +227,7 @@ class RunStart {
   std::optional<int> finish(const RunRow& row) {
     const RunState state = read_run_state(store_, row.id);
     if (is_cancelled(state) || ends_by_failure(state)) {
-      return cancel(row, "it was cut off");
+      return cancel(row, "it was interrupted");
     }
     context_.err.write(repeated_by_reruns(state, options_.rerun));
     RunOptions options = options_of(row);
@@ -234,7 +236,8 @@ class RunStart {
       return report.exit;
     }
     context_.err.write(fmt::format(
-        "Run {} began with other parameters. It is finished with those first.\n", row.id));
+        "Run {} was started with different parameters. Finishing it with those parameters first.\n",
+        row.id));
     options.own_parameters = true;
     report = report_session(context_, project_, store_, options);
     if (report.exit == 0 || report.phase == RunPhase::cancelled) {
@@ -268,7 +271,7 @@ class RunStart {
   /// Returns nullopt if the run is cancelled; else the exit code.
   std::optional<int> cancel(const RunRow& row, const std::string& why) {
     refuse_to_end(read_run_state(store_, row.id), row.id);
-    context_.err.write(fmt::format("Run {} of {} is cancelled: {}.\n", row.id, row.recipe, why));
+    context_.err.write(fmt::format("Cancelling run {} of {}: {}.\n", row.id, row.recipe, why));
     RunOptions options = options_of(row);
     options.purpose = Purpose::cancel;
     options.own_parameters = true;
@@ -286,8 +289,8 @@ class RunStart {
 int run(Context& context) {
   const Arguments& arguments = context.arguments;
   if (arguments.has("continue") && arguments.has("fresh")) {
-    throw Error(Code::usage, "--continue goes on with an unfinished run, and --fresh leaves it",
-                "leave one of them out");
+    throw Error(Code::usage, "--continue and --fresh cannot be used together",
+                "use --continue to resume an unfinished run, or --fresh to start a new run");
   }
   const Project project = project_of(arguments);
   RunOptions options = session_options(arguments, project);
@@ -314,13 +317,14 @@ int run(Context& context) {
 
 Command run_command() {
   using enum CommandParameter::Count;
-  return {
-      "Everyday", "run", "start a run of a recipe (offers to resume an unfinished one)",
-      session_parameters(
-          {{"recipe", "", "the recipe's file, or its name", required},
-           {"--fresh", "", "start another run even if one is unfinished", optional},
-           {"--continue", "", "never ask: go on with the unfinished run, or start one", optional}}),
-      run};
+  return {"Everyday", "run", "run a recipe (offers to resume an unfinished run)",
+          session_parameters(
+              {{"recipe", "", "path or name of the recipe", required},
+               {"--fresh", "", "start a new run even if an unfinished run exists", optional},
+               {"--continue", "",
+                "resume the unfinished run without prompting, or start a new run if there is none",
+                optional}}),
+          run};
 }
 
 }  // namespace runbook

@@ -21,9 +21,9 @@ std::string describe(const ServiceStatus& status, const Json& recorded, Timestam
       text += fmt::format("  port {}", recorded.value("port", 0));
     }
   } else if (status.exit) {
-    text = fmt::format("ended with exit {}", *status.exit);
+    text = fmt::format("exited with code {}", *status.exit);
   } else if (status.signal) {
-    text = fmt::format("ended by signal {}", *status.signal);
+    text = fmt::format("killed by signal {}", *status.signal);
   } else {
     return "not running";
   }
@@ -34,15 +34,17 @@ std::string describe(const ServiceStatus& status, const Json& recorded, Timestam
 
 void refuse_finished(const RunRow& row) {
   if (!is_unfinished(row)) {
-    throw Error(Code::run_finished, fmt::format("run {} has ended: {}", row.id,
+    throw Error(Code::run_finished, fmt::format("run {} has already ended: {}", row.id,
                                                 phase_name(static_cast<RunPhase>(row.state))));
   }
 }
 
 void refuse_driven(Store& store, const std::string& run) {
   if (const int driver = store.driver_of(run).pid; driver != 0) {
-    throw Error(Code::run_locked, fmt::format("run {} is driven by {}", run, process_text(driver)),
-                fmt::format("stop it first: Ctrl-C there, or runbook cancel {}", run));
+    throw Error(
+        Code::run_locked, fmt::format("run {} is being executed by {}", run, process_text(driver)),
+        fmt::format("stop the run first: press Ctrl-C in its terminal, or use runbook cancel {}",
+                    run));
   }
 }
 

@@ -45,9 +45,10 @@ std::string failure_of_cancelled(Store& store, const RunRow& row) {
     return {};
   }
   const std::string& reason = state->cancel->reason;
+  // Earlier releases recorded an interruption as "it was cut off".
   const bool has_failed = (row.exit > 0 && row.exit != kCancelledWhileRunning) ||
-                          reason == "it was cut off" || reason == "it failed again" ||
-                          reason.starts_with("it failed (") ||
+                          reason == "it was interrupted" || reason == "it was cut off" ||
+                          reason == "it failed again" || reason.starts_with("it failed (") ||
                           reason.starts_with("its recipe ended it: ");
   return has_failed ? one_line(reason) : std::string();
 }
@@ -99,8 +100,8 @@ void check_recipe(const Project& project, const std::vector<RunRow>& rows,
     known.push_back(row.recipe);
     known.push_back(row.name);
   }
-  throw Error(Code::run_not_found,
-              fmt::format("no run is of a recipe \"{}\"{}", recipe, did_you_mean(recipe, known)));
+  throw Error(Code::run_not_found, fmt::format("no runs found for recipe \"{}\"{}", recipe,
+                                               did_you_mean(recipe, known)));
 }
 
 std::vector<RunEntry> wanted_runs(Context& context, Store& store, const Project& project) {
@@ -165,7 +166,7 @@ int runs(Context& context) {
     context.out.write(line);
   }
   if (wanted.empty()) {
-    context.err.write("no run is like that\n");
+    context.err.write("no matching runs\n");
   }
   return 0;
 }
@@ -174,19 +175,20 @@ int runs(Context& context) {
 
 Command runs_command() {
   using enum CommandParameter::Count;
-  return {"Look",
-          "runs",
-          "the runs of this project",
-          {{"--failed", "", "runs that failed, including those cancelled because of an error",
-            optional},
-           {"--waiting", "", "those that wait for a person", optional},
-           {"--unknown", "", "those with an outcome that nobody knows", optional},
-           {"--running", "", "those that are driven now", optional},
-           {"--recipe", "RECIPE", "those of this recipe", optional},
-           {"--since", "DURATION", "those that moved in this time: 7d", optional},
-           kOutputParameter,
-           kStateParameter},
-          runs};
+  return {
+      "Inspect",
+      "runs",
+      "list the project's runs",
+      {{"--failed", "", "only failed runs, including runs cancelled because of an error", optional},
+       {"--waiting", "", "only runs that are waiting for operator input", optional},
+       {"--unknown", "", "only runs with an unknown outcome", optional},
+       {"--running", "", "only runs that are currently executing", optional},
+       {"--recipe", "RECIPE", "only runs of this recipe", optional},
+       {"--since", "DURATION", "only runs that were active within this period, such as 7d",
+        optional},
+       kOutputParameter,
+       kStateParameter},
+      runs};
 }
 
 }  // namespace runbook

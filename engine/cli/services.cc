@@ -24,7 +24,7 @@ constexpr std::chrono::milliseconds kGrace{10'000};
 int stop_service(Context& context) {
   const Arguments& arguments = context.arguments;
   if (!arguments.has("service")) {
-    throw Error(Code::usage, "services stop: the run and the name of a service are missing",
+    throw Error(Code::usage, "services stop: a run and a service name are required",
                 "runbook services stop RUN NAME");
   }
   const Project project = existing_project(arguments);
@@ -41,7 +41,7 @@ int stop_service(Context& context) {
   const bool lives = services.status(name).supervised;
   loop.spawn(services.stop(name, kGrace));
   loop.run();
-  context.err.write(fmt::format("service {} {}\n", name, lives ? "is stopped" : "does not run"));
+  context.err.write(fmt::format("service {} {}\n", name, lives ? "stopped" : "is not running"));
   return 0;
 }
 
@@ -51,8 +51,8 @@ int services(Context& context) {
     return stop_service(context);
   }
   if (arguments.has("of")) {
-    throw Error(Code::usage, "services takes one run",
-                "runbook services stop RUN NAME ends a service");
+    throw Error(Code::usage, "services accepts only one run",
+                "to stop a service: runbook services stop RUN NAME");
   }
   const Project project = existing_project(arguments);
   const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
@@ -60,7 +60,7 @@ int services(Context& context) {
       choose_run_or_recipe(*store, project, arguments.has("run") ? arguments.text("run") : "");
   const RunState state = read_run_state(*store, row.id);
   if (state.services.empty()) {
-    context.err.write(fmt::format("run {} has started no services\n", row.id));
+    context.err.write(fmt::format("run {} has not started any services\n", row.id));
     return 0;
   }
   Loop loop(context.clock);
@@ -78,16 +78,17 @@ int services(Context& context) {
 
 Command services_command() {
   using enum CommandParameter::Count;
-  return {"Look",
-          "services",
-          "background processes of a run: alive or not, and their logs",
-          {{"run", "",
-            "id or its beginning, @last, @failed, or a recipe (default: the newest run); or: stop",
-            optional},
-           {"of", "RUN", "stop: the run", optional},
-           {"service", "", "stop: the service to be ended", optional},
-           kStateParameter},
-          services};
+  return {
+      "Inspect",
+      "services",
+      "list or stop a run's background services",
+      {{"run", "",
+        "run ID or prefix, @last, @failed, or a recipe (default: the latest run); or the word stop",
+        optional},
+       {"of", "RUN", "with stop: the run that started the service", optional},
+       {"service", "", "with stop: the name of the service", optional},
+       kStateParameter},
+      services};
 }
 
 }  // namespace runbook

@@ -27,13 +27,13 @@ void read_answers(const Arguments& arguments, RunOptions& options) {
   for (const std::string& answer : options.answers) {
     const std::size_t dot = answer.find('.');
     if (dot == 0 || dot == std::string::npos || answer.find('=', dot) == std::string::npos) {
-      throw Error(Code::usage, "--answer is written STEP.FIELD=VALUE");
+      throw Error(Code::usage, "--answer must have the form STEP.FIELD=VALUE");
     }
   }
   options.confirm_steps = arguments.has("step");
   if (options.confirm_steps && !can_ask(arguments)) {
-    throw Error(Code::usage, "--step asks before each step, and nobody can be asked here",
-                "leave it out, or run the command on a terminal");
+    throw Error(Code::usage, "--step prompts before each step, but input is not interactive",
+                "remove --step, or run the command in a terminal");
   }
   if (arguments.has("until")) {
     options.until = arguments.text("until");
@@ -61,34 +61,37 @@ std::unique_ptr<View> make_view(OutputFormat format, ViewOutput output) {
 std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> own) {
   using enum CommandParameter::Count;
   const std::initializer_list<CommandParameter> shared{
-      {"-p,--param", "NAME=VALUE", "a parameter of the recipe", many},
+      {"-p,--param", "NAME=VALUE", "set a recipe parameter", many},
       {"-P,--params-file", "FILE",
-       "parameters from a JSON, YAML, TOML or env file; - is standard input", many},
+       "read parameters from a JSON, YAML, TOML or env file (- for standard input)", many},
       kStateParameter,
-      {"-o,--output", "FORMAT", "auto, tree, plain, github, json (one event a line) or quiet",
-       optional, "auto tree plain github json quiet"},
-      {"--color", "WHEN", "auto (on a screen), always or never", optional, "auto always never"},
+      {"-o,--output", "FORMAT",
+       "output format: auto, tree, plain, github, json (one event per line) or quiet", optional,
+       "auto tree plain github json quiet"},
+      {"--color", "WHEN", "when to use color: auto (on a terminal), always or never", optional,
+       "auto always never"},
       {"--add-mask", "",
        "GitHub Actions: print each secret in an ::add-mask:: line on stderr, so that later steps "
        "of the job mask it too; do not redirect stderr",
        optional},
-      {"--no-input", "", "never ask: fail and say which flag answers", optional},
+      {"--no-input", "", "never prompt; fail and name the required flag instead", optional},
       {"--approve", "STEP", "approve this gate when it is reached", many},
-      {"--answer", "STEP.FIELD=VALUE", "answer this field of an ask or manual step", many},
-      {"--step", "", "ask before each step", optional},
-      {"--until", "STEP", "stop after this step; state is saved", optional},
+      {"--answer", "STEP.FIELD=VALUE", "set a field of an ask or manual step", many},
+      {"--step", "", "prompt before each step", optional},
+      {"--until", "STEP", "stop after this step; the run can be resumed", optional},
       kAllowUnknownStepParameter,
       {"--paths", "WHERE",
-       "after the project has moved: path parameters use the old or new location", optional,
+       "if the project has moved, resolve path parameters in the old or new location", optional,
        "old new"},
-      {"--timeout", "DURATION", "stop the session after this time (exit 124); state is saved",
-       optional},
-      {"--grace", "DURATION", "how long once calls may finish when a sibling fails", optional},
-      {"--cancel-on-failure", "", "end a run that failed for good: its finally steps run",
-       optional},
-      {"--rerun", "STEP",
-       "do this step again, with all that it has done: a payment is made a second time", many},
-      {"--accept-new", "", "run steps that look renamed as new ones", optional}};
+      {"--timeout", "DURATION",
+       "stop the session after this duration (exit 124); the run can be resumed", optional},
+      {"--grace", "DURATION",
+       "time that non-idempotent calls get to finish when a parallel step fails", optional},
+      {"--cancel-on-failure", "",
+       "if the run fails, cancel it permanently and run its finally steps", optional},
+      {"--rerun", "STEP", "run this step again and repeat all its side effects, including payments",
+       many},
+      {"--accept-new", "", "treat steps that appear to be renamed as new steps", optional}};
   own.insert(own.end(), shared);
   return own;
 }

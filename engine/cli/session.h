@@ -18,7 +18,7 @@ std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> ow
 /// A parameter of commands that go on with a run: resume, cancel and undo.
 inline constexpr CommandParameter kMayChangeParameter{
     "--may-change", "NAME",
-    "let this parameter or secret have another value than the run began with: it was rotated",
+    "allow this parameter or secret to differ from its original value, such as after a rotation",
     CommandParameter::Count::many};
 /// Returns the options of a session, as they were typed, without the recipe or the run: the caller
 /// sets that. Throws Error(usage | duration_invalid).

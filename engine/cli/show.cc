@@ -108,9 +108,9 @@ int show_recipe(Context& context, const Project& project, Store* store,
   }
   const std::string elsewhere = recipe_elsewhere(project, name);
   throw Error(Code::run_not_found,
-              fmt::format("there is no run, recipe, or step of the newest run called \"{}\"{}",
-                          name, did_you_mean(elsewhere.empty() ? name : elsewhere, known)),
-              "runbook runs and runbook list show what there is");
+              fmt::format("\"{}\" is not a run, a recipe, or a step of the latest run{}", name,
+                          did_you_mean(elsewhere.empty() ? name : elsewhere, known)),
+              "list runs with runbook runs, and recipes with runbook list");
 }
 
 /// Beginnings of ids come first, then recipes, then steps of the newest run.
@@ -152,13 +152,13 @@ int show(Context& context) {
 Command show_command() {
   using enum CommandParameter::Count;
   return {
-      "Look",
+      "Inspect",
       "show",
-      "a run, one step of it, or a recipe",
-      {{"run", "RUN|RECIPE", "a run (id or its beginning, @last, @failed), or a recipe", optional},
-       {"step", "", "path of a step, or of what it lies under", optional},
-       {"-o,--output", "FORMAT", "plain, or json: the events of a run, one a line", optional,
-        "auto plain json"},
+      "show the details of a run, a step or a recipe",
+      {{"run", "RUN|RECIPE", "a run (ID or prefix, @last, @failed) or a recipe", optional},
+       {"step", "", "path of a step or group", optional},
+       {"-o,--output", "FORMAT", "output format: plain, or json (for a run: one event per line)",
+        optional, "auto plain json"},
        kStateParameter},
       show};
 }

@@ -21,16 +21,17 @@ int skip(Context& context) {
 
 Command skip_command() {
   using enum CommandParameter::Count;
-  return {"Repair",
-          "skip",
-          "leave a step out, also one that has not begun",
-          {kRunParameter,
-           kStepParameter,
-           kReasonParameter,
-           {"--result", "JSON|@FILE", "what the next lines will read (default: nil)", optional},
-           kAllowUnknownStepParameter,
-           kStateParameter},
-          skip};
+  return {
+      "Repair",
+      "skip",
+      "skip a step, even one that has not started yet",
+      {kRunParameter,
+       kStepParameter,
+       kReasonParameter,
+       {"--result", "JSON|@FILE", "the result to return to the recipe (default: nil)", optional},
+       kAllowUnknownStepParameter,
+       kStateParameter},
+      skip};
 }
 
 }  // namespace runbook

@@ -38,7 +38,7 @@ StateEntry get_entry(Store& store, const std::string& key) {
     keys.push_back(entry.key);
   }
   throw Error(Code::state_key_not_found,
-              fmt::format("the project's state has no key \"{}\"{}", key, did_you_mean(key, keys)));
+              fmt::format("the project state has no key \"{}\"{}", key, did_you_mean(key, keys)));
 }
 
 void print_list(Context& context, const std::vector<StateEntry>& entries, bool json) {
@@ -87,11 +87,11 @@ int state(Context& context) {
 
 Command state_command() {
   using enum CommandParameter::Count;
-  return {"Look",
+  return {"Inspect",
           "state",
-          "what the project keeps across runs",
-          {{"key", "", "print this value (default: list all)", optional},
-           {"--history", "", "all values it had: run, step and time", optional},
+          "show the key-value state that the project keeps across runs",
+          {{"key", "", "print the value of this key (default: list all keys)", optional},
+           {"--history", "", "show every recorded value with its run, step and time", optional},
            kOutputParameter,
            kStateParameter},
           state};

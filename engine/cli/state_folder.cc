@@ -39,11 +39,12 @@ Project existing_project(const Arguments& arguments) {
   if (!fs::is_directory(project.state, absent)) {
     throw Error(Code::run_not_found,
                 fmt::format("there are no runs: {} does not exist", project.state.string()),
-                "go to the project's folder, or name the state with --state FOLDER");
+                "change to the project directory, or specify the state directory with --state DIR");
   }
-  throw Error(Code::run_not_found,
-              fmt::format("there are no runs yet: {} has no store", project.state.string()),
-              "start one: runbook run RECIPE; or name the state with --state FOLDER");
+  throw Error(
+      Code::run_not_found,
+      fmt::format("there are no runs yet: {} has no store", project.state.string()),
+      "start one with runbook run RECIPE, or specify another state directory with --state DIR");
 }
 
 fs::path run_folder(const Project& project, std::string_view run) {

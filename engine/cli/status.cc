@@ -34,17 +34,17 @@ int status(Context& context) {
 
 Command status_command() {
   using enum CommandParameter::Count;
-  return {
-      "Everyday",
-      "status",
-      "what happened, why it is not moving, what to type next",
-      {{"run", "",
-        "id or its beginning, @last, @failed, or a recipe for its newest run (default: the newest)",
-        optional},
-       {"--all", "", "list every item of large loops", optional},
-       kOutputParameter,
-       kStateParameter},
-      status};
+  return {"Everyday",
+          "status",
+          "show a run's progress, why it stopped, and what to do next",
+          {{"run", "",
+            "run ID or prefix, @last, @failed, or a recipe to select its latest run (default: the "
+            "latest run)",
+            optional},
+           {"--all", "", "list every item of large loops", optional},
+           kOutputParameter,
+           kStateParameter},
+          status};
 }
 
 }  // namespace runbook

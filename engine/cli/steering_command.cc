@@ -62,10 +62,12 @@ Json result_argument(const Arguments& arguments) {
     text = value_in_file(read_file(text.substr(1), kResultLimit));
   }
   if (text.size() > kResultLimit) {
-    throw Error(Code::result_too_large, fmt::format("--result has {} bytes", text.size()));
+    throw Error(Code::result_too_large,
+                fmt::format("--result is too large ({} bytes)", text.size()));
   }
   if (!Json::accept(text)) {
-    throw Error(Code::usage, "--result is not JSON", "quote strings twice: --result '\"text\"'");
+    throw Error(Code::usage, "--result is not valid JSON",
+                "quote strings twice: --result '\"text\"'");
   }
   return parse_json(text, "--result");
 }

@@ -29,13 +29,13 @@ Json result_argument(const Arguments& arguments);
 
 // Parameters that these commands share.
 inline constexpr CommandParameter kRunParameter{
-    "run", "", "id or its beginning, @last, @failed, or a recipe for its newest run",
+    "run", "", "run ID or prefix, @last, @failed, or a recipe to select its latest run",
     CommandParameter::Count::required};
 inline constexpr CommandParameter kStepParameter{"step", "", "path of the step",
                                                  CommandParameter::Count::required};
-inline constexpr CommandParameter kReasonParameter{"--reason", "TEXT", "why: kept in the journal",
-                                                   CommandParameter::Count::required};
-inline constexpr CommandParameter kCommentParameter{"--comment", "TEXT", "kept with the answer",
-                                                    CommandParameter::Count::optional};
+inline constexpr CommandParameter kReasonParameter{
+    "--reason", "TEXT", "reason to record in the journal", CommandParameter::Count::required};
+inline constexpr CommandParameter kCommentParameter{
+    "--comment", "TEXT", "comment to record with the answer", CommandParameter::Count::optional};
 
 }  // namespace runbook

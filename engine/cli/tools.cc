@@ -59,7 +59,8 @@ std::string page(const std::vector<Primitive>& chosen, std::size_t columns) {
         function.probe == nullptr && !function.probed_in_lua ? "" : " probe");
     text += beside(first, function.summary, columns);
   }
-  return text + beside("*  ", "as its options say: reads, idempotent, creates", columns);
+  return text + beside("*  ", "the class depends on the call's options: reads, idempotent, creates",
+                       columns);
 }
 
 int tools(Context& context) {
@@ -84,10 +85,11 @@ int tools(Context& context) {
 
 Command tools_command() {
   using enum CommandParameter::Count;
-  return {"Look",
+  return {"Inspect",
           "tools",
-          "what recipes can call, and what each does to the world",
-          {{"prefix", "", "beginning of a name: kubectl, kubectl.wait (default: all)", optional},
+          "list the primitives that recipes can call, and their side effects",
+          {{"prefix", "", "name prefix, such as kubectl or kubectl.wait (default: all primitives)",
+            optional},
            kOutputParameter},
           tools};
 }

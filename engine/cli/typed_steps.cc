@@ -46,7 +46,7 @@ class TypedSteps {
     }
     throw Error(Code::step_not_found, std::move(message),
                 fmt::format("correct the name (a nested step is written GROUP/STEP), or add {} if "
-                            "it is right",
+                            "the name is correct",
                             kAllowUnknownStepParameter.name));
   }
 

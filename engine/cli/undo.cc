@@ -21,16 +21,16 @@ namespace runbook {
 namespace {
 
 std::string plan_text(const RunState& state, const std::vector<std::string>& except) {
-  std::string text = "To be undone, in this order:\n";
+  std::string text = "Steps to undo, in this order:\n";
   for (const StepState* step : steps_to_undo(state)) {
     const bool left = std::ranges::find(except, step->path) != except.end();
     const Json result = step->value.parse();
-    text += fmt::format("  {}{}{}\n", step->path, left ? "  (left as it is: --except)" : "",
+    text += fmt::format("  {}{}{}\n", step->path, left ? "  (excluded by --except)" : "",
                         result.is_null() ? "" : "\n      " + one_line(value_text(result)));
   }
   for (const std::uint32_t index : state.open_calls) {
     const CallState& call = state.calls[index];
-    text += fmt::format("Not undone, since nobody knows whether it happened: {} of {}\n",
+    text += fmt::format("Will not be undone, because the outcome is unknown: {} in {}\n",
                         call.primitive, call.step);
   }
   return text;
@@ -39,7 +39,7 @@ std::string plan_text(const RunState& state, const std::vector<std::string>& exc
 /// Exit 0 with a sentence if there is nothing to do.
 bool is_there_anything(Context& context, const RunRow& row, const RunState& state) {
   if (static_cast<RunPhase>(row.state) == RunPhase::undone) {
-    context.err.write(fmt::format("Nothing left to do: run {} is undone.\n", row.id));
+    context.err.write(fmt::format("Nothing left to do: run {} is already undone.\n", row.id));
     return false;
   }
   if (steps_to_undo(state).empty() && !undo_has_begun(state)) {
@@ -79,15 +79,16 @@ int undo(Context& context) {
 
 Command undo_command() {
   using enum CommandParameter::Count;
-  return {
-      "Repair", "undo", "run the undo functions of the finished steps, backwards",
-      ending_parameters(
-          {kRunParameter,
-           {"--except", "STEP", "leave this step as it is: it was undone by hand", many},
-           {"--rerun", "STEP", "do this undo again, with all that it has done: undo/STEP", many},
-           {"--reason", "TEXT", "why: kept in the journal", optional},
-           kYesParameter}),
-      undo};
+  return {"Repair", "undo", "roll back a run: call its undo functions in reverse order",
+          ending_parameters(
+              {kRunParameter,
+               {"--except", "STEP",
+                "do not undo this step, for example because you rolled it back manually", many},
+               {"--rerun", "STEP",
+                "run this undo step (undo/STEP) again and repeat all its side effects", many},
+               {"--reason", "TEXT", "reason to record in the journal", optional},
+               kYesParameter}),
+          undo};
 }
 
 }  // namespace runbook

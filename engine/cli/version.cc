@@ -14,7 +14,7 @@ int version(Context& context) {
 }  // namespace
 
 Command version_command() {
-  return {"Housekeeping", "version", "the version of this program", {}, version};
+  return {"Housekeeping", "version", "print the version of runbook", {}, version};
 }
 
 }  // namespace runbook
