@@ -66,25 +66,25 @@ Error Rival::refusal(const std::string& start) const {
   const Json detail{{"run", run.id}, {"way_on", way_on}};
   if (driver != 0 && !lock.empty()) {
     return {Code::lock_held,
-            fmt::format("\"{}\" is held by run {}, which is being driven", lock, run.id),
+            fmt::format("\"{}\" is held by run {}, which is still running", lock, run.id),
             fmt::format("follow it: {}", command_text("logs", {run.id}, "-f")), detail};
   }
   const std::string another = "start another: " + start;
   if (driver != 0) {
     return {
         Code::unfinished_run,
-        fmt::format("run {} of this recipe is being driven ({})", run.id, process_text(driver)),
+        fmt::format("run {} of this recipe is already running ({})", run.id, process_text(driver)),
         fmt::format("follow it:        {}\nor {}", command_text("logs", {run.id}, "-f"), another),
         detail};
   }
   const std::string unseen =
-      payments.empty() ? "" : fmt::format("; a resume looks what became of {}", payments);
+      payments.empty() ? "" : fmt::format("; resuming checks the outcome of {}", payments);
   const std::string ways =
-      fmt::format("go on with it:    {}\nor end it:        {}", command_text(way_on, {run.id}),
+      fmt::format("continue it:      {}\nor cancel it:     {}", command_text(way_on, {run.id}),
                   command_text("cancel", {run.id}));
   if (!lock.empty()) {
     return {Code::unfinished_run,
-            fmt::format("run {} holds the lock \"{}\" and is not finished{}", run.id, lock, unseen),
+            fmt::format("unfinished run {} holds the lock \"{}\"{}", run.id, lock, unseen),
             start.empty() ? ways : fmt::format("{}\nand then start:   {}", ways, start), detail};
   }
   return {Code::unfinished_run,

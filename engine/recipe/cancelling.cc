@@ -26,10 +26,9 @@ std::vector<std::string> reruns_of_cancel(const RunState& state,
                                           const std::vector<std::string>& reruns) {
   for (const std::string& step : reruns) {
     if (!is_under(step, "finally")) {
-      throw Error(Code::run_finished,
-                  fmt::format("the run was cancelled by {}: only its finally steps run, and {} is "
-                              "none",
-                              state.cancel->actor, step));
+      throw Error(Code::run_finished, fmt::format("the run was cancelled by {}: only its finally "
+                                                  "steps can run, and {} is not a finally step",
+                                                  state.cancel->actor, step));
     }
   }
   return reruns;
@@ -44,7 +43,7 @@ Task<void> settle_payments(EngineParts& parts, bool force) {
   for (const std::uint32_t index : state.open_calls) {
     const CallState& call = state.calls[index];
     if (!call.resource.empty() && parts.session.notice) {
-      parts.session.notice("it may still happen: " + open_call_text(call));
+      parts.session.notice("this call may still take effect: " + open_call_text(call));
     }
   }
 }

@@ -113,7 +113,7 @@ std::vector<EnvValue> parse_env_file(std::string_view text, EnvRules rules) {
     }
     if (name.empty() || line.find('=') == kNone) {
       refuse(Code::parameters_invalid,
-             fmt::format("line {} is not NAME=VALUE",
+             fmt::format("line {} does not have the form NAME=VALUE",
                          std::ranges::count(text.substr(0, at), '\n') + 1));
     }
     const std::size_t behind = at + line.find('=') + 1;

@@ -121,14 +121,14 @@ void read_limits(const Declaration& recipe, Header& header) {
       limits.refuse("lua_time", "must be a duration such as \"10s\": " + error.message);
     }
     if (header.lua_time->count() == 0) {
-      limits.refuse("lua_time", "must be more than nothing");
+      limits.refuse("lua_time", "must be greater than zero");
     }
   }
   if (limits.has("memory")) {
     constexpr std::size_t kLeast = std::size_t{4} << 20;  // less does not hold the standard library
     header.memory = parse_size(limits.text("memory"));
     if (!header.memory || *header.memory < kLeast) {
-      limits.refuse("memory", "must be a size from 4MB on, such as \"512MB\"");
+      limits.refuse("memory", "must be a size of at least 4MB, such as \"512MB\"");
     }
   }
 }
@@ -136,7 +136,7 @@ void read_limits(const Declaration& recipe, Header& header) {
 /// true stands for a function.
 bool read_function(const Declaration& recipe, const char* field) {
   if (recipe.has(field) && recipe.at(field) != Json(true)) {
-    recipe.refuse(field, "must be a function of the parameters");
+    recipe.refuse(field, "must be a function that takes the parameters");
   }
   return recipe.has(field);
 }
@@ -161,12 +161,12 @@ Header parse_header(const Json& value) {
   Header header;
   header.name = recipe.text("name");
   if (recipe.has("name") && !is_recipe_name(header.name)) {
-    recipe.refuse("name", "must be made of letters, digits, . _ - and /");
+    recipe.refuse("name", "may contain only letters, digits, . _ - and /");
   }
   header.version = recipe.text("version");
   header.summary = recipe.text("summary");
   if (header.summary.find('\n') != std::string::npos) {
-    recipe.refuse("summary", "must be one line; description takes more");
+    recipe.refuse("summary", "must be a single line; use description for longer text");
   }
   header.description = recipe.text("description");
   header.parameters = read_parameters(recipe);

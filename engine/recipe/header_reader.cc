@@ -40,7 +40,7 @@ class PureCall final : public Call {
 
  private:
   [[noreturn]] static void refuse_run() {
-    refuse(Code::internal, "a pure primitive asked for something of a run");
+    refuse(Code::internal, "a pure primitive tried to access the state of a run");
   }
 };
 

@@ -145,9 +145,8 @@ std::string change_of(const Parameter& declared, const event::RunCreated& create
                  recorded, created.root, vault);
     return !is_told ? ""
                     : fmt::format(
-                          "{0} keeps the value that the run began with, and {1} has "
-                          "another one now; with may_change = true in the recipe, {0} "
-                          "takes that of {1}",
+                          "{0} keeps its original value although the environment variable {1} has "
+                          "changed; declare {0} with may_change = true to use the new value of {1}",
                           name, declared.env);
   }
   const bool was_default = created.sources.contains(name) && created.sources[name] == "default";
@@ -157,9 +156,9 @@ std::string change_of(const Parameter& declared, const event::RunCreated& create
     return {};
   }
   return fmt::format(
-      "{0} keeps the default that the run began with, and the recipe has another one now; {1}-p "
-      "{0}=… gives the run another value",
-      name, declared.may_change ? "" : "with may_change = true there, ");
+      "{0} keeps its original default although the default in the recipe has changed; to change "
+      "the value, {1}pass -p {0}=…",
+      name, declared.may_change ? "" : "declare it with may_change = true and ");
 }
 
 /// Only a person can tell a key that was rotated from one that is mistyped or of another account.
@@ -172,15 +171,14 @@ std::string change_of(const Parameter& declared, const event::RunCreated& create
   const char* const command = cancels                            ? "cancel"
                               : options.purpose == Purpose::undo ? "undo"
                                                                  : "resume";
-  throw Error(
-      Code::secret_changed,
-      fmt::format("{} now {} another value than when the run was started", fmt::join(secrets, ", "),
-                  secrets.size() == 1 ? "has" : "have"),
-      fmt::format("if it was rotated:  {}\nif not:             give it the former value, and type "
-                  "the same again\nor end the run:     {}",
-                  command_text(command, {options.run}, flags),
-                  command_text("cancel", {options.run}, cancels ? "--force" : flags)),
-      Json{{"secrets", secrets}});
+  throw Error(Code::secret_changed,
+              fmt::format("{} {} changed since the run was started", fmt::join(secrets, ", "),
+                          secrets.size() == 1 ? "has" : "have"),
+              fmt::format("if it was rotated:  {}\notherwise:          restore the original value "
+                          "and repeat the command\nor cancel the run:  {}",
+                          command_text(command, {options.run}, flags),
+                          command_text("cancel", {options.run}, cancels ? "--force" : flags)),
+              Json{{"secrets", secrets}});
 }
 
 }  // namespace
@@ -247,10 +245,10 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
       const bool is_hidden = may_hold_secret(*parameter, nullptr);  // a URL has placeholders
       throw Error(
           Code::parameters_changed,
-          is_hidden ? fmt::format("{} has another value than when the run was started", name)
-                    : fmt::format("{} was {} when the run was started, now it is {}", name,
+          is_hidden ? fmt::format("{} has changed since the run was started", name)
+                    : fmt::format("{} was {} when the run was started, but is now {}", name,
                                   value.dump(), inputs.values[name].dump()),
-          fmt::format("go on as it began:  {}\nor end the run:     {}\nand start anew:     {}",
+          fmt::format("keep the old value: {}\nor cancel the run:  {}\nand start again:    {}",
                       command_text("resume", {options.run}), command_text("cancel", {options.run}),
                       start_command(options, header.parameters, values)));
     }

@@ -21,7 +21,7 @@ constexpr std::array<std::string_view, 9> kKinds = {"approve",     "deny", "answ
                                                     "not_done"};  // as in Instruction::Kind
 
 [[noreturn]] void malformed(std::string_view what) {
-  throw Error(Code::journal_corrupt, fmt::format("a message in the inbox: {}", what));
+  throw Error(Code::journal_corrupt, fmt::format("malformed message in the inbox: {}", what));
 }
 
 const Json* find(const Json& value, const char* field) {
@@ -32,7 +32,7 @@ const Json* find(const Json& value, const char* field) {
 std::string text_of(const Json& value, const char* field) {
   const Json* found = find(value, field);
   if (found == nullptr || !found->is_string()) {
-    malformed(fmt::format("{} is no text", field));
+    malformed(fmt::format("{} is not a string", field));
   }
   return found->get<std::string>();
 }
@@ -49,7 +49,7 @@ std::vector<std::string> groups_of(const Json& value) {
   const Json* groups = find(value, "groups");
   const auto is_text = [](const Json& group) { return group.is_string(); };
   if (groups == nullptr || !groups->is_array() || !std::ranges::all_of(*groups, is_text)) {
-    malformed("groups is no list of texts");
+    malformed("groups is not a list of strings");
   }
   return groups->get<std::vector<std::string>>();
 }
@@ -72,7 +72,7 @@ Json Instruction::to_json() const {
 
 Instruction Instruction::from_json(const Json& value) {
   if (!value.is_object()) {
-    malformed("no object");
+    malformed("not an object");
   }
   Instruction instruction;
   instruction.kind = kind_of(value);
@@ -99,10 +99,10 @@ std::filesystem::path take_typed(Instruction& instruction,
                                  const std::filesystem::path& run_folder) {
   const std::string name = std::exchange(instruction.typed_file, {});
   if (name.empty() || name.find('/') != std::string::npos) {
-    malformed("typed_file is no name");
+    malformed("typed_file is not a file name");
   }
   std::filesystem::path file = folder_for_typed(run_folder) / name;
-  const Json typed = parse_json(read_file(file), "what was typed");
+  const Json typed = parse_json(read_file(file), "the operator's input");
   const Json* answers = find(typed, "answers");
   const Json* result = find(typed, "result");
   if (answers == nullptr || result == nullptr) {

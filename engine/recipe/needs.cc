@@ -78,8 +78,10 @@ std::string advice(const FoundNeed& found, const KnownTools& tools) {
                          [](const auto& known) { return std::string_view(known.first); });
   const std::string meant = did_you_mean(found.need.tool, names);
   return found.problem->code == Code::tool_missing
-             ? fmt::format("install {}, or put it on PATH{}", found.need.tool, meant)
-             : fmt::format("install a {} that fits, or need \"*\" of it", found.need.tool);
+             ? fmt::format("install {}, or add it to PATH{}", found.need.tool, meant)
+             : fmt::format(
+                   "install a matching version of {}, or accept any version with \"*\" in needs",
+                   found.need.tool);
 }
 
 Task<void> look_at_need(Processes& processes, std::string path_variable, std::filesystem::path root,
@@ -102,9 +104,10 @@ Task<void> look_at_need(Processes& processes, std::string path_variable, std::fi
     } else if (is_plugin) {
       found.problem =
           version.empty()
-              ? Error(Code::tool_missing, fmt::format("{} has no {}", path, found.need.tool))
-              : Error(Code::tool_version, fmt::format("{} is {}, and {} is needed", found.need.tool,
-                                                      version, found.need.version));
+              ? Error(Code::tool_missing, fmt::format("{} has no {} plugin", path, found.need.tool))
+              : Error(Code::tool_version,
+                      fmt::format("{} is version {}, but {} is required", found.need.tool, version,
+                                  found.need.version));
     }
   }
 }
@@ -112,7 +115,7 @@ Task<void> look_at_need(Processes& processes, std::string path_variable, std::fi
 std::string problem_text(const FoundNeed& found) {
   const bool says_range = found.problem->code == Code::tool_missing && found.need.version != "*";
   return says_range
-             ? fmt::format("{}, and {} is needed", found.problem->message, found.need.version)
+             ? fmt::format("{} (required version: {})", found.problem->message, found.need.version)
              : found.problem->message;
 }
 
@@ -196,7 +199,7 @@ void check_needs(const std::vector<Need>& needs, const std::vector<Module>& modu
   if (missing.empty()) {
     return;
   }
-  std::string message = "this recipe needs what this machine does not have:";
+  std::string message = "this machine does not meet the recipe's prerequisites:";
   Json detail = Json::array();
   for (const FoundNeed& found : missing) {
     message += fmt::format("\n  {}\n    -> {}", problem_text(found), found.problem->hint);
@@ -208,7 +211,7 @@ void check_needs(const std::vector<Need>& needs, const std::vector<Module>& modu
   const bool absent = std::ranges::any_of(
       missing, [](const FoundNeed& found) { return found.problem->code == Code::tool_missing; });
   throw Error(absent ? Code::tool_missing : Code::tool_version, std::move(message),
-              fmt::format("{} looks at all that it needs\nonce it is there: {}",
+              fmt::format("{} checks all prerequisites\nafter installing: {}",
                           command_text("doctor", {recipe}, ""), again),
               std::move(detail))
       .with_effect(EffectDone::none);

@@ -58,8 +58,8 @@ std::vector<std::string> new_results(const RunState& state, const std::string& r
         behind.begin() + static_cast<std::ptrdiff_t>(std::min(behind.size(), kNamed));
     const std::size_t left = behind.size() - std::min(behind.size(), kNamed);
     sentences.push_back(fmt::format(
-        "{} has another result than before. Done with the former one, and kept: {}{}. {} does {} "
-        "again",
+        "the result of {} has changed. These steps completed with the old result and were not "
+        "rerun: {}{}. {} runs {} again",
         step->path, fmt::join(behind.begin(), named, ", "),
         left == 0 ? "" : fmt::format(" and {} more", left),
         command_for(run, step->path, behind, is_over), behind.size() == 1 ? "it" : "them"));

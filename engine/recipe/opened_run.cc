@@ -65,8 +65,8 @@ std::map<std::string, std::string> recorded_sources(Store& store, const std::str
     const std::string path = key.substr(kPrefix.size());
     const std::optional<std::string> content = store.get_blob(hash.get<std::string>());
     if (!content) {
-      throw Error(Code::journal_corrupt, fmt::format("the recorded source of {} is gone", path),
-                  fmt::format("restore the store from a backup, or end the run as it is: {}",
+      throw Error(Code::journal_corrupt, fmt::format("the recorded source of {} is missing", path),
+                  fmt::format("restore the store from a backup, or force-cancel the run: {}",
                               command_text("cancel", {run}, "--force")));
     }
     sources[path] = *content;

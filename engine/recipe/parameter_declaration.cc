@@ -21,7 +21,7 @@ ParameterType type_named(const Declaration& declaration, const std::string& fiel
   const auto found = std::ranges::find(kTypes, name);
   if (found == kTypes.end()) {
     declaration.refuse(field,
-                       fmt::format("names no type: \"{}\"{}", name,
+                       fmt::format("is not a known type: \"{}\"{}", name,
                                    did_you_mean_or_all(name, {kTypes.begin(), kTypes.end()})));
   }
   return static_cast<ParameterType>(found - kTypes.begin());
@@ -52,7 +52,7 @@ void check_fields_fit_type(const Declaration& declaration, const Parameter& para
   const ParameterType type = parameter.type;
   const auto only_for = [&](const char* field, bool fits) {
     if (declaration.has(field) && !fits) {
-      declaration.refuse(field, fmt::format("means nothing for a parameter of type {}",
+      declaration.refuse(field, fmt::format("does not apply to a parameter of type {}",
                                             parameter_type_name(type)));
     }
   };
@@ -62,10 +62,10 @@ void check_fields_fit_type(const Declaration& declaration, const Parameter& para
   only_for("max", type == integer || type == number);
   only_for("file", type == secret);
   if (type == secret && declaration.has("default")) {
-    declaration.refuse("default", "would write the secret into the recipe: use env or file");
+    declaration.refuse("default", "would put the secret in the recipe's source: use env or file");
   }
   if (type == enumeration && parameter.values.empty()) {
-    declaration.refuse("values", "must list what may be chosen");
+    declaration.refuse("values", "must list the allowed values");
   }
 }
 
@@ -87,11 +87,12 @@ Parameter parse_parameter(const std::string& name, const Json& value) {
                                 {"type", "help", "default", "env", "required", "values", "of",
                                  "min", "max", "file", "may_change"});
   if (!is_parameter_name(name.substr(0, name.find('.')))) {
-    refuse_header(fmt::format("params: \"{}\" is no name: letters, digits and _", name));
+    refuse_header(
+        fmt::format("params: \"{}\" is not a valid name: use only letters, digits and _", name));
   }
   if (!declaration.has("type")) {
-    refuse_header(
-        fmt::format("params.{} must be made with param.string {{ … }} or one of its kind", name));
+    refuse_header(fmt::format(
+        "params.{} must be declared with param.string {{ … }} or another param type", name));
   }
   Parameter parameter;
   parameter.name = name;

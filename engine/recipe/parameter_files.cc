@@ -52,7 +52,7 @@ Json parse_data(std::string_view text, std::string_view form, Parser parse) {
     return Json::object();
   }
   if (!data.is_object()) {
-    refuse_file("must hold one object: names and values");
+    refuse_file("must contain a single object that maps names to values");
   }
   return data;
 }
@@ -83,7 +83,7 @@ ParameterFile read_parameter_file(const GivenFile& file, EnvRules rules) {
   const std::string ending = file.ending();
   if (ending == ".jsonc" || ending == ".json5") {
     refuse_file(fmt::format(
-        "ends in {}, which is not read: .json, .yaml, .yml and .toml are, and env files", ending));
+        "has the unsupported extension {}: use .json, .yaml, .yml, .toml or an env file", ending));
   }
   const std::string text = text_of(file);
   if (ending == ".json") {

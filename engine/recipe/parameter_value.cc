@@ -47,10 +47,10 @@ ParameterReading read_integer(const Parameter& declared, const std::string& text
   std::int64_t number = 0;
   const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (failed == std::errc::invalid_argument || end != text.data() + text.size()) {
-    return wrong(fmt::format("must be a whole number, not \"{}\"", text));
+    return wrong(fmt::format("must be an integer, not \"{}\"", text));
   }
   if (failed != std::errc() || number < -kLargestWhole || number > kLargestWhole) {
-    return wrong("is beyond 2^53, where Lua's numbers are no longer exact: declare it a bigint");
+    return wrong("exceeds 2^53, the limit for exact integers in Lua: declare it as a bigint");
   }
   return in_range(declared, number);
 }
@@ -89,7 +89,7 @@ ParameterReading read_bigint_data(const Json& data) {
   const Json& text = tagged ? data.at("$bigint") : data;  // a default that is a bigint already
   return text.is_string()
              ? read_bigint(text.get<std::string>())
-             : wrong(fmt::format("must be an amount in digits or a string, not {}",
+             : wrong(fmt::format("must be an amount written as an integer or a string, not {}",
                                  data.is_number() ? data.dump() : std::string(json_kind(data))));
 }
 
@@ -116,13 +116,14 @@ ParameterReading read_address(const std::string& text) {
       std::string_view(text).substr(std::min<std::size_t>(2, text.size()));
   if (!text.starts_with("0x") || digits.size() != 40 ||
       digits.find_first_not_of("0123456789abcdefABCDEF") != std::string_view::npos) {
-    return wrong(fmt::format("must be an address, 0x and 40 hexadecimal digits, not \"{}\"", text));
+    return wrong(
+        fmt::format("must be an address (0x followed by 40 hexadecimal digits), not \"{}\"", text));
   }
   const std::string checked = with_checksum(digits);
   const bool has_lower = digits.find_first_of("abcdef") != std::string_view::npos;
   const bool has_upper = digits.find_first_of("ABCDEF") != std::string_view::npos;
   if (has_lower && has_upper && checked != digits) {
-    return wrong(fmt::format("{} has a wrong checksum (EIP-55): a digit is mistyped", text));
+    return wrong(fmt::format("{} has an invalid EIP-55 checksum: check it for typos", text));
   }
   return {"0x" + checked, {}};
 }
@@ -142,17 +143,17 @@ ParameterReading read_url(const std::string& text) {
 ParameterReading read_secret(const std::string& text) {
   if (text.size() < kShortestSecret) {
     return wrong(
-        fmt::format("must have at least {} characters, or it cannot be masked", kShortestSecret));
+        fmt::format("must have at least {} characters so that it can be masked", kShortestSecret));
   }
   return {text, {}};
 }
 
 ParameterReading read_path(const std::string& text, const std::filesystem::path& root) {
   if (text.empty()) {
-    return wrong("must be a path, not empty");
+    return wrong("must be a non-empty path");
   }
   if (text.find('\0') != std::string::npos) {
-    return wrong("must be a path: it has a zero byte");
+    return wrong("must be a path without NUL bytes");
   }
   return {(root / text).lexically_normal().string(), {}};
 }
@@ -219,7 +220,7 @@ ParameterReading read_whole_number(const Parameter& declared, const Json& data) 
       (data.is_number_float() && std::trunc(data.get<double>()) == data.get<double>() &&
        std::fabs(data.get<double>()) <= static_cast<double>(kLargestWhole));
   if (!whole) {
-    return wrong(fmt::format("must be a whole number, not {}",
+    return wrong(fmt::format("must be an integer, not {}",
                              data.is_number() ? data.dump() : std::string(json_kind(data))));
   }
   return read_integer(declared, data.is_number_float()

@@ -144,7 +144,7 @@ class Check {
     const std::size_t equals = argument.find('=');
     if (equals == std::string::npos || equals == 0) {
       // Not quoted: it may be a secret that was typed without its name.
-      add_problem(fmt::format("-p number {}", number), "is not NAME=VALUE");
+      add_problem(fmt::format("-p argument {}", number), "does not have the form NAME=VALUE");
       return;
     }
     take(argument.substr(0, equals), {argument.substr(equals + 1), "-p"});
@@ -187,7 +187,7 @@ class Check {
 
   void refuse_unknown(const std::string& name, const std::string& source,
                       const std::string& suggestion) {
-    add_problem(name, fmt::format("is no parameter of this recipe ({}){}", source, suggestion));
+    add_problem(name, fmt::format("is not a parameter of this recipe ({}){}", source, suggestion));
   }
 
   /// Other programs have their names in an env file. One that is nearly a parameter's is mistyped,
@@ -218,8 +218,9 @@ class Check {
                      did_you_mean(name, std::vector{is_name ? meant->name : meant->env}));
     }
     if (!passed.empty()) {
-      checked_.notices.push_back(fmt::format("{}: no parameters of this recipe: {}", file,
-                                             one_line(fmt::format("{}", fmt::join(passed, ", ")))));
+      checked_.notices.push_back(
+          fmt::format("{}: ignoring names that are not parameters of this recipe: {}", file,
+                      one_line(fmt::format("{}", fmt::join(passed, ", ")))));
     }
   }
 
@@ -234,15 +235,15 @@ class Check {
       return may_hold_secret(parameter, one, root_);
     };
     if (text == nullptr || is_hidden(*text) || std::ranges::any_of(before, is_hidden)) {
-      checked_.notices.push_back(fmt::format("{}: {} gives it {} times, and the last one counts",
+      checked_.notices.push_back(fmt::format("{}: {} sets it {} times; the last value is used",
                                              parameter.name, candidate.source, before.size() + 1));
       return;
     }
-    std::string notice = fmt::format("{}: {} replaces {}", parameter.name, one_line(*text),
+    std::string notice = fmt::format("{}: {} overrides {}", parameter.name, one_line(*text),
                                      one_line(fmt::format("{}", fmt::join(before, ", "))));
     if (parameter.type == ParameterType::list && !text->starts_with('[')) {
       const std::string all = fmt::format("{},{}", fmt::join(before, ","), *text);
-      notice += fmt::format("; for {} write {}={}", before.size() == 1 ? "both" : "all",
+      notice += fmt::format("; to pass {}, write {}={}", before.size() == 1 ? "both" : "all",
                             parameter.name, shell_word(all));
     }
     checked_.notices.push_back(std::move(notice));
@@ -334,9 +335,9 @@ class Check {
   }
 
   static std::string missing(const Parameter& parameter) {
-    std::string ways = fmt::format("give it with -p {}=…", parameter.name);
+    std::string ways = fmt::format("set it with -p {}=…", parameter.name);
     if (parameter.type == ParameterType::secret) {
-      ways = "give it in a file with -P FILE";  // an argument would show in the list of processes
+      ways = "pass it in a file with -P FILE";  // an argument would show in the list of processes
     }
     if (!parameter.env.empty()) {
       ways += fmt::format(" or {}=…", parameter.env);
@@ -350,9 +351,10 @@ class Check {
   }
 
   [[noreturn]] void refuse() const {
-    std::string message = problems_.size() == 1
-                              ? std::string()
-                              : fmt::format("{} parameters are missing or wrong", problems_.size());
+    std::string message =
+        problems_.size() == 1
+            ? std::string()
+            : fmt::format("{} parameters are missing or invalid", problems_.size());
     for (const Json& entry : problems_) {
       message += fmt::format("{}{} {}", message.empty() ? "" : "\n  ",
                              entry["name"].get_ref<const std::string&>(),
@@ -360,7 +362,7 @@ class Check {
     }
     std::string hint;  // the code's own hint says how to give a missing parameter
     if (is_incomplete_) {
-      hint = "correct the file, or give what is in it with -p name=value";
+      hint = "correct the file, or pass its values with -p name=value";
     } else if (!is_any_missing_) {
       hint = "correct the name or value, and run the command again";
     }

@@ -17,7 +17,7 @@ ParameterReading locate_typed_path(const std::string& typed, const std::filesyst
     return {typed, {}};
   }
   if (std::filesystem::exists(in_project, unreadable)) {
-    return {nullptr, fmt::format("is ambiguous: both {} and {} exist; give the absolute path",
+    return {nullptr, fmt::format("is ambiguous: both {} and {} exist; use an absolute path",
                                  here.string(), in_project.string())};
   }
   return {relative_if_inside(here, root).string(), {}};

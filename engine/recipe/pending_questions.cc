@@ -129,7 +129,7 @@ Task<std::optional<std::string>> PendingQuestions::ask_field(std::string step, P
       co_return text;
     }
     const std::string problem =
-        text->empty() ? "is needed" : answer_problem(field, *text, state.created.root);
+        text->empty() ? "is required" : answer_problem(field, *text, state.created.root);
     if (problem.empty()) {
       co_return text;
     }
@@ -164,7 +164,8 @@ Task<void> PendingQuestions::ask_fields(std::string step, CancelPtr cancel) {
 void PendingQuestions::report_unused_flags() const {
   const auto& questions = parts_.journal.state().questions;
   const auto report = [this](const char* flag, const std::string& step) {
-    dialog_.reporter.notice(fmt::format("{} {}: nothing of this name was asked", flag, step));
+    dialog_.reporter.notice(
+        fmt::format("{} {} was not used: no step with this name asked for input", flag, step));
   };
   for (const std::string& step : options_.approve) {
     if (!questions.contains(step)) {

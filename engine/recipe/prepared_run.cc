@@ -45,7 +45,7 @@ constexpr std::string_view kPrefix = "params.";  // how a header names them
   if (is_second) {
     refuse(Code::recipe_too_late, "recipe{} is called a second time", nested);
   }
-  refuse(Code::recipe_too_late, "recipe{} comes after something that needs a run",
+  refuse(Code::recipe_too_late, "recipe{} is called after code that requires a run",
          "move it to the top of the file. If it is in a required file, " + nested);
 }
 
@@ -61,7 +61,8 @@ void check_asked_fields(const Json& fields) {
       refuse_field(problem.substr(problem.starts_with(kPrefix) ? kPrefix.size() : 0));
     }
     if (!field.env.empty() || !field.file.empty()) {
-      refuse_field(fmt::format("{}: a person answers it, so env and file mean nothing", name));
+      refuse_field(
+          fmt::format("{}: env and file do not apply to a field that the operator answers", name));
     }
   }
 }
@@ -138,8 +139,9 @@ Inputs PreparedRun::read_inputs() {
 /// Returns false if `error` is about something else; it then says what a cancel can do.
 bool PreparedRun::allow_corrections(Error& error) {
   if (options_.purpose == Purpose::cancel && error.code == Code::parameters_invalid) {
-    error.hint = fmt::format("give what its finally steps need, or end the run as it is:\n{}",
-                             command_text("cancel", {options_.run}, "--force"));
+    error.hint = fmt::format(
+        "provide the parameters that the finally steps need, or cancel without running them:\n{}",
+        command_text("cancel", {options_.run}, "--force"));
   }
   if (error.code != Code::secret_changed) {
     return false;

@@ -76,8 +76,8 @@ std::set<std::string> known_recipes(const Project& project, const fs::path& dire
   for (const fs::path& path : tried) {
     paths.push_back(path.string());
   }
-  throw Error(Code::recipe_not_found, fmt::format("there is no recipe \"{}\"{}", name, suggestion),
-              fmt::format("looked for {}", fmt::join(paths, ", ")), {{"tried", paths}})
+  throw Error(Code::recipe_not_found, fmt::format("recipe \"{}\" not found{}", name, suggestion),
+              fmt::format("searched for {}", fmt::join(paths, ", ")), {{"tried", paths}})
       .with_effect(EffectDone::none);
 }
 
@@ -173,7 +173,7 @@ fs::path find_recipe(const Project& project, const fs::path& directory, const st
     refuse(Code::recipe_not_found,
            fmt::format("{} recipes have the name \"{}\": {}", files.size(), name,
                        fmt::join(files, ", ")),
-           "say which file: " + command_text("run", {files.front()}));
+           "specify the file: " + command_text("run", {files.front()}));
   }
   return fs::canonical(recipe_of_name(project.root, files.front()));
 }

@@ -32,8 +32,8 @@ void add_text(std::vector<std::string>& lines, const std::string& text) {
 
 /// Who is waited for, the text, and what is shown.
 std::vector<std::string> described(const StepState& step, const Question& question, Timestamp now) {
-  std::vector<std::string> lines = {
-      fmt::format("{} waits for {}{}", step.path, step.waiting_for.text(), expiry(question, now))};
+  std::vector<std::string> lines = {fmt::format("{} is waiting for {}{}", step.path,
+                                                step.waiting_for.text(), expiry(question, now))};
   add_text(lines, question.asked.text);
   for (const std::string& line : value_outline(question.asked.shown)) {
     lines.push_back("  " + line);
@@ -78,10 +78,10 @@ Prompt verdict_prompt(const StepState& step, const Question& question, Timestamp
   prompt.step = step.path;
   prompt.lines = described(step, question, now);
   const bool manual = step.kind == Kind::manual;
-  prompt.choices = {{'a', manual ? "[a] it is done" : "[a]pprove", "the run goes on", 'y'},
+  prompt.choices = {{'a', manual ? "[a] it is done" : "[a]pprove", "the run continues", 'y'},
                     {'d', manual ? "[d] it cannot be done" : "[d]eny",
-                     "the step fails; a resume asks again", 'n'},
-                    {'x', "[x] leave", "the question stays open, also for others"}};
+                     "the step fails; resuming asks again", 'n'},
+                    {'x', "[x] leave", "the question stays open; others can answer it"}};
   return prompt;
 }
 
@@ -103,7 +103,7 @@ Prompt field_prompt(const StepState& step, const Question& question, const Param
 Prompt comment_prompt(const std::string& step) {
   Prompt prompt;
   prompt.step = step;
-  prompt.label = "why (may be empty)";
+  prompt.label = "reason (optional)";
   return prompt;
 }
 
@@ -112,13 +112,13 @@ Prompt attempt_prompt(const std::string& step, Kind kind, const StepState* befor
   prompt.step = step;
   std::string history;
   if (before != nullptr && before->attempts > 0) {
-    history = fmt::format("; attempt {}, the last one: {}", before->attempts + 1,
+    history = fmt::format("; attempt {}, previous attempt: {}", before->attempts + 1,
                           state_name(before->state));
   }
   prompt.lines = {fmt::format("next: {} ({}{})", step, kind_name(kind), history)};
-  prompt.choices = {{'y', "[y]es", "run it"},
-                    {'s', "[s]kip", "do not run it: its result is nil from now on"},
-                    {'a', "[a]ll", "run it and all that follow, without asking again"},
+  prompt.choices = {{'y', "[y]es", "run this step"},
+                    {'s', "[s]kip", "skip this step permanently; its result is nil"},
+                    {'a', "[a]ll", "run all remaining steps without prompting"},
                     {'q', "[q]uit", "stop here; the state is saved"}};
   return prompt;
 }
@@ -126,25 +126,25 @@ Prompt attempt_prompt(const std::string& step, Kind kind, const StepState* befor
 Prompt unknown_prompt(const StepState& step, const RunState& state, const std::string& evidence) {
   Prompt prompt;
   prompt.step = step.path;
-  prompt.lines = {fmt::format("{} is unknown: nobody can tell whether it happened", step.path)};
+  prompt.lines = {fmt::format("the outcome of {} is unknown", step.path)};
   for (const CallState* call : state.open_calls_of(step.path)) {
     prompt.lines.push_back(
         fmt::format("  intended  {} {}", call->primitive, one_line(value_text(call->arguments))));
-    prompt.lines.push_back(fmt::format("  begun     {}, attempt {}",
+    prompt.lines.push_back(fmt::format("  started   {}, attempt {}",
                                        format_timestamp(call->begun_time), call->attempt));
   }
   prompt.lines.push_back("  evidence  " + one_line(evidence, 2000));
   const std::string settled =
-      has_open_resource(state, step.path) ? "; its primitive settles what is still open first" : "";
+      has_open_resource(state, step.path) ? "; open calls are resolved first" : "";
   if (!state.open_calls_of(step.path).empty()) {
-    prompt.choices = {{'y', "[y]es, it happened", "the step goes on behind it"},
-                      {'n', "[n]o, it did not", "the step makes it now, and goes on"}};
+    prompt.choices = {{'y', "[y]es, it took effect", "the step continues after the call"},
+                      {'n', "[n]o, it did not", "the step retries the call and continues"}};
   }
   const std::vector<Prompt::Choice> whole = {
-      {'r', "[r]un again", "the whole step: what it did happens a second time" + settled},
-      {'d', "[d]one", "the whole step is done: you give its result, and the run goes on"},
-      {'f', "[f]ailed", "the recipe sees that the step has failed"},
-      {'x', "[x] leave", "decide later: runbook mark"}};
+      {'r', "[r]un again", "rerun the whole step, repeating its side effects" + settled},
+      {'d', "[d]one", "mark the whole step done, enter its result and continue"},
+      {'f', "[f]ailed", "mark the step failed; the recipe receives the error"},
+      {'x', "[x] leave", "decide later with runbook mark"}};
   prompt.choices.insert(prompt.choices.end(), whole.begin(), whole.end());
   return prompt;
 }
@@ -152,7 +152,7 @@ Prompt unknown_prompt(const StepState& step, const RunState& state, const std::s
 Prompt result_prompt(const std::string& step) {
   Prompt prompt;
   prompt.step = step;
-  prompt.label = "its result as JSON (empty: nil)";
+  prompt.label = "result as JSON (leave empty for nil)";
   return prompt;
 }
 
@@ -167,7 +167,7 @@ Error input_needed(const RunState& state, const std::string& run, Timestamp now)
         !found->second.is_open(now)) {
       continue;
     }
-    message += fmt::format("{}{} waits for {}", message.empty() ? "" : "; ", step.path,
+    message += fmt::format("{}{} is waiting for {}", message.empty() ? "" : "; ", step.path,
                            step.waiting_for.text());
     flags += " " + flags_for(step.path, found->second);
     hint += command_for(run, step.path, found->second) + ", then ";
@@ -175,10 +175,10 @@ Error input_needed(const RunState& state, const std::string& run, Timestamp now)
                     {"kind", kind_name(step.kind)},
                     {"flags", flags_for(step.path, found->second)}});
   }
-  Error error(
-      Code::input_needed, message,
-      fmt::format("{0}runbook resume {1}; or at once: runbook resume {1}{2}", hint, run, flags),
-      Json{{"questions", open}});
+  Error error(Code::input_needed, message,
+              fmt::format("{0}runbook resume {1}; or in one command: runbook resume {1}{2}", hint,
+                          run, flags),
+              Json{{"questions", open}});
   error.path = open.empty() ? std::string() : open.front()["step"].get<std::string>();
   return error.with_effect(EffectDone::none);
 }

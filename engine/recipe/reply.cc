@@ -41,7 +41,8 @@ std::string read_reply(const std::string& text) {
     throw Error::from_json(reply["error"]);
   }
   if (!reply.is_object() || !reply.contains("sentence") || !reply["sentence"].is_string()) {
-    throw Error(Code::journal_corrupt, "a reply in the inbox is neither a sentence nor an error");
+    throw Error(Code::journal_corrupt,
+                "malformed reply in the inbox: it contains neither a message nor an error");
   }
   return reply["sentence"].get<std::string>();
 }

@@ -121,10 +121,10 @@ void refuse_other_port(const EngineParts& parts, const std::string& name, int po
   }
   Error taken(
       Code::target_changed,
-      fmt::format("another program has port {} of the service \"{}\", and these steps were "
-                  "done since it began: {}",
+      fmt::format("another program is using port {} of the service \"{}\", and these steps have "
+                  "completed since the service started: {}",
                   port, name, fmt::join(since, ", ")),
-      fmt::format("end that program, or let these steps meet another port: {}",
+      fmt::format("stop that program, or rerun these steps with a different port: {}",
                   command_text("rewind", {parts.run_id}, "--to " + shell_word(start->step))));
   taken.path = start->step;
   throw SessionStop(RunPhase::interrupted, std::move(taken));
@@ -147,10 +147,10 @@ std::vector<std::string> living_services(EngineParts& parts) {
 // Without a restart rule a person decides: what it held is lost, and other steps may rest on it.
 [[noreturn]] void refuse_to_go_on(const std::string& name, const std::string& step,
                                   const ServiceStatus& status) {
-  Error gone(
-      Code::service_gone,
-      fmt::format("the service \"{}\" is gone since {}", name, format_timestamp(status.since)),
-      "the step that started it starts it again");
+  Error gone(Code::service_gone,
+             fmt::format("the service \"{}\" has not been running since {}", name,
+                         format_timestamp(status.since)),
+             "rerun the step that started the service");
   gone.path = step;
   throw SessionStop(RunPhase::interrupted, std::move(gone));
 }
@@ -216,7 +216,7 @@ Task<void> end_services(EngineParts& parts) {
 
 void name_services(EngineParts& parts) {
   for (const std::string& name : living_services(parts)) {
-    tell(parts, fmt::format("service {}: runs on until {}", name,
+    tell(parts, fmt::format("service {}: still running; stop it with {}", name,
                             command_text("services stop", {parts.run_id, name})));
   }
 }

@@ -75,7 +75,7 @@ void tell_inputs(const PreparedRun& run, RunReporter& reporter) {
   const auto done = std::ranges::find(steps, State::ok, &StepState::state);
   if (!run.inputs.late.empty() && done != steps.end()) {
     reporter.notice(
-        fmt::format("the steps that are done have not seen {}, which is new; {} does them again",
+        fmt::format("the completed steps ran without the new parameter {}; {} runs them again",
                     fmt::join(run.inputs.late, ", "),
                     command_text("rewind", {run.opened.id}, "--to " + shell_word(done->path))));
   }
@@ -97,8 +97,8 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
     return {.next = Next::cancel, .rerun = options.rerun, .lock = std::move(run->opened.lock)};
   }
   if (options.purpose == Purpose::run && undo_has_begun(state)) {
-    throw Error(Code::undo_begun, fmt::format("an undo of run {} has begun", parts.run_id),
-                fmt::format("runbook undo {} goes on with it", parts.run_id));
+    throw Error(Code::undo_begun, fmt::format("run {} is being undone", parts.run_id),
+                fmt::format("continue the undo: runbook undo {}", parts.run_id));
   }
   run->take_inputs();
   for (const std::string& notice : run->inputs.path_notices) {

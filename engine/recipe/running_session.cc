@@ -156,7 +156,7 @@ Task<std::vector<std::string>> RunningSession::replace_others() {
                        .parameters = parts_.vault.to_references(run_->inputs.values)};
   std::function<void(Store&)> replace = [&](Store& store) {
     for (const std::string& call : replace_runs(store, options_.project(), by)) {
-      replaced.push_back("this run takes the place of " + call);
+      replaced.push_back("this run replaces " + call);
     }
     if (options_.beside_others) {
       std::ranges::move(open_call_warnings(store, options_.project(), by),
@@ -253,7 +253,7 @@ void RunningSession::on_idle() {
     if (report.error) {
       report.exit = code_info(report.error->code).exit;
     } else {
-      context_.reporter.notice("stopped after " + options_.until + ", as --until says");
+      context_.reporter.notice("stopped after " + options_.until + " (--until)");
     }
     if (failure != nullptr) {
       report.error = Error::from_json(parts_.vault.from_references(failure->value.parse()));
@@ -265,7 +265,7 @@ void RunningSession::on_idle() {
     if (error.path.empty()) {
       return;  // it expires this very moment
     }
-    error.message += context_.reporter.observer.can_ask() ? "" : ", and nobody can be asked";
+    error.message += context_.reporter.observer.can_ask() ? "" : ", but input is not interactive";
     report = {.phase = RunPhase::waiting,
               .exit = failure != nullptr ? 1 : code_info(error.code).exit,
               .error = std::move(error)};

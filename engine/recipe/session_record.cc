@@ -170,7 +170,7 @@ std::vector<FormerResult> record_reruns(EngineParts& parts, const std::vector<st
     for (const CallState* call : calls_made_again(state, step, forgotten)) {
       if (call->end == CallState::End::open && call->resource.empty()) {
         event::CallEnded ended{.call = call->begun, .result = {}, .error = {}, .settled = "rerun"};
-        ended.error = Error(Code::outcome_unknown, "given up by --rerun")
+        ended.error = Error(Code::outcome_unknown, "abandoned by --rerun")
                           .with_effect(EffectDone::none)
                           .to_json();
         parts.journal.append(std::move(ended), call->step, call->attempt);

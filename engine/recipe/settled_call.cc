@@ -24,28 +24,30 @@ const CallState* call_meant(const RunState& state, const StepState& step) {
 }
 
 std::string sentence_of(const CallState& call, const CallVerdict& word) {
-  std::string text = fmt::format("Marked {} of {} {}: {}", call.primitive, call.step,
+  std::string text = fmt::format("Marked {} in {} as {}: {}", call.primitive, call.step,
                                  word.done ? "done" : "not done", arguments_text(call));
   if (!call.resource.empty()) {
     return text + fmt::format(
-                      "\nIt uses up {}: the next session looks what became of it, and "
-                      "takes your word if that cannot be seen.",
+                      "\nThe call consumes {}: the next session checks its outcome, and relies on "
+                      "your mark only if the check is inconclusive.",
                       call.resource);
   }
   if (!word.done) {
-    return text + "\nThe next session makes it. What the step did before it is not done again.";
+    return text +
+           "\nThe next session retries the call. Earlier calls of the step are not repeated.";
   }
-  text += "\nThe step goes on behind it.";
+  text += "\nThe step continues after the call.";
   return word.result.is_null() ? text +
-                                     " It returns nil: if the recipe reads its result, say this "
-                                     "again with --result."
+                                     " The call returns nil: if the recipe uses its result, repeat "
+                                     "this command with --result."
                                : text;
 }
 
 [[noreturn]] void refuse_settling(const StepState& step, std::string hint) {
-  throw Error(Code::nothing_asked,
-              fmt::format("no call of {} was cut off: it is {}", step.path, state_name(step.state)),
-              std::move(hint));
+  throw Error(
+      Code::nothing_asked,
+      fmt::format("{} has no interrupted call: its state is {}", step.path, state_name(step.state)),
+      std::move(hint));
 }
 
 }  // namespace
@@ -55,10 +57,10 @@ SettledCall settle_call(const RunState& state, const std::string& run, const Ste
   const CallState* call = call_meant(state, step);
   if (step.state == State::ok && !step.marked) {
     refuse_settling(step, call != nullptr && word.done
-                              ? "its result can still be said: " +
+                              ? "you can still set the step's result: " +
                                     command_text("mark", {run, step.path, "done"},
                                                  "--reason '...' --result '...'")
-                              : "runbook resume --rerun STEP does a step again");
+                              : "to run a step again: runbook resume --rerun STEP");
   }
   if (call != nullptr) {
     std::string sentence = sentence_of(*call, word);
@@ -70,15 +72,15 @@ SettledCall settle_call(const RunState& state, const std::string& run, const Ste
             std::move(sentence)};
   }
   if (word.done || !(step.marked || step.state == State::skipped)) {
-    refuse_settling(step, has_result(step.state) ? "" : "runbook resume does what is left of it");
+    refuse_settling(step, has_result(step.state) ? "" : "runbook resume runs the rest of the step");
   }
   return {event::StepMarked{.state = State::interrupted,
                             .value = RawJson(),
                             .reason = std::move(word.reason),
                             .actor = std::move(word.actor),
                             .renamed_from = {}},
-          fmt::format("Took back that {} is {}: the next session does it. What it has done is not "
-                      "done again.",
+          fmt::format("{} is no longer marked {}: the next session runs the step. Its completed "
+                      "calls are not repeated.",
                       step.path, state_name(step.state))};
 }
 
@@ -87,7 +89,7 @@ std::string left_out_by_hand(const RunState& state, const std::string& run, cons
   if (open.empty()) {
     return {};
   }
-  return fmt::format("\n{} If that is still to be done: {}", left_out_text(*open.front()),
+  return fmt::format("\n{} To run the rest of the step instead: {}", left_out_text(*open.front()),
                      command_text("mark", {run, step.path, "call-done"}, "--reason '...'"));
 }
 

@@ -33,7 +33,7 @@ class Steering {
     recognise_secrets(vault_, state_, {said_.reason, said_.answers, said_.result});
     if (state_.finished) {
       throw Error(Code::run_finished,
-                  fmt::format("run {} has ended: {}", said_.run, phase_name(state_.phase)));
+                  fmt::format("run {} has already ended: {}", said_.run, phase_name(state_.phase)));
     }
     switch (said_.kind) {
       case Instruction::Kind::approve:
@@ -93,24 +93,25 @@ class Steering {
     const auto found = state_.questions.find(said_.step);
     if (found == state_.questions.end() ||
         (!found->second.answer && (step.marked || has_result(step.state)))) {
-      throw Error(Code::nothing_asked, fmt::format("{} asks nothing: it is {}{}", said_.step,
-                                                   state_name(step.state), other_questions()));
+      throw Error(Code::nothing_asked,
+                  fmt::format("{} is not waiting for an answer: its state is {}{}", said_.step,
+                              state_name(step.state), other_questions()));
     }
     const Question& question = found->second;
     check_form(question);
     if (question.answer) {
       throw Error(Code::answered_already,
-                  fmt::format("{} was {} by {} at {}", said_.step, question.answer->verdict,
+                  fmt::format("{} was already {} by {} at {}", said_.step, question.answer->verdict,
                               question.answer->actor, format_timestamp(question.answered_time)),
                   question.answer->verdict == "denied"
-                      ? fmt::format("runbook resume {} asks anew", said_.run)
+                      ? fmt::format("runbook resume {} asks again", said_.run)
                       : std::string());
     }
     if (!question.is_open(now_)) {
       throw Error(Code::gate_expired,
-                  fmt::format("the question of {} expired at {}", said_.step,
+                  fmt::format("the question in {} expired at {}", said_.step,
                               format_timestamp(question.asked.expires)),
-                  fmt::format("runbook resume {} asks anew", said_.run));
+                  fmt::format("runbook resume {} asks again", said_.run));
     }
     return question;
   }
@@ -122,7 +123,7 @@ class Steering {
         open.push_back(step);
       }
     }
-    return open.empty() ? "" : fmt::format("; asked are {}", fmt::join(open, ", "));
+    return open.empty() ? "" : fmt::format("; waiting for an answer: {}", fmt::join(open, ", "));
   }
 
   /// A deny ends any question; the rest fits what was asked for.
@@ -133,11 +134,13 @@ class Steering {
       for (const Parameter& field : question_fields(question)) {
         words.push_back(field.name + "=...");
       }
-      throw Error(Code::nothing_asked, fmt::format("{} asks for values, not for a yes", said_.step),
+      throw Error(Code::nothing_asked,
+                  fmt::format("{} expects values, not an approval", said_.step),
                   command_text("answer", words));
     }
     if (said_.kind == Instruction::Kind::answer && !has_fields) {
-      throw Error(Code::nothing_asked, fmt::format("{} asks for a yes or a no", said_.step),
+      throw Error(Code::nothing_asked,
+                  fmt::format("{} expects an approval or a denial, not values", said_.step),
                   fmt::format("{}, or {}", command_text("approve", {said_.run, said_.step}),
                               command_text("deny", {said_.run, said_.step})));
     }
@@ -152,8 +155,8 @@ class Steering {
                  : name == user;
     };
     if (!by.empty() && std::ranges::none_of(by, is_meant)) {
-      throw Error(Code::may_not_answer, fmt::format("{} is for {}, and {} is none of them", path,
-                                                    fmt::join(by, ", "), user));
+      throw Error(Code::may_not_answer, fmt::format("{} can only be answered by {}, not by {}",
+                                                    path, fmt::join(by, ", "), user));
     }
   }
 
@@ -172,7 +175,7 @@ class Steering {
     marked.reason = reason();
     marked.actor = said_.actor;
     add(std::move(marked));
-    steered_.sentence = fmt::format("Marked {} {}.{}", said_.step, done ? "done" : "failed",
+    steered_.sentence = fmt::format("Marked {} as {}.{}", said_.step, done ? "done" : "failed",
                                     done ? left_out_by_hand(state_, said_.run, step) : "");
     settle_calls("mark", done ? Json() : failure.to_json());
   }
@@ -202,7 +205,7 @@ class Steering {
     steered_.sentence = "Skipped " + said_.step;
     if (step == nullptr) {
       const std::string near = near_step(state_, said_.step);
-      steered_.sentence += ", which has not begun: the run knows no step of this name so far";
+      steered_.sentence += ", which has not started: the run has no step with this name yet";
       steered_.sentence += near.empty() ? "." : near;
     } else {
       steered_.sentence += "." + left_out_by_hand(state_, said_.run, *step);
@@ -277,11 +280,11 @@ class Steering {
     if (open.empty()) {
       throw Error(
           Code::step_not_found,
-          fmt::format("{} is no step: it has steps in it, all of which have a result", said_.step));
+          fmt::format("{} is a group of steps, all of which already have a result", said_.step));
     }
     throw Error(Code::step_not_found,
-                fmt::format("{} is no step: it has steps in it, and without a result are {}",
-                            said_.step, fmt::join(open, ", ")),
+                fmt::format("{} is a group of steps; these have no result yet: {}", said_.step,
+                            fmt::join(open, ", ")),
                 command_text("skip", {said_.run, open.front()}, "--reason '...'"));
   }
 
@@ -300,7 +303,7 @@ class Steering {
     });
     if (driven_ && (examined || (step.state == State::running && !only_waits(step.kind)))) {
       throw Error(Code::step_acting,
-                  fmt::format("{} is acting right now ({} since {})", step.path,
+                  fmt::format("{} is currently executing ({} since {})", step.path,
                               state_name(step.state), format_timestamp(step.started_time)));
     }
   }
@@ -310,9 +313,9 @@ class Steering {
   void settle_calls(std::string_view how, const Json& failure) {
     for (const CallState* call : state_.open_calls_of(said_.step)) {
       if (!call->resource.empty()) {
-        steered_.sentence +=
-            fmt::format("\nIt may still happen: {}.\nThe next session of this run settles it.",
-                        open_call_text(*call));
+        steered_.sentence += fmt::format(
+            "\nThis call may still take effect: {}.\nThe next session of this run resolves it.",
+            open_call_text(*call));
         continue;
       }
       event::CallEnded ended;
@@ -332,18 +335,19 @@ class Steering {
   void cancel() {
     if (state_.cancel) {
       steered_.sentence =
-          fmt::format("Run {} is cancelled already, by {}.", said_.run, state_.cancel->actor);
+          fmt::format("Run {} was already cancelled by {}.", said_.run, state_.cancel->actor);
       return;
     }
     Event event;
     event.payload = event::CancelRequested{.reason = reason(), .actor = said_.actor};
     steered_.events.push_back(std::move(event));
-    steered_.sentence = fmt::format(
-        "Cancelling run {}: nothing but its finally steps runs from now on.", said_.run);
+    steered_.sentence =
+        fmt::format("Cancelling run {}: only its finally steps will run.", said_.run);
     for (const std::uint32_t index : state_.open_calls) {
       const CallState& call = state_.calls[index];
       if (!call.resource.empty()) {
-        steered_.sentence += fmt::format("\nIt may still happen: {}.", open_call_text(call));
+        steered_.sentence +=
+            fmt::format("\nThis call may still take effect: {}.", open_call_text(call));
       }
     }
   }

@@ -21,23 +21,26 @@ std::string named_pids(const std::vector<int>& pids) {
 std::string what_a_stop_does(StopLevel level, const Processes& processes) {
   const std::string saving = processes.saving();
   if (level > StopLevel::interrupt && !saving.empty()) {
-    return saving + ", and no other signal until then; kill -9 ends it at once";
+    return saving + ", and receives no further signals until then; kill -9 stops it immediately";
   }
   const std::vector<int> children = processes.alive();
   const std::string pids = named_pids(children);
   switch (level) {
     case StopLevel::interrupt:
-      return pids.empty() ? "stopping after what is running now; Ctrl-C again to stop at once"
-                          : fmt::format(
-                                "sent SIGINT to {}, waiting for it to end; Ctrl-C again to stop "
-                                "waiting (what it did may then be unknown)",
-                                pids);
+      return pids.empty()
+                 ? "stopping after the current operation; press Ctrl-C again to stop immediately"
+                 : fmt::format(
+                       "sent SIGINT to {}, waiting for it to exit; press Ctrl-C again to stop "
+                       "waiting (the outcome may then be unknown)",
+                       pids);
     case StopLevel::terminate:
       return pids.empty()
-                 ? "stopping now; Ctrl-C again to kill what is left"
-                 : fmt::format("sent SIGTERM to {}; Ctrl-C again to kill what is left", pids);
+                 ? "stopping now; press Ctrl-C again to kill the remaining processes"
+                 : fmt::format(
+                       "sent SIGTERM to {}; press Ctrl-C again to kill the remaining processes",
+                       pids);
     default:
-      return "killing what is left" + (pids.empty() ? "" : ": " + pids);
+      return "killing the remaining processes" + (pids.empty() ? "" : ": " + pids);
   }
 }
 

@@ -32,7 +32,7 @@ std::string result_hint(const std::vector<Parameter>& fields) {
   for (const Parameter& field : fields) {
     members += fmt::format("{}\"{}\": ...", members.empty() ? "" : ", ", field.name);
   }
-  return fmt::format("give it the fields of the question: --result '{{{}}}'", members);
+  return fmt::format("provide the fields of the question: --result '{{{}}}'", members);
 }
 
 /// Whether it is an amount as a recipe's result shows it: there is no other way to type one.
@@ -62,8 +62,8 @@ class Reading {
     for (const auto& [name, text] : typed_.items()) {
       if (std::ranges::find(names, name) == names.end()) {
         add_problem(name, names.empty()
-                              ? "is not asked for"
-                              : fmt::format("is not asked for; the fields are {}{}",
+                              ? "is not a field of this question"
+                              : fmt::format("is not a field of this question; the fields are {}{}",
                                             fmt::join(names, ", "), did_you_mean(name, names)));
       }
     }
@@ -80,7 +80,7 @@ class Reading {
       return;
     }
     if (!typed->is_string()) {
-      add_problem(field.name, "is not given as text");
+      add_problem(field.name, "must be a string");
       return;
     }
     ParameterReading reading = read_parameter_text(field, typed->get<std::string>(), root_);

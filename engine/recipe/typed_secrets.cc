@@ -20,10 +20,11 @@ constexpr std::size_t kMostTries = 8000;  // a fingerprint takes half a millisec
     names.push_back(name);
   }
   refuse(Code::secret_missing,
-         fmt::format("what was typed is too long to be checked for secrets of the run whose "
-                     "values are not known here ({})",
+         fmt::format("the input is too long to scan for the run's secrets, whose values are not "
+                     "available to this command ({})",
                      fmt::join(names, ", ")),
-         "shorten it, or say it while a session drives the run: that has the values");
+         "shorten the input, or repeat the command while the run is executing: that process has "
+         "the values");
 }
 
 /// Numbers that hold a secret become text, in which it can be replaced.

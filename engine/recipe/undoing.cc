@@ -26,8 +26,8 @@ void check_exceptions(const std::vector<const StepState*>& steps,
   }
   for (const std::string& name : except) {
     if (std::ranges::find(names, name) == names.end()) {
-      throw Error(Code::step_not_found,
-                  fmt::format("\"{}\" is no step to be undone{}", name, did_you_mean(name, names)));
+      throw Error(Code::step_not_found, fmt::format("\"{}\" is not one of the steps to undo{}",
+                                                    name, did_you_mean(name, names)));
     }
   }
 }
@@ -40,7 +40,7 @@ void check_exceptions(const std::vector<const StepState*>& steps,
   Error error(Code::undo_missing,
               fmt::format("nothing was undone: the undo function of {} was not found",
                           fmt::join(missing, ", ")),
-              "undo that by hand, then " + command_text("undo", {run}, left),
+              "roll back manually, then run " + command_text("undo", {run}, left),
               Json{{"steps", missing}});
   error.path = missing.front();
   throw error;
@@ -51,10 +51,9 @@ RunState without(const RunState& known, const std::vector<std::string>& reruns) 
   RunState state = known;
   for (const std::string& step : reruns) {
     if (!is_under(step, "undo") && !is_under(step, "finally")) {
-      throw Error(Code::step_not_found,
-                  fmt::format("{} is no undo and no finally; those that began are undo/... and "
-                              "finally/...",
-                              step));
+      throw Error(Code::step_not_found, fmt::format("{} is not an undo or finally step; their "
+                                                    "paths have the form undo/... and finally/...",
+                                                    step));
     }
     event::RunRewound rewound;
     rewound.to = step;

@@ -27,7 +27,7 @@ Task<std::optional<Json>> ask_result(OperatorDialog& dialog, std::string step, C
     try {
       co_return text->empty() ? Json() : parse_json(*text, "the result");
     } catch (const Error&) {
-      dialog.reporter.notice("that is not JSON; a text is written \"in quotes\"");
+      dialog.reporter.notice("invalid JSON; strings must be \"in double quotes\"");
     }
   }
 }

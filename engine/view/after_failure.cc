@@ -77,10 +77,10 @@ NextStep first_after_failure(const RunState& state, const std::string& run,
     const std::vector<const CallState*> calls = state.calls_of(*failed);
     if (std::ranges::count(calls, CallState::End::ok, &CallState::end) > 0) {
       return {command_text("mark", {run, failed->path, "not-done"}, kReason),
-              "takes the mark back: what is left of the step is done"};
+              "removes the mark, so that the rest of the step runs"};
     }
     return {continue_command(state, run, "--rerun " + shell_word(failed->path)),
-            "does " + failed->path + " again"};
+            "runs " + failed->path + " again"};
   }
   return way_on(state, run, failed);
 }
@@ -102,10 +102,11 @@ void add_undo(std::vector<NextStep>& steps, const RunState& state, const std::st
   const bool is_sure = std::ranges::none_of(
       done, [&](const StepState* step) { return is_in_finished_step(state, *step); });
   if (!done.empty() && is_sure) {
-    steps.push_back({command_text("undo", {run}),
-                     "takes back " + (done.size() == 1
-                                          ? done.front()->path
-                                          : fmt::format("the {} steps that can be", done.size()))});
+    steps.push_back(
+        {command_text("undo", {run}),
+         "rolls back " + (done.size() == 1
+                              ? done.front()->path
+                              : fmt::format("the {} steps that support undo", done.size()))});
   }
 }
 
@@ -115,16 +116,17 @@ void add_undo(std::vector<NextStep>& steps, const RunState& state, const std::st
 std::vector<NextStep> steps_after_caught(const RunState& state, const std::string& run,
                                          const StepState& caught, const Surroundings& around) {
   if (around.has_reacted && around.keeps_work) {
-    return {{command_text("cancel", {run}),
-             fmt::format("the recipe gave up after {} failed: ends it; a new run does all again",
-                         caught.path)}};
+    return {
+        {command_text("cancel", {run}),
+         fmt::format("cancels the run (the recipe stopped after {} failed); a new run starts over",
+                     caught.path)}};
   }
   const std::string to = "--to " + shell_word(caught.path);
   std::vector<NextStep> steps = {
-      around.repeats
-          ? NextStep{command_text("rewind", {run}, to),
-                     "lists what happens twice, and asks; then resume"}
-          : NextStep{command_text("rewind", {run}, to + " --yes"), "then resume: does it again"}};
+      around.repeats ? NextStep{command_text("rewind", {run}, to),
+                                "lists the calls to repeat and prompts; then resume"}
+                     : NextStep{command_text("rewind", {run}, to + " --yes"),
+                                "then resume to run the step again"}};
   add_undo(steps, state, run);
   return steps;
 }
@@ -146,7 +148,7 @@ std::vector<NextStep> steps_if_caught(const RunState& state, const std::string& 
   std::vector<NextStep> steps = steps_after_caught(state, run, *caught, around);
   if (is_mistake) {  // or the recipe's own words: error 'it is rolled back'
     steps.insert(steps.begin(),
-                 {command_text("resume", {run}), "goes on once the recipe is corrected"});
+                 {command_text("resume", {run}), "continues after you fix the recipe"});
   }
   return steps;
 }
@@ -179,15 +181,16 @@ const StepState* failed_step(const RunState& state) {
 NextStep way_on(const RunState& state, const std::string& run, const StepState* failed) {
   const std::string at = failed == nullptr ? "" : " at " + failed->path;
   const bool undoes = undo_has_begun(state) && !state.cancel;
-  return {continue_command(state, run), (undoes         ? "goes on with the undo"
-                                         : state.cancel ? "goes on with the cancel"
-                                                        : "goes on") +
+  return {continue_command(state, run), (undoes         ? "continues the undo"
+                                         : state.cancel ? "continues the cancellation"
+                                                        : "continues") +
                                             at};
 }
 
 std::vector<NextStep> steps_for_failed(const StepState& step, const std::string& run) {
-  return {{command_text("mark", {run, step.path, "done"}, kReason), "it was done by hand"},
-          {command_text("skip", {run, step.path}, kReason), "goes on without it"}};
+  return {{command_text("mark", {run, step.path, "done"}, kReason),
+           "if you completed the step manually"},
+          {command_text("skip", {run, step.path}, kReason), "skips the step"}};
 }
 
 std::vector<NextStep> steps_after_failure(const RunState& state, const std::string& run) {

@@ -139,10 +139,9 @@ std::string kept_sentence(const RunState& state) {
   const auto done = std::count_if(state.steps.begin(), state.steps.end(),
                                   [](const StepState& step) { return has_result(step.state); });
   if (done == 0) {
-    return "No step is done yet. State saved.";
+    return "No steps completed yet. State saved.";
   }
-  return fmt::format("{} {} done and kept. State saved.", done,
-                     done == 1 ? "step is" : "steps are");
+  return fmt::format("{} {} completed. State saved.", done, done == 1 ? "step" : "steps");
 }
 
 }  // namespace runbook

@@ -26,7 +26,7 @@ const StepState* unknown_step(const RunState& state, const std::string& named) {
 }
 
 void add_intent(Card& card, const CallState& call) {
-  card.block("intended", fmt::format("{}, begun {} in attempt {}", call.primitive,
+  card.block("intended", fmt::format("{}, started {} in attempt {}", call.primitive,
                                      date_and_time(call.begun_time), call.attempt));
   if (call.arguments.is_object()) {
     for (const auto& argument : call.arguments.items()) {
@@ -43,7 +43,7 @@ void add_intent(Card& card, const CallState& call) {
                text.empty() ? one_line(value_text(call.intents.back()), kLongestValue) : text);
   }
   if (!call.resource.empty()) {
-    card.exact("uses up", call.resource);
+    card.exact("consumes", call.resource);
   }
 }
 
@@ -95,9 +95,9 @@ void add_fields(Card& card, const Json& fields) {
     if (declared.is_object()) {
       text += "  " + field_type(declared);
       if (declared.contains("default")) {
-        text += "; default " + value_text(declared["default"]);
+        text += "; default: " + value_text(declared["default"]);
       } else if (declared.value("required", Json(true)) == Json(false)) {
-        text += "; may be left out";
+        text += "; optional";
       }
       if (declared.contains("help")) {
         text += "; " + value_text(declared["help"]);
@@ -111,7 +111,7 @@ void add_fields(Card& card, const Json& fields) {
 void add_question(Card& card, const CardFacts& facts, const StepState& step,
                   const Question& question) {
   card.exact("step", step.path);
-  card.block("waits",
+  card.block("waiting",
              "for " + one_line(step.waiting_for.text()) + until(question.asked.expires, facts.now));
   if (!question.asked.text.empty()) {
     card.block("", question.asked.text);
@@ -143,12 +143,12 @@ std::string unknown_card(const CardFacts& facts, const Style& style) {
   }
   if (step != nullptr && takes_on_unknown(facts.state, *step) &&
       !facts.error.detail.contains("needs_secret")) {
-    card.block("option", R"(on_unknown = "rerun" or "fail" on the step decides in advance)");
+    card.block("option", R"(set on_unknown = "rerun" or "fail" on the step to decide in advance)");
   }
   card.exact("more", "runbook explain " + code_text(facts.error.code));
-  card.say(kept_sentence(facts.state) + (facts.state.cancel
-                                             ? " The run ends once that cannot happen any more."
-                                             : " Find out whether it happened, then say so."));
+  card.say(kept_sentence(facts.state) +
+           (facts.state.cancel ? " The run will end once the call can no longer take effect."
+                               : " Check whether the call took effect, then record the outcome."));
   card.next(next_steps(facts.state, facts.run, facts.phase, facts.now));
   return card.take();
 }
@@ -170,9 +170,7 @@ std::string waiting_card(const CardFacts& facts, const Style& style) {
   if (!facts.error.hint.empty()) {
     card.block("hint", facts.state_option.put_into(facts.error.hint));
   }
-  card.say(
-      "This run is saved; you can close this terminal. Answering needs neither it nor this "
-      "process.");
+  card.say("The run is saved, so you can close this terminal and answer later from another one.");
   card.next(next_steps(facts.state, facts.run, facts.phase, facts.now));
   return card.take();
 }

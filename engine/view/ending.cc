@@ -51,8 +51,9 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
     failure_ = card(event, state, *ended);
   } else if (ended->state == RunPhase::cancelled && state.cancel) {
     // After the card of a failure that was to cancel it (--cancel-on-failure), if that was why.
-    const std::string sentence = fmt::format("Cancelled for good by {}{}. {}", state.cancel->actor,
-                                             reason_of(*state.cancel), remaining_text(state));
+    const std::string sentence =
+        fmt::format("Cancelled permanently by {}{}. {}", state.cancel->actor,
+                    reason_of(*state.cancel), remaining_text(state));
     for (const std::string& line : wrapped(sentence, style().width)) {
       failure_ += line + "\n";
     }

@@ -36,7 +36,7 @@ std::string as_code(std::string_view text) {
 std::string github_summary(std::string_view recipe, std::string_view run, const RunReport& ending,
                            std::string_view card) {
   std::string text = run.empty()
-                         ? fmt::format("### runbook could not begin\n\nExit {}.\n", ending.exit)
+                         ? fmt::format("### runbook could not start\n\nExit {}.\n", ending.exit)
                          : fmt::format("### {}: {}\n\nRun {}, exit {}.\n", as_code(recipe),
                                        phase_name(ending.phase), as_code(run), ending.exit);
   std::string shown = plain_text(card);
@@ -60,8 +60,8 @@ std::string append_github_summary(const std::string& file, std::string_view summ
     failure = stream.failure();
   }
   return failure == 0 ? ""
-                      : fmt::format("the summary for GitHub was not written to {}: {}",
-                                    one_line(file), std::strerror(failure));
+                      : fmt::format("cannot write the GitHub job summary to {}: {}", one_line(file),
+                                    std::strerror(failure));
 }
 
 }  // namespace runbook

@@ -67,8 +67,8 @@ bool can_look_again(const StepState& step) {
 std::string again_meaning(const RunState& state, const StepState& step) {
   const std::vector<const CallState*> calls = state.calls_of(step);
   const auto finished = std::ranges::count(calls, CallState::End::ok, &CallState::end);
-  return finished == 0 ? "does all of it again, whatever happened"
-                       : fmt::format("does all of it again, also the {} that happened: {}",
+  return finished == 0 ? "runs the whole step again, regardless of the outcome"
+                       : fmt::format("runs the whole step again, including its completed {} ({})",
                                      finished == 1 ? "call" : "calls", finished);
 }
 
@@ -79,15 +79,15 @@ void add_words(std::vector<NextStep>& steps, const RunState& state, const std::s
   if (const auto open = state.open_calls_of(path); !open.empty()) {
     const std::string& primitive = open.front()->primitive;
     steps.push_back({command_text("mark", {run, path, "call-done"}, kReason),
-                     primitive + " happened: the step goes on behind it"});
+                     primitive + " took effect: the step continues after it"});
     steps.push_back({command_text("mark", {run, path, "not-done"}, kReason),
-                     "it did not: the step makes it now"});
+                     "it did not take effect: the step retries the call"});
   } else if (!is_under(path, "undo")) {
     steps.push_back({command_text("resume", {run}, "--new " + shell_word(path)),
-                     "what it calls now is another call: makes it"});
+                     "treats the changed call as new and executes it"});
   }
   steps.push_back({command_text("mark", {run, path, "done"}, kReason),
-                   "the whole step is done: none of it runs"});
+                   "marks the whole step done without running it"});
   steps.push_back(
       {continue_command(state, run, "--rerun " + shell_word(path)), again_meaning(state, step)});
 }
@@ -102,7 +102,7 @@ bool is_still_done(const RunState& state, std::string_view path) {
 /// Whatever is in the way of its end.
 NextStep forced_end(const std::string& run) {
   return {command_text("cancel", {run}, "--force"),
-          "ends it as it is: nothing of it runs any more"};
+          "cancels the run without running anything else"};
 }
 
 std::vector<NextStep> steps_for_unknown(const RunState& state, const std::string& run) {
@@ -111,8 +111,9 @@ std::vector<NextStep> steps_for_unknown(const RunState& state, const std::string
   std::vector<NextStep> steps;
   if (unknown.empty() ||
       std::ranges::any_of(unknown, [](const StepState* step) { return can_look_again(*step); })) {
-    steps.push_back(
-        {continue_command(state, run), state.cancel ? "looks again, and ends it" : "looks again"});
+    steps.push_back({continue_command(state, run),
+                     state.cancel ? "checks the outcome again, then cancels the run"
+                                  : "checks the outcome again"});
   }
   for (const StepState* step : unknown) {
     add_words(steps, state, run, *step);
@@ -141,20 +142,20 @@ std::vector<NextStep> steps_for_waiting(const RunState& state, const std::string
       continue;
     }
     if (question->second.asked.fields.is_object()) {
-      steps.push_back({answer_command(question->second, run, step->path), "answers"});
+      steps.push_back({answer_command(question->second, run, step->path), "submits the answer"});
     } else {
-      steps.push_back({command_text("approve", {run, step->path}), "says yes"});
-      steps.push_back({command_text("deny", {run, step->path}), "says no: the step fails"});
+      steps.push_back({command_text("approve", {run, step->path}), "approves the gate"});
+      steps.push_back({command_text("deny", {run, step->path}), "denies the gate: the step fails"});
     }
   }
-  steps.push_back({continue_command(state, run), "goes on, and asks again if it must"});
+  steps.push_back({continue_command(state, run), "continues, and prompts again if necessary"});
   return steps;
 }
 
 /// A `finally` may still be in the way of its end, or the target of one, or what may still happen.
 std::vector<NextStep> steps_for_cancelled(const RunState& state, const std::string& run,
                                           RunPhase phase) {
-  std::vector<NextStep> steps = {{command_text("resume", {run}), "goes on ending it"}};
+  std::vector<NextStep> steps = {{command_text("resume", {run}), "continues the cancellation"}};
   const StepState* failed = phase == RunPhase::failed ? failed_step(state) : nullptr;
   if (failed != nullptr && is_under(failed->path, "finally")) {
     const std::vector<NextStep> more = steps_for_failed(*failed, run);
@@ -168,8 +169,9 @@ std::vector<NextStep> steps_for_cancelled(const RunState& state, const std::stri
 std::vector<NextStep> steps_for_changed_secret(const RunState& state, const std::string& run,
                                                const std::string& flags) {
   std::vector<NextStep> steps = {
-      {continue_command(state, run, flags), "it was rotated: goes on with the new one"},
-      {continue_command(state, run), "goes on, once it has its former value again"}};
+      {continue_command(state, run, flags),
+       "if the secret was rotated: continues with the new value"},
+      {continue_command(state, run), "continues after you restore the original value"}};
   if (state.cancel) {
     steps.push_back(forced_end(run));
   }
@@ -182,13 +184,14 @@ std::vector<NextStep> steps_for_renamed(const RunState& state, const std::string
   const std::string step = shell_word(text_in(detail, "step"));
   const std::string_view old = text_in(detail, "renamed_from");
   if (detail.contains("moved_call")) {
-    return {{command_text("resume", {run}, "--same " + step),
-             fmt::format("the call was moved from \"{}\": does not repeat it", old)},
-            {command_text("resume", {run}, "--new " + step), "it is another call: makes it"}};
+    return {
+        {command_text("resume", {run}, "--same " + step),
+         fmt::format("if the call was moved from \"{}\": does not repeat it", old)},
+        {command_text("resume", {run}, "--new " + step), "if it is a different call: executes it"}};
   }
   return {{command_text("resume", {run}, "--same " + step),
-           fmt::format("it is what \"{}\" was: keeps what that did", old)},
-          {command_text("resume", {run}, "--new " + step), "it is another one: does it as well"}};
+           fmt::format("if the step was renamed from \"{}\": keeps its recorded work", old)},
+          {command_text("resume", {run}, "--new " + step), "if it is a new step: runs it"}};
 }
 
 /// Another run has the lock that this one needs. Until it is over, a resume is refused.
@@ -197,12 +200,13 @@ std::vector<NextStep> steps_for_rival(const RunState& state) {
   const std::string other(text_in(detail, "run"));
   if (text_in(state.error, "code") == code_text(Code::lock_held)) {
     return {{command_text("logs", {other}, "-f"),
-             "follows the run that has the lock; once it is over, resume this one"}};
+             "follows the run that holds the lock; resume this run when that one ends"}};
   }
   const std::string_view way_on = text_in(detail, "way_on");
   return {{command_text(way_on.empty() ? "resume" : way_on, {other}),
-           "finishes the run that has the lock; then resume this one"},
-          {command_text("cancel", {other}), "ends it; then resume this one"}};
+           "finishes the run that holds the lock; then resume this run"},
+          {command_text("cancel", {other}),
+           "cancels the run that holds the lock; then resume this run"}};
 }
 
 bool has_rival(const RunState& state) {
@@ -229,7 +233,7 @@ std::string busy_steps(const RunState& state, Timestamp now) {
       text += ", waiting: " + one_line(step->waiting_for.text());
     }
   }
-  return text.empty() ? "between two steps" : text;
+  return text.empty() ? "between steps" : text;
 }
 
 /// What the error says that ended the last session; empty if none did.
@@ -240,12 +244,12 @@ std::string message_of(const RunState& state) {
 std::string why_interrupted(const RunState& state) {
   if (state.session_open) {
     return fmt::format(
-        "the process that drove it (pid {} on {}) is gone and recorded no end: it was killed, or "
-        "the machine stopped",
+        "the process that was executing the run (pid {} on {}) exited unexpectedly: it was killed, "
+        "or the machine shut down",
         state.session.pid, state.session.host);
   }
   const std::string message = message_of(state);
-  return message.empty() ? fmt::format("it was stopped (exit {})", state.exit) : message;
+  return message.empty() ? fmt::format("the run was stopped (exit {})", state.exit) : message;
 }
 
 std::string why_failed(const RunState& state) {
@@ -296,12 +300,12 @@ std::vector<NextStep> next_steps(const RunState& state, const std::string& run, 
   if (text_in(state.error, "code") == code_text(Code::service_gone)) {
     const std::string_view step = text_in(state.error, "path");
     return {{continue_command(state, run, "--rerun " + shell_word(step)),
-             fmt::format("{} starts it again, then the run goes on", step)}};
+             fmt::format("reruns {} to restart the service, then continues", step)}};
   }
   // The steps whose effects the target has lost.
   if (const std::string gone = options_for(state, Code::target_changed, "again", "--rerun");
       !gone.empty()) {
-    return {{continue_command(state, run, gone), "does what is gone again, and nothing else"}};
+    return {{continue_command(state, run, gone), "reruns only the steps whose effects were lost"}};
   }
   return phase == RunPhase::failed ? steps_after_failure(state, run)
                                    : std::vector{way_on(state, run, nullptr)};
@@ -338,7 +342,8 @@ std::vector<std::string> next_commands(const RunState& state, const std::string&
 std::string why_not_moving(const RunState& state, RunPhase phase, int driver, Timestamp now) {
   switch (phase) {
     case RunPhase::running:
-      return fmt::format("{} drives it: {}", process_text(driver), busy_steps(state, now));
+      return fmt::format("{} is executing the run: {}", process_text(driver),
+                         busy_steps(state, now));
     case RunPhase::interrupted:
       return why_interrupted(state);
     case RunPhase::waiting:
@@ -347,7 +352,7 @@ std::string why_not_moving(const RunState& state, RunPhase phase, int driver, Ti
     case RunPhase::unknown:
       return why_failed(state);
     case RunPhase::cancelled:
-      return state.cancel ? fmt::format("ended by {}{}{}", state.cancel->actor,
+      return state.cancel ? fmt::format("cancelled by {}{}{}", state.cancel->actor,
                                         state.cancel->reason.empty() ? "" : ": ",
                                         one_line(state.cancel->reason, 400))
                           : "";

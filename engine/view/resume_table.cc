@@ -11,7 +11,7 @@ namespace runbook {
 namespace {
 
 constexpr std::size_t kNamed = 8;
-constexpr std::string_view kKeptAnyway = " (done and kept; --rerun STEP runs it again)";
+constexpr std::string_view kKeptAnyway = " (result kept; use --rerun STEP to run it again)";
 
 using Rows = std::vector<std::pair<std::string, std::string>>;
 

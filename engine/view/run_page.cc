@@ -36,7 +36,7 @@ std::string step_remark(const StepState& step, State state) {
   if (!step.value.empty()) {
     text = one_line(error_text(step.value.parse()));
   } else if (state == State::interrupted) {
-    text = "began " + date_and_time(step.started_time) + ", its end was not recorded";
+    text = "started " + date_and_time(step.started_time) + ", no outcome recorded";
   }
   return step.handled ? text + " (handled by the recipe)" : text;
 }
@@ -122,10 +122,10 @@ std::string open_call_lines(const RunState& state, Timestamp now) {
   for (const std::uint32_t index : state.open_calls) {
     const CallState& call = state.calls[index];
     const bool shows_arguments = intent_text(call).empty() && !call.arguments.empty();
-    text += fmt::format("  {}{}  begun {} ({}){}{}\n", open_call_text(call),
+    text += fmt::format("  {}{}  started {} ({}){}{}\n", open_call_text(call),
                         shows_arguments ? ": " + arguments_text(call) : "",
                         date_and_time(call.begun_time), ago(call.begun_time, now),
-                        call.resource.empty() ? "" : "  uses up " + call.resource,
+                        call.resource.empty() ? "" : "  consumes " + call.resource,
                         what_became_of_its_step(state, call));
   }
   return text;
@@ -164,7 +164,7 @@ std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase ph
        fmt::format("{} ({}) by {}@{}", date_and_time(state.created_time),
                    ago(state.created_time, facts.now), state.created.user, state.created.host)}};
   if (state.sessions > 1) {
-    rows.emplace_back("sessions", fmt::format("{}, the last began {}", state.sessions,
+    rows.emplace_back("sessions", fmt::format("{}, the latest started {}", state.sessions,
                                               date_and_time(state.session_started_time)));
   }
   for (const auto& [name, value] : state.targets) {
@@ -195,7 +195,7 @@ std::string status_page(const RunState& state, const RunFacts& facts) {
   page += head_lines(state, facts, phase);
   add_section(page, "Steps", step_lines(state, facts));
   add_open_questions(page, state);
-  add_section(page, "Open calls: their end is not recorded", open_call_lines(state, facts.now));
+  add_section(page, "Open calls (no outcome recorded)", open_call_lines(state, facts.now));
   std::string services;
   for (const ServiceLine& service : facts.services) {
     services += fmt::format("  {}  {}\n", service.name, service.status);

@@ -57,9 +57,9 @@ class Wording {
     std::string text = rewound.to;
     if (has_kept_results_behind(rewound)) {
       text +=
-          "; the steps behind it keep their results. " +
+          "; later steps keep their results. " +
           state_option_.put_into(command_text("rewind", {run_}, "--to " + shell_word(rewound.to))) +
-          " does them again too.";
+          " reruns them too.";
     }
     line("forget", text);
   }
@@ -106,7 +106,7 @@ class Wording {
     line("marked", marked.renamed_from.empty()
                        ? fmt::format("{} {}: {}", event.step, state_name(marked.state),
                                      one_line(marked.reason))
-                       : fmt::format("{} continues {}", event.step, marked.renamed_from));
+                       : fmt::format("{} was renamed from {}", event.step, marked.renamed_from));
   }
   void show(const Event& event, const event::StepSkipped& skipped) {
     line("skipped", fmt::format("{} {}", event.step, one_line(skipped.reason)));
@@ -115,8 +115,8 @@ class Wording {
   void show(const Event& /*event*/, const event::CallAmended& /*call*/) {}
   void show(const Event& event, const event::CallMarked& marked) {
     line("marked",
-         fmt::format("{}: what it was cut off in {}: {}", event.step,
-                     marked.done ? "happened" : "did not happen", one_line(marked.reason)));
+         fmt::format("{}: the interrupted call {}: {}", event.step,
+                     marked.done ? "took effect" : "did not take effect", one_line(marked.reason)));
   }
   void show(const Event& event, const event::CallEnded& call) {
     if (!call.settled.empty()) {

@@ -42,10 +42,10 @@ void take_wait(LiveStep& step, const event::StepWaiting& waiting) {
     case Kind::gate:
     case Kind::ask:
     case Kind::manual:
-      wait_for(step, "waits for " + one_line(waiting.why), "expires", waiting.until);
+      wait_for(step, "waiting for " + one_line(waiting.why), "expires", waiting.until);
       break;
     default:
-      wait_for(step, "waits: " + one_line(waiting.why), "gives up", waiting.until);
+      wait_for(step, "waiting: " + one_line(waiting.why), "times out", waiting.until);
   }
 }
 
@@ -77,7 +77,7 @@ void TreeSteps::event(const Event& event, const RunState& /*state*/) {
   if (const auto* waiting = std::get_if<event::StepWaiting>(&event.payload)) {
     take_wait(*step, *waiting);
   } else if (const auto* retrying = std::get_if<event::StepRetrying>(&event.payload)) {
-    wait_for(*step, error_text(retrying->error), "tries again", event.time + retrying->delay_ms);
+    wait_for(*step, error_text(retrying->error), "retrying", event.time + retrying->delay_ms);
   } else if (std::holds_alternative<event::AnswerRecorded>(event.payload)) {
     go_on(*step);
   }

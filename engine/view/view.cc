@@ -28,7 +28,7 @@ ShownPrompt shown_prompt(const Prompt& prompt) {
   if (shown.ask.empty()) {
     shown.ask = "your choice";
   }
-  shown.ask += prompt.secret ? " (what you type is not shown): " : ": ";
+  shown.ask += prompt.secret ? " (input is hidden): " : ": ";
   return shown;
 }
 
@@ -76,8 +76,8 @@ std::string letters_line(const Prompt& prompt, char wrong) {
     letters += i == 0 ? "" : i + 1 == prompt.choices.size() ? " or " : ", ";
     letters += prompt.choices[i].key;
   }
-  return fmt::format("{} is none of these. {}: ", wrong == '\n' ? "Enter" : std::string(1, wrong),
-                     letters);
+  return fmt::format(
+      "{} is not a valid choice. {}: ", wrong == '\n' ? "Enter" : std::string(1, wrong), letters);
 }
 
 Task<std::optional<std::string>> read_choice(TerminalInput& input, const Prompt& prompt,
