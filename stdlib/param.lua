@@ -17,20 +17,20 @@ local types = {
 }
 
 --- @class param.Options
---- @field help? string one line for `runbook show` and questions
---- @field default? any taken when nothing is given
---- @field env? string environment variable to take it from
---- @field required? boolean false: may be left out, and is then nil
---- @field values? string[] param.enum: what may be chosen
---- @field of? string|table param.list: type of the items, 'address' or param.address {}
---- @field min? number param.integer, param.number
---- @field max? number param.integer, param.number
---- @field may_change? boolean true: a resume may be given another value (the URL of another node, a new token)
---- @field file? string param.secret: file that holds the value
+--- @field help? string one-line description, shown by `runbook show` and in prompts
+--- @field default? any value to use if none is given
+--- @field env? string environment variable to read the value from
+--- @field required? boolean false makes the parameter optional; an omitted parameter is nil
+--- @field values? string[] for param.enum: the allowed values
+--- @field of? string|table for param.list: the item type, such as 'address' or param.address {}
+--- @field min? number for param.integer and param.number: the minimum value
+--- @field max? number for param.integer and param.number: the maximum value
+--- @field may_change? boolean true allows a different value on resume, such as another node's URL or a new token
+--- @field file? string for param.secret: file that contains the value
 
---- The types of parameters: each function takes options, and what it returns stands in `recipe { params = … }` or in
---- the fields of `ask`. What programs print of a secret is masked, also as base64 or hex; a hex dump with offsets, as
---- `xxd` and `hexdump -C` make it, is not.
+--- Declares typed parameters. Each function takes options and returns a declaration for `recipe { params = … }` or
+--- for the fields of `ask`. Secrets are masked in program output, including their base64 and hex encodings. A hex dump
+--- with offsets, as printed by `xxd` or `hexdump -C`, is not masked.
 --- Errors: RB0103 · RB0203
 --- ```lua
 --- local p = recipe {
@@ -79,6 +79,6 @@ end
 
 return setmetatable(M, {
   __index = function(_, name)
-    error('there is no param.' .. tostring(name) .. '; the types are ' .. table.concat(types, ', '), 2)
+    error('unknown parameter type param.' .. tostring(name) .. '; the types are ' .. table.concat(types, ', '), 2)
   end,
 })

@@ -111,7 +111,7 @@ local function check_value(program, file, tree, type, what, later)
     if not taken.kinds.String and not taken.words[tree[1]] then
       local has_words = next(taken.words) ~= nil
       program:report(file, tree, 'RB0306', has_words
-        and ('%s cannot be "%s": it takes %s'):format(what, tree[1], listed(taken.words))
+        and ('%s cannot be "%s": expected %s'):format(what, tree[1], listed(taken.words))
         or ('%s cannot be a string'):format(what), has_words and near.best(tree[1], taken.words) or nil)
     end
   elseif KINDS[tree.tag] then
@@ -223,7 +223,7 @@ local function report_line(program, call, tree, what)
   for word in tree[1]:gmatch '%S+' do
     words[#words + 1] = ('"%s"'):format(word)
   end
-  program:report(call.file, tree, 'RB0306', ('%s takes a list'):format(what),
+  program:report(call.file, tree, 'RB0306', ('%s takes a list of arguments'):format(what),
     ('{ %s }'):format(table.concat(words, ', ')))
 end
 
@@ -258,7 +258,8 @@ local function check_primitive(program, call, class, what)
     elseif index == 1 and #names == 0 and class.entries and not call.is_method and call.trees[1].tag == 'String' then
       report_line(program, call, call.trees[1], what)
     elseif index == 1 and #names == 0 and not call.is_method and call.trees[1].tag == 'Table' then
-      program:report(call.file, call.trees[2], 'RB0306', ('%s takes one table, which has the options too'):format(what))
+      program:report(call.file, call.trees[2], 'RB0306', ('%s takes a single table that also contains the '
+        .. 'options'):format(what))
     end
   end
   for index = 1, places do
@@ -295,7 +296,7 @@ local function check_call(program, call)
       if tree.tag == 'Table' then
         check_value(program, call.file, tree, parameter.type, name, later)
       elseif tree.tag ~= 'Number' then -- which Lua takes for a string, too
-        check_value(program, call.file, tree, parameter.type, ('%s: its %s'):format(name, parameter.name))
+        check_value(program, call.file, tree, parameter.type, ('%s: argument %s'):format(name, parameter.name))
       end
     end
   end

@@ -15,7 +15,7 @@ local function check_dot(program, call, type)
   local callee, first = call.tree[1], call.trees[1]
   local is_handle = first and not LITERALS[first.tag] and not shapes.is_text(call.arguments[1])
   if type.is_method and callee.tag == 'Index' and not is_handle then
-    program:report(call.file, callee[2], 'RB0206', ('%s is called with a colon'):format(callee[2][1]),
+    program:report(call.file, callee[2], 'RB0206', ('%s must be called with a colon'):format(callee[2][1]),
       ('%s:%s'):format(owner_of(callee), callee[2][1]))
   end
 end
@@ -25,7 +25,7 @@ local function check_colon(program, call, type)
   local module = type.name and type.name:match '^(.*)%.[^.]+$'
   for class in pairs(not type.is_method and shapes.root(call.arguments[1]).classes or {}) do
     if class.name == module and program.host.annotations[module] then
-      program:report(call.file, call.tree[2], 'RB0206', ('%s is called with a dot'):format(type.name),
+      program:report(call.file, call.tree[2], 'RB0206', ('%s must be called with a dot'):format(type.name),
         ('%s.%s'):format(owner_of(call.tree), call.tree[2][1]))
     end
   end

@@ -13,7 +13,7 @@ local function check_codes(program)
   for _, text in ipairs(program.texts) do
     local word = text.tree[1]
     if word:find '^RB%d%d%d%d$' and not codes[word] then
-      program:report(text.file, text.tree, 'RB0206', ('there is no error %s'):format(word), near.best(word, codes))
+      program:report(text.file, text.tree, 'RB0206', ('unknown error code %s'):format(word), near.best(word, codes))
     end
   end
 end
@@ -38,7 +38,7 @@ return {
       if is_known and not shape.words[word] then
         local nearest = meant_by(word, shape.words)
         if nearest and nearest:gsub('%D', '') == word:gsub('%D', '') then
-          program:report(comparison.file, comparison.tree, 'RB0206', ('it is never "%s"'):format(word), nearest)
+          program:report(comparison.file, comparison.tree, 'RB0206', ('this value is never "%s"'):format(word), nearest)
         end
       end
     end

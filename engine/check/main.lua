@@ -62,10 +62,10 @@ function Program:report_variable(walker, tree)
   local is_module = self.host.modules[name]
   local instead = self.host.absent[name]
   if instead then
-    self:report(walker.file, tree, 'RB0302', ('there is no variable "%s": %s'):format(name, instead))
+    self:report(walker.file, tree, 'RB0302', ('undefined variable "%s": %s'):format(name, instead))
     return
   end
-  self:report(walker.file, tree, 'RB0302', ('there is no variable "%s"'):format(name),
+  self:report(walker.file, tree, 'RB0302', ('undefined variable "%s"'):format(name),
     is_module and ('local %s = require "%s"'):format(name, name) or walker:nearest_variable(name))
 end
 
@@ -117,7 +117,7 @@ function Program:module(name, call)
   end
   shapes.mark(shape, 'unknown')
   if call.place ~= 'guarded' then
-    self:report(call.file, call.trees[1], 'RB0204', ('there is no module "%s"'):format(name),
+    self:report(call.file, call.trees[1], 'RB0204', ('module "%s" not found'):format(name),
       near.best(name, self.host.modules))
   end
   return shape

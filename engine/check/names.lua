@@ -53,7 +53,7 @@ local function newer_lua(base, name)
   local class = next(base.classes or {})
   local full_name = class and library_name(class) .. '.' .. name
   if NEWER_LUA[full_name] then
-    return ('recipes are Lua 5.1, which has no %s (runbook explain lua)'):format(full_name)
+    return ('recipes use Lua 5.1, which has no %s (see runbook explain lua)'):format(full_name)
   end
   return nil
 end
@@ -66,7 +66,7 @@ local function complaint(base, read)
     return 'the recipe has no parameter'
   elseif class then
     local made_by = class.name:match '^(.*)%.Result$'
-    return ('%s has no %s'):format(made_by and 'what ' .. made_by .. ' returns' or library_name(class), what)
+    return ('%s has no %s'):format(made_by and 'the result of ' .. made_by or library_name(class), what)
   elseif base.library then
     return ('%s has no %s'):format(next(base.library), what)
   end

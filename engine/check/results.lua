@@ -47,13 +47,14 @@ return {
       local base = shapes.root(read.base)
       if nothing[base] and is_blank(base) then
         program:report(read.file, read.tree, 'RB0206',
-          ('"%s" of nil: the function that gives the value returns nothing'):format(read.tree[1]))
+          ('cannot read "%s" from nil: the function that produces the value returns nothing'):format(read.tree[1]))
       end
     end
     for _, routine in ipairs(program.routines) do
       local call = waited[routine.tree]
       if call and not routine.gives then
-        program:report(call.file, routine.tree, 'RB0306', 'wait_until: its function returns nothing, so it never ends')
+        program:report(call.file, routine.tree, 'RB0306', 'wait_until: the function never returns a value, so the wait '
+          .. 'cannot succeed')
       end
     end
   end,

@@ -144,7 +144,8 @@ local function check(program)
     end
     if meant and (is_sure or not spelling.is_inflected(word, meant)
       and spelling.is_misspelled(word, meant, prose, is_near)) then
-      program:report(use.file, use.tree, 'RB0206', ('nothing else is named "%s"'):format(word), meant, word)
+      program:report(use.file, use.tree, 'RB0206', ('possible typo: "%s" is not defined or used anywhere '
+        .. 'else'):format(word), meant, word)
     end
   end
   for _, list in ipairs { program.reads, program.writes } do

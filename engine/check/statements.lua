@@ -40,7 +40,7 @@ local function set(walker, target, value, value_tree)
       shapes.join(binding.shape, value)
     else
       walker.program:report(walker.file, target, 'RB0303',
-        ('"%s" is assigned, but no local of this name is in reach'):format(target[1]),
+        ('assignment to "%s", but no local variable with this name is in scope'):format(target[1]),
         walker:nearest_variable(target[1]))
     end
   elseif target[2].tag == 'String' then

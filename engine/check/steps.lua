@@ -30,7 +30,7 @@ local function check_names(program)
       for _, earlier in ipairs(own[name[1]]) do
         if is_inside(call.scope, earlier.scope) and earlier.tree ~= call.tree then
           program:report(call.file, name, 'RB1202',
-            ('the name "%s" is used twice: line %d has it, too'):format(name[1], earlier.tree.line))
+            ('duplicate step name "%s": already used on line %d'):format(name[1], earlier.tree.line))
         end
       end
       table.insert(own[name[1]], call)
@@ -68,7 +68,7 @@ local function check_effects(program)
     local type = outside[call.routine] and call.place ~= 'guarded' and declared.called(call)
     local name = type and primitive(program, type)
     if name and program.host.acts[name] then
-      program:report(call.file, call.tree, 'RB1203', ('%s is called outside any step'):format(name))
+      program:report(call.file, call.tree, 'RB1203', ('%s is called outside a step'):format(name))
     end
   end
 end

@@ -49,7 +49,8 @@ local function check(program)
       if counts[word] == 1 and (tables[shape] or compared[shape]) then
         local meant, is_sure = look_for(program, word, shape, tables[shape], compared[shape])
         if meant and counts[meant] > 1 and (is_sure or spelling.is_misspelled(word, meant, prose, true)) then
-          program:report(text.file, text.tree, 'RB0206', ('nothing else is named "%s"'):format(word), meant, word)
+          program:report(text.file, text.tree, 'RB0206', ('possible typo: "%s" is not defined or used anywhere '
+            .. 'else'):format(word), meant, word)
         end
       end
     end

@@ -102,7 +102,8 @@ end
 local function check_names(walker, routine, comment)
   for _, parameter in ipairs(routine.tree[1]) do
     if parameter.tag == 'Id' and not comment.parameters[parameter[1]] then
-      walker.program:report(walker.file, parameter, 'RB0207', ('its comment has no @param %s'):format(parameter[1]))
+      walker.program:report(walker.file, parameter, 'RB0207', ("the function's doc comment has no @param "
+        .. '%s'):format(parameter[1]))
     end
   end
 end

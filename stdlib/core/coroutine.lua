@@ -55,7 +55,7 @@ end
 --- @return any ... what the next resume is given
 function M.yield(...)
   if not ours[running()] then
-    error('coroutine.yield outside a coroutine that the recipe made', 2)
+    error('coroutine.yield was called outside a coroutine created by the recipe', 2)
   end
   return raw_yield(...)
 end

@@ -16,8 +16,8 @@ local function split(name, options, fn)
   return name, options, fn
 end
 
---- Runs a named unit of work once; later sessions get its recorded result.
---- Errors: RB1201 · RB1202 · RB1205 · RB1207 · RB1311 · whatever the body raises
+--- Runs a named unit of work once and checkpoints its result. A resumed run gets the recorded result.
+--- Errors: RB1201 · RB1202 · RB1205 · RB1207 · RB1311 · any error raised by the body
 --- ```lua
 --- local process = require 'process'
 ---
@@ -34,8 +34,8 @@ end
 --- end)
 --- ```
 --- @param name string unique within the enclosing step
---- @param options? step.Options|function may be left out
---- @param fn? function the work; what it returns is recorded as data
+--- @param options? step.Options|function may be omitted
+--- @param fn? function the step's body; its return value is recorded as data
 --- @return any result
 function G.step(name, options, fn)
   name, options, fn = split(name, options, fn)
@@ -43,19 +43,20 @@ function G.step(name, options, fn)
 end
 
 --- @class step.Options
---- @field retry? integer|step.Retry attempts in all: retry = 3
---- @field timeout? string duration of one attempt
---- @field probe? step.Probe what became of an attempt that was cut off
---- @field undo? step.Undo takes it back
---- @field idempotent? boolean an attempt that was cut off, or a call that failed, may be made again
---- @field on_unknown? 'ask'|'rerun'|'fail' what to do where nobody can tell whether an effect happened; 'ask' if absent
---- @field renamed_from? string its name in earlier sessions, or the whole path: 'team/pay ada'
---- @field inputs? any compared on resume, to say what changed
---- @field reads? boolean it only looks
+--- @field retry? integer|step.Retry total number of attempts, such as retry = 3
+--- @field timeout? string duration limit for each attempt
+--- @field probe? step.Probe determines the outcome of an interrupted attempt
+--- @field undo? step.Undo rolls the step back
+--- @field idempotent? boolean true if an interrupted attempt or a failed call is safe to repeat
+--- @field on_unknown? 'ask'|'rerun'|'fail' action to take when the outcome of a call is unknown (default: 'ask')
+--- @field renamed_from? string the step's previous name or full path, such as 'team/pay ada'
+--- @field inputs? any values that are compared on resume; changes are reported
+--- @field reads? boolean true if the step is read-only
 
---- How often a step is tried. After an error that passes by itself (a busy server, a timeout) its body runs again.
---- After any other failure only the call that failed is repeated, if it reads, is idempotent, or has surely done
---- nothing. Mistakes of the recipe and `fail` end the step at once. With `on` exactly these errors repeat the body.
+--- The retry policy of a step, with exponential backoff. After a transient error (a busy server, a timeout) the whole
+--- body runs again. After any other error only the failed call is retried, and only if it is read-only, is idempotent,
+--- or is known to have had no effect. Programming errors in the recipe and `fail` end the step immediately. If `on` is
+--- set, exactly the listed errors rerun the body.
 --- ```lua
 --- local process = require 'process'
 --- step('copy the files', { retry = 3 }, function()
@@ -66,15 +67,15 @@ end
 --- end)
 --- ```
 --- @class step.Retry
---- @field attempts? integer in all, 3 if absent
---- @field initial? string first pause, '1s' if absent
---- @field max? string longest pause, '1m' if absent
---- @field factor? number by which each pause is longer than the one before, 2 if absent
---- @field jitter? boolean false: the pauses are exact, not up to half shorter
---- @field on? string[] numbers of errors: { 'RB0612' }
+--- @field attempts? integer total number of attempts (default: 3)
+--- @field initial? string delay before the first retry (default: '1s')
+--- @field max? string maximum delay (default: '1m')
+--- @field factor? number multiplier applied to the delay after each retry (default: 2)
+--- @field jitter? boolean by default each delay is randomly shortened by up to half; false makes delays exact
+--- @field on? string[] error codes to retry, such as { 'RB0612' }
 
---- Takes a finished step back. `runbook undo RUN` calls the undo functions of all finished steps, the last one first,
---- each as a step of its own. `situation()` has the item and its key in an `each`, and why the run failed.
+--- Rolls back a finished step. `runbook undo RUN` calls the undo functions of all finished steps in reverse order,
+--- each as a separate step. `situation()` returns the run's failure and, in an `each`, the item and its key.
 --- ```lua
 --- local process = require 'process'
 --- step('add the user', { undo = function(name) process.run { 'userdel', name } end }, function()
@@ -84,9 +85,9 @@ end
 --- ```
 --- @alias step.Undo fun(result: any): any
 
---- Finds out what became of an attempt that was cut off, and returns an `outcome`. It may only read, and gets the
---- calls that the attempt had begun: { { primitive, arguments, intent, result? } }. `situation()` has the item and its
---- key in an `each`, and the failure.
+--- Determines whether an interrupted attempt took effect, and returns an `outcome`. A probe must be read-only. It
+--- receives the calls that the attempt had started: { { primitive, arguments, intent, result? } }. `situation()`
+--- returns the failure and, in an `each`, the item and its key.
 --- ```lua
 --- local process = require 'process'
 --- local function look()
@@ -97,7 +98,7 @@ end
 --- ```
 --- @alias step.Probe fun(intents: table): table
 
---- Prefixes the names of the steps inside.
+--- Groups steps under a common name prefix.
 --- Errors: RB1201 · RB1202
 --- ```lua
 --- local process = require 'process'
@@ -106,16 +107,16 @@ end
 --- end)
 --- ```
 --- @param name string
---- @param options? group.Options|function may be left out
+--- @param options? group.Options|function may be omitted
 --- @param fn? function
---- @return any results of the function, not recorded
+--- @return any results of the function, which are not recorded
 function G.group(name, options, fn)
   name, options, fn = split(name, options, fn)
   return host.group(name, fn, options)
 end
 
 --- @class group.Options
---- @field renamed_from? string its name in earlier sessions, or the whole path
+--- @field renamed_from? string the group's previous name or full path
 
 local fan_out_options = { key = true, jobs = true, keep_going = true, renamed_from = true }
 
@@ -160,7 +161,7 @@ local function items_of(name, list)
   for index = 1, count do
     if list[index] == nil then
       local place = 'item ' .. index .. ' of ' .. count
-      error('each("' .. name .. '"): ' .. place .. ' is nil: a list has no holes, and the keys of a map are texts', 3)
+      error('each("' .. name .. '"): ' .. place .. ' is nil: lists must have no holes, and map keys must be strings', 3)
     end
     items[index], places[index] = list[index], index
   end
@@ -172,10 +173,10 @@ local function items_of(name, list)
   return items, places, count == 0
 end
 
---- One step per item of a list or a map, `name/<key>`, one at a time unless `jobs` says otherwise. A map is gone
---- through in the order of its keys, and they name the steps. With `keep_going` the error RB1210 lists the error of
---- each failed item in `detail.failures`.
---- Errors: RB1201 · RB1202 · RB1210 · whatever an item raises
+--- Runs one step, `name/<key>`, for each item of a list or map. Items run one at a time unless `jobs` is set. A map is
+--- processed in key order, and its keys name the steps. With `keep_going`, error RB1210 lists the error of each failed
+--- item in `detail.failures`.
+--- Errors: RB1201 · RB1202 · RB1210 · any error raised by an item
 --- ```lua
 --- local fs, process, yaml = require 'fs', require 'process', require 'yaml'
 --- each('restart', { 'web1', 'web2' }, function(host)
@@ -189,8 +190,8 @@ end
 --- end)
 --- ```
 --- @param name string
---- @param list table strings, numbers, or tables (in a list `key` is required then); or a map
---- @param options? each.Options|fun(item: any, key: string): any may be left out
+--- @param list table a map, or a list of strings, numbers or tables (a list of tables requires `key`)
+--- @param options? each.Options|fun(item: any, key: string): any may be omitted
 --- @param fn? fun(item: any, key: string): any
 --- @return table results by key
 function G.each(name, list, options, fn)
@@ -199,7 +200,7 @@ function G.each(name, list, options, fn)
   end
   local item_options, fan = fan_options(options, 1)
   if type(list) ~= 'table' then
-    error('each("' .. tostring(name) .. '"): the list is a ' .. type(list), 2)
+    error('each("' .. tostring(name) .. '"): expected a list or map, got ' .. type(list), 2)
   end
   local items, places, is_map = items_of(tostring(name), list)
   local keys = {}
@@ -227,13 +228,13 @@ function G.each(name, list, options, fn)
 end
 
 --- @class each.Options: step.Options
---- @field key? string|fun(item: any, index: integer|string): any a field of the item, or a function, that names it
---- @field jobs? integer how many at once
---- @field keep_going? boolean one failure does not stop the others; they are raised together
---- @field renamed_from? string|fun(item: any, key: string): string its name in earlier sessions, or that of each item
+--- @field key? string|fun(item: any, index: integer|string): any the field or function that gives each item its name
+--- @field jobs? integer maximum number of items to run concurrently
+--- @field keep_going? boolean continue with the other items after a failure, and raise all errors at the end
+--- @field renamed_from? string|fun(item: any, key: string): string the previous name of the loop, or of each item
 
---- Functions side by side, each a step `name/<key>`; the first failure cancels the others.
---- Errors: RB1201 · RB1202 · RB1210 · whatever a function raises
+--- Runs functions concurrently, each as a step `name/<key>`. The first failure cancels the other steps.
+--- Errors: RB1201 · RB1202 · RB1210 · any error raised by a function
 --- ```lua
 --- local process = require 'process'
 --- local built = parallel('build', {
@@ -250,7 +251,7 @@ function G.parallel(name, functions, options)
   local item_options, fan = fan_options(options, 0)
   local keys, list = {}, {}
   if type(functions) ~= 'table' then
-    error('parallel("' .. tostring(name) .. '"): the functions are a ' .. type(functions), 2)
+    error('parallel("' .. tostring(name) .. '"): expected a table of functions, got ' .. type(functions), 2)
   end
   for key, fn in pairs(functions) do
     keys[#keys + 1] = tostring(key)
@@ -260,9 +261,10 @@ function G.parallel(name, functions, options)
   return host.fan_out(name, item_options, fan.jobs, fan.keep_going, keys, list, nil, old)
 end
 
---- A step that looks again and again until its function returns something. What a look finds out about the world (a
---- status, an exit code, a missing file) means "not yet"; `fail`, mistakes of the recipe and a refused login end it.
---- Errors: RB1201 · RB1202 · RB1206 · RB1214 · whatever ends the wait
+--- A step that polls until its function returns a value other than nil or false. An error that reports external state
+--- (an HTTP status, an exit code, a missing file) counts as "not ready yet". `fail`, programming errors in the recipe
+--- and rejected credentials end the wait.
+--- Errors: RB1201 · RB1202 · RB1206 · RB1214 · any error that ends the wait
 --- ```lua
 --- local http = require 'http'
 --- wait_until('the page is there', { timeout = '5m', every = '2s' }, function()
@@ -270,20 +272,20 @@ end
 --- end)
 --- ```
 --- @param name string
---- @param options? wait_until.Options|function may be left out
---- @param fn? function may only read; nil or false means not yet
---- @return any found
+--- @param options? wait_until.Options|function may be omitted
+--- @param fn? function must be read-only; returns nil or false to keep waiting
+--- @return any value returned by the function
 function G.wait_until(name, options, fn)
   name, options, fn = split(name, options, fn)
   return host.wait_until(name, options, fn)
 end
 
 --- @class wait_until.Options: step.Options
---- @field timeout? string duration of the whole wait, '10m' if absent
---- @field every? string duration between two looks, '5s' if absent
---- @field why? fun(): string what it sees, while it waits
+--- @field timeout? string duration limit for the whole wait (default: '10m')
+--- @field every? string duration between polls (default: '5s')
+--- @field why? fun(): string returns a status message to show while waiting
 
---- A step that waits until somebody approves or denies it.
+--- An approval gate: a step that waits until an operator approves or denies it.
 --- Errors: RB1218 · RB1219 · RB0119
 --- ```lua
 --- local answer = gate('release to everybody', { by = '@ops', expires = '24h', text = 'See the *dashboard* first.' })
@@ -297,26 +299,26 @@ function G.gate(name, options)
 end
 
 --- @class gate.Options
---- @field by? string|string[] user, "@group": who may answer
---- @field expires? string duration
+--- @field by? string|string[] the users or groups ("@group") that are allowed to answer
+--- @field expires? string duration after which the question expires
 --- @field show? table values to review; shown in full, one field or item per line
---- @field text? string markdown
+--- @field text? string Markdown text to show with the question
 
---- A step that asks a person for values; they are recorded.
+--- A step that prompts the operator for values and records them.
 --- Errors: RB1218 · RB1219 · RB0116 · RB0119
 --- ```lua
 --- local answer = ask('where to', { region = param.enum { 'eu', 'us' } })
 --- log(answer.region)
 --- ```
 --- @param name string
---- @param fields table what is asked for: { region = param.enum { 'eu', 'us' } }
+--- @param fields table the fields to prompt for, such as { region = param.enum { 'eu', 'us' } }
 --- @param options? gate.Options
 --- @return table the answers by field
 function G.ask(name, fields, options)
   return host.question('ask', name, fields, options)
 end
 
---- A step that a person does by hand: it waits until they say that it is done.
+--- A step that the operator performs manually. The run waits until the operator confirms that it is done.
 --- Errors: RB1218 · RB1219 · RB0119
 --- ```lua
 --- local done = manual('order the certificate', {
@@ -327,7 +329,7 @@ end
 --- ```
 --- @param name string
 --- @param options? manual.Options
---- @return table the answers by field; { by, at, comment } if nothing is asked for
+--- @return table the answers by field, or { by, at, comment } if the step has no fields
 function G.manual(name, options)
   if type(options) ~= 'table' or options.ask == nil then
     return host.question('manual', name, nil, options)
@@ -342,19 +344,19 @@ function G.manual(name, options)
 end
 
 --- @class manual.Options: gate.Options
---- @field ask? table fields that are wanted back, as for ask
+--- @field ask? table fields that the operator must fill in, declared as for `ask`
 
---- Waits, also over sessions: a resume waits for what is left.
+--- Waits for a duration. A resumed run waits only for the remaining time.
 --- Errors: RB0816 · RB1201 · RB1202
 --- ```lua
 --- sleep('let the caches expire', '15m')
 --- ```
 --- @param name string
---- @param duration string "30s", "24h"
+--- @param duration string such as "30s" or "24h"
 G.sleep = host.sleep
 
---- Runs at every start and resume, before the step that follows. May only read.
---- Errors: RB1214 · whatever the function raises
+--- Runs a read-only function on every start and resume, before the next step.
+--- Errors: RB1214 · any error raised by the function
 --- ```lua
 --- local process = require 'process'
 --- local branch = setup(function()
@@ -365,7 +367,8 @@ G.sleep = host.sleep
 --- @return any result
 G.setup = host.setup
 
---- Named results of the run, merged with earlier ones. `--output json` prints them, and `runbook show RUN`.
+--- Sets named outputs of the run. They are merged with earlier outputs, and printed by `--output json` and
+--- `runbook show RUN`.
 --- Errors: RB0306 · RB1310
 --- ```lua
 --- output { published = 'v7', url = 'https://example.org' }
@@ -373,24 +376,24 @@ G.setup = host.setup
 --- @param values table
 G.output = host.output
 
---- Keeps a file's content in the journal.
+--- Stores a copy of a file in the journal.
 --- Errors: RB0801 · RB0802
 --- ```lua
 --- attach('report.html', { caption = 'what was tested' })
 --- ```
---- @param path string relative to the project's root
+--- @param path string relative to the project root
 --- @param options? { caption: string }
 --- @return table { name, sha256, size }
 G.attach = host.attach
 
---- A remark in the journal, said once.
+--- Records a note in the journal. The note is not repeated on resume.
 --- ```lua
 --- note 'The *old* servers stay until Friday.'
 --- ```
 --- @param markdown string|number|boolean
 G.note = host.note
 
---- A line on stderr and in the step's log, said once.
+--- Writes a line to stderr and to the step's log. The line is not repeated on resume.
 --- ```lua
 --- log('three hosts are left')
 --- ```
@@ -398,34 +401,35 @@ G.note = host.note
 G.log = host.log
 
 --- @class fail.Problem
---- @field [integer] string what happened
---- @field message? string the same, by its name
---- @field hint? string what to do about it
---- @field code? string by which a recipe that catches it tells it from others
---- @field exit? 1|2|12|40 of the session, 1 if absent
---- @field final? boolean the run is over
---- @field transient? boolean it may pass
+--- @field [integer] string the error message
+--- @field message? string the error message, as a named field
+--- @field hint? string how to fix the problem
+--- @field code? string an identifier that lets a recipe recognize this error when it catches it
+--- @field exit? 1|2|12|40 exit code of the session (default: 1)
+--- @field final? boolean end the run permanently, so that it cannot be resumed
+--- @field transient? boolean the error is transient, so a retry may succeed
 
---- Raises; where nothing catches it, the session ends with this exit code, and `runbook resume` goes on. With
---- `final = true` the run is over instead, and shown as cancelled: its `finally` runs, and the next one can begin.
+--- Raises an error. If the error is not caught, the session ends with the given exit code, and `runbook resume`
+--- continues the run. With `final = true` the run ends permanently instead and is shown as cancelled: its `finally`
+--- functions run, and a new run can start.
 --- Errors: RB1212
 --- ```lua
 --- local fs = require 'fs'
 --- step('check the report', function()
 ---   if not fs.exists 'report.html' then fail 'there is no report' end
 ---   if fs.read 'report.html' == '' then
----     fail { 'the report is empty', hint = 'make it anew, then runbook resume', exit = 12 }
+---     fail { 'the report is empty', hint = 'regenerate the report, then runbook resume', exit = 12 }
 ---   end
 --- end)
 --- ```
---- `transient = true` says that it may pass by itself: then the step's `retry` tries again.
+--- `transient = true` marks the error as transient, so the step's `retry` policy applies.
 --- @param problem string|fail.Problem
 G.fail = host.fail
 
---- What a recipe does about a failure: `pcall` catches it, and the next steps roll back. Without that an error ends the
---- session, and `runbook resume` goes on at the step that failed. Ctrl-C is never caught.
---- `undo` says how a step is taken back when somebody types `runbook undo RUN`; `on_fail` runs in each session that
---- fails, and `finally` once, at the end of the run. What `error 'text'` raises outside steps is caught as that text.
+--- Error handling: catch a failure with `pcall`, then roll back in the following steps. An uncaught error ends the
+--- session, and `runbook resume` continues at the failed step. Ctrl-C cannot be caught.
+--- A step's `undo` function rolls it back when the operator runs `runbook undo RUN`. `on_fail` runs in each session
+--- that fails, and `finally` runs once, at the end of the run. Outside steps, `error 'text'` is caught as a string.
 --- Also: pcall rollback
 --- ```lua
 --- local process = require 'process'
@@ -439,26 +443,27 @@ G.fail = host.fail
 --- end
 --- ```
 --- @class Error
---- @field code string 'RB0612'
---- @field message string what happened
---- @field hint string what to do; may be empty
+--- @field code string the error code, such as 'RB0612'
+--- @field message string the error message
+--- @field hint string how to fix the problem; may be empty
 --- @field path? string the step that failed
---- @field detail? any facts: { exit = 1 } of a command, { status = 503 } of a request
---- @field transient? boolean it may pass by itself: another try may succeed
+--- @field detail? any structured details, such as { exit = 1 } for a command or { status = 503 } for a request
+--- @field transient? boolean the error is transient, so a retry may succeed
 
 --- Ends the innermost step as skipped; its result is nil.
 --- Errors: RB1213
 --- ```lua
 --- local fs, process = require 'fs', require 'process'
 --- step('migrate', function()
----   if fs.exists 'migrated' then skip 'it is migrated' end
+---   if fs.exists 'migrated' then skip 'already migrated' end
 ---   process.run { './migrate.sh' }
 --- end)
 --- ```
 --- @param reason string
 G.skip = host.skip
 
---- Runs once, when the run ends for good: done, cancelled or undone. May act. `situation()` says how it ended.
+--- Registers a function that runs once, when the run ends permanently (ok, cancelled or undone). The function may have
+--- side effects. `situation()` returns how the run ended.
 --- Errors: RB1213
 --- ```lua
 --- local process = require 'process'
@@ -470,20 +475,21 @@ G.skip = host.skip
 --- @param fn function
 G.finally = host.finally
 
---- Runs once in each session that fails. May act. `situation()` has the failure.
+--- Registers a function that runs once in each session that fails. The function may have side effects. `situation()`
+--- returns the failure.
 --- Errors: RB1213
 --- ```lua
 --- local process = require 'process'
 --- on_fail(function()
 ---   local failure = situation().failure
----   local place = failure.path or 'the recipe'  -- no path: it failed outside of its steps
+---   local place = failure.path or 'the recipe'  -- path is nil for a failure outside any step
 ---   process.run { 'mail', '-s', place .. ': ' .. failure.message, 'team@example.org' }
 --- end)
 --- ```
 --- @param fn function
 G.on_fail = host.on_fail
 
---- What an undo, a probe, an on_fail or a finally is called for. Elsewhere the table is empty.
+--- Returns the context of the current undo, probe, on_fail or finally function. Elsewhere it returns an empty table.
 --- ```lua
 --- local fs = require 'fs'
 --- each('make', { 'a', 'b' }, { undo = function() fs.remove(situation().item) end }, function(name)
@@ -494,31 +500,31 @@ G.on_fail = host.on_fail
 G.situation = host.situation
 
 --- @class situation.Result
---- @field item? any of each: what the step was made for, or which item failed
---- @field key? string of each and parallel: the name of the item
---- @field failure? { code: string, message: string, hint: string, path: string? } why the run failed, or the attempt
---- @field ended? 'ok'|'cancelled'|'undone' finally: how the run ended
+--- @field item? any in an `each`: the step's item, or the item that failed
+--- @field key? string in `each` and `parallel`: the item's key
+--- @field failure? { code: string, message: string, hint: string, path: string? } the error of the run or attempt
+--- @field ended? 'ok'|'cancelled'|'undone' in `finally`: how the run ended
 
---- The folder of the recipe, relative to the project's. For a file in it, see recipe_file.
+--- Returns the recipe's directory, relative to the project root. To locate a file in it, use recipe_file.
 --- ```lua
---- log('more is in ' .. recipe_folder() .. '/README.md')
+--- log('for details, see ' .. recipe_folder() .. '/README.md')
 --- ```
---- @return string folder '.' if they are the same; absolute if the recipe came with runbook
+--- @return string directory '.' for the project root; an absolute path for a recipe installed with runbook
 G.recipe_folder = recipe_folder -- the loader made it: also a header that is read without a run has it
 
---- The path of a file or folder that lies beside the recipe. If the recipe came with runbook, a project can have a file
---- of its own instead, at the same place: recipes/crib/templates/job.toml.
+--- Returns the path of a file or directory next to the recipe. A project can override a file of an installed recipe by
+--- providing its own file at the same relative path, such as recipes/crib/templates/job.toml.
 --- ```lua
 --- local fs = require 'fs'
 --- local text = step('read the template', function()
 ---   return fs.read(recipe_file 'templates/job.toml')
 --- end)
 --- ```
---- @param path string from the folder of the recipe on
---- @return string path for fs.read and the like; there need be no such file
+--- @param path string relative to the recipe's directory
+--- @return string path for functions such as fs.read; the file does not have to exist
 G.recipe_file = recipe_file
 
---- Seconds since 1970, recorded.
+--- Returns the Unix time in seconds. The value is recorded, so a resumed run gets the same value.
 --- ```lua
 --- local began = now()
 --- ```
@@ -526,7 +532,8 @@ G.recipe_file = recipe_file
 --- @return number
 G.now = host.now
 
---- Recorded: random() in [0, 1), random(n) in 1…n, random(low, high). Not for secrets: use crypto.random with keep.
+--- Returns a random number and records it. random() is in [0, 1), random(n) in 1…n, random(low, high) in low…high.
+--- For secrets, use crypto.random with `keep` instead.
 --- ```lua
 --- local port = random(20000, 30000)
 --- ```
@@ -535,8 +542,8 @@ G.now = host.now
 --- @return number
 G.random = host.random
 
---- Recorded; inside a step the same for all its attempts: an idempotency key.
---- Not for secrets: use crypto.random with keep.
+--- Returns a UUID and records it. All attempts of a step get the same UUID, so it can serve as an idempotency key.
+--- For secrets, use crypto.random with `keep` instead.
 --- ```lua
 --- local http = require 'http'
 --- step('order', function()
@@ -547,17 +554,18 @@ G.random = host.random
 --- @return string
 G.uuid = host.uuid
 
---- A variable of the environment, recorded. Not for secrets.
+--- Reads an environment variable and records its value. For secrets, use `secret` instead.
 --- Errors: RB1216 · RB1217
 --- ```lua
 --- local region = env('REGION', 'eu')
 --- ```
 --- @param variable string
---- @param default? any without it an unset variable is an error
+--- @param default? any returned if the variable is not set; without a default, an unset variable is an error
 --- @return any
 G.env = host.env
 
---- A reference to a secret: its value is in no journal, log or error. Each source of a name is a secret of its own.
+--- Returns a reference to a secret, whose value never appears in the journal, logs or errors. The same name with a
+--- different source is a separate secret.
 --- Errors: RB1320 · RB1321 · RB1322
 --- ```lua
 --- local http = require 'http'
@@ -572,10 +580,10 @@ G.env = host.env
 G.secret = host.secret
 
 --- @class secret.Options
---- @field env? string environment variable that holds it
---- @field file? string file that holds it
+--- @field env? string environment variable that contains the secret
+--- @field file? string file that contains the secret
 
---- What the recipe says of itself, before its first step.
+--- Declares the recipe's name, parameters and prerequisites. Call it before the first step.
 --- Errors: RB0203 · RB0205 · RB0103
 --- ```lua
 --- local p = recipe {
@@ -590,18 +598,18 @@ G.secret = host.secret
 G.recipe = host.recipe
 
 --- @class recipe.Header
---- @field name? string "crib/deploy"
+--- @field name? string such as "crib/deploy"
 --- @field version? string
---- @field summary? string one line
---- @field description? string markdown
+--- @field summary? string a one-line description
+--- @field description? string a longer description in Markdown
 --- @field params? table<string, table> name = param.string { … }
---- @field needs? table<string, string>|string[] command line tools: { kubectl = ">=1.27" }, { "docker", "compose" }
---- @field target? fun(p: table): any what the run acts on: recorded, compared on resume
---- @field lock? string|fun(p: table): string one run at a time per name
---- @field allow? { run: string[]?, net: string[]?, write: string[]? } everything else is refused
+--- @field needs? table<string, string>|string[] required tools: { kubectl = ">=1.27" } or { "docker", "compose" }
+--- @field target? fun(p: table): any identifies the system that the run acts on; recorded, and compared on resume
+--- @field lock? string|fun(p: table): string lock name; only one run at a time can hold the lock
+--- @field allow? { run: string[]?, net: string[]?, write: string[]? } allowlists; everything else is denied
 --- @field limits? { lua_time: string?, memory: string? }
 
---- What the run acts on: recorded, and compared on resume.
+--- Records which system the run acts on, and verifies on resume that it has not changed.
 --- Errors: RB1209 · RB1214
 --- ```lua
 --- local process = require 'process'
@@ -610,24 +618,24 @@ G.recipe = host.recipe
 --- end)
 --- ```
 --- @param name string
---- @param read fun(): any may only read
---- @param verify? fun(recorded: any, ended_calls: table[]): boolean|string|table instead of comparing
+--- @param read fun(): any returns the target's identity; must be read-only
+--- @param verify? fun(recorded: any, ended_calls: table[]): boolean|string|table replaces the default comparison
 --- @param final? fun(recorded: any, ended_calls: table[]): boolean|string|table like verify, but called before the run
---- ends ok, before `finally`; { warning = message } is shown and accepted
+--- ends successfully and before `finally`; returning { warning = message } shows the warning and accepts the target
 G.target = host.target
 
---- What a step's probe returns.
+--- Constructors for the value that a step's probe returns.
 --- ```lua
 --- local fs, process = require 'fs', require 'process'
 --- local function look() return fs.exists 'made' and outcome.done 'made' or outcome.not_done() end
 --- step('make it', { probe = look }, function() process.run { './make.sh' } end)
 --- ```
 --- @class outcome
---- @field done fun(value: any): table it happened; the step's result
---- @field failed fun(problem: any): table it ended, and failed
---- @field not_done fun(): table it did not happen
---- @field in_progress fun(why: string): table it goes on: looked at again
---- @field cannot_tell fun(seen: string): table a person decides
+--- @field done fun(value: any): table the attempt took effect; `value` becomes the step's result
+--- @field failed fun(problem: any): table the attempt finished with an error
+--- @field not_done fun(): table the attempt did not take effect
+--- @field in_progress fun(why: string): table the operation is still running; the probe is called again
+--- @field cannot_tell fun(seen: string): table the outcome is unknown; the operator decides
 G.outcome = {
   done = function(value)
     return { kind = 'done', value = value }
@@ -648,18 +656,18 @@ G.outcome = {
 
 -- Every Lua of the host has `bigint` (engine/lua/bigint.cc), also a header that is read without a run.
 
---- An amount on chain: a whole number from -2^255 to 2^256 - 1, exact or refused, never a double. With
---- + - * / % ^ and == ~= < <= it takes bigints, whole numbers up to 2^53, and strings of digits. / and %
---- truncate towards zero, as Solidity's do. As the key of a table it is like any object: use tostring(x).
---- Errors: RB1312 no whole number · RB1313 beyond 256 bits, or division by zero
+--- An exact integer from -2^255 to 2^256 - 1, for on-chain amounts. A value that cannot be represented exactly is
+--- rejected, never rounded. The operators + - * / % ^ and == ~= < <= accept bigints, integers up to 2^53, and strings
+--- of digits. / and % truncate towards zero, as in Solidity. Table keys compare by identity, so use tostring(x).
+--- Errors: RB1312 not an integer · RB1313 exceeds 256 bits, or division by zero
 --- ```lua
 --- local price = bigint '0.05 ether'
 --- log((price * 3):format 'ether')
 --- ```
 --- @class bigint
---- @field to_hex fun(self: bigint): string '0x1f'
---- @field to_number fun(self: bigint): number RB1313 beyond 2^53
---- @field format fun(self: bigint, unit?: string|integer): string '0.05' in a unit or with so many decimals
+--- @field to_hex fun(self: bigint): string hexadecimal form, such as '0x1f'
+--- @field to_number fun(self: bigint): number raises RB1313 if the value exceeds 2^53
+--- @field format fun(self: bigint, unit?: string|integer): string such as '0.05', given a unit or a number of decimals
 --- @operator add(bigint|number|string): bigint
 --- @operator sub(bigint|number|string): bigint
 --- @operator mul(bigint|number|string): bigint

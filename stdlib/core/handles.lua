@@ -63,7 +63,7 @@ return function(declared, in_lua)
   --- @return string
   function M.api_path(name, path)
     if ('/' .. path .. '/'):find '/%.%.?/' then
-      M.refuse('RB0306', ('%s: "%s" has a part "." or ".."'):format(name, path))
+      M.refuse('RB0306', ('%s: "%s" must not contain a "." or ".." path segment'):format(name, path))
     end
     return (path:gsub('^/?v1/', ''):gsub('[^%w/._~-]', function(letter)
       return ('%%%02X'):format(letter:byte())
