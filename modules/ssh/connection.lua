@@ -12,7 +12,7 @@ connection.START_MARKER = 'runbook-output'
 --- Returns ssh and who logs in where, as people type it too.
 local function login_words(options)
   if not options.host then
-    refuse('RB0308', 'it is not said on which host', "local web = ssh.host { 'web1' }")
+    refuse('RB0308', 'no host was specified', "local web = ssh.host { 'web1' }")
   end
   local words = { 'ssh' }
   for _, pair in ipairs {
@@ -33,7 +33,7 @@ function connection.base_words(options)
     { '-o', 'BatchMode=yes', '-o', 'StrictHostKeyChecking=yes', '-o', 'ServerAliveInterval=15' })
   if options.host_key then
     if not options.host_key:find '^SHA256:[%w+/]+=*$' then
-      refuse('RB0306', ('"%s" is no fingerprint of a host key'):format(options.host_key), 'host_key = "SHA256:…"')
+      refuse('RB0306', ('"%s" is not a host key fingerprint'):format(options.host_key), 'host_key = "SHA256:…"')
     end
     joined(words, {
       '-o', 'UserKnownHostsFile=/dev/null', '-o', 'GlobalKnownHostsFile=/dev/null',
@@ -64,25 +64,31 @@ end
 -- in a moment. HOST is its name, SSH what logs in there by hand, FORGET what removes a key that is known.
 local WAYS = {
   { 'identification has changed',
-    'HOST shows another host key than the known one: it was made anew, or somebody stands between',
-    'if it was made anew: FORGET; then SSH by hand, and runbook resume', 'host key' },
-  { 'host key verification failed', 'HOST shows the host key KEY, which WHY',
-    'on HOST, compare it: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub; then SSH by hand, or host_key = "PRINT"',
+    'the host key of HOST has changed: the host was reinstalled, or the connection is being intercepted',
+    'if the host was reinstalled: FORGET; then SSH by hand, and runbook resume', 'host key' },
+  { 'host key verification failed', 'HOST presents the host key KEY, which WHY',
+    'compare the fingerprint on HOST: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub; then SSH by hand, or host_key '
+      .. '= "PRINT"',
     'host key' },
-  { 'unprotected private key', 'others can read the private key, so ssh does not use it', 'chmod 600 FILE',
+  { 'unprotected private key', 'ssh ignores the private key because other users can read it', 'chmod 600 FILE',
     'login' },
-  { 'not accessible: no such file', 'the private key for HOST is not there', 'correct key =', 'login' },
-  { 'permission denied (', 'HOST does not accept the login',
-    'SSH -v shows which keys are tried; one with a passphrase needs ssh-add before; then runbook resume', 'login' },
-  { 'could not resolve', 'there is no host HOST', 'correct its name, here or in ~/.ssh/config', 'unreachable' },
-  { 'connection refused', 'HOST refuses connections',
-    'is port = right, and does sshd run there (systemctl status ssh)? then runbook resume', 'unreachable', true },
-  { 'timed out', 'HOST does not answer', 'is it up, and is there a way to it (VPN, jump =)? then runbook resume',
+  { 'not accessible: no such file', 'the private key for HOST does not exist', 'correct the key option', 'login' },
+  { 'permission denied (', 'HOST rejected the login',
+    'SSH -v shows which keys are tried; add a key that has a passphrase with ssh-add; then runbook resume', 'login' },
+  { 'could not resolve', 'cannot resolve the host name '
+    .. 'HOST', 'correct the name in the recipe or in ~/.ssh/config', 'unreachable' },
+  { 'connection refused', 'HOST refused the connection',
+    'check the port option, and that sshd is running on the host (systemctl status ssh); then runbook '
+      .. 'resume', 'unreachable', true },
+  { 'timed out', 'the connection to HOST timed '
+    .. 'out', 'check that the host is up and reachable (VPN, the jump option); then runbook '
+    .. 'resume',
     'unreachable', true },
-  { 'no route to host', 'HOST cannot be reached', 'is there a way to it (VPN, jump =)? then runbook resume',
+  { 'no route to host', 'HOST cannot be reached', 'check the route to the host (VPN, the jump option); then runbook '
+    .. 'resume',
     'unreachable', true },
-  { 'configuration option', 'ssh is too old', 'OpenSSH 8.5 is needed for host_key, 8.4 for all else' },
-  { '', 'the connection to HOST broke', 'see the last lines; runbook resume goes on', 'unreachable', true },
+  { 'configuration option', 'ssh is too old', 'install OpenSSH 8.4 or later (8.5 for the host_key option)' },
+  { '', 'the connection to HOST was lost', 'check the last lines of output; then runbook resume', 'unreachable', true },
 }
 
 --- Puts into an error why ssh did not get through.
@@ -91,8 +97,8 @@ local function explain_way(problem, options, said)
   local names = {
     HOST = options.host, SSH = handles.shell_line(joined(login_words(options), { options.host })),
     FORGET = said:match 'ssh%-keygen %-f [^\n]+' or 'ssh-keygen -R ' .. options.host,
-    FILE = said:match "Permissions %d+ for '([^\n]+)' are too open" or 'its file',
-    WHY = options.host_key and 'is not the one of the recipe' or 'nobody here knows',
+    FILE = said:match "Permissions %d+ for '([^\n]+)' are too open" or 'the key file',
+    WHY = options.host_key and 'does not match the host_key option' or 'is not in known_hosts',
   }
   if why:find 'KEY' then
     hint = options.host_key and hint:gsub('SSH by hand, or ', '') or hint
@@ -105,8 +111,8 @@ end
 
 -- Hints for the reasons that the host script gives when it does not start a command; true if a retry may help.
 local REJECTIONS = {
-  { 'sudo refuses', 'sudo = its password, a secret: it was tried once' },
-  { 'no sudo', 'install it there, or log in as root' },
+  { 'sudo refuses', 'set the sudo option to the correct password, as a secret; the password was tried only once' },
+  { 'no sudo', 'install sudo on the host, or log in as root' },
   { 'still runs', 'wait for that process to end, or kill it on the host; then runbook resume' },
   { 'home directory', 'give the user a writable home directory (mkhomedir_helper USER); then runbook resume' },
   { 'cannot write', 'check the free space and the permissions of that directory on the host; then runbook resume' },
@@ -118,8 +124,9 @@ local REJECTIONS = {
 -- Hints for the last lines of a command that failed.
 local HINTS = {
   { 'sudo: a password', 'sudo = secret("SUDO_PASSWORD", { env = "SUDO_PASSWORD" })' },
-  { ': not found', 'is it installed there? a login without a terminal may have another PATH: give the whole path' },
-  { '', 'see its last lines; runbook logs shows all of them' },
+  { ': not found', 'check that the program is installed on the host; a non-interactive login may have a different '
+    .. 'PATH, so use an absolute path' },
+  { '', 'check the last lines of output; runbook logs shows all of it' },
 }
 
 --- Removes the host script's final report from the lines and returns it: "exit status 3" or "did not begin: …". Returns

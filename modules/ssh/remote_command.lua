@@ -210,7 +210,8 @@ end
 --- @param shown string
 local function complete(result, options, shown)
   if result.truncated and (options.decode or options.check == false) then
-    refuse('RB0612', ('on %s, %s printed more than 1 MiB'):format(options.host, shown), 'let it write that to a file')
+    refuse('RB0612', ('on %s, %s printed more than 1 MiB'):format(options.host, shown), 'redirect the output to a file '
+      .. 'on the host')
   end
   if options.check == false then
     local before, status = result.stderr:match '^(.*)runbook: exit status (%d+)\n$'
@@ -237,7 +238,8 @@ end
 function command.run(options, words, shown, name)
   local is_once = effect_of(options) == 'once'
   if options.keep and is_once then
-    refuse('RB0306', 'keep is for what reads or is idempotent: a host records all others', 'reads = true')
+    refuse('RB0306', 'keep requires reads = true or idempotent = true, because the host records the output of other '
+      .. 'commands', 'reads = true')
   end
   local sent, input = words, options.stdin or ''
   if options.env then
@@ -303,7 +305,7 @@ local function ask(intent, record)
   end
   local report, stderr = result.stderr:match '^runbook: ([^\n]*)\n(.*)$'
   result.stderr = stderr
-  return report or 'the host did not report on it', result
+  return report or 'the host did not report its status', result
 end
 
 --- @param intent table

@@ -1,4 +1,4 @@
---- Commands and files of other machines, by ssh.
+--- Runs commands and copies files on remote hosts over SSH.
 --- Program: ssh -V (apt-get install openssh-client)
 --- Check login: ssh -T -o BatchMode=yes -o RemoteCommand=none -- {host} uname -n (ssh -v {host})
 --- @class ssh
@@ -10,64 +10,64 @@ local files, pool = require 'runbook.ssh.file_scripts', require 'runbook.ssh.poo
 local QUIET, refuse = connection.QUIET, handles.refuse
 
 --- @class ssh.HostOptions
---- @field host? string "web1": a name of ~/.ssh/config, or an address
---- @field user? string who logs in; as ssh has it if absent
---- @field port? integer that of ssh if absent
---- @field jump? string the hosts on the way, "ops@bastion"
---- @field key? path file of the private key; of others, also the agent's, none is tried then
---- @field host_key? string "SHA256:…": the one fingerprint that the host may show; known_hosts decides if absent
---- @field config? path a file instead of ~/.ssh/config
---- @field sudo? any true: as root, where sudo asks for nothing; or its password, a secret
+--- @field host? string a host alias from ~/.ssh/config, a host name or an address
+--- @field user? string the login name; default: from the ssh configuration
+--- @field port? integer default: from the ssh configuration
+--- @field jump? string jump hosts, as for ssh -J: "ops@bastion"
+--- @field key? path the private key file; no other keys are tried, not even those of ssh-agent
+--- @field host_key? string "SHA256:…": the expected host key fingerprint; default: check known_hosts
+--- @field config? path a configuration file to use instead of ~/.ssh/config
+--- @field sudo? any true runs commands as root with passwordless sudo; or the sudo password, as a secret
 
---- A host. Each function of the module is a method of it: `web:run { 'uptime', reads = true }`.
+--- A remote host. Every function of the module is also a method: `web:run { 'uptime', reads = true }`.
 --- @class ssh.Host
 --- @field name string
 local Host = handles.class(M, 'host')
 
---- A host: nothing happens before one of its methods is called.
+--- Returns a handle for a host. It does not connect until a method is called.
 --- ```lua
 --- local ssh = require 'ssh'
 --- local web = ssh.host { 'web1', user = 'deploy', sudo = true }
 --- step('restart', function() return web:run { 'systemctl', 'restart', 'web' } end)
 --- ```
---- @param options string|ssh.HostOptions its name, or a table that begins with it
+--- @param options string|ssh.HostOptions the host name, or a table of options with the host name first
 --- @return ssh.Host
 function M.host(options)
   local known = type(options) == 'table' and handles.over(options) or { options }
   known.host, known[1] = known.host or known[1], nil
   if type(known.host) ~= 'string' then
-    refuse('RB0308', 'ssh.host: its name is missing', "ssh.host { 'web1', user = 'deploy' }")
+    refuse('RB0308', 'ssh.host: the host name is missing', "ssh.host { 'web1', user = 'deploy' }")
   end
   return setmetatable({ name = known.host, options = known }, Host)
 end
 
 --- @class ssh.run.Result
---- @field code integer its exit status
---- @field stdout string the first MiB
---- @field stderr string as much
---- @field text string stdout without its last line end
---- @field value any what decode made of stdout
---- @field ms integer how long it took
+--- @field code integer the exit status
+--- @field stdout string the first MiB of standard output
+--- @field stderr string the first MiB of standard error
+--- @field text string stdout without the trailing newline
+--- @field value any stdout, parsed as the decode option specifies
+--- @field ms integer the duration in milliseconds
 
 --- @class ssh.CommandOptions: ssh.HostOptions
---- @field stdin? string what it reads; secrets too
+--- @field stdin? string standard input; may contain secrets
 --- @field env? table environment variables, sent through stdin, so they may be secrets; false removes one
---- @field timeout? duration after it the host ends the command; the outcome of a once command is then unknown
---- @field check? boolean false: a status other than 0 is a result, not an error
---- @field decode? 'json'|'yaml'|'lines' what stdout is; the result's value
---- @field reads? boolean it only looks: may run again at any time
---- @field idempotent? boolean to run it again is the same as once
---- @field keep? any name of a secret that holds all of stdout; of a command that reads or is idempotent
---- @field as? string "shelf.put": probe.put of the module shelf says what became of it, in place of the host's record
---- @field intent? table what that probe gets; its field command is what ssh.probe.run { intent = … } takes
+--- @field timeout? duration the host kills the command after this time; the outcome of a once call is then unknown
+--- @field check? boolean false returns a non-zero exit status instead of raising an error
+--- @field decode? 'json'|'yaml'|'lines' parse stdout in this format into the result's value field
+--- @field reads? boolean the command has no side effects, so it is always safe to repeat
+--- @field idempotent? boolean running the command twice has the same effect as running it once
+--- @field keep? any store stdout as a secret with this name; requires reads or idempotent
+--- @field as? string the probe to use instead of the host's record: "shelf.put" is shelf.probe.put
+--- @field intent? table data for that probe; pass intent.command to ssh.probe.run to read the host's record
 
 --- @class ssh.run.Options: ssh.CommandOptions
 --- @field [integer] string the program and its arguments, without a shell
 
---- Runs a command on a host, in the home folder, and waits for it. If the connection breaks, it runs on, and is found
---- again.
+--- Runs a command in the home directory on a host and waits for it. If the connection is lost, the command keeps
+--- running and its result is recovered.
 --- Effect: once
---- Errors: RB0612 it failed · RB0613 · RB0616 · RB1404 the host cannot be reached
+--- Errors: RB0612 the command failed · RB0613 · RB0616 · RB1404 the host cannot be reached
 --- @param options ssh.run.Options
 --- @return ssh.run.Result
 function M.run(options)
@@ -88,10 +88,10 @@ local READ_SCRIPT = [[script=; while IFS= read -r line && [ "$line" != "$0" ]; d
 
 --- @class ssh.sh.Result: ssh.run.Result
 
---- Runs a bash script on a host, strictly: it ends at the first command that fails. The script may hold secrets.
+--- Runs a bash script on a host. The script stops at the first failed command, and may contain secrets.
 --- Effect: once
---- Errors: RB0612 it failed · RB0613 · RB1404 the host cannot be reached
---- @param script string its text
+--- Errors: RB0612 the script failed · RB0613 · RB1404 the host cannot be reached
+--- @param script string the text of the script
 --- @param options? ssh.CommandOptions
 --- @return ssh.sh.Result
 function M.sh(script, options)
@@ -126,35 +126,35 @@ local function remote_path(path)
 end
 
 --- @class ssh.read.Options: ssh.HostOptions
---- @field keep? any name of a secret that the content is
+--- @field keep? any store the content as a secret with this name
 
---- Reads a text file of a host.
+--- Reads a text file from a host.
 --- Effect: read
---- Errors: RB0612 it cannot be read · RB0804 more than 1 MiB · RB0815 not UTF-8 · RB1404 the host cannot be reached
---- @param path string relative to the home folder
+--- Errors: RB0612 the read failed · RB0804 more than 1 MiB · RB0815 not UTF-8 · RB1404 the host cannot be reached
+--- @param path string relative to the home directory
 --- @param options? ssh.read.Options
 --- @return string content
 function M.read(path, options)
   options.reads = true
   local result = command.run(options, { 'cat', '--', remote_path(path) }, 'cat ' .. path)
   if result.truncated then
-    refuse('RB0804', ('%s of %s has more than 1 MiB'):format(path, options.host), 'copy_from')
+    refuse('RB0804', ('%s on %s is larger than 1 MiB'):format(path, options.host), 'use copy_from for large files')
   end
   if result.replaced then
-    refuse('RB0815', ('%s of %s is not valid UTF-8'):format(path, options.host),
+    refuse('RB0815', ('%s on %s is not valid UTF-8'):format(path, options.host),
       'copy_from transfers any bytes; to edit the file in place, run sed on the host')
   end
   return result.stdout
 end
 
 --- @class ssh.write.Options: ssh.HostOptions
---- @field mode? string "0600"; that of the file if there is one, else 0644
+--- @field mode? string such as "0600"; default: the mode of the existing file, or 0644
 
---- Writes a file of a host: whoever reads it sees the old or the new content, never half.
+--- Writes a file on a host atomically: readers see either the old or the new content.
 --- Effect: idempotent
---- Errors: RB0612 it cannot be written · RB1404 the host cannot be reached
---- @param path string relative to the home folder
---- @param content string secrets too
+--- Errors: RB0612 the write failed · RB1404 the host cannot be reached
+--- @param path string relative to the home directory
+--- @param content string may contain secrets
 --- @param options? ssh.write.Options
 --- @return string path
 function M.write(path, content, options)
@@ -167,16 +167,16 @@ end
 --- @field mode? string "0640", for every copied file; default: the source's, but never more open than a replaced file
 --- @field owner? string "www-data:www-data", for every copied file and new directory; default: unchanged, else the user
 
---- Copies a file or a folder to a host. Links are copied as links; what the target has besides stays.
+--- Copies a file or directory to a host. Symbolic links are preserved; other files at the destination are kept.
 --- Effect: idempotent
---- Errors: RB0612 it cannot be written · RB0801 · RB1404 the host cannot be reached
---- @param from path here, relative to the project's root
---- @param to string there, relative to the home folder
+--- Errors: RB0612 the copy failed · RB0801 · RB1404 the host cannot be reached
+--- @param from path the local path, relative to the project root
+--- @param to string the remote path, relative to the home directory
 --- @param options? ssh.copy_to.Options
 --- @return string to
 function M.copy_to(from, to, options)
   if not fs.exists(from) then
-    refuse('RB0801', 'there is no ' .. from, 'relative paths begin at the root of the project')
+    refuse('RB0801', 'no such file or directory: ' .. from, 'relative paths are resolved from the project root')
   end
   if options.mode and not options.mode:find '^0?[0-7]?[0-7][0-7][0-7]$' then
     refuse('RB0306', ('ssh.copy_to: mode "%s" is not an octal mode'):format(options.mode), "mode = '0640'")
@@ -189,11 +189,11 @@ function M.copy_to(from, to, options)
   return to
 end
 
---- Copies a file or a folder from a host. Links are copied as links; what the target has besides stays.
+--- Copies a file or directory from a host. Symbolic links are preserved; other files at the destination are kept.
 --- Effect: idempotent
---- Errors: RB0612 it cannot be read or written · RB1404 the host cannot be reached
---- @param from string there, relative to the home folder
---- @param to path here, relative to the project's root
+--- Errors: RB0612 the copy failed · RB1404 the host cannot be reached
+--- @param from string the remote path, relative to the home directory
+--- @param to path the local path, relative to the project root
 --- @param options? ssh.HostOptions
 --- @return string to
 function M.copy_from(from, to, options)
@@ -210,22 +210,22 @@ function M.copy_from(from, to, options)
 end
 
 --- @class ssh.forward.Options: ssh.HostOptions
---- @field to? string the host, as seen from there, whose port it is; "localhost" if absent
---- @field local_port? any on 127.0.0.1: a number; a free one if absent
---- @field name? string of the service; "web1-5432" if absent
+--- @field to? string the destination host, as resolved on the remote host; default: "localhost"
+--- @field local_port? any the port on 127.0.0.1; default: a free port
+--- @field name? string the service name; default: HOST-PORT, such as "web1-5432"
 
 --- @class ssh.forward.Result
---- @field name string of the service
---- @field port integer on this machine
+--- @field name string the service name
+--- @field port integer the local port
 --- @field address string "127.0.0.1:<port>"
 --- @field pid integer
---- @field log string the path of its log
+--- @field log string the path of the log file
 
---- Makes a port that a host reaches reachable on 127.0.0.1, as a service of the run with a connection of its own, and
---- waits until it is; service.stop ends it.
+--- Forwards a local port to a remote port, like ssh -L, and waits until it accepts connections. The tunnel is a service
+--- of the run with a separate connection; service.stop closes it.
 --- Effect: idempotent
 --- Errors: RB0901 · RB0903 · RB0905 · RB1404 the host cannot be reached
---- @param remote_port integer as the host reaches it
+--- @param remote_port integer the destination port
 --- @param options? ssh.forward.Options
 --- @return ssh.forward.Result
 function M.forward(remote_port, options)

@@ -1,8 +1,8 @@
 -- Units of systemd, here or on a host: shell scripts that both run alike.
 
---- Services and other units of systemd, here or on a host of ssh.
+--- Manages systemd units on the local machine or over SSH.
 --- Program: systemctl --version (apt-get install systemd)
---- Check manager: systemctl show --property=Version (boot this machine with systemd, or say host =)
+--- Check manager: systemctl show --property=Version (boot this machine with systemd, or set the host option)
 --- @class systemd
 local M, handles = ...
 M.probe = {}
@@ -97,36 +97,38 @@ local STARTS_SINCE = COMMON
 local LOGS = COMMON .. 'journalctl "$scope" --unit="$unit" --lines="$3" --output=short-iso --no-pager --quiet'
 
 --- @class systemd.PlaceOptions
---- @field host? any where it is: "web1", or a host of ssh.host; this machine if absent
---- @field sudo? boolean here: by sudo, which must ask for nothing; a host has its own
---- @field user? boolean of the user's own systemd, not of the machine's
+--- @field host? any a host name or an ssh.host handle; default: the local machine
+--- @field sudo? boolean use passwordless sudo on the local machine; for a remote host, set sudo in ssh.host
+--- @field user? boolean use the user's service manager, like systemctl --user
 
 local TYPES = ' service socket device mount automount swap target path timer slice scope '
 
 --- "web" means web.service, as for systemctl. Patterns and paths are no names: they would mean others, too.
 local function full_name(name)
   if not name:find '^[%w:_.\\@-]+$' then
-    handles.refuse('RB0306', ('"%s" is no name of a unit'):format(name), 'systemctl list-unit-files')
+    handles.refuse('RB0306', ('"%s" is not a valid unit name'):format(name), 'systemctl list-unit-files')
   end
   return TYPES:find((' %s '):format(name:match '%.(%l+)$' or '?'), 1, true) and name or name .. '.service'
 end
 
 -- As handles.meaning takes them: what helps. SUDO is how one says it there.
 local HINTS = {
-  { 'not been booted with systemd', 'no systemd runs there: host = says on which machine' },
-  { 'failed to connect to bus', 'no systemd of this user runs there: loginctl enable-linger' },
+  { 'not been booted with systemd', 'systemd is not running on that machine; select another machine with the host '
+    .. 'option' },
+  { 'failed to connect to bus', "the user's systemd instance is not running: loginctl enable-linger" },
   { 'authentication required', 'SUDO' },
   { 'access denied', 'SUDO' },
   { 'permission denied', 'SUDO' },
-  { 'sudo: a password', 'sudo must ask for nothing here: NOPASSWD in /etc/sudoers, or run it as root' },
-  { 'is not executable', 'copy the program there first, or correct ExecStart; verify = false skips this check' },
+  { 'sudo: a password', 'sudo must not prompt for a password: set NOPASSWD in /etc/sudoers, or run the recipe as '
+    .. 'root' },
+  { 'is not executable', 'install the program first, or correct ExecStart; verify = false skips this check' },
   { 'unknown key', 'correct the line that the message names; verify = false skips this check' },
-  { ' not found', 'systemctl list-unit-files shows the names; systemd.unit writes a new one' },
-  { ' is masked', 'systemctl unmask takes that back' },
-  { '', 'see its last lines; then runbook resume' },
+  { ' not found', 'systemctl list-unit-files lists the units; systemd.unit creates a new one' },
+  { ' is masked', 'unmask the unit with systemctl unmask' },
+  { '', 'check the last lines of output; then runbook resume' },
 }
 
-local SAID = { [3] = '%s is not valid%s', [4] = '%s does not run%s' }
+local SAID = { [3] = '%s is not valid%s', [4] = '%s is not running%s' }
 
 --- The error of a script, as one of its unit.
 local function explained(problem, name, place)
@@ -135,7 +137,7 @@ local function explained(problem, name, place)
     return problem
   end
   local where = place.host and ' on ' .. place.host.name or ''
-  problem.message = (SAID[detail.exit] or 'systemd refuses what is asked of %s%s'):format(name, where)
+  problem.message = (SAID[detail.exit] or 'systemd rejected the request for %s%s'):format(name, where)
   problem.hint = handles.meaning(detail.lines or {}, HINTS)[2]:gsub('SUDO', function()
     return place.host and ("ssh.host { '%s', sudo = true }"):format(place.host.name) or 'sudo = true'
   end)
@@ -176,16 +178,16 @@ end
 --- @class systemd.status.Result
 --- @field name string
 --- @field exists boolean
---- @field active boolean it runs; of a timer or a socket: it waits
+--- @field active boolean the unit is running, or a timer or socket is waiting
 --- @field state string "active", "inactive", "failed", "activating" …
---- @field sub string more exactly: "running", "exited", "auto-restart" …
---- @field enabled string "enabled" starts with the machine; "static" cannot be enabled; "disabled" …
---- @field result string "success", or how it ended: "exit-code", "oom-kill" …
---- @field exit integer the last exit status of its main process
---- @field restarts integer how often systemd has restarted it by itself
---- @field pid integer 0 if there is none
---- @field since string when it became active, as systemd writes times
---- @field invocation string another one each time it starts
+--- @field sub string the sub-state: "running", "exited", "auto-restart" …
+--- @field enabled string the unit file state: "enabled", "disabled", "static" …
+--- @field result string "success", or the cause of the failure: "exit-code", "oom-kill" …
+--- @field exit integer the last exit status of the main process
+--- @field restarts integer the number of automatic restarts
+--- @field pid integer the id of the main process, or 0
+--- @field since string when the unit became active, in systemd's time format
+--- @field invocation string the invocation id, which changes on every start
 
 local function read_status(name, out)
   local said = {}
@@ -214,22 +216,22 @@ end
 --- @class systemd.restart.Result: systemd.status.Result
 
 --- @class systemd.unit.Options: systemd.PlaceOptions
---- @field enable? boolean false: it does not start with the machine by this call
---- @field start? boolean false: it is not started
---- @field verify? boolean false: the text is not checked with systemd-analyze
+--- @field enable? boolean false does not enable the unit; default: true
+--- @field start? boolean false does not start the unit; default: true
+--- @field verify? boolean false skips the check with systemd-analyze; default: true
 
---- Makes a unit be as given: verified by systemd-analyze, written, enabled, started, and restarted where it ran with
---- other words. Nothing happens if all is so. A service that ends within a second fails the call, with its last lines.
+--- Verifies, installs, enables and starts a unit, and restarts it if the unit file has changed. Does nothing if the
+--- unit is up to date. The call fails if the service exits within a second.
 --- Effect: idempotent
---- Errors: RB0612 it is not valid, or does not run · RB1404 the host cannot be reached
+--- Errors: RB0612 the unit is invalid or not running · RB1404 the host cannot be reached
 --- @param name string "web.service", "backup.timer"
---- @param text string its file, which everybody on the machine can read: no place for secrets
+--- @param text string the unit file; all users can read it, so it must not contain secrets
 --- @param options? systemd.unit.Options
 --- @return systemd.unit.Result
 function M.unit(name, text, options)
   name = full_name(name)
   if text:find 'rbsecret%-%x' then
-    handles.refuse('RB0306', ('everybody on the machine can read %s, and its text holds a secret'):format(name),
+    handles.refuse('RB0306', ('%s contains a secret, but unit files are readable by all users'):format(name),
       (options.host and 'host:write' or 'fs.write')
         .. "('/etc/web.env', 'TOKEN=' .. json.encode(token), { mode = '0600' }), "
         .. 'and in the unit EnvironmentFile=/etc/web.env')
@@ -240,9 +242,9 @@ function M.unit(name, text, options)
   return (read_status(name, result.stdout))
 end
 
---- Restarts a unit, once, or starts it. A service that ends within a second fails the call, with its last lines.
+--- Restarts or starts a unit, at most once. The call fails if the service exits within a second.
 --- Effect: once
---- Errors: RB0612 it does not run · RB1404 the host cannot be reached
+--- Errors: RB0612 the unit is not running · RB1404 the host cannot be reached
 --- @param name string "web"
 --- @param options? systemd.PlaceOptions
 --- @return systemd.restart.Result
@@ -301,17 +303,17 @@ function M.probe.restart(call)
   elseif status.result ~= 'success' then
     return outcome.failed {
       code = 'RB0612',
-      message = ('%s was restarted, and does not run: %s'):format(intent.unit, status.result),
-      hint = ('journalctl --unit=%s says why'):format(intent.unit),
+      message = ('%s was restarted, but is not running: %s'):format(intent.unit, status.result),
+      hint = ('journalctl --unit=%s shows the cause'):format(intent.unit),
       detail = { unit = intent.unit, exit = 4, lines = M.logs(intent.unit, { lines = 20, user = intent.user }) },
     }
   end
   return done
 end
 
---- Reads what a unit does. One that does not exist is no error: `exists` is false.
+--- Returns the status of a unit. For a unit that does not exist, `exists` is false.
 --- Effect: read
---- Errors: RB0612 no systemd runs there · RB1404 the host cannot be reached
+--- Errors: RB0612 systemd is not running · RB1404 the host cannot be reached
 --- @param name string "web"
 --- @param options? systemd.PlaceOptions
 --- @return systemd.status.Result
@@ -321,14 +323,14 @@ function M.status(name, options)
 end
 
 --- @class systemd.logs.Options: systemd.PlaceOptions
---- @field lines? integer 100 if absent
+--- @field lines? integer the number of lines; default: 100
 
---- Reads the last lines that a unit has written to the journal.
+--- Returns a unit's last lines from the systemd journal.
 --- Effect: read
 --- Errors: RB0612 the journal cannot be read · RB1404 the host cannot be reached
 --- @param name string "web"
 --- @param options? systemd.logs.Options
---- @return string[] lines with their times
+--- @return string[] lines with timestamps
 function M.logs(name, options)
   name = full_name(name)
   return run(options, name, LOGS, { tostring(options.lines or 100), reads = true, decode = 'lines' }).value

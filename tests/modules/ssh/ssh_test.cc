@@ -127,7 +127,7 @@ void names_failures(const Hosts& hosts) {
                          "on web1, sh -c 'echo no disk >&2; exit 3' ended with exit status 3") &&
                          ContainsSubstring("no disk"));
   CHECK_THAT(said_of(hosts, "web:run { 'nowhere', reads = true }"),
-             ContainsSubstring("exit status 127") && ContainsSubstring("is it installed there?"));
+             ContainsSubstring("exit status 127") && ContainsSubstring("is installed on the host"));
   CHECK_THAT(said_of(hosts, "web:run { 'sleep', '60', timeout = '1s', reads = true }"),
              ContainsSubstring("RB0613") && ContainsSubstring("sleep 60 did not finish within 1s"));
   CHECK_THAT(said_of(hosts, "web:copy_to('nothing', 'there')"), ContainsSubstring("RB0801"));
@@ -172,12 +172,13 @@ TEST_CASE("… as by a real ssh", "[.ssh]") {
 TEST_CASE("Who does not get into a host learns why, and what helps", "[ssh]") {
   const Hosts hosts(Hosts::Kind::folders);
   const auto [host, why, hint] = GENERATE(table<const char*, const char*, const char*>({
-      {"unknown", "shows the host key ssh-ed25519 SHA256:Tpv8WZDG", "host_key = \"SHA256:Tpv8WZDG"},
-      {"changed", "shows another host key than the known one",
+      {"unknown", "presents the host key ssh-ed25519 SHA256:Tpv8WZDG",
+       "host_key = \"SHA256:Tpv8WZDG"},
+      {"changed", "the host key of changed has changed",
        "known_hosts\" -R \"[127.0.0.1]:2222\"; then ssh changed"},
-      {"stranger", "stranger does not accept the login", "ssh stranger -v shows"},
-      {"refusing", "refusing refuses connections", "systemctl status ssh"},
-      {"nowhere", "there is no host nowhere", "~/.ssh/config"},
+      {"stranger", "stranger rejected the login", "ssh stranger -v shows"},
+      {"refusing", "refusing refused the connection", "systemctl status ssh"},
+      {"nowhere", "cannot resolve the host name nowhere", "~/.ssh/config"},
   }));
   const std::string said = said_of(hosts, std::string("ssh.run { 'true', host = '") + host + "' }");
   CHECK_THAT(said, ContainsSubstring(why) && ContainsSubstring(hint));
@@ -348,7 +349,7 @@ TEST_CASE("Only the host with the fingerprint of the recipe is spoken to", "[.ss
   CHECK(run(known).exit == 0);
   const Ran refused = run("SHA256:another");
   CHECK(refused.exit == 1);
-  CHECK_THAT(refused.err, ContainsSubstring(known + ", which is not the one of the recipe"));
+  CHECK_THAT(refused.err, ContainsSubstring(known + ", which does not match the host_key option"));
   CHECK_THAT(said_of(hosts, "web:run { 'true' }"),
-             ContainsSubstring(known + ", which nobody here knows"));
+             ContainsSubstring(known + ", which is not in known_hosts"));
 }

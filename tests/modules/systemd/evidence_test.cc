@@ -48,7 +48,7 @@ end))
 )lua");
   const Ran ran = machine.type({"run", "r.lua"});
   INFO(ran.err);
-  CHECK(ran.out == "broken: web.service does not run\nrepaired: true\n");
+  CHECK(ran.out == "broken: web.service is not running\nrepaired: true\n");
 }
 
 TEST_CASE("Deprecated settings and templates are valid, and verify = false skips the check",

@@ -44,10 +44,10 @@ TEST_CASE("A unit that is not valid or does not run is named, with its own words
           {"systemd.unit('web', unit '/bin/true' .. 'Wanted=x', place)", "web.service is not valid",
            "Unknown key", "correct the line"},
           {"systemd.unit('web', unit '/srv/nothing', place)", "web.service is not valid",
-           "/srv/nothing is not executable", "copy the program there first"},
+           "/srv/nothing is not executable", "install the program first"},
           {"systemd.unit('web', unit '/bin/sh -c \"echo no disk; exit 3\"', place)",
-           "web.service does not run", "no disk", "see its last lines"},
-          {"systemd.restart('nothing', place)", "nothing.service does not run",
+           "web.service is not running", "no disk", "check the last lines"},
+          {"systemd.restart('nothing', place)", "nothing.service is not running",
            "Unit nothing.service not found", "systemctl list-unit-files"},
       }));
   const Machine machine(GENERATE("here", "there"));
@@ -75,7 +75,7 @@ TEST_CASE("Who may not do that learns how to say sudo, here and on a host", "[sy
 TEST_CASE("What keeps systemd from a unit is said, with what ends it", "[systemd]") {
   const auto [words, hint] = GENERATE(table<std::string, std::string>(
       {{"System has not been booted with systemd as init system (PID 1). Can't operate.",
-        "no systemd runs there: host = says on which machine"},
+        "select another machine with the host option"},
        {"Failed to restart web.service: Unit web.service is masked.", "systemctl unmask"}}));
   const Machine machine("here");
   write_file_atomically(machine.bin() / "systemctl",
