@@ -30,10 +30,11 @@ void check_line(const Mistaken& mistaken) {
 TEST_CASE("A name that stands for nothing is found, with the one that was meant", "[check]") {
   for (const Mistaken& mistaken : std::initializer_list<Mistaken>{
            {"local site = 1; log(siet)",
-            "21: RB0302 there is no variable \"siet\"; did you mean site?"},
+            "21: RB0302 undefined variable \"siet\"; did you mean site?"},
            {"step('a', function() fs.read 'b' end)",
-            "22: RB0302 there is no variable \"fs\"; did you mean local fs = require \"fs\"?"},
-           {"hots = 'a'", "1: RB0303 \"hots\" is assigned, but no local of this name is in reach"},
+            "22: RB0302 undefined variable \"fs\"; did you mean local fs = require \"fs\"?"},
+           {"hots = 'a'",
+            "1: RB0303 assignment to \"hots\", but no local variable with this name is in scope"},
            {"step('a', function() process.rum { 'ls' } end)",
             "30: RB0206 process has no function \"rum\"; did you mean run?"},
            {"log(p.hots)", "7: RB0206 the recipe has no parameter \"hots\"; did you mean host?"},
@@ -47,20 +48,22 @@ TEST_CASE("A name that stands for nothing is found, with the one that was meant"
            {"step('a', function() log(process.run { 'ls' }.stdot) end)",
             "47: RB0206 what process.run returns has no field \"stdot\"; did you mean stdout?"},
            {"step('a', function() io.open 'b' end)",
-            "22: RB0302 there is no variable \"io\": files are in require \"fs\""},
+            "22: RB0302 undefined variable \"io\": files are in require \"fs\""},
            {"local ok, e = pcall(step, 'a', function() end) if not ok and e.code == 'RB3690' then "
             "log "
             "'a' end",
-            "72: RB0206 there is no error RB3690; did you mean RB3609?"},
+            "72: RB0206 unknown error code RB3690; did you mean RB3609?"},
            {"if p.era == 'LATE' then log 'a' end",
-            "13: RB0206 it is never \"LATE\"; did you mean late?"},
-           {"require 'proces'", "9: RB0204 there is no module \"proces\"; did you mean process?"},
+            "13: RB0206 this value is never \"LATE\"; did you mean late?"},
+           {"require 'proces'", "9: RB0204 module \"proces\" not found; did you mean process?"},
            {"if p.era == 'lat' then log 'a' end",
-            "13: RB0206 it is never \"lat\"; did you mean late?"},
+            "13: RB0206 this value is never \"lat\"; did you mean late?"},
            {"local t = { target = 1 }; log(t.tagret)",
-            "33: RB0206 nothing else is named \"tagret\"; did you mean target?"},
+            "33: RB0206 possible typo: \"tagret\" is not defined or used anywhere else; did you "
+            "mean target?"},
            {"local s = step('a', function() return { port = 1 } end) log(s.prot)",
-            "63: RB0206 nothing else is named \"prot\"; did you mean port?"}}) {
+            "63: RB0206 possible typo: \"prot\" is not defined or used anywhere else; did you mean "
+            "port?"}}) {
     check_line(mistaken);
   }
 }
@@ -74,7 +77,7 @@ TEST_CASE("What a function does not take is found", "[check]") {
            {"step('a', { timeout = 30 }, function() end)",
             "23: RB0306 step: option \"timeout\" cannot be a number"},
            {"step('a', function() process.run { 'ls', decode = 'jsn' } end)",
-            "51: RB0306 process.run: option \"decode\" cannot be \"jsn\": it takes \"json\", "
+            "51: RB0306 process.run: option \"decode\" cannot be \"jsn\": expected \"json\", "
             "\"lines\", \"yaml\"; did you mean json?"},
            {"step('a', function() local o = { 'ls', timeuot = '1s' }; process.run(o) end)",
             "40: RB0307 process.run has no option \"timeuot\"; did you mean timeout?"},
@@ -82,9 +85,10 @@ TEST_CASE("What a function does not take is found", "[check]") {
             "34: RB0306 step: option \"timeout\" cannot be a number"},
            {"local function add(o) o.timeuot = '1s' return o end "
             "step('a', function() process.run(add { 'ls' }) end)",
-            "25: RB0206 nothing else is named \"timeuot\"; did you mean timeout?"},
+            "25: RB0206 possible typo: \"timeuot\" is not defined or used anywhere else; did you "
+            "mean timeout?"},
            {"local o = { 'ls' } o.decode = 'jsn' step('a', function() process.run(o) end)",
-            "31: RB0306 process.run: option \"decode\" cannot be \"jsn\": it takes \"json\", "
+            "31: RB0306 process.run: option \"decode\" cannot be \"jsn\": expected \"json\", "
             "\"lines\", \"yaml\"; did you mean json?"},
            {"step('a', { timeout = '5 min' }, function() end)",
             "23: RB0306 step: option \"timeout\": \"5 min\" is not a duration; did you mean 5m?"},
@@ -96,20 +100,22 @@ TEST_CASE("What a function does not take is found", "[check]") {
 TEST_CASE("A function that is called in another way than it is meant is found", "[check]") {
   for (const Mistaken& mistaken : std::initializer_list<Mistaken>{
            {"step('a', function() process:run { 'ls' } end)",
-            "30: RB0206 process.run is called with a dot; did you mean process.run?"},
+            "30: RB0206 process.run must be called with a dot; did you mean process.run?"},
            {"local c = eth.chain { url = 'http://a' }; step('a', function() c.balance 'b' end)",
-            "66: RB0206 balance is called with a colon; did you mean c:balance?"},
-           {"step(function() end)", "6: RB0306 step: its name cannot be a function"},
+            "66: RB0206 balance must be called with a colon; did you mean c:balance?"},
+           {"step(function() end)", "6: RB0306 step: argument name cannot be a function"},
            {"each('a', function(h) log(h) end, { 'b' })",
-            "11: RB0306 each: its list cannot be a function"},
+            "11: RB0306 each: argument list cannot be a function"},
            {"step('a', function() process.run 'ls -l' end)",
-            "34: RB0306 process.run takes a list; did you mean { \"ls\", \"-l\" }?"},
+            "34: RB0306 process.run takes a list of arguments; did you mean { \"ls\", \"-l\" }?"},
            {"step('a', function() process.run({ 'ls' }, { cwd = 'b' }) end)",
-            "44: RB0306 process.run takes one table, which has the options too"},
+            "44: RB0306 process.run takes a single table that also contains the options"},
            {"wait_until('a', function() process.run { 'ls', reads = true } end)",
-            "17: RB0306 wait_until: its function returns nothing, so it never ends"},
+            "17: RB0306 wait_until: the function never returns a value, so the wait cannot "
+            "succeed"},
            {"local v = step('a', function() process.run { 'ls' } end) log(v:upper())",
-            "64: RB0206 \"upper\" of nil: the function that gives the value returns nothing"}}) {
+            "64: RB0206 cannot read \"upper\" from nil: the function that produces the value "
+            "returns nothing"}}) {
     check_line(mistaken);
   }
 }
@@ -117,12 +123,12 @@ TEST_CASE("A function that is called in another way than it is meant is found", 
 TEST_CASE("Steps of one name, and what happens outside of steps, are found", "[check]") {
   for (const Mistaken& mistaken : std::initializer_list<Mistaken>{
            {"step('a', function() end) step('a', function() end)",
-            "32: RB1202 the name \"a\" is used twice: line 3 has it, too"},
+            "32: RB1202 duplicate step name \"a\": already used on line 3"},
            {"group('a', function() end) group('a', function() end)",
-            "34: RB1202 the name \"a\" is used twice: line 3 has it, too"},
-           {"process.run { 'ls' }", "1: RB1203 process.run is called outside any step"},
+            "34: RB1202 duplicate step name \"a\": already used on line 3"},
+           {"process.run { 'ls' }", "1: RB1203 process.run is called outside a step"},
            {"local function f() process.run { 'ls' } end f()",
-            "20: RB1203 process.run is called outside any step"},
+            "20: RB1203 process.run is called outside a step"},
            {"local a = = 1", "11: RB0202 expected expression near '='"}}) {
     check_line(mistaken);
   }
@@ -150,7 +156,7 @@ TEST_CASE("A library that does not load is found wherever it is required, beside
         "lib/site.lua:2:1: RB0301 no luck\n");
   CHECK(check("recipe {}\nstep('a', function() return require('hosts').at() end)\nlogg 'b'\n") ==
         "lib/site.lua:2:1: RB0301 no luck\n"
-        "recipe.lua:3:1: RB0302 there is no variable \"logg\"; did you mean log?\n");
+        "recipe.lua:3:1: RB0302 undefined variable \"logg\"; did you mean log?\n");
 }
 
 TEST_CASE("A module in Lua is looked into, and its callers are held to its comments", "[check]") {
@@ -211,8 +217,10 @@ TEST_CASE("What a library is given, and what it gives out, is known in both", "[
   const Ran ran = run_runbook({"check", "recipe.lua"}, folder.path());
   CHECK(ran.exit == 3);
   CHECK(ran.out ==
-        "recipe.lua:2:29: RB0206 nothing else is named \"hsot\"; did you mean host?\n"
-        "recipe.lua:3:10: RB0206 nothing else is named \"urll\"; did you mean url?\n"
+        "recipe.lua:2:29: RB0206 possible typo: \"hsot\" is not defined or used anywhere else; did "
+        "you mean host?\n"
+        "recipe.lua:3:10: RB0206 possible typo: \"urll\" is not defined or used anywhere else; did "
+        "you mean url?\n"
         "recipe.lua:4:6: RB0206 lib/site.lua has no function \"publsh\"; did you mean publish?\n");
 }
 

@@ -14,13 +14,13 @@ TEST_CASE("The check names what it has looked at", "[check]") {
   folder.write("c.lua", "step('c', function() logg 'x' end)\n");
   const Ran one = run_runbook({"check", "a"}, folder.path());
   CHECK(one.exit == 0);
-  CHECK(one.err == "1 recipe checked: nothing is wrong that can be seen\n");
+  CHECK(one.err == "1 recipe checked: no problems found\n");
   const Ran inside = run_runbook({"check", "recipes"}, folder.path());
-  CHECK(inside.err == "2 recipes checked: nothing is wrong that can be seen\n");
+  CHECK(inside.err == "2 recipes checked: no problems found\n");
   const Ran all = run_runbook({"check"}, folder.path());
   CHECK(all.exit == 3);
-  CHECK(all.out == "c.lua:1:22: RB0302 there is no variable \"logg\"; did you mean log?\n");
-  CHECK(all.err == "1 mistake in 3 recipes\n");
+  CHECK(all.out == "c.lua:1:22: RB0302 undefined variable \"logg\"; did you mean log?\n");
+  CHECK(all.err == "1 problem in 3 recipes\n");
   CHECK(run_runbook({"check", "d.lua"}, folder.path()).exit == 3);
   CHECK_FALSE(std::filesystem::exists(folder.path() / ".runbook"));
 }
@@ -34,7 +34,7 @@ TEST_CASE("Programs get the mistakes as a list", "[check]") {
                                                  {"line", 2},
                                                  {"column", 10},
                                                  {"code", "RB0302"},
-                                                 {"message", "there is no variable \"logg\""},
+                                                 {"message", "undefined variable \"logg\""},
                                                  {"suggestion", "log"}}}));
   folder.write("a.lua", "log 'a'\n");
   CHECK(run_runbook({"check", "a.lua", "--output", "json"}, folder.path()).out == "[]\n");
@@ -47,7 +47,7 @@ TEST_CASE("GitHub gets an annotation at the place", "[check]") {
                               {{"GITHUB_ACTIONS", "true"}});
   CHECK(ran.exit == 3);
   CHECK(ran.out ==
-        "::error file=100%25%2Ca.lua,line=1,col=5,title=RB0302::there is no variable \"logg\"; "
+        "::error file=100%25%2Ca.lua,line=1,col=5,title=RB0302::undefined variable \"logg\"; "
         "did you mean log?\n");
 }
 
@@ -58,5 +58,6 @@ TEST_CASE("A library is checked as the recipes use it", "[check]") {
   const Ran ran = run_runbook({"check", "lib/site.lua"}, folder.path());
   CHECK(ran.exit == 3);
   CHECK(ran.out ==
-        "lib/site.lua:2:18: RB0206 nothing else is named \"hsot\"; did you mean host?\n");
+        "lib/site.lua:2:18: RB0206 possible typo: \"hsot\" is not defined or used anywhere else; "
+        "did you mean host?\n");
 }

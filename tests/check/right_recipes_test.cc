@@ -43,7 +43,7 @@ TEST_CASE("Nothing is said of the recipes, examples and test recipes here", "[ch
   const Ran ran = run_runbook({"check", "recipes", "examples", "tests/crash/recipes"}, kSource);
   CHECK(ran.out.empty());
   CHECK(ran.exit == 0);
-  CHECK_THAT(ran.err, ContainsSubstring("nothing is wrong"));
+  CHECK_THAT(ran.err, ContainsSubstring("no problems found"));
 }
 
 TEST_CASE("Nothing is said of lines that only look wrong", "[check]") {

@@ -296,7 +296,7 @@ TEST_CASE("a cancelled payment that is not replaced is named, and the last line 
   const Ran ended = type(folder.path(), advice_in(waits.err).back());
   INFO(ended.err);
   CHECK(ended.exit == 0);
-  CHECK_THAT(ended.err, ContainsSubstring("it may still happen: eth.transfer"));
+  CHECK_THAT(ended.err, ContainsSubstring("this call may still take effect: eth.transfer"));
   CHECK_THAT(type(folder.path(), "runbook run r.lua --until a").err,
              !ContainsSubstring("RB0106"));  // nothing is in the way of the next run
 }

@@ -84,7 +84,7 @@ TEST_CASE("Whoever answers second is told who was first", "[answers]") {
   const Ran late = run(folder, {"approve", "7f3a", "go-live"});
   CHECK(late.exit == 2);
   CHECK_THAT(late.err, ContainsSubstring("RB0115"));
-  CHECK_THAT(late.err, ContainsSubstring("go-live was denied by " + actor_name()));
+  CHECK_THAT(late.err, ContainsSubstring("go-live was already denied by " + actor_name()));
   CHECK_THAT(events_of(folder), !ContainsSubstring("approved"));
 }
 
@@ -112,8 +112,9 @@ TEST_CASE("A gate is for the accounts and groups it names, whatever the environm
     INFO(way.front());
     CHECK(stranger.exit == 30);
     CHECK_THAT(stranger.err, ContainsSubstring("RB0117"));
-    CHECK_THAT(stranger.err, ContainsSubstring("carol, @nobody-has-this-group, and " + user_name() +
-                                               " is none of them"));
+    CHECK_THAT(stranger.err,
+               ContainsSubstring("can only be answered by carol, @nobody-has-this-group, not by " +
+                                 user_name()));
   }
   Folder other;
   recorded(other, at_gate({user_name()}));
@@ -150,7 +151,7 @@ TEST_CASE("answer names the fields that are missing, unknown or wrong, and recor
   CHECK(ran.exit == 2);
   CHECK_THAT(ran.err, ContainsSubstring("RB0116"));
   CHECK_THAT(ran.err, ContainsSubstring("region must be one of eu-west, us-east, not \"mars\""));
-  CHECK_THAT(ran.err, ContainsSubstring("colour is not asked for"));
+  CHECK_THAT(ran.err, ContainsSubstring("colour is not a field of this question"));
   CHECK_THAT(ran.err, ContainsSubstring("password is missing"));
   CHECK_THAT(events_of(folder), !ContainsSubstring("answer.recorded"));
   CHECK(run(folder, {"answer", "7f3a", "where", "region"}).exit == 2);
@@ -213,7 +214,7 @@ TEST_CASE("skip leaves a step out that has begun or not, with a reason", "[answe
   CHECK_THAT(gate.err, ContainsSubstring("Skipped go-live."));
   const Ran later = run(folder, {"skip", "7f3a", "announce", "--reason", "no launch today"});
   CHECK(later.exit == 0);
-  CHECK_THAT(later.err, ContainsSubstring("has not begun"));
+  CHECK_THAT(later.err, ContainsSubstring("has not started"));
   CHECK(run(folder, {"skip", "7f3a", "go-live"}).exit == 2);
   const Json steps =
       parse_json(run(folder, {"status", "--output", "json"}).out, "status").at("steps");

@@ -148,7 +148,7 @@ TEST_CASE("A flag that cannot be meant is refused before anything begins", "[ask
   CHECK_THAT(malformed.err, ContainsSubstring("STEP.FIELD=VALUE"));
   const Ran step = run_runbook({"run", "r.lua", "--step"}, folder.path());
   CHECK(step.exit == 2);
-  CHECK_THAT(step.err, ContainsSubstring("nobody can be asked"));
+  CHECK_THAT(step.err, ContainsSubstring("input is not interactive"));
   CHECK_FALSE(std::filesystem::exists(folder.path() / ".runbook"));
 }
 

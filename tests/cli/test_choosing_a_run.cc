@@ -33,11 +33,11 @@ TEST_CASE("resume without a run takes the newest, or the only one that is unfini
   const std::string cleanup = three.newest();
   const Ran newest = three.run({"resume"});
   CHECK(newest.exit == 1);
-  CHECK_THAT(newest.err, ContainsSubstring("Run " + cleanup + " of cleanup.lua goes on."));
+  CHECK_THAT(newest.err, ContainsSubstring("Resuming run " + cleanup + " of cleanup.lua."));
   CHECK(three.run({"run", "hello.lua"}).exit == 0);
   const Ran only = three.run({"resume"});
   CHECK(only.exit == 1);
-  CHECK_THAT(only.err, ContainsSubstring("Run " + cleanup + " of cleanup.lua goes on."));
+  CHECK_THAT(only.err, ContainsSubstring("Resuming run " + cleanup + " of cleanup.lua."));
 }
 
 TEST_CASE("resume without a run does not guess between several", "[cli]") {
@@ -57,10 +57,10 @@ TEST_CASE("resume without a run does not guess between several", "[cli]") {
   TerminalProgram terminal({RUNBOOK_BINARY, "resume", "--output", "plain", "--state",
                             (three.folder.path() / ".runbook").string()},
                            {{"CI", ""}});
-  REQUIRE(terminal.shows("Which one goes on? [1-2]: "));
+  REQUIRE(terminal.shows("Resume which run? [1-2]: "));
   terminal.type("2\n");
   CHECK(terminal.wait() == 1 << 8);
-  CHECK_THAT(terminal.screen(), ContainsSubstring("Run " + cleanup + " of cleanup.lua goes on."));
+  CHECK_THAT(terminal.screen(), ContainsSubstring("Resuming run " + cleanup + " of cleanup.lua."));
 }
 
 TEST_CASE("resume says that a newer run of the recipe is done, and asks where it can", "[cli]") {
@@ -71,15 +71,16 @@ TEST_CASE("resume says that a newer run of the recipe is done, and asks where it
   CHECK(three.run({"run", "release.lua", "-p", "version=17"}).exit == 1);
   const std::string older = three.newest();
   CHECK(three.run({"run", "release.lua", "-p", "version=18", "--fresh"}).exit == 0);
-  const std::string told = "Run " + three.newest() + " of this recipe began later, and is done";
+  const std::string told =
+      "Run " + three.newest() + " of this recipe started later and has finished";
   const Ran script = three.run({"resume", older});
   CHECK(script.exit == 1);
-  CHECK(script.err.find(told) < script.err.find("Run " + older + " of release.lua goes on."));
+  CHECK(script.err.find(told) < script.err.find("Resuming run " + older + " of release.lua."));
 
   TerminalProgram terminal({RUNBOOK_BINARY, "resume", older, "--output", "plain", "--state",
                             (three.folder.path() / ".runbook").string()},
                            {{"CI", ""}});
-  REQUIRE(terminal.shows("Go on with the older run? [y/N]: "));
+  REQUIRE(terminal.shows("Resume the older run? [y/N]: "));
   terminal.type("n");
   CHECK(terminal.wait() == 12 << 8);
   CHECK_THAT(terminal.screen(), ContainsSubstring("Nothing was changed."));

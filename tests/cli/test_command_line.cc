@@ -11,7 +11,7 @@ TEST_CASE("an unknown command is refused with the nearest one", "[cli]") {
   CHECK(ran.exit == 2);
   CHECK(ran.out.empty());
   CHECK(ran.err ==
-        "error RB0101: there is no command \"statsu\"; did you mean status?\n"
+        "error RB0101: unknown command \"statsu\"; did you mean status?\n"
         "hint: runbook --help\n");
 }
 
@@ -38,12 +38,14 @@ TEST_CASE("behind the mark everything is an argument", "[cli]") {
   const Ran unmarked = show({"show", "7f3a", "-x"});
   CHECK(unmarked.exit == 2);
   CHECK_THAT(unmarked.err, ContainsSubstring("show has no option -x"));
-  CHECK_THAT(unmarked.err, ContainsSubstring("an argument that begins with - goes behind --"));
+  CHECK_THAT(unmarked.err, ContainsSubstring("put -- before arguments that start with a dash"));
   const Ran many = show({"version", "--", "-x"});
   CHECK(many.exit == 2);
   CHECK_THAT(many.err, ContainsSubstring("unexpected argument \"-x\""));
-  CHECK_THAT(show({"show", "--help"}).out, ContainsSubstring("goes behind --"));
-  CHECK_THAT(show({"man"}).out, ContainsSubstring("begins with \\- goes behind"));
+  CHECK_THAT(show({"show", "--help"}).out,
+             ContainsSubstring("Put -- before arguments that start with a dash"));
+  CHECK_THAT(show({"man"}).out,
+             ContainsSubstring("Put\n.B \\-\\-\nbefore arguments that start with a dash"));
 }
 
 TEST_CASE("an option before the command is refused and says where it belongs", "[cli]") {
@@ -79,7 +81,7 @@ TEST_CASE("help lists every command and the exit codes on stdout", "[cli]") {
                               "services", "state", "version"}) {
     CHECK_THAT(ran.out, ContainsSubstring(std::string("\n  ") + command + " "));
   }
-  CHECK_THAT(ran.out, ContainsSubstring("11 unknown outcome needs a decision"));
+  CHECK_THAT(ran.out, ContainsSubstring("11 unknown outcome, decision required"));
 }
 
 TEST_CASE("every command explains its options", "[cli]") {
@@ -97,7 +99,7 @@ TEST_CASE("nothing typed shows the help and is a usage error", "[cli]") {
   const Ran ran = run_runbook({}, folder.path());
   CHECK(ran.exit == 2);
   CHECK(ran.out.empty());
-  CHECK_THAT(ran.err, ContainsSubstring("runbook: resumable recipes"));
+  CHECK_THAT(ran.err, ContainsSubstring("runbook: run Lua workflows"));
 }
 
 TEST_CASE("version prints one line", "[cli]") {

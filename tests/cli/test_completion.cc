@@ -154,8 +154,9 @@ TEST_CASE("the scripts are valid in the shells that are here", "[cli][completion
   }
   const Ran other = run_runbook({"completion", "zhs"}, folder.path());
   CHECK(other.exit == 2);
-  CHECK_THAT(other.err,
-             ContainsSubstring("shell is one of bash, zsh, fish, not \"zhs\"; did you mean zsh?"));
+  CHECK_THAT(
+      other.err,
+      ContainsSubstring("shell must be one of bash, zsh, fish, not \"zhs\"; did you mean zsh?"));
 }
 
 TEST_CASE("every parameter of every command has a kind of value, or is free text",

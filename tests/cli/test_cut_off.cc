@@ -63,7 +63,7 @@ TEST_CASE("a step that was cut off in its first call goes on behind it", "[cli]"
   cut_off(folder, "taken from ada");
   const Ran status = run_here(folder, {"status"});
   CHECK_THAT(status.out, ContainsSubstring("'move the money' call-done"));
-  CHECK_THAT(mark(folder, "call-done").err, ContainsSubstring("goes on behind it"));
+  CHECK_THAT(mark(folder, "call-done").err, ContainsSubstring("continues after the call"));
   CHECK(run_here(folder, {"resume"}).exit == 0);
   CHECK(folder.read("ledger") == "taken from ada\ngiven to bob\n");
 }
@@ -82,10 +82,9 @@ TEST_CASE("whoever ends the whole step is told what is left out, and can correct
   cut_off(folder, "taken from ada");
   const Ran ended = skips ? run_here(folder, {"skip", "@last", "move the money", "--reason", "no"})
                           : mark(folder, "done");
-  CHECK_THAT(ended.err,
-             ContainsSubstring("What the step does behind process.run is left out. If that is "
-                               "still to be done: runbook mark ") &&
-                 ContainsSubstring(" 'move the money' call-done"));
+  CHECK_THAT(ended.err, ContainsSubstring("What the step does behind process.run is left out. To "
+                                          "run the rest of the step instead: runbook mark ") &&
+                            ContainsSubstring(" 'move the money' call-done"));
   mark(folder, "call-done");
   CHECK(run_here(folder, {"resume"}).exit == 0);
   CHECK(folder.read("ledger") == "taken from ada\ngiven to bob\n");
@@ -154,8 +153,9 @@ TEST_CASE("resume --rerun lists what it does a second time", "[cli]") {
   cut_off(folder, "given to bob");
   const Ran again = run_here(folder, {"resume", "@last", "--rerun", "move the money"});
   CHECK(again.exit == 0);
-  CHECK_THAT(again.err, ContainsSubstring("These effects happened, and will happen again:") &&
-                            ContainsSubstring("taken from ada"));
+  CHECK_THAT(again.err,
+             ContainsSubstring("These calls already took effect and will be repeated:") &&
+                 ContainsSubstring("taken from ada"));
 }
 
 TEST_CASE("nothing can be said of a step that was not cut off", "[cli]") {

@@ -53,7 +53,7 @@ TEST_CASE("a run whose key was rotated goes on, is undone or cancelled once some
   CHECK(type(folder.path(), kStart + "; touch ready").exit == 0);
   const Ran refused = type(folder.path(), kRotated + "runbook " + command);
   CHECK(refused.exit == 12);
-  CHECK_THAT(refused.err, ContainsSubstring("RB1322: key now has another value"));
+  CHECK_THAT(refused.err, ContainsSubstring("RB1322: key has changed"));
   CHECK(folder.read("ledger") == "a first-secret\n");
   std::string said = behind(refused.err, "if it was rotated:");
   said += command.ends_with("--yes") ? " --yes" : "";
@@ -140,7 +140,7 @@ TEST_CASE("a run that nothing else can end is ended as it is, and the next one b
   CHECK(type(folder.path(), "runbook run r.lua").exit == 0);
   const Ran again = type(folder.path(), said);
   CHECK(again.exit != 0);
-  CHECK_THAT(again.err, ContainsSubstring("has ended: cancelled"));
+  CHECK_THAT(again.err, ContainsSubstring("has already ended: cancelled"));
 }
 
 TEST_CASE("a key that nothing has used yet is corrected without a word", "[cli][dead end]") {

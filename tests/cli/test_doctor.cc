@@ -49,14 +49,14 @@ TEST_CASE("doctor says that all is well and what it looked at", "[cli][doctor]")
   const Ran ran = doctor(folder);
   CHECK(ran.exit == 0);
   CHECK_THAT(ran.out, ContainsSubstring("ok     folder     " + folder.path().string()));
-  CHECK_THAT(ran.out, ContainsSubstring("ok     store      2 runs, can be read and written\n"));
-  CHECK_THAT(ran.out, ContainsSubstring("ok     journals   9 events, no chain is broken\n"));
+  CHECK_THAT(ran.out, ContainsSubstring("ok     store      2 runs, readable and writable\n"));
+  CHECK_THAT(ran.out, ContainsSubstring("ok     journals   9 events, all hash chains intact\n"));
   CHECK_THAT(ran.out, ContainsSubstring(" free for "));
   CHECK_THAT(ran.out, ContainsSubstring("runbook 0.1.0, SQLite 3."));
   CHECK_THAT(ran.out, ContainsSubstring("LuaJIT 2.1"));
   CHECK_THAT(ran.out, ContainsSubstring("libcurl "));
   CHECK_THAT(ran.out, ContainsSubstring("ok     terminal   none"));
-  CHECK_THAT(ran.out, ContainsSubstring("\nall is well\n"));
+  CHECK_THAT(ran.out, ContainsSubstring("\nno problems found\n"));
 }
 
 TEST_CASE("doctor before the first run remarks that there is no store, and makes none",
@@ -64,7 +64,7 @@ TEST_CASE("doctor before the first run remarks that there is no store, and makes
   const Folder folder;
   const Ran ran = doctor(folder);
   CHECK(ran.exit == 0);
-  CHECK_THAT(ran.out, ContainsSubstring("does not exist yet: the first run makes it"));
+  CHECK_THAT(ran.out, ContainsSubstring("does not exist yet: the first run creates it"));
   CHECK_FALSE(fs::exists(folder.path() / ".runbook"));
 }
 
@@ -104,8 +104,9 @@ TEST_CASE("doctor says who holds a lock", "[cli][doctor]") {
   REQUIRE(lock.held());
   const Ran ran = doctor(folder);
   CHECK(ran.exit == 0);
-  CHECK_THAT(ran.out, ContainsSubstring("note   lock       run 7f3a-lucky-heron is driven by pid " +
-                                        std::to_string(getpid()) + " (alice@ops-1, pid 4121)"));
+  CHECK_THAT(ran.out,
+             ContainsSubstring("note   lock       run 7f3a-lucky-heron is being executed by pid " +
+                               std::to_string(getpid()) + " (alice@ops-1, pid 4121)"));
 }
 
 TEST_CASE("doctor remarks a state folder that others may read", "[cli][doctor]") {
@@ -129,7 +130,7 @@ TEST_CASE("doctor finds a state folder that cannot be read, and says whose it is
   INFO(ran.out << ran.err);
   CHECK(ran.exit == 40);
   CHECK_THAT(ran.out, ContainsSubstring("WRONG  folder     "));
-  CHECK_THAT(ran.out, ContainsSubstring(getuid() == 0 ? "belongs to user 0" : "cannot be read"));
+  CHECK_THAT(ran.out, ContainsSubstring(getuid() == 0 ? "is owned by user 0" : "is not readable"));
 }
 
 TEST_CASE("What needs a state folder that cannot be looked into says so", "[cli][doctor]") {
@@ -147,7 +148,7 @@ TEST_CASE("What needs a state folder that cannot be looked into says so", "[cli]
     CHECK_THAT(ran.err, ContainsSubstring("RB5002: cannot look into"));
     CHECK_THAT(ran.err, ContainsSubstring("Permission denied\nhint: runbook doctor"));
   }
-  CHECK_THAT(as_nobody(folder, {"doctor"}).out, !ContainsSubstring("none yet"));
+  CHECK_THAT(as_nobody(folder, {"doctor"}).out, !ContainsSubstring("not created yet"));
   fs::permissions(folder.path() / ".runbook", fs::perms(0700));
 }
 

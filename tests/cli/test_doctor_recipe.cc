@@ -40,14 +40,15 @@ TEST_CASE("doctor of a recipe says of each tool where it is and which version it
   const std::string old = add_script(folder, "test-old", "echo 1.9");
   const Ran ran = doctor_of_recipe(folder);
   CHECK(ran.exit == 40);
-  CHECK_THAT(ran.out, ContainsSubstring("ok     recipe     r.lua loads, and all that it requires"));
   CHECK_THAT(ran.out,
-             ContainsSubstring("ok     test-cluster 1.30.2, " + cluster + " (>=1.27 is needed)\n"));
+             ContainsSubstring("ok     recipe     r.lua and all its required modules load"));
+  CHECK_THAT(ran.out,
+             ContainsSubstring("ok     test-cluster 1.30.2, " + cluster + " (required: >=1.27)\n"));
   CHECK_THAT(ran.out,
              ContainsSubstring("WRONG  test-old   RB1402: " + old + " is 1.9, and >=2 is needed"));
   CHECK_THAT(ran.out,
              ContainsSubstring("WRONG  test-absent RB1401: test-absent is not on PATH\n") &&
-                 ContainsSubstring(" -> install test-absent, or put it on PATH\n"));
+                 ContainsSubstring(" -> install test-absent, or add it to PATH\n"));
   CHECK_THAT(ran.out, ContainsSubstring("ok     sh         /"));
   CHECK_THAT(ran.out, ContainsSubstring("\n2 problems\n"));
 }
@@ -74,9 +75,9 @@ TEST_CASE("doctor of a recipe names the parameters that nothing gives yet, and w
                "  note = param.string { required = false } } }\nstep('a', function() end)\n");
   const Ran missing = doctor_of_recipe(folder, {{"TEST_KEY", "hunter2hunter2"}});
   CHECK(missing.exit == 0);
-  CHECK_THAT(missing.out, ContainsSubstring(
-                              "note   parameter  rpc is required and nothing gives it yet: a node\n"
-                              "                  -> -p rpc=..., or set TEST_RPC\n"));
+  CHECK_THAT(missing.out,
+             ContainsSubstring("note   parameter  rpc is required but not set: a node\n"
+                               "                  -> -p rpc=..., or set TEST_RPC\n"));
   CHECK_THAT(missing.out, ContainsSubstring("note   parameter  team is required"));
   CHECK_THAT(missing.out, !ContainsSubstring("note is required"));
   CHECK_THAT(missing.out, !ContainsSubstring("key is required"));
@@ -147,8 +148,9 @@ TEST_CASE("doctor knows the tools of the modules in Lua, also what is a plug-in"
   const Ran without = doctor_of_recipe(folder);
   INFO(without.out);
   CHECK(without.exit == 40);
-  CHECK_THAT(without.out, ContainsSubstring("compose    RB1401: " + docker + " has no compose\n") &&
-                              ContainsSubstring("-> install compose: apt-get install"));
+  CHECK_THAT(without.out,
+             ContainsSubstring("compose    RB1401: " + docker + " has no compose plugin\n") &&
+                 ContainsSubstring("-> install compose: apt-get install"));
   folder.write("compose", "Docker Compose version v2.40.3\n");
   const Ran with = doctor_of_recipe(folder);
   INFO(with.out);
@@ -209,22 +211,22 @@ TEST_CASE("doctor of a recipe as JSON has a state for each need", "[cli][doctor]
 
 TEST_CASE("The findings of doctor are wrapped beside their names on a terminal", "[cli][doctor]") {
   const std::vector<Finding> findings = {
-      {Finding::State::ok, "kubectl", "1.32.4, /usr/local/bin/kubectl (>=1.27 is needed)", ""},
-      {Finding::State::wrong, "devspace", "RB1401: devspace is not on PATH, and >=6 is needed",
+      {Finding::State::ok, "kubectl", "1.32.4, /usr/local/bin/kubectl (required: >=1.27)", ""},
+      {Finding::State::wrong, "devspace", "RB1401: devspace is not on PATH (required version: >=6)",
        "install devspace: https://www.devspace.sh/docs/getting-started/installation"}};
   CHECK(findings_page(findings, 80) ==
-        "ok     kubectl    1.32.4, /usr/local/bin/kubectl (>=1.27 is needed)\n"
-        "WRONG  devspace   RB1401: devspace is not on PATH, and >=6 is needed\n"
+        "ok     kubectl    1.32.4, /usr/local/bin/kubectl (required: >=1.27)\n"
+        "WRONG  devspace   RB1401: devspace is not on PATH (required version: >=6)\n"
         "                  -> install devspace:\n"
         "                     https://www.devspace.sh/docs/getting-started/installation\n"
         "1 problem\n");
   CHECK(findings_page(findings, 40) ==
         "ok     kubectl    1.32.4,\n"
         "                  /usr/local/bin/kubectl\n"
-        "                  (>=1.27 is needed)\n"
+        "                  (required: >=1.27)\n"
         "WRONG  devspace   RB1401: devspace is\n"
-        "                  not on PATH, and >=6\n"
-        "                  is needed\n"
+        "                  not on PATH (required\n"
+        "                  version: >=6)\n"
         "                  -> install devspace:\n"
         "                     https://www.devspace.sh/docs/getting-started/installation\n"
         "1 problem\n");

@@ -116,7 +116,7 @@ TEST_CASE("What a driver refuses is refused with its number", "[driven]") {
   driver.handle(driver.messages(1).front());
   CHECK(skip.exit() == 20);
   CHECK_THAT(skip.shown(), ContainsSubstring("RB0118"));
-  CHECK_THAT(skip.shown(), ContainsSubstring("deploy is acting right now"));
+  CHECK_THAT(skip.shown(), ContainsSubstring("deploy is currently executing"));
 }
 
 TEST_CASE("Of two answers at once one counts, and the other is told by whom it was given",
@@ -210,7 +210,7 @@ TEST_CASE("A run that is driven for real takes an answer and a skip while it wor
   };
   const Ran acting = tell({"mark", "p/work", "done", "--reason", "r"});
   CHECK(acting.exit == 20);
-  CHECK_THAT(acting.err, ContainsSubstring("p/work is acting right now"));
+  CHECK_THAT(acting.err, ContainsSubstring("p/work is currently executing"));
   CHECK(tell({"approve", "p/gated/go-live"}).err == "Approved p/gated/go-live.\n");
   CHECK(tell({"deny", "p/gated/go-live"}).exit == 2);
   CHECK(tell({"skip", "announce", "--reason", "not today"}).exit == 0);

@@ -183,7 +183,7 @@ fail { 'the old version is back', final = true, exit = 2 }
   INFO(failed.err);
   CHECK(failed.exit == 2);
   CHECK_THAT(failed.err, ContainsSubstring("ok          roll back") &&
-                             ContainsSubstring("Cancelled for good") &&
+                             ContainsSubstring("Cancelled permanently") &&
                              !ContainsSubstring("runbook resume"));
   CHECK(std::filesystem::exists(folder.path() / "ended"));
   CHECK(status_of(folder).at("state") == "cancelled");
@@ -191,7 +191,7 @@ fail { 'the old version is back', final = true, exit = 2 }
   CHECK_THAT(run(folder, {"status"}).out,
              ContainsSubstring(": its recipe ended it: the old version is back\n"));
   CHECK_THAT(run(folder, {"resume"}).err,
-             ContainsSubstring("hint: start a new one: runbook run r.lua\n"));
+             ContainsSubstring("hint: start a new run: runbook run r.lua\n"));
   CHECK(run(folder, {"run", "r.lua"}).exit == 2);  // no unfinished run stands in the way
 }
 
@@ -274,10 +274,11 @@ step('three', { undo = function() sh 'echo three >> log' end }, function() end)
   CHECK(folder.read("log") == "three\n");
   const Ran resumed = run(folder, {"resume"});
   CHECK(resumed.exit == 12);
-  CHECK_THAT(resumed.err, ContainsSubstring("RB1222") && ContainsSubstring("hint: runbook undo ") &&
+  CHECK_THAT(resumed.err, ContainsSubstring("RB1222") &&
+                              ContainsSubstring("hint: continue the undo: runbook undo ") &&
                               !ContainsSubstring("RUN"));
   CHECK_THAT(run(folder, {"run", "r.lua"}).err,
-             ContainsSubstring("go on with it:    runbook undo "));
+             ContainsSubstring("continue it:      runbook undo "));
   const Ran rewound = run(folder, {"rewind", "@last", "--to", "one", "--yes"});
   CHECK(rewound.exit == 12);
   folder.write("mended", "");
@@ -383,6 +384,6 @@ TEST_CASE("without its recorded source a run is neither cancelled nor undone, an
   sqlite3_close(database);
   const Ran cancelled = run(folder, {"cancel", "@last"});
   CHECK(cancelled.exit == 50);
-  CHECK_THAT(cancelled.err, ContainsSubstring("the recorded source of r.lua is gone"));
+  CHECK_THAT(cancelled.err, ContainsSubstring("the recorded source of r.lua is missing"));
   CHECK(folder.read("log") == "set up\n");
 }

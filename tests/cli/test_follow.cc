@@ -96,8 +96,8 @@ TEST_CASE("logs -f waits for a step that has not begun, and refuses it once it c
   const std::string state = (run.folder.path() / ".runbook").string();
   const int pid = start_runbook({"logs", "-f", "last", "--state", state}, streams.path());
   const int wrong = start_runbook({"logs", "-f", "lsat", "--state", state}, others.path());
-  CHECK(has_printed(streams, "last has not begun yet"));
-  CHECK(has_printed(others, "lsat has not begun yet"));
+  CHECK(has_printed(streams, "last has not started yet"));
+  CHECK(has_printed(others, "lsat has not started yet"));
   run.folder.write("go", "");
   run.folder.write("finish", "");
   CHECK(wait_for(pid) == 0);

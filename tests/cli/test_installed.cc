@@ -73,8 +73,9 @@ TEST_CASE("An installed recipe is found by its name, with the files beside it",
   }
   CHECK(files_in(package.web()) == installed);  // it may be a folder that nobody can write to
   CHECK_THAT(package.type({"runs"}).out, ContainsSubstring("recipes/web/greet.lua"));
-  CHECK_THAT(package.type({"show", "web/greet"}).out,
-             ContainsSubstring("Came with runbook: " + (package.web() / "greet.lua").string()));
+  CHECK_THAT(
+      package.type({"show", "web/greet"}).out,
+      ContainsSubstring("Installed with runbook: " + (package.web() / "greet.lua").string()));
   const Ran unknown = package.type({"run", "web/gret"});
   CHECK(unknown.exit == 3);
   CHECK_THAT(unknown.err, ContainsSubstring("did you mean web/greet"));
@@ -84,7 +85,8 @@ TEST_CASE("list shows installed recipes apart, by the name that one types", "[cl
   const Package package;
   CHECK(package.type({"list"}).out == "Installed with runbook\n  web/greet  Greet\n");
   CHECK(package.type({"list", "web"}).out == "web/greet  Greet\n");
-  CHECK_THAT(package.type({}).err, ContainsSubstring("shows the recipes that came with it"));
+  CHECK_THAT(package.type({}).err,
+             ContainsSubstring("shows the recipes that are installed with runbook"));
   CHECK_THAT(package.type({"__complete", "zsh", "run", "we"}).out, ContainsSubstring("web/greet"));
   package.write("own.lua", "recipe { summary = 'Own' }\n");
   CHECK(package.type({"list"}).out ==
@@ -207,5 +209,5 @@ TEST_CASE("What is installed is the program with its recipes and pages", "[cli][
   CHECK_THAT(type({"list"}).out, ContainsSubstring("  crib/01_deploy_contracts ") &&
                                      ContainsSubstring("  Deploy the OCR3 "));
   CHECK_THAT(type({"doctor", "crib/01_deploy_contracts"}).out,
-             ContainsSubstring("loads, and all that it requires"));
+             ContainsSubstring("and all its required modules load"));
 }

@@ -49,7 +49,7 @@ TEST_CASE("list names the recipes below the root with their summaries, and nothi
   const Ran ran = run_runbook({"list"}, folder.path());
   CHECK(ran.exit == 0);
   CHECK(ran.err.empty());
-  CHECK_THAT(ran.out, ContainsSubstring("broken.lua          (does not load: RB0202 "));
+  CHECK_THAT(ran.out, ContainsSubstring("broken.lua          (failed to load: RB0202 "));
   CHECK_THAT(ran.out, ContainsSubstring("\nplain.lua\n"
                                         "recipes/deploy.lua  Deploy the token\n"));
   CHECK(std::count(ran.out.begin(), ran.out.end(), '\n') == 3);
@@ -83,7 +83,7 @@ TEST_CASE("list shows first what a person wants to run, and counts what would bu
         "recipes/deploy.lua  Deploy the token\n"
         "examples/hello.lua\n"
         "parts/told.lua      Told\n"
-        "... and 51 in parts/ that say nothing of themselves: runbook list parts/\n");
+        "... and 51 more in parts/ without a summary: runbook list parts/\n");
   CHECK_THAT(run_runbook({"list", "parts/"}, folder.path()).out,
              ContainsSubstring("parts/150.lua\nparts/told.lua  Told\n"));
   CHECK_THAT(run_runbook({}, folder.path()).out, !ContainsSubstring("parts/1"));
@@ -97,10 +97,10 @@ TEST_CASE("list of one folder names what lies below it", "[cli]") {
   CHECK(run_runbook({"list", "recipes"}, folder.path()).out ==
         "recipes/deploy.lua  Deploy the token\n");
   CHECK_THAT(run_runbook({"list", "recipes/lib"}, folder.path()).err,
-             ContainsSubstring("no recipes below recipes/lib"));
+             ContainsSubstring("no recipes found in recipes/lib"));
   const Ran ran = run_runbook({"list", "nowhere"}, folder.path());
   CHECK(ran.exit == 2);
-  CHECK_THAT(ran.err, ContainsSubstring("there is no folder nowhere"));
+  CHECK_THAT(ran.err, ContainsSubstring("directory nowhere not found"));
 }
 
 TEST_CASE("list on a terminal wraps a summary beside its recipe", "[cli]") {
@@ -117,7 +117,7 @@ TEST_CASE("list says so when there is no recipe", "[cli]") {
   const Ran ran = run_runbook({"list"}, folder.path());
   CHECK(ran.exit == 0);
   CHECK(ran.out.empty());
-  CHECK_THAT(ran.err, ContainsSubstring("no recipes below " + folder.path().string()));
+  CHECK_THAT(ran.err, ContainsSubstring("no recipes found in " + folder.path().string()));
 }
 
 TEST_CASE("show RECIPE prints parameters with types, defaults and help, before any run", "[cli]") {
@@ -132,10 +132,10 @@ TEST_CASE("show RECIPE prints parameters with types, defaults and help, before a
         "\n"
         "Parameters\n"
         "  region    one of eu, us, required\n"
-        "  replicas  integer 1..9, default 2\n"
+        "  replicas  integer 1..9, default: 2\n"
         "  rpc       url, required, or $RPC_URL: JSON-RPC endpoint\n"
         "\n"
-        "Steps are known once a run of it has finished.\n"
+        "The steps are listed here after the first run has finished.\n"
         "\n"
         "Next\n"
         "  runbook run recipes/deploy.lua -p region=...\n");
@@ -165,7 +165,7 @@ TEST_CASE("show RECIPE labels the steps of its last finished run", "[cli]") {
   unfinished.session().begin("not in it").ok("not in it");
   record_run(folder.path(), "7f3a-lucky-heron", unfinished);
   const Ran ran = run_runbook({"show", "deploy"}, folder.path());
-  CHECK_THAT(ran.out, ContainsSubstring("Steps of its last finished run, 9b22-calm-otter"));
+  CHECK_THAT(ran.out, ContainsSubstring("Steps of the last finished run, 9b22-calm-otter"));
   CHECK_THAT(ran.out, ContainsSubstring("  ok          prepare"));
   CHECK_THAT(ran.out, !ContainsSubstring("not in it"));
   const Json json =
@@ -185,7 +185,7 @@ TEST_CASE("runbook alone shows how to begin, what is unfinished, and the recipes
   const Ran ran = run_runbook({}, folder.path());
   CHECK(ran.exit == 0);
   CHECK(ran.err.empty());
-  CHECK_THAT(ran.out, ContainsSubstring("  resume      continue a run"));
+  CHECK_THAT(ran.out, ContainsSubstring("  resume      resume a run"));
   CHECK_THAT(ran.out, !ContainsSubstring("  services "));
   CHECK_THAT(ran.out, ContainsSubstring("  7f3a-lucky-heron       interrupted"));
   CHECK_THAT(ran.out, ContainsSubstring("  recipes/deploy.lua  Deploy the token\n"));
@@ -207,6 +207,6 @@ TEST_CASE("runbook alone where there is nothing is a usage error", "[cli]") {
   const Ran ran = run_runbook({}, folder.path());
   CHECK(ran.exit == 2);
   CHECK(ran.out.empty());
-  CHECK_THAT(ran.err, ContainsSubstring("runbook: resumable recipes"));
+  CHECK_THAT(ran.err, ContainsSubstring("runbook: run Lua workflows"));
   CHECK_THAT(ran.err, ContainsSubstring("runbook --help"));
 }

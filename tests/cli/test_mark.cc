@@ -34,14 +34,14 @@ TEST_CASE("mark done gives the step a result and settles its calls that use up n
       {"mark", "7f3a", "pay", "done", "--reason", "seen in the bank", "--result", R"({"id":7})"},
       folder.path());
   CHECK(ran.exit == 0);
-  CHECK_THAT(ran.err, ContainsSubstring("Marked pay done."));
-  CHECK_THAT(ran.err, ContainsSubstring("It may still happen: eth.send in "));
+  CHECK_THAT(ran.err, ContainsSubstring("Marked pay as done."));
+  CHECK_THAT(ran.err, ContainsSubstring("This call may still take effect: eth.send in "));
   const Json step = marked_status(folder).at("steps").at(0);
   CHECK(step.at("state") == "ok");
   CHECK(step.at("result") == Json{{"id", 7}});
   const std::string page = run_runbook({"show", "7f3a", "pay"}, folder.path()).out;
   CHECK_THAT(page, ContainsSubstring("Call process.run  attempt 1  ok"));
-  CHECK_THAT(page, ContainsSubstring("Call eth.send  attempt 1  no end recorded"));
+  CHECK_THAT(page, ContainsSubstring("Call eth.send  attempt 1  no outcome recorded"));
   const std::string events = run_runbook({"show", "7f3a", "--output", "json"}, folder.path()).out;
   CHECK_THAT(events, ContainsSubstring("seen in the bank"));
   CHECK_THAT(events, ContainsSubstring(R"("settled":"mark")"));

@@ -33,11 +33,12 @@ TEST_CASE("A recipe whose needs are not met does not begin, and says all of them
   const Ran ran = run_runbook({"run", "r.lua"}, folder.path(), path_of(folder));
   CHECK(ran.exit == 40);
   CHECK(ran.out.empty());
-  CHECK_THAT(ran.err, ContainsSubstring("error RB1401: this recipe needs what"));
+  CHECK_THAT(ran.err, ContainsSubstring(
+                          "error RB1401: this machine does not meet the recipe's prerequisites"));
   CHECK_THAT(ran.err, ContainsSubstring("test-cluster is 1.20.0, and >=1.27 is needed\n"));
   CHECK_THAT(ran.err, ContainsSubstring("test-devbox is not on PATH\n"));
-  CHECK_THAT(ran.err, ContainsSubstring("hint: runbook doctor r.lua looks at all that it needs"));
-  CHECK_THAT(ran.err, ContainsSubstring("once it is there: runbook run r.lua\n"));
+  CHECK_THAT(ran.err, ContainsSubstring("hint: runbook doctor r.lua checks all prerequisites"));
+  CHECK_THAT(ran.err, ContainsSubstring("after installing: runbook run r.lua\n"));
   CHECK_FALSE(std::filesystem::exists(folder.path() / "done"));
   CHECK_THAT(run_runbook({"runs"}, folder.path()).out, !ContainsSubstring("needy"));
 }
@@ -51,7 +52,7 @@ TEST_CASE("Needs are looked at again on resume", "[cli][needs]") {
   add_tool(folder, "test-cluster", "1.26.9");
   const Ran refused = run_runbook({"resume"}, folder.path(), path_of(folder));
   CHECK(refused.exit == 40);
-  CHECK_THAT(refused.err, ContainsSubstring("once it is there: runbook resume "));
+  CHECK_THAT(refused.err, ContainsSubstring("after installing: runbook resume "));
   CHECK_THAT(refused.err, ContainsSubstring("error RB1402: ") &&
                               ContainsSubstring("test-cluster is 1.26.9, and >=1.27 is needed"));
   add_tool(folder, "test-cluster", "1.27.0");

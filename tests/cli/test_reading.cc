@@ -113,7 +113,7 @@ TEST_CASE("show prints a run, a step with its result and calls, and the events a
   record_run(folder.path(), "7f3a-lucky-heron", script);
   CHECK_THAT(run_runbook({"show"}, folder.path()).out, ContainsSubstring("key     [secret key]"));
   const Ran step = run_runbook({"show", "7f3a", "pay"}, folder.path());
-  CHECK_THAT(step.out, ContainsSubstring("Call process.run  attempt 1  no end recorded"));
+  CHECK_THAT(step.out, ContainsSubstring("Call process.run  attempt 1  no outcome recorded"));
   CHECK_THAT(step.out, ContainsSubstring(R"({"argv":["pay","alice"]})"));
   CHECK_THAT(step.out, ContainsSubstring(R"({"nonce":7})"));
   const Ran events = run_runbook({"show", "7f3a", "--output", "json"}, folder.path());
@@ -238,5 +238,5 @@ TEST_CASE("services says that a run has none", "[cli]") {
   record_run(folder.path(), "7f3a-lucky-heron", good_script());
   const Ran ran = run_runbook({"services"}, folder.path());
   CHECK(ran.exit == 0);
-  CHECK_THAT(ran.err, ContainsSubstring("has started no services"));
+  CHECK_THAT(ran.err, ContainsSubstring("has not started any services"));
 }

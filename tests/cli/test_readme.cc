@@ -270,7 +270,7 @@ TEST_CASE("Recipes of a README run to their end, and once more", "[readme]") {
     if (needs_others(snippet)) {
       const Ran ran = checkout.shell("runbook doctor recipe.lua");
       INFO(snippet.place << "\n" << snippet.text << ran.out << ran.err);
-      CHECK_THAT(ran.out, ContainsSubstring("recipe.lua loads, and all that it requires"));
+      CHECK_THAT(ran.out, ContainsSubstring("recipe.lua and all its required modules load"));
       continue;
     }
     for (const char* command : {"runbook run recipe.lua --no-input", "runbook resume",

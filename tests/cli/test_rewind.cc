@@ -67,7 +67,7 @@ TEST_CASE("rewind lists what is forgotten and which effects will happen again", 
       {"rewind", "7f3a", "--to", "pay/alice", "--yes", "--reason", "wrong sum"}, folder.path());
   CHECK(ran.exit == 0);
   CHECK_THAT(ran.err, ContainsSubstring("(2 steps):\n  pay/alice\n  announce\n"));
-  CHECK_THAT(ran.err, ContainsSubstring("will happen again:\n  pay/alice  process.run"));
+  CHECK_THAT(ran.err, ContainsSubstring("will be repeated:\n  pay/alice  process.run"));
   CHECK_THAT(ran.err, ContainsSubstring(R"({"argv":["pay","alice"]})"));
   CHECK_THAT(ran.err, ContainsSubstring("Next:  runbook resume 7f3a-lucky-heron"));
   CHECK(states(folder) == States{"ok", "pending", "ok", "pending"});  // bob's payment stays
@@ -79,7 +79,7 @@ TEST_CASE("rewind says when nothing happens twice", "[rewind]") {
   Folder folder;
   finished_run(folder, paid());
   const Ran ran = run_runbook({"rewind", "7f3a", "--to", "announce", "--yes"}, folder.path());
-  CHECK_THAT(ran.err, ContainsSubstring("No effect that must happen once is among them."));
+  CHECK_THAT(ran.err, ContainsSubstring("No non-idempotent calls will be repeated."));
   CHECK(states(folder) == States{"ok", "ok", "ok", "pending"});
 }
 

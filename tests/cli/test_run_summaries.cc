@@ -36,7 +36,7 @@ TEST_CASE("runs --failed lists runs that an error cancelled, but not those that 
       Json::parse(run_runbook({"runs", "--failed", "--output", "json"}, folder.path()).out);
   CHECK(listed.at(0).at("state") == "cancelled");
   CHECK_THAT(run_runbook({"status", "@failed"}, folder.path()).err,
-             ContainsSubstring("no run has failed"));
+             ContainsSubstring("there are no failed runs"));
 }
 
 }  // namespace

@@ -184,7 +184,7 @@ TEST_CASE("What is typed as a secret is shown nowhere, and other answers as they
                "local a = ask('log in', { password = param.secret {}, user = param.string {} })\n"
                "output { user = a.user }\n");
   const Tmux terminal(in(folder, "run r.lua"), 80, 24);
-  REQUIRE(terminal.shows("not shown"));
+  REQUIRE(terminal.shows("input is hidden"));
   terminal.press("hunter2hunter2 Enter");
   REQUIRE(terminal.shows("user"));
   terminal.press("anmm BSpace BSpace na Enter");

@@ -53,8 +53,8 @@ TEST_CASE("a failed run shows the card, and a resume starts at the step that fai
   CHECK(failed.exit == 1);
   CHECK(failed.out.empty());
   for (const char* part : {"ok          first", "FAIL        second", "RB0612", "step     second",
-                           "at       fragile.lua:9", "exit 3", "    not fixed",
-                           "1 step is done and kept", "Next:  runbook resume "}) {
+                           "at       fragile.lua:9", "exit 3", "    not fixed", "1 step completed",
+                           "Next:  runbook resume "}) {
     CHECK_THAT(failed.err, ContainsSubstring(part));
   }
   folder.write("fixed", "");
@@ -122,8 +122,8 @@ TEST_CASE("Enter begins a new run where the unfinished one has other parameters"
   TerminalProgram terminal({RUNBOOK_BINARY, "run", recipe, "-p", "version=2", "--state",
                             (folder.path() / ".runbook").string()},
                            {{"CI", ""}});
-  REQUIRE(terminal.shows("version was 1 when the run was started, now it is 2."));
-  REQUIRE(terminal.shows("[N]ew run  [r]esume with those it began with  [s]how: "));
+  REQUIRE(terminal.shows("version was 1 when the run was started, but is now 2."));
+  REQUIRE(terminal.shows("[N]ew run  [r]esume with the original parameters  [s]how: "));
   terminal.type(key);
   CHECK(terminal.wait() == (key == "\n" ? 0 : 1 << 8));
   CHECK_THAT(terminal.screen(), ContainsSubstring(key == "\n" ? "released: 2" : "sick"));
@@ -142,9 +142,9 @@ TEST_CASE("A new run on a terminal ends the one that has its lock, if that is wa
   TerminalProgram terminal({RUNBOOK_BINARY, "run", recipe, "-p", "tag=v8", "--state",
                             (folder.path() / ".runbook").string()},
                            {{"CI", ""}});
-  REQUIRE(terminal.shows("[N]ew run  [r]esume with those it began with  [s]how: "));
+  REQUIRE(terminal.shows("[N]ew run  [r]esume with the original parameters  [s]how: "));
   terminal.type("\n");
-  REQUIRE(terminal.shows("End that run for good, and go on with this one? [y/N]: "));
+  REQUIRE(terminal.shows("Cancel that run permanently and start a new run? [y/N]: "));
   const bool is_wanted = GENERATE(false, true);
   terminal.type(is_wanted ? "y" : "n");
   CHECK(terminal.wait() == (is_wanted ? 0 : 12 << 8));
@@ -173,13 +173,13 @@ TEST_CASE("A run is offered for what it can still do", "[cli]") {
       {RUNBOOK_BINARY, "run", recipe, "--state", (folder.path() / ".runbook").string()},
       {{"CI", ""}, {"KEY", is_undone ? key : "another-secret"}});
   if (is_undone) {
-    REQUIRE(terminal.shows("It cannot go on: an undo of it has begun"));
+    REQUIRE(terminal.shows("That run cannot be resumed: the run is being undone"));
     REQUIRE(terminal.shows("\n[N]ew run  [s]how: "));
     terminal.type("r\n");
     REQUIRE(terminal.shows("\n[N]ew run  [s]how: "));  // asked again
   } else {
-    REQUIRE(terminal.shows("key now has another value than when the run was started"));
-    REQUIRE(terminal.shows("[N]ew run  [r]esume: it was rotated  [s]how: "));
+    REQUIRE(terminal.shows("key has changed since the run was started"));
+    REQUIRE(terminal.shows("[N]ew run  [r]esume with the rotated secret  [s]how: "));
   }
   terminal.type("\n");
   CHECK(terminal.wait() == 1 << 8);

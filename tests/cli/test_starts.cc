@@ -145,7 +145,7 @@ TEST_CASE("A run that was to be cancelled on failure and crashed is cancelled by
   const Ran next = run_runbook(nightly, folder.path());
   INFO(next.err);
   CHECK(next.exit == 0);
-  CHECK_THAT(next.err, ContainsSubstring("Run " + crashed + " of nightly.lua is cancelled"));
+  CHECK_THAT(next.err, ContainsSubstring("Cancelling run " + crashed + " of nightly.lua"));
   const std::vector<RunRow> runs = runs_of(folder);
   REQUIRE(runs.size() == 2);
   CHECK(runs[0].exit == 0);
@@ -189,7 +189,7 @@ TEST_CASE("run --continue cancels yesterday's run if it fails again", "[cli][sta
       run_runbook({"run", "pay.lua", "--continue", "-p", "day=tuesday"}, folder.path());
   INFO(next.err);
   CHECK(next.exit == 1);
-  CHECK_THAT(next.err, ContainsSubstring("of pay.lua is cancelled: it failed again"));
+  CHECK_THAT(next.err, ContainsSubstring("of pay.lua: it failed again"));
   CHECK(lines_of(folder, "ledger") == std::vector<std::string>{"monday", "monday", "tuesday"});
 }
 
@@ -246,8 +246,8 @@ step('pay', function() fail 'not yet' end)
   CHECK(run_runbook({"run", "nightly.lua"}, folder.path()).exit == 1);
   const Ran refused = run_runbook({"run", "nightly.lua"}, folder.path());
   CHECK(refused.exit == 12);
-  CHECK_THAT(refused.err, ContainsSubstring("hint: go on with it:    runbook resume ") &&
-                              ContainsSubstring("\n      or end it:        runbook cancel "));
+  CHECK_THAT(refused.err, ContainsSubstring("hint: continue it:      runbook resume ") &&
+                              ContainsSubstring("\n      or cancel it:     runbook cancel "));
   const Ran cancelled = run_runbook({"cancel", crashed}, folder.path());
   INFO(cancelled.err);
   CHECK(cancelled.exit == 0);

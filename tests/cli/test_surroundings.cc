@@ -63,7 +63,7 @@ TEST_CASE("Where no store can be made, --state is the way out", "[cli][surroundi
   folder.write("r.lua", kEmptyRecipe);
   const Ran ran = run_runbook({"run", "r.lua", "--state", "/proc/state"}, folder.path());
   CHECK(ran.exit == 50);
-  CHECK_THAT(ran.err, ContainsSubstring("--state FOLDER"));
+  CHECK_THAT(ran.err, ContainsSubstring("--state DIR"));
 }
 
 TEST_CASE("A folder that cannot be looked into, or is gone, is no fault of the program",
@@ -95,7 +95,8 @@ TEST_CASE("Too few files are a missing prerequisite", "[cli][surroundings]") {
   const Ran ran = shell_in(folder, "ulimit -n 12; exec " RUNBOOK_BINARY " run r.lua");
   INFO(ran.err);
   CHECK(ran.exit == 40);
-  CHECK_THAT(ran.err, ContainsSubstring("too few files") && ContainsSubstring("ulimit -n"));
+  CHECK_THAT(ran.err,
+             ContainsSubstring("limit on open files is too low") && ContainsSubstring("ulimit -n"));
 }
 
 TEST_CASE("Where a start was killed early there are no runs yet", "[cli][surroundings]") {

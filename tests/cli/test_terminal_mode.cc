@@ -64,7 +64,7 @@ TEST_CASE("A prompt of a driven run leaves a shell its terminal, and goes on wit
   CHECK(shell.is_usual());
   shell.enter("fg");
   shell.enter("anna");
-  REQUIRE(shell.terminal.shows("not shown"));
+  REQUIRE(shell.terminal.shows("input is hidden"));
   shell.terminal.press("C-z");
   REQUIRE(eventually(is_stopped));
   REQUIRE(shell.is_usual());

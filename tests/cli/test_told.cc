@@ -86,11 +86,11 @@ TEST_CASE("a command that is skipped while its file exists is not said to happen
   const std::vector<std::string> rewind = {"rewind", "@last", "--to", "make", "--yes"};
   const Ran kept = run_runbook(rewind, folder.path());
   CHECK_THAT(kept.err, ContainsSubstring("will be skipped while made exists") &&
-                           !ContainsSubstring("will happen again"));
+                           !ContainsSubstring("will be repeated"));
   CHECK(run_runbook({"resume"}, folder.path()).exit == 1);
   std::filesystem::remove(folder.path() / "made");
   CHECK_THAT(run_runbook({"rewind", "@last", "--to", "check", "--yes"}, folder.path()).err,
-             ContainsSubstring("No effect"));
+             ContainsSubstring("No non-idempotent calls"));
 }
 
 TEST_CASE("whatever repeats a step says first which of its effects happen again", "[cli]") {
@@ -106,7 +106,7 @@ TEST_CASE("whatever repeats a step says first which of its effects happen again"
   words.insert(words.end(), {"--rerun", "pay"});
   const Ran again = run_runbook(words, folder.path());
   CHECK_THAT(again.err,
-             ContainsSubstring("These effects happened, and will happen again:\n  pay "));
+             ContainsSubstring("These calls already took effect and will be repeated:\n  pay "));
   CHECK(folder.read("paid") == "paid\npaid\n");
 }
 
@@ -138,13 +138,13 @@ TEST_CASE("a rerun says that the steps behind it keep their results, and which u
   CHECK(run_runbook({"run", "config.lua"}, folder.path()).exit == 1);
   const std::vector<std::string> rerun = {"resume", "@last", "--rerun", "choose the port"};
   CHECK_THAT(run_runbook(rerun, folder.path()).err,
-             ContainsSubstring("choose the port; the steps behind it keep their results") &&
-                 !ContainsSubstring("another result"));
+             ContainsSubstring("choose the port; later steps keep their results") &&
+                 !ContainsSubstring("has changed"));
   write("9090");
   const Ran changed = run_runbook(rerun, folder.path());
   INFO(changed.err);
-  CHECK_THAT(changed.err, ContainsSubstring("choose the port has another result than before") &&
-                              ContainsSubstring("kept: write it. runbook rewind "));
+  CHECK_THAT(changed.err, ContainsSubstring("the result of choose the port has changed") &&
+                              ContainsSubstring("were not rerun: write it. runbook rewind "));
   CHECK(run_runbook({"rewind", "@last", "--to", "choose the port", "--yes"}, folder.path()).exit ==
         0);
   CHECK(run_runbook({"resume"}, folder.path()).exit == 0);
@@ -167,7 +167,7 @@ TEST_CASE("A gate takes y and n, and repeats its letters after another key", "[t
   const Tmux terminal(asked(folder, "run r.lua") + "; echo exit $?", 80, 24);
   REQUIRE(terminal.shows("your choice:"));
   terminal.press("k");
-  REQUIRE(terminal.shows("k is none of these. a, d or x:"));
+  REQUIRE(terminal.shows("k is not a valid choice. a, d or x:"));
   terminal.press("y");
   REQUIRE(terminal.shows("exit 0"));
 }

@@ -87,7 +87,7 @@ TEST_CASE("explain and reference show the fields of a result", "[cli][tools]") {
                        ContainsSubstring("\nResult\n  type      a string: file, ") &&
                        ContainsSubstring("\n  target    a string or nil: "));
   CHECK_THAT(runbook_in(folder, {"explain", "fs.csv"}).out,
-             ContainsSubstring("\nreturns  a list of tables of strings by name: "));
+             ContainsSubstring("\nreturns  a list of tables of strings keyed by name: "));
   CHECK_THAT(runbook_in(folder, {"reference", "fs"}).out,
              ContainsSubstring("\n| field of the result | |\n|---|---|\n| `type` | a string: "));
 }
@@ -126,7 +126,7 @@ TEST_CASE("reference has a page of each module, with options, errors and an exam
                  ContainsSubstring("| option | type | |\n") && ContainsSubstring("\n```lua\n"));
   CHECK_THAT(runbook_in(folder, {"reference", "eth"}).out, ContainsSubstring("\n## eth.chain\n"));
   const std::string all = runbook_in(folder, {"reference"}).out;
-  CHECK_THAT(all, ContainsSubstring("| `eth.send` | once | its probe looks |") &&
+  CHECK_THAT(all, ContainsSubstring("| `eth.send` | once | checked by its probe |") &&
                       ContainsSubstring("\n# json\n") && ContainsSubstring("\n# yaml\n"));
 }
 

@@ -29,8 +29,9 @@ TEST_CASE("Of two answers the first counts, and the second is told whose that wa
   History h = at_gate();
   carry_out(h, steered(h, say(Kind::deny, "go-live", "bob@ops-2")));
   const Error late = refused(Code::answered_already, h, say(Kind::approve, "go-live"));
-  CHECK_THAT(late.message, ContainsSubstring("go-live was denied by bob@ops-2 at 1970-01-01"));
-  CHECK_THAT(late.hint, ContainsSubstring("runbook resume 7f3a-lucky-heron asks anew"));
+  CHECK_THAT(late.message,
+             ContainsSubstring("go-live was already denied by bob@ops-2 at 1970-01-01"));
+  CHECK_THAT(late.hint, ContainsSubstring("runbook resume 7f3a-lucky-heron asks again"));
 }
 
 TEST_CASE("A gate that has expired cannot be answered", "[steering]") {
@@ -60,8 +61,9 @@ TEST_CASE("What asks nothing cannot be answered, and what does is named", "[stee
   History h = at_gate();
   h.done("build");
   const Error nothing = refused(Code::nothing_asked, h, say(Kind::approve, "build"));
-  CHECK_THAT(nothing.message, ContainsSubstring("build asks nothing: it is ok"));
-  CHECK_THAT(nothing.message, ContainsSubstring("asked are go-live"));
+  CHECK_THAT(nothing.message,
+             ContainsSubstring("build is not waiting for an answer: its state is ok"));
+  CHECK_THAT(nothing.message, ContainsSubstring("waiting for an answer: go-live"));
   const Error unknown = refused(Code::step_not_found, h, say(Kind::approve, "go-lvie"));
   CHECK_THAT(unknown.message, ContainsSubstring("did you mean go-live?"));
 }
@@ -96,7 +98,7 @@ TEST_CASE("Who may not answer a gate may not end the step around it either, unti
   for (const Kind kind : {Kind::mark_done, Kind::mark_failed, Kind::skip}) {
     for (const std::string around : {"s", "s/inner"}) {
       const Error refusal = refused(Code::may_not_answer, h, say(kind, around, "bob@ops-1"));
-      CHECK(refusal.message == "s/inner/go live is for alice, and bob is none of them");
+      CHECK(refusal.message == "s/inner/go live can only be answered by alice, not by bob");
       CHECK_NOTHROW(steered(h, say(kind, around, "alice@ops-1")));
     }
     CHECK_NOTHROW(steered(h, say(kind, "s2", "bob@ops-1")));
@@ -138,10 +140,10 @@ TEST_CASE("Every field that is missing, unknown or wrong is named with what is w
           "[steering]") {
   const Error error = refused(Code::answer_invalid, at_question(kRegion),
                               answer({{"regoin", "eu-west"}, {"nodes", "ten"}}));
-  CHECK_THAT(error.message, ContainsSubstring("regoin is not asked for"));
+  CHECK_THAT(error.message, ContainsSubstring("regoin is not a field of this question"));
   CHECK_THAT(error.message, ContainsSubstring("did you mean region?"));
   CHECK_THAT(error.message, ContainsSubstring("region is missing: region=enum"));
-  CHECK_THAT(error.message, ContainsSubstring("nodes must be a whole number, not \"ten\""));
+  CHECK_THAT(error.message, ContainsSubstring("nodes must be an integer, not \"ten\""));
   CHECK(error.detail.size() == 3);
   const Error choice =
       refused(Code::answer_invalid, at_question(kRegion), answer({{"region", "eu-wset"}}));
@@ -209,7 +211,7 @@ TEST_CASE("A secret in a result that stands for an answer is kept, and referred 
     said.result = {{"password", nullptr}, {"other", 7}};
     const Error wrong = refused(Code::answer_invalid, h, said);
     CHECK_THAT(wrong.message, ContainsSubstring("password is missing") &&
-                                  ContainsSubstring("other is not asked for"));
+                                  ContainsSubstring("other is not a field of this question"));
   }
 }
 

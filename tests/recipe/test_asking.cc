@@ -32,9 +32,10 @@ TEST_CASE("nobody to ask: exit 10, and the flags and commands that answer are na
   CHECK(report.exit == 10);
   CHECK(report.phase == RunPhase::waiting);
   CHECK(error_of(report).code == Code::input_needed);
-  CHECK(error_of(report).message == "go live waits for an approval, and nobody can be asked");
+  CHECK(error_of(report).message ==
+        "go live is waiting for an approval, but input is not interactive");
   CHECK(error_of(report).hint == "runbook approve " + run.run + " 'go live', then runbook resume " +
-                                     run.run + "; or at once: runbook resume " + run.run +
+                                     run.run + "; or in one command: runbook resume " + run.run +
                                      " --approve 'go live'");
   CHECK(run.state().phase == RunPhase::waiting);
   CHECK(run.state_of("go live") == "waiting");
@@ -43,7 +44,7 @@ TEST_CASE("nobody to ask: exit 10, and the flags and commands that answer are na
 TEST_CASE("the flags of an ask are named field by field") {
   AskedRun run(kAsk);
   const Error error = error_of(run.session());
-  CHECK(error.message == "where waits for an answer, and nobody can be asked");
+  CHECK(error.message == "where is waiting for an answer, but input is not interactive");
   CHECK(error.hint.find("runbook answer " + run.run + " where count=VALUE region=VALUE") == 0);
   CHECK(error.hint.find("--answer where.count=VALUE --answer where.region=VALUE") !=
         std::string::npos);
@@ -64,7 +65,8 @@ TEST_CASE("the flag --approve answers a gate when it is reached") {
   CHECK(run.session().exit == 0);
   CHECK(run.state().questions.at("go live").answer->verdict == "approved");
   CHECK(run.notices ==
-        std::vector<std::string>{"--approve go dead: nothing of this name was asked"});
+        std::vector<std::string>{
+            "--approve go dead was not used: no step with this name asked for input"});
 }
 
 TEST_CASE("the flag --answer answers the fields, the rest have their defaults") {
@@ -98,7 +100,7 @@ TEST_CASE("at the terminal a gate shows what it is about and is approved by a ke
   CHECK(run.session().exit == 0);
   REQUIRE(run.prompts.size() == 1);
   CHECK(run.prompts[0].step == "go live");
-  CHECK(run.prompts[0].lines == std::vector<std::string>{"go live waits for an approval",
+  CHECK(run.prompts[0].lines == std::vector<std::string>{"go live is waiting for an approval",
                                                          "  Shall it?", "  plan: 12 to add"});
   CHECK(run.prompts[0].choices.size() == 3);
   CHECK(run.result_of("go live")["by"] == run.state().questions.at("go live").answer->actor);
@@ -119,7 +121,7 @@ TEST_CASE("a question that is left open at the terminal ends the session waiting
   run.typed = {{"x"}};
   const RunReport report = run.session();
   CHECK(report.exit == 10);
-  CHECK(error_of(report).message == "go live waits for an approval");
+  CHECK(error_of(report).message == "go live is waiting for an approval");
 }
 
 TEST_CASE("an ask at the terminal asks field by field and again for what is wrong") {
@@ -233,7 +235,7 @@ TEST_CASE("a wrong use of gate, ask and manual is said with its line") {
       {"ask('a', { region = 'eu' })", "region must be a table with named fields, not string"},
       {"ask('a', { n = param.integer { mx = 3 } })", ""},
       {"ask('a', { s = param.secret { env = 'S' } })",
-       "s: a person answers it, so env and file mean nothing"},
+       "s: env and file do not apply to a field that the operator answers"},
       {"manual('m', { text = 7 })", "manual \"m\": text must be a string"}};
   for (const Wrong& wrong : wrongs) {
     AskedRun run(std::string("step('first', function() end)\n") + wrong.recipe);

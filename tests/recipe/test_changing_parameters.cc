@@ -120,10 +120,11 @@ TEST_CASE("a variable that has changed is named with the way to use it, which th
   CHECK(run.notices.empty());
   ::setenv("RUNBOOK_TEST_RPC", "http://two.test/", 1);
   CHECK(run.session().exit == 10);
-  CHECK(run.notices == std::vector<std::string>{
-                           "rpc keeps the value that the run began with, and RUNBOOK_TEST_RPC has "
-                           "another one now; with may_change = true in the recipe, rpc takes that "
-                           "of RUNBOOK_TEST_RPC"});
+  CHECK(
+      run.notices ==
+      std::vector<std::string>{
+          "rpc keeps its original value although the environment variable RUNBOOK_TEST_RPC has "
+          "changed; declare rpc with may_change = true to use the new value of RUNBOOK_TEST_RPC"});
   run.write(with_parameter("param.url { env = 'RUNBOOK_TEST_RPC', may_change = true }"));
   run.typed = {{"a"}};
   CHECK(run.session().exit == 0);
@@ -140,8 +141,8 @@ TEST_CASE("a default that has changed in the recipe is named, and the run keeps 
   CHECK(run.session().exit == 10);
   CHECK(run.notices ==
         std::vector<std::string>{
-            "rpc keeps the default that the run began with, and the recipe has another one now; "
-            "with may_change = true there, -p rpc=… gives the run another value"});
+            "rpc keeps its original default although the default in the recipe has changed; to "
+            "change the value, declare it with may_change = true and pass -p rpc=…"});
   run.write(with_parameter("param.string { default = 'us', may_change = true }"));
   run.options.parameters = {"rpc=us"};
   run.typed = {{"a"}};
@@ -167,9 +168,9 @@ TEST_CASE("finished steps have not seen what is first given to a resume, and tha
   run.options.parameters = {"rpc=mine"};
   CHECK(run.session().exit == 10);
   CHECK(run.notices ==
-        std::vector<std::string>{"the steps that are done have not seen rpc, which is new; runbook "
+        std::vector<std::string>{"the completed steps ran without the new parameter rpc; runbook "
                                  "rewind " +
-                                 run.run + " --to first does them again"});
+                                 run.run + " --to first runs them again"});
   run.options.parameters.clear();
   run.typed = {{"a"}};
   CHECK(run.session().exit == 0);

@@ -80,8 +80,8 @@ TEST_CASE("Unknown fields of a header are refused with the nearest name", "[reci
 
 TEST_CASE("Fields of a wrong type are named", "[recipe]") {
   CHECK(refusal({{"name", 1}}) == "recipe.name must be a string, not number");
-  CHECK_THAT(refusal({{"name", "a b"}}), ContainsSubstring("recipe.name must be made of letters"));
-  CHECK_THAT(refusal({{"summary", "a\nb"}}), ContainsSubstring("one line"));
+  CHECK_THAT(refusal({{"name", "a b"}}), ContainsSubstring("recipe.name may contain only letters"));
+  CHECK_THAT(refusal({{"summary", "a\nb"}}), ContainsSubstring("must be a single line"));
   CHECK_THAT(refusal({{"params", {1}}}), ContainsSubstring("recipe.params must be a table"));
   CHECK_THAT(refusal({{"needs", Json::array({"git", 2})}}), ContainsSubstring("recipe.needs"));
   CHECK_THAT(refusal({{"needs", {{"git", 2}}}}),
@@ -101,9 +101,9 @@ TEST_CASE("Fields of a wrong type are named", "[recipe]") {
              ContainsSubstring("recipe.allow.run must be a list"));
   CHECK_THAT(refusal({{"limits", {{"lua_time", "10"}}}}),
              ContainsSubstring("recipe.limits.lua_time"));
-  CHECK_THAT(refusal({{"limits", {{"lua_time", "0s"}}}}), ContainsSubstring("more than nothing"));
+  CHECK_THAT(refusal({{"limits", {{"lua_time", "0s"}}}}), ContainsSubstring("greater than zero"));
   CHECK_THAT(refusal({{"limits", {{"memory", "64"}}}}), ContainsSubstring("recipe.limits.memory"));
-  CHECK_THAT(refusal({{"limits", {{"memory", "1MB"}}}}), ContainsSubstring("from 4MB on"));
+  CHECK_THAT(refusal({{"limits", {{"memory", "1MB"}}}}), ContainsSubstring("at least 4MB"));
 }
 
 TEST_CASE("A declaration that means nothing is refused", "[recipe]") {
@@ -111,15 +111,15 @@ TEST_CASE("A declaration that means nothing is refused", "[recipe]") {
   CHECK_THAT(parameter_refusal("text"), ContainsSubstring("params.p must be a table"));
   CHECK_THAT(parameter_refusal({{"type", "strng"}}), ContainsSubstring("did you mean string?"));
   CHECK_THAT(parameter_refusal({{"type", "enum"}}),
-             ContainsSubstring("must list what may be chosen"));
+             ContainsSubstring("must list the allowed values"));
   CHECK_THAT(parameter_refusal({{"type", "string"}, {"min", 1}}),
-             ContainsSubstring("params.p.min means nothing"));
+             ContainsSubstring("params.p.min does not apply"));
   CHECK_THAT(parameter_refusal({{"type", "secret"}, {"default", "x"}}),
-             ContainsSubstring("params.p.default would write"));
+             ContainsSubstring("params.p.default would put the secret"));
   CHECK_THAT(parameter_refusal({{"type", "list"}, {"of", "secret"}}),
              ContainsSubstring("params.p.of cannot be secret"));
   CHECK_THAT(refusal({{"params", {{"a-b", {{"type", "string"}}}}}}),
-             ContainsSubstring("\"a-b\" is no name"));
+             ContainsSubstring("\"a-b\" is not a valid name"));
 }
 
 TEST_CASE("Sizes have a unit", "[recipe]") {

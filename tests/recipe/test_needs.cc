@@ -64,9 +64,9 @@ TEST_CASE("All needs that are not met are one error, with the versions and the w
     check({{"test-absent", ">=6"}, {"test-cluster", ">=1.27"}, {"test-other", ">=2"}, {"sh", "*"}});
   });
   CHECK(error.message ==
-        "this recipe needs what this machine does not have:\n"
-        "  test-absent is not on PATH, and >=6 is needed\n"
-        "    -> install test-absent, or put it on PATH\n"
+        "this machine does not meet the recipe's prerequisites:\n"
+        "  test-absent is not on PATH (required version: >=6)\n"
+        "    -> install test-absent, or add it to PATH\n"
         "  " +
             tools.path("test-cluster") +
             " is 1.20.9, and >=1.27 is needed\n"
@@ -74,7 +74,8 @@ TEST_CASE("All needs that are not met are one error, with the versions and the w
             "  " +
             tools.path("test-other") +
             " is 1.0, and >=2 is needed\n"
-            "    -> install a test-other that fits, or need \"*\" of it");
+            "    -> install a matching version of test-other, or accept any version with \"*\" in "
+            "needs");
   CHECK_THAT(error.hint, ContainsSubstring("runbook doctor 'recipes/a b.lua'"));
   CHECK(error.detail.at(1) == Json{{"tool", "test-cluster"},
                                    {"needed", ">=1.27"},
@@ -98,7 +99,7 @@ TEST_CASE("The name of a module means the program that it runs", "[needs]") {
     check({{"test-part", "*"}, {"test-cluster", ">=1.27"}});
   });
   CHECK(error.message ==
-        "this recipe needs what this machine does not have:\n  " + tools.path("test-cluster") +
+        "this machine does not meet the recipe's prerequisites:\n  " + tools.path("test-cluster") +
             " has no test-part\n    -> install test-part: https://example.com/part");
   tools.add("test-cluster", "[ \"$*\" = 'part version' ] && echo part 2.4.1");
   check({{"test-part", ">=2.4"}});

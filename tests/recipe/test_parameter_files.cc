@@ -82,8 +82,9 @@ TEST_CASE("The ending of a file is known in any case, and relatives of JSON are 
     CHECK(check(params, {.files = {file}}).values["region"] == "eu");
   }
   const auto commented = folder.write("prod.jsonc", "{}");
-  CHECK_THAT(error_of(params, {.files = {commented}}).message,
-             ContainsSubstring("prod.jsonc ends in .jsonc, which is not read: .json, .yaml, .yml"));
+  CHECK_THAT(
+      error_of(params, {.files = {commented}}).message,
+      ContainsSubstring("prod.jsonc has the unsupported extension .jsonc: use .json, .yaml, .yml"));
 }
 
 TEST_CASE("A file that cannot be read is named once, with the line and the reason", "[recipe]") {
@@ -145,17 +146,19 @@ TEST_CASE("An env file may have names of other programs, but none that is nearly
   const auto shared = folder.write(".env", "region=us\nCOMPOSE_PROJECT_NAME=web\nPAGER=less\n");
   const CheckedParameters checked = check(params, {.files = {shared}});
   CHECK(checked.values["region"] == "us");
-  CHECK(checked.notices ==
-        std::vector<std::string>{shared.string() +
-                                 ": no parameters of this recipe: COMPOSE_PROJECT_NAME, PAGER"});
+  CHECK(
+      checked.notices ==
+      std::vector<std::string>{
+          shared.string() +
+          ": ignoring names that are not parameters of this recipe: COMPOSE_PROJECT_NAME, PAGER"});
   const auto mistyped = folder.write("mistyped.env", "AWS_REGOIN=us\n");
   CHECK_THAT(error_of(params, {.files = {mistyped}}).message,
-             ContainsSubstring("AWS_REGOIN is no parameter of this recipe (file " +
+             ContainsSubstring("AWS_REGOIN is not a parameter of this recipe (file " +
                                mistyped.string() + "); did you mean AWS_REGION?"));
   CHECK(check(params, {.arguments = {"region=ap"}, .files = {mistyped}}).values["region"] == "ap");
   const auto strict = folder.write("strict.toml", "pager = \"less\"\n");
   CHECK_THAT(error_of(params, {.files = {strict}}).message,
-             ContainsSubstring("pager is no parameter"));
+             ContainsSubstring("pager is not a parameter"));
 }
 
 TEST_CASE("A reference to a variable in an env file stays as it is, with a notice", "[recipe]") {
@@ -181,10 +184,10 @@ TEST_CASE("What a later value of the same source replaces is said", "[recipe]") 
                              "site=http://a.test", "site=http://b.test"}});
   CHECK(checked.values["limit"] == Json::array({"web2"}));
   CHECK(checked.notices ==
-        std::vector<std::string>{"key: -p gives it 2 times, and the last one counts",
-                                 "limit: web2 replaces web1; for both write limit=web1,web2",
-                                 "node: -p gives it 2 times, and the last one counts",
-                                 "site: http://b.test replaces http://a.test"});
+        std::vector<std::string>{"key: -p sets it 2 times; the last value is used",
+                                 "limit: web2 overrides web1; to pass both, write limit=web1,web2",
+                                 "node: -p sets it 2 times; the last value is used",
+                                 "site: http://b.test overrides http://a.test"});
 }
 
 TEST_CASE("A line end behind a value is no part of it, and quotes are named", "[recipe]") {

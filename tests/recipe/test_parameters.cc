@@ -38,8 +38,8 @@ TEST_CASE("Texts become values of their types", "[recipe]") {
 
 TEST_CASE("Texts that do not fit their type are refused", "[recipe]") {
   CHECK_THAT(problem_of(typed("integer"), "12x"),
-             ContainsSubstring("p must be a whole number, not \"12x\" (-p)"));
-  CHECK_THAT(problem_of(typed("integer"), "1.5"), ContainsSubstring("whole number"));
+             ContainsSubstring("p must be an integer, not \"12x\" (-p)"));
+  CHECK_THAT(problem_of(typed("integer"), "1.5"), ContainsSubstring("an integer"));
   CHECK_THAT(problem_of(typed("integer"), "9007199254740993"), ContainsSubstring("2^53"));
   CHECK_THAT(problem_of(typed("number"), "nan"), ContainsSubstring("must be a number"));
   CHECK_THAT(
@@ -47,7 +47,7 @@ TEST_CASE("Texts that do not fit their type are refused", "[recipe]") {
       ContainsSubstring("p must be an amount such as 1000, 0x3e8 or \"0.5 ether\": \"1e18\""));
   CHECK_THAT(problem_of(typed("boolean"), "yes"), ContainsSubstring("true or false"));
   CHECK_THAT(problem_of(typed("duration"), "30"), ContainsSubstring("must be a duration"));
-  CHECK_THAT(problem_of(typed("path"), ""), ContainsSubstring("not empty"));
+  CHECK_THAT(problem_of(typed("path"), ""), ContainsSubstring("must be a non-empty path"));
   CHECK_THAT(problem_of(typed("json"), "{"), ContainsSubstring("not valid JSON"));
   CHECK_THAT(problem_of(typed("string"), "\xff"), ContainsSubstring("UTF-8"));
   CHECK_THAT(problem_of({{"type", "enum"}, {"values", {"dev", "prod"}}}, "prd"),
@@ -68,7 +68,8 @@ TEST_CASE("A default that is a bigint is taken as one, and so are digits and who
         Json::array({{{"$bigint", "1"}}, {{"$bigint", "2"}}}));
   for (const Json& wrong : {Json(0.5), Json(true), Json::array(), Json{{"$bigint", 1}}}) {
     const Error error = error_of({{"p", {{"type", "bigint"}, {"default", wrong}}}}, {});
-    CHECK_THAT(error.message, ContainsSubstring("p must be an amount in digits or a string, not"));
+    CHECK_THAT(error.message,
+               ContainsSubstring("p must be an amount written as an integer or a string, not"));
   }
 }
 
@@ -97,9 +98,8 @@ TEST_CASE("A list is a JSON array or items with commas, each checked", "[recipe]
   CHECK(value_of(of_integers, "1, 2,3") == Json::array({1, 2, 3}));
   CHECK(value_of(of_integers, "[1,2]") == Json::array({1, 2}));
   CHECK(value_of(of_integers, "") == Json::array());
-  CHECK_THAT(problem_of(of_integers, "1,x"), ContainsSubstring("p item 2 must be a whole number"));
-  CHECK_THAT(problem_of(of_integers, "[1,\"2\"]"),
-             ContainsSubstring("item 2 must be a whole number"));
+  CHECK_THAT(problem_of(of_integers, "1,x"), ContainsSubstring("p item 2 must be an integer"));
+  CHECK_THAT(problem_of(of_integers, "[1,\"2\"]"), ContainsSubstring("item 2 must be an integer"));
   CHECK(value_of({{"type", "list"}, {"of", {{"type", "enum"}, {"values", {"a", "b"}}}}}, "a,b") ==
         Json::array({"a", "b"}));
   CHECK(value_of(typed("list"), "x") == Json::array({"x"}));
@@ -111,7 +111,7 @@ TEST_CASE("Nothing quotes JSON, which may hold a secret, in a list either", "[re
   const CheckedParameters checked =
       check({{"p", type}}, {.arguments = {R"(p=[{"key":"hunter22"}])", "p=[1]"}});
   CHECK(checked.notices ==
-        std::vector<std::string>{"p: -p gives it 2 times, and the last one counts"});
+        std::vector<std::string>{"p: -p sets it 2 times; the last value is used"});
 }
 
 TEST_CASE("All wrong parameters are reported together, and unknown ones with the nearest name",
@@ -124,14 +124,15 @@ TEST_CASE("All wrong parameters are reported together, and unknown ones with the
   CHECK(error.code == Code::parameters_invalid);
   CHECK(error.detail.size() == 4);
   CHECK(error.detail[0]["name"] == "rcp");
-  CHECK_THAT(error.message, ContainsSubstring("4 parameters are missing or wrong\n"));
-  CHECK_THAT(error.message,
-             ContainsSubstring("\n  rcp is no parameter of this recipe (-p); did you mean rpc?"));
-  CHECK_THAT(error.message, ContainsSubstring("\n  count must be a whole number"));
-  CHECK_THAT(error.message, ContainsSubstring("\n  rpc is missing: give it with -p rpc=…"));
+  CHECK_THAT(error.message, ContainsSubstring("4 parameters are missing or invalid\n"));
   CHECK_THAT(
       error.message,
-      ContainsSubstring("\n  region is missing (where to): give it with -p region=… or REGION=…"));
+      ContainsSubstring("\n  rcp is not a parameter of this recipe (-p); did you mean rpc?"));
+  CHECK_THAT(error.message, ContainsSubstring("\n  count must be an integer"));
+  CHECK_THAT(error.message, ContainsSubstring("\n  rpc is missing: set it with -p rpc=…"));
+  CHECK_THAT(
+      error.message,
+      ContainsSubstring("\n  region is missing (where to): set it with -p region=… or REGION=…"));
 }
 
 TEST_CASE("Later sources win: default, environment, files in order, -p", "[recipe]") {
@@ -166,11 +167,11 @@ TEST_CASE("Data files keep their types, lines are text and may use the variable'
   CHECK(check(params, {.files = {lines}}).values == Json{{"count", 3}, {"name", "a b"}});
   const auto text = folder.write("wrong.json", R"({"count":"3","name":4})");
   const Error error = error_of(params, {.files = {text}});
-  CHECK_THAT(error.message, ContainsSubstring("count must be a whole number, not string"));
+  CHECK_THAT(error.message, ContainsSubstring("count must be an integer, not string"));
   CHECK_THAT(error.message, ContainsSubstring("name must be a string, not number"));
   const auto extra = folder.write("extra.yaml", "count: 3\nname: x\nnmae: y\n");
   CHECK_THAT(error_of(params, {.files = {extra}}).message,
-             ContainsSubstring("nmae is no parameter of this recipe (file " + extra.string() +
+             ContainsSubstring("nmae is not a parameter of this recipe (file " + extra.string() +
                                "); did you mean name?"));
   CHECK_THAT(error_of(params, {.files = {folder.path / "none.json"}}).message,
              ContainsSubstring("none.json"));
@@ -182,7 +183,7 @@ TEST_CASE("A parameter that is not required may be left out", "[recipe]") {
 
 TEST_CASE("A wrong default is reported as such", "[recipe]") {
   CHECK_THAT(error_of({{"p", {{"type", "integer"}, {"default", "x"}}}}, {}).message,
-             ContainsSubstring("p must be a whole number, not string (default)"));
+             ContainsSubstring("p must be an integer, not string (default)"));
 }
 
 TEST_CASE("A secret is long enough to be masked and may come from its own file", "[recipe]") {

@@ -80,7 +80,7 @@ TEST_CASE("A recipe that is not there is named with the nearest one and what was
     find_recipe(project, folder.path, "crib/deplyo");
   } catch (const Error& error) {
     CHECK(error.code == Code::recipe_not_found);
-    CHECK(error.message == "there is no recipe \"crib/deplyo\"; did you mean crib/deploy.lua?");
+    CHECK(error.message == "recipe \"crib/deplyo\" not found; did you mean crib/deploy.lua?");
     CHECK_THAT(error.hint, ContainsSubstring((folder.path / "recipes/crib/deplyo.lua").string()));
   }
 }

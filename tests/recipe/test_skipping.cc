@@ -19,13 +19,12 @@ end)
   run.session();
   const Error refused =
       expect_error(Code::step_not_found, [&] { run.steer_now(Kind::skip, "pay"); });
-  CHECK(refused.message ==
-        "pay is no step: it has steps in it, and without a result are pay/bob, pay/eve");
+  CHECK(refused.message == "pay is a group of steps; these have no result yet: pay/bob, pay/eve");
   CHECK_THAT(refused.hint, ContainsSubstring("skip " + run.run + " pay/bob"));
   run.steer_now(Kind::skip, "pay/bob");
   run.steer_now(Kind::skip, "pay/eve");
   CHECK_THAT(expect_error(Code::step_not_found, [&] { run.steer_now(Kind::skip, "pay"); }).message,
-             ContainsSubstring("all of which have a result"));
+             ContainsSubstring("all of which already have a result"));
   CHECK(run.session().exit == 0);
 }
 
@@ -45,7 +44,7 @@ TEST_CASE("skipping a name that the run does not know says which it may have bee
   const std::string to = run.send(Kind::skip, "anounce");
   run.session();
   CHECK(read_reply(take_reply(*run.store, to).value_or("")) ==
-        "Skipped anounce, which has not begun: the run knows no step of this name so far; did you "
+        "Skipped anounce, which has not started: the run has no step with this name yet; did you "
         "mean announce?");
 }
 

@@ -87,7 +87,7 @@ TEST_CASE("Marking settles the calls of a step but those that use something up",
   const SteeringResult done = steered(h, say(Kind::mark_done, "pay"));
   CHECK(payload<event::CallEnded>(done, 1).settled == "mark");
   CHECK(done.events.size() == 2);
-  CHECK_THAT(done.sentence, ContainsSubstring("It may still happen: eth.send in "));
+  CHECK_THAT(done.sentence, ContainsSubstring("This call may still take effect: eth.send in "));
   const SteeringResult skipped = steered(h, say(Kind::skip, "pay"));
   CHECK(payload<event::CallEnded>(skipped, 1).settled == "skip");
   CHECK(payload<event::CallEnded>(skipped, 1).error["message"] == "because");
@@ -100,7 +100,7 @@ TEST_CASE("A step can be skipped before it begins, with a result for the next li
   Instruction said = say(Kind::skip, "announce/slack");
   said.result = "nobody told";
   const SteeringResult done = steered(h, said, true);
-  CHECK_THAT(done.sentence, ContainsSubstring("has not begun"));
+  CHECK_THAT(done.sentence, ContainsSubstring("has not started"));
   carry_out(h, done);
   CHECK(h.step("announce/slack").state == State::skipped);
   CHECK(h.step("announce/slack").value.parse() == "nobody told");
@@ -114,7 +114,7 @@ TEST_CASE("A step that acts is not marked or skipped while the run is driven", "
   h.session().start("p").start("p/deploy");
   for (const Kind kind : {Kind::mark_done, Kind::mark_failed, Kind::skip}) {
     CHECK_THAT(refused(Code::step_acting, h, say(kind, "p/deploy"), true).message,
-               ContainsSubstring("p/deploy is acting right now (running since"));
+               ContainsSubstring("p/deploy is currently executing (running since"));
     refused(Code::step_acting, h, say(kind, "p"), true);
     CHECK_NOTHROW(steered(h, say(kind, "p/deploy"), false));  // nobody drives it: it was cut off
   }

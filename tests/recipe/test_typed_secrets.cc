@@ -103,7 +103,7 @@ TEST_CASE("What is too long to be checked is refused while a secret is not known
   });
   CHECK_THAT(error.message, ContainsSubstring("too long") && ContainsSubstring("password"));
   CHECK_THAT(error.message, !ContainsSubstring(kPassword));
-  CHECK_THAT(error.hint, ContainsSubstring("shorten it"));
+  CHECK_THAT(error.hint, ContainsSubstring("shorten the input"));
 
   Redactor redactor;
   SecretVault vault("7f3a-lucky-heron", redactor);

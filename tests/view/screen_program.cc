@@ -138,14 +138,14 @@ void decides(Scene& scene) {
   scene.script.session().begin("prepare").ok("prepare").begin("warm up the caches");
   scene.play();
   ShownPrompt prompt;
-  prompt.lines = {"pay is unknown: nobody can tell whether it happened",
+  prompt.lines = {"the outcome of pay is unknown",
                   "  intended  process.run {\"argv\":[\"bank\",\"transfer\",\"1000\"]}",
                   "  begun     2026-09-21T14:13:25.000Z, attempt 1",
-                  "  evidence  pay was cut off in process.run: a command leaves no trace",
-                  "  [r]un again  if it did happen, it happens a second time",
-                  "  [d]one       it happened: you give the result, and the run goes on",
-                  "  [f]ailed     it did not happen, and the step has failed",
-                  "  [x] leave    decide later: runbook mark, or runbook resume --rerun"};
+                  "  evidence  pay was interrupted in process.run: a command leaves no trace",
+                  "  [r]un again  rerun the whole step, repeating its side effects",
+                  "  [d]one       mark the whole step done, enter its result and continue",
+                  "  [f]ailed     mark the step failed; the recipe receives the error",
+                  "  [x] leave    decide later with runbook mark"};
   prompt.ask = "your choice: ";
   scene.view.prompt(&prompt);
   scene.pass(1'000);
@@ -155,12 +155,11 @@ void waits(Scene& scene) {
   opens_gate(scene);
   scene.script.ok("warm up the caches");
   scene.end(RunPhase::waiting, 10,
-            Error(Code::input_needed, "go live waits for a person").to_json());
+            Error(Code::input_needed, "go live is waiting for an approval").to_json());
 }
 
 void is_unknown(Scene& scene) {
-  Error error(Code::outcome_unknown,
-              "pay was cut off in process.run; nothing can tell whether it happened");
+  Error error(Code::outcome_unknown, "pay was interrupted in process.run; the outcome is unknown");
   error.path = "pay";
   event::CallBegun call;
   call.primitive = "process.run";
@@ -198,8 +197,8 @@ void is_interrupted(Scene& scene) {
   scene.script.session().begin("prepare").ok("prepare").begin("terraform");
   scene.play();
   scene.view.notice(
-      "sent SIGINT to pid 4133, waiting for it to end; Ctrl-C again to stop waiting (what it did "
-      "may then be unknown)");
+      "sent SIGINT to pid 4133, waiting for it to exit; press Ctrl-C again to stop waiting (the "
+      "outcome may then be unknown)");
   scene.script.add(
       event::StepFinished{State::interrupted,
                           RawJson::of(Error(Code::outcome_unknown, "stopped by Ctrl-C").to_json())},

@@ -122,7 +122,7 @@ TEST_CASE("the page of a GitHub job tells how the run ended and what to type", "
   CHECK(summary.ends_with("\n```\n\n"));
   CHECK_THAT(err.text, !ContainsSubstring("summary"));
   play((folder.path() / "none" / "summary").string());
-  CHECK_THAT(err.text, ContainsSubstring("the summary for GitHub was not written to"));
+  CHECK_THAT(err.text, ContainsSubstring("cannot write the GitHub job summary to"));
 }
 
 TEST_CASE("what fences a card on the page of a GitHub job is longer than any fence in it",
@@ -131,7 +131,7 @@ TEST_CASE("what fences a card on the page of a GitHub job is longer than any fen
       github_summary("deploy", "7f3a", {RunPhase::failed, 1, std::nullopt}, "a\n````\nb\n");
   CHECK_THAT(summary, ContainsSubstring("\n`````text\na\n````\nb\n`````\n"));
   CHECK(github_summary("", "", {RunPhase::running, 3, std::nullopt}, "error RB0202\n") ==
-        "### runbook could not begin\n\nExit 3.\n\n```text\nerror RB0202\n```\n\n");
+        "### runbook could not start\n\nExit 3.\n\n```text\nerror RB0202\n```\n\n");
 }
 
 TEST_CASE("GitHub masks values as they are", "[view]") {

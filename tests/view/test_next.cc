@@ -58,7 +58,7 @@ TEST_CASE("a failed run whose steps can be undone says so at last", "[view]") {
       next_steps(script.state(), "7f3a", RunPhase::failed, script.now());
   REQUIRE(steps.size() == 4);
   CHECK(steps.back().command == "runbook undo 7f3a");
-  CHECK(steps.back().meaning == "takes back switch");
+  CHECK(steps.back().meaning == "rolls back switch");
 }
 
 /// A recipe that caught the failure of "look" and gave up by itself.
@@ -119,7 +119,7 @@ TEST_CASE("of several items that failed the first one is where it goes on", "[vi
   const std::vector<NextStep> steps =
       next_steps(script.state(), "7f3a", RunPhase::failed, script.now());
   REQUIRE(steps.size() == 3);
-  CHECK(steps.front().meaning == "goes on at copy/one");
+  CHECK(steps.front().meaning == "continues at copy/one");
 }
 
 TEST_CASE("an unknown outcome is settled by what is said of its call", "[view]") {

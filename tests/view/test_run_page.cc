@@ -102,10 +102,10 @@ TEST_CASE("the status page shows state, reason, steps, open calls, services, hea
   facts.services = {{"anvil", "running  pid 77"}};
   const std::string page = status_page(script.state(), facts);
   CHECK_THAT(page, ContainsSubstring("deploy  run 7f3a-lucky-heron  interrupted\n"));
-  CHECK_THAT(page, ContainsSubstring("recorded no end: it was killed"));
-  CHECK_THAT(page, ContainsSubstring("  interrupted pay  began "));
-  CHECK_THAT(page, ContainsSubstring("  process.run in pay  begun "));
-  CHECK_THAT(page, ContainsSubstring("uses up eth/1/0xabc"));
+  CHECK_THAT(page, ContainsSubstring("exited unexpectedly: it was killed"));
+  CHECK_THAT(page, ContainsSubstring("  interrupted pay  started "));
+  CHECK_THAT(page, ContainsSubstring("  process.run in pay  started "));
+  CHECK_THAT(page, ContainsSubstring("consumes eth/1/0xabc"));
   CHECK_THAT(page, ContainsSubstring("  anvil  running  pid 77\n"));
   CHECK_THAT(page, ContainsSubstring("Journal  4 events, head 0000"));
   CHECK_THAT(page, ContainsSubstring("Next\n  runbook resume 7f3a-lucky-heron\n"));
@@ -117,8 +117,8 @@ TEST_CASE("status lists what is open with step, age and the words of its newest 
   script.add(event::CallAmended{4, Json{{"text", "nonce 7, 0xcd34, at most 3 gwei"}}}, "pay", 1);
   const std::string page = status_page(script.state(), facts_of(script));
   CHECK_THAT(page,
-             ContainsSubstring("  eth.send in pay: nonce 7, 0xcd34, at most 3 gwei  begun ") &&
-                 ContainsSubstring(" (2.0s ago)  uses up eth/0x11/1/0xabc\n"));
+             ContainsSubstring("  eth.send in pay: nonce 7, 0xcd34, at most 3 gwei  started ") &&
+                 ContainsSubstring(" (2.0s ago)  consumes eth/0x11/1/0xabc\n"));
   const Json open = status_json(script.state(), facts_of(script))["open"];
   CHECK(open == Json::parse(R"([{"step":"pay","primitive":"eth.send","resource":"eth/0x11/1/0xabc",
     "since":"2026-09-21T14:13:23.000Z","text":"nonce 7, 0xcd34, at most 3 gwei",

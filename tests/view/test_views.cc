@@ -53,28 +53,27 @@ TEST_CASE("the failure card says what, where, why, the command, its last lines a
           "[view]") {
   Told told;
   told.tell(failing_script(), make_quiet_view, {RunPhase::failed, 1, command_failure("roll out")});
-  CHECK(
-      told.err.text ==
-      "\n"
-      "RB0612  a command ended with an error\n"
-      "  step     roll out    attempt 2\n"
-      "  at       recipes/deploy.lua:3\n"
-      "  why      kubectl exited with 1\n"
-      "  command  kubectl rollout status 'deploy/my app'    exit 1\n"
-      "  last     2 lines\n"
-      "    waiting\n"
-      "    error: timed out\n"
-      "  hint     see its last lines above; runbook logs shows all of them\n"
-      "  more     runbook explain RB0612\n"
-      "           runbook logs 7f3a-lucky-heron 'roll out'\n"
-      "           runbook show 7f3a-lucky-heron 'roll out'\n"
-      "\n"
-      "1 step is done and kept. State saved.\n"
-      "Next:  runbook resume 7f3a-lucky-heron                               # goes on at roll out\n"
-      "       runbook mark 7f3a-lucky-heron 'roll out' done --reason '...'  # it was done by "
-      "hand\n"
-      "       runbook skip 7f3a-lucky-heron 'roll out' --reason '...'       # goes on without "
-      "it\n");
+  CHECK(told.err.text ==
+        "\n"
+        "RB0612  a command ended with an error\n"
+        "  step     roll out    attempt 2\n"
+        "  at       recipes/deploy.lua:3\n"
+        "  why      kubectl exited with 1\n"
+        "  command  kubectl rollout status 'deploy/my app'    exit 1\n"
+        "  last     2 lines\n"
+        "    waiting\n"
+        "    error: timed out\n"
+        "  hint     see its last lines above; runbook logs shows all of them\n"
+        "  more     runbook explain RB0612\n"
+        "           runbook logs 7f3a-lucky-heron 'roll out'\n"
+        "           runbook show 7f3a-lucky-heron 'roll out'\n"
+        "\n"
+        "1 step completed. State saved.\n"
+        "Next:  runbook resume 7f3a-lucky-heron                               # continues at roll "
+        "out\n"
+        "       runbook mark 7f3a-lucky-heron 'roll out' done --reason '...'  # if you completed "
+        "the step manually\n"
+        "       runbook skip 7f3a-lucky-heron 'roll out' --reason '...'       # skips the step\n");
 }
 
 TEST_CASE("a session that ends well says nothing of how the one before it failed", "[view]") {
@@ -138,7 +137,7 @@ TEST_CASE("a resume shows what is kept and what changed", "[view]") {
   view->resume({{"one", "two"}, {"two"}, {}, {"lib/x.lua"}, "three", {"four"}});
   CHECK(err.text ==
         "--:--:-- keep        one, two\n"
-        "--:--:-- changed     two (done and kept; --rerun STEP runs it again)\n"
+        "--:--:-- changed     two (result kept; use --rerun STEP to run it again)\n"
         "--:--:-- changed files lib/x.lua\n"
         "--:--:-- next        three\n"
         "--:--:-- then        four (as in the last finished run of this recipe)\n");
@@ -262,7 +261,7 @@ TEST_CASE("an answer that was refused is a card that says why, and what would fi
   for (const char* line : {"\nRB0116  an answer is missing, unknown or wrong\n",
                            "\n  why      where: region is one of eu, us, not \"mars\"\n",
                            "\n  answers  count  integer, at least 1, at most 5; default 2\n",
-                           "\n           note  string; may be left out\n",
+                           "\n           note  string; optional\n",
                            "\n           region  one of eu, us; where it is to run\n",
                            "\n           team  list of address\n"}) {
     CHECK_THAT(told.err.text, ContainsSubstring(line));
