@@ -26,8 +26,9 @@ namespace runbook {
 std::span<const EmbeddedFile> eth_files();  // generated: eth.lua
 
 Module eth_module() {
-  Module module{
-      .name = "eth", .summary = "Ethereum and chains like it.", .lua = eth_files().front().text};
+  Module module{.name = "eth",
+                .summary = "Ethereum and EVM-compatible chains.",
+                .lua = eth_files().front().text};
   for (const auto declare : {eth::abi_functions, eth::value_functions, eth::transaction_functions,
                              eth::signing_functions, eth::key_functions, eth::read_functions,
                              eth::logs_functions, eth::connect_functions, eth::send_functions,

@@ -3,16 +3,16 @@
 local M, handles = ...
 local over, given = handles.over, handles.given
 
---- eth.ether '0.5' is 500000000000000000 wei.
---- Errors: RB1312 no amount, or more decimals than ether has · RB1313 beyond 256 bits
+--- Converts ether to wei: eth.ether '0.5' is 500000000000000000.
+--- Errors: RB1312 invalid amount or too many decimals · RB1313 larger than 256 bits
 --- @param amount string|number|bigint
 --- @return bigint
 function M.ether(amount)
   return bigint(amount, 'ether')
 end
 
---- eth.gwei(2) is 2000000000 wei.
---- Errors: RB1312 no amount, or more decimals than gwei has · RB1313 beyond 256 bits
+--- Converts gwei to wei: eth.gwei(2) is 2000000000.
+--- Errors: RB1312 invalid amount or too many decimals · RB1313 larger than 256 bits
 --- @param amount string|number|bigint
 --- @return bigint
 function M.gwei(amount)
@@ -31,35 +31,35 @@ local function chosen(options, names)
 end
 
 --- @class eth.ChainOptions
---- @field url string JSON-RPC endpoint of a node
---- @field key? string private key of the sender, a secret
---- @field keystore? string or: the file that holds it, encrypted
---- @field password? string of the keystore, a secret
---- @field account? string or: an account that the node unlocks
---- @field chain_id? integer what the node must serve
---- @field confirmations? integer blocks until a transaction is done, 1 if absent
+--- @field url string JSON-RPC endpoint of the node
+--- @field key? string private key of the sender (a secret)
+--- @field keystore? string encrypted keystore file; an alternative to key
+--- @field password? string keystore password (a secret)
+--- @field account? string address of an unlocked account on the node; an alternative to key
+--- @field chain_id? integer expected chain ID; any other chain is rejected
+--- @field confirmations? integer required confirmations for each transaction; default: 1
 --- @field fees? table { max_fee, max_spend, max_priority_fee, gas_price }, in wei
---- @field gas? integer|bigint most gas of a transaction; estimated if absent
---- @field timeout? string how long a transaction is waited for, 10m if absent
---- @field in_flight? integer most transactions of the sender at a time, 1024 if absent; 16 at first
---- @field headers? table that go with each request
---- @field request_timeout? string for one request
---- @field patience? string how long a request is repeated that the node does not answer
---- @field chain? string name of the handle and of its target; "chain", then "chain 2" …
+--- @field gas? integer|bigint gas limit for each transaction; default: estimated
+--- @field timeout? string how long to wait for each transaction; default: 10m
+--- @field in_flight? integer maximum pending transactions per sender; the limit starts at 16; default: 1024
+--- @field headers? table HTTP headers to send with each request
+--- @field request_timeout? string timeout for each request
+--- @field patience? string how long to retry a request that gets no response
+--- @field chain? string name of the handle and its target; default: "chain", then "chain 2" …
 
---- A chain, and who acts on it. Its methods are the primitives that ask a node: each takes what the
---- primitive of its name takes (`runbook explain eth.send`), without what the handle knows already.
+--- A handle for a chain and a sender. The primitives that contact a node are available as methods. Each method takes
+--- the options of its primitive (`runbook explain eth.send`); the handle supplies its own.
 --- @class eth.Chain
 --- @field name string
---- @field sender? string address
+--- @field sender? string address of the sender
 local Chain = handles.class(M, 'url')
 
 local function reading(chain, more)
   return over(chosen(chain.options, read_options), more or {})
 end
 
---- A block of the chain.
---- @param which? integer|bigint|string|table number, hash or tag; the newest if absent
+--- Returns a block.
+--- @param which? integer|bigint|string|table block number, hash or tag; default: the latest block
 --- @return eth.block.Result? block
 function Chain.block(chain, which)
   return M.block(over(reading(chain), type(which) == 'table' and which or { block = which }))
@@ -72,8 +72,8 @@ for _, name in ipairs({ 'call', 'estimate' }) do
   end
 end
 
---- Waits until a transaction is as deep as this handle wants its own to be.
---- @param ... any hash, or a table of options
+--- Waits until a transaction has the handle's number of confirmations.
+--- @param ... any transaction hash, or a table of options
 --- @return eth.wait.Result receipt
 function Chain.wait(chain, ...)
   return M.wait(given(reading(chain, { confirmations = chain.options.confirmations }), ...))
@@ -132,11 +132,11 @@ local function contract_of(chain, abi, address, options)
   })
 end
 
---- A contract by its ABI: `token:balanceOf(a)` asks, `token.send:transfer(a, 5)` sends a transaction
---- and waits for it, `token.estimate:transfer(a, 5)` is the gas of that, `token:logs { 'Transfer',
---- from_block = 0 }` its events. Where several functions have the name, the signature says which:
---- `token['mint(address)'](token, a)`. `token:with { value = 1 }` has these options in all calls.
---- @param abi table|string list, artefact, or the path of one
+--- Returns a contract object for an ABI and an address. `token:balanceOf(a)` calls a function without a transaction,
+--- `token.send:transfer(a, 5)` sends a transaction and waits for it, `token.estimate:transfer(a, 5)` estimates its gas,
+--- and `token:logs { 'Transfer', from_block = 0 }` returns events. For an overloaded function, use the signature:
+--- `token['mint(address)'](token, a)`. `token:with { value = 1 }` returns a copy that adds these options to all calls.
+--- @param abi table|string ABI list, artifact, or artifact path
 --- @param address string
 --- @return eth.Contract
 function Chain.contract(chain, abi, address)
@@ -145,11 +145,11 @@ end
 
 --- @class eth.Contract
 --- @field address string
---- @field send table methods that send
---- @field estimate table methods that tell the gas of sending
---- @field logs fun(self: eth.Contract, options: table): eth.logs.Result[] what it logged
---- @field with fun(self: eth.Contract, options: table): eth.Contract the same, with options
---- @field [string] fun(self: eth.Contract, ...: any): any methods that read
+--- @field send table methods that send a transaction
+--- @field estimate table methods that estimate the gas of a transaction
+--- @field logs fun(self: eth.Contract, options: table): eth.logs.Result[] returns the contract's events
+--- @field with fun(self: eth.Contract, options: table): eth.Contract returns a copy with added options
+--- @field [string] fun(self: eth.Contract, ...: any): any read-only calls of the contract's functions
 
 -- Of one call that ended, what verify looks at.
 local function settled(call)
@@ -205,11 +205,11 @@ local function final_check(options, recorded, ended)
   return M.verify(over(options, { recorded = recorded, calls = calls, final = 'wait' }))
 end
 
---- The chain that a node serves, and who acts on it: a target of the run. Another chain or sender on
---- resume is refused, and so is a chain on which what the run did is not there any more; another
---- node of the same chain is fine. Before the run ends ok, the handle's transactions are checked once
---- more. Handles are told apart by their order, so make them outside steps.
---- Errors: RB1012 a lost transaction is not confirmed again · RB1016 another chain · RB1209 another target
+--- Creates a handle for a chain and a sender, and records them as a target of the run. A resume is rejected if the
+--- chain or the sender has changed, or if the run's transactions are no longer on the chain; a different node of the
+--- same chain is accepted. Before the run succeeds, the handle's transactions are checked again. Handles are identified
+--- by creation order, so create them outside steps.
+--- Errors: RB1012 a dropped transaction is not reconfirmed · RB1016 wrong chain · RB1209 the target has changed
 --- @param options eth.ChainOptions
 --- @return eth.Chain
 function M.chain(options)

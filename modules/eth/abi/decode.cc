@@ -31,7 +31,8 @@ class AbiDecoder {
 
   void expect_end() const {
     if (read_ < data_.size()) {
-      refuse(Code::abi_data_invalid, fmt::format("{} bytes are left over", data_.size() - read_));
+      refuse(Code::abi_data_invalid,
+             fmt::format("{} unexpected trailing bytes", data_.size() - read_));
     }
   }
   std::string place() const { return place_.text(); }
@@ -66,7 +67,7 @@ class AbiDecoder {
       number = number << 8U | byte;
       if (number > data_.size() - base) {
         refuse(Code::abi_data_invalid,
-               fmt::format("0x{} as an offset or length reaches past the end", to_hex(found)));
+               fmt::format("offset or length 0x{} is out of bounds", to_hex(found)));
       }
     }
     return number;
@@ -74,7 +75,8 @@ class AbiDecoder {
 
   void expect_room(const AbiType& type, std::size_t count, std::size_t at) const {
     if (count > (data_.size() - at) / (type.parts[0].words * kWordBytes)) {
-      refuse(Code::abi_data_invalid, fmt::format("{} entries reach past the end", count));
+      refuse(Code::abi_data_invalid,
+             fmt::format("{} elements extend past the end of the data", count));
     }
   }
 
@@ -83,7 +85,7 @@ class AbiDecoder {
     const std::size_t padded = (size + kWordBytes - 1) / kWordBytes * kWordBytes;
     const std::string_view bytes = take(at + kWordBytes, padded);
     if (bytes.find_first_not_of('\0', size) != std::string_view::npos) {
-      refuse(Code::abi_data_invalid, "its padding is not zero");
+      refuse(Code::abi_data_invalid, "the padding is not zero");
     }
     return bytes.substr(0, size);
   }
@@ -91,7 +93,7 @@ class AbiDecoder {
   static std::string text(std::string_view bytes) {
     if (!is_utf8(bytes)) {
       refuse(Code::abi_data_invalid,
-             fmt::format("byte {} is not UTF-8; declare it as bytes to read it",
+             fmt::format("byte {} is not valid UTF-8; declare the type as bytes to read the value",
                          invalid_utf8(bytes) + 1));
     }
     return std::string(bytes);
@@ -102,11 +104,11 @@ class AbiDecoder {
   std::string_view take(std::size_t at, std::size_t count) {
     if (at > data_.size() || count > data_.size() - at) {
       refuse(Code::abi_data_invalid,
-             fmt::format("it ends too early, after {} bytes", data_.size()));
+             fmt::format("the data ends unexpectedly after {} bytes", data_.size()));
     }
     read_ += count;
     if (read_ > data_.size()) {
-      refuse(Code::abi_data_invalid, "parts of it overlap");
+      refuse(Code::abi_data_invalid, "encoded values overlap");
     }
     return data_.substr(at, count);
   }
@@ -135,7 +137,7 @@ Json abi_decode(const AbiType& tuple, std::string_view data, std::string_view su
   try {
     if (data.size() > kMostAbiBytes) {
       refuse(Code::abi_data_invalid,
-             fmt::format("{} bytes are more than {}", data.size(), kMostAbiBytes));
+             fmt::format("{} bytes exceed the limit of {}", data.size(), kMostAbiBytes));
     }
     Json values = decoder.members(tuple, tuple.parts.size(), 0);
     decoder.expect_end();
@@ -148,13 +150,14 @@ Json abi_decode(const AbiType& tuple, std::string_view data, std::string_view su
 
 Json returned_values(const AbiEntry& function, std::string_view data, std::string_view subject) {
   if (data.empty() && !function.outputs.parts.empty()) {
-    refuse(Code::abi_data_invalid, fmt::format("{}: the answer is empty", subject),
-           "there is no contract at the address, or it has no such function");
+    refuse(Code::abi_data_invalid, fmt::format("{}: the call returned no data", subject),
+           "check that the address is a contract and that the contract has this function");
   }
   if (!data.empty() && function.outputs.parts.empty()) {
     refuse(Code::abi_data_invalid,
-           fmt::format("{}: it returns nothing, and the answer has {} bytes", subject, data.size()),
-           "say what it returns: \"balanceOf(address) returns (uint256)\"");
+           fmt::format("{}: the signature has no return type, but the call returned {} bytes",
+                       subject, data.size()),
+           "add the return type: \"balanceOf(address) returns (uint256)\"");
   }
   Json values = abi_decode(function.outputs, data, subject);
   if (values.size() <= 1) {

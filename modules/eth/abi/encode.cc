@@ -34,7 +34,7 @@ Members members_by_name(const AbiType& tuple, const Json& values) {
   }
   for (const auto& [key, value] : values.items()) {
     if (std::ranges::find(names, key) == names.end()) {
-      refuse(Code::abi_value_invalid, fmt::format("there is no \"{}\" in ({}){}", key,
+      refuse(Code::abi_value_invalid, fmt::format("unknown name \"{}\" in ({}){}", key,
                                                   declared(tuple), did_you_mean(key, names)));
     }
   }
@@ -43,7 +43,7 @@ Members members_by_name(const AbiType& tuple, const Json& values) {
     const auto found = values.find(name);
     if (found == values.end()) {
       refuse(Code::abi_value_invalid,
-             fmt::format("a value for \"{}\" is missing in ({})", name, declared(tuple)));
+             fmt::format("missing value for \"{}\" in ({})", name, declared(tuple)));
     }
     members.push_back(&*found);
   }
@@ -53,9 +53,8 @@ Members members_by_name(const AbiType& tuple, const Json& values) {
 Members members_of(const AbiType& type, const Json& value) {
   if (type.kind == AbiKind::tuple && value.is_object() && !value.empty()) {
     if (!type.by_name) {
-      refuse(
-          Code::abi_value_invalid,
-          fmt::format("({}) has no names for all its values: give them as a list", declared(type)));
+      refuse(Code::abi_value_invalid,
+             fmt::format("({}) has unnamed components: pass the values as a list", declared(type)));
     }
     return members_by_name(type, value);
   }
@@ -70,8 +69,9 @@ Members members_of(const AbiType& type, const Json& value) {
   if (type.kind != AbiKind::array && members.size() != wanted) {
     refuse(Code::abi_value_invalid,
            type.kind == AbiKind::tuple
-               ? fmt::format("{} given, and ({}) are {}", members.size(), declared(type), wanted)
-               : fmt::format("{} entries, not {}", members.size(), wanted));
+               ? fmt::format("got {} value(s), but ({}) requires {}", members.size(),
+                             declared(type), wanted)
+               : fmt::format("got {} element(s), expected {}", members.size(), wanted));
   }
   return members;
 }
@@ -133,13 +133,14 @@ class AbiEncoder {
 
   static std::string text_value(const Json& value) {
     if (!value.is_string()) {
-      refuse(Code::abi_value_invalid, fmt::format("{} is not text", shown_value(value)));
+      refuse(Code::abi_value_invalid, fmt::format("{} is not a string", shown_value(value)));
     }
     const std::string text = value.get<std::string>();
     if (!is_utf8(text)) {
       refuse(Code::abi_value_invalid,
-             fmt::format("byte {} is not UTF-8; a type bytes takes any as hex",
-                         invalid_utf8(text) + 1));
+             fmt::format(
+                 "byte {} is not valid UTF-8; for binary data use the type bytes and a hex string",
+                 invalid_utf8(text) + 1));
     }
     return text;
   }

@@ -43,7 +43,7 @@ std::string listed(const std::vector<const AbiEntry*>& entries) {
                      kind == AbiEntry::Kind::constructor ? "" : fmt::format("{} ", kind_text(kind)),
                      one_line(wanted),
                      of_name.empty() ? did_you_mean(name, names)
-                                     : fmt::format(", but {}", listed(of_name))));
+                                     : fmt::format("; candidates: {}", listed(of_name))));
 }
 
 }  // namespace
@@ -101,7 +101,7 @@ const AbiEntry& find_entry(const Abi& abi, AbiEntry::Kind kind, std::string_view
     refuse_unknown(same_kind, kind, text);
   }
   if (by_name && found.size() > 1) {
-    refuse(Code::abi_entry_unclear, fmt::format("the ABI has {} {}s {}: {}", found.size(),
+    refuse(Code::abi_entry_unclear, fmt::format("the ABI has {} {}s named {}: {}", found.size(),
                                                 kind_text(kind), one_line(wanted), listed(found)));
   }
   return *found.front();

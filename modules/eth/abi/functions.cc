@@ -25,8 +25,8 @@ Option abi_option() {
   return {.name = "abi",
           .type = Type::data,
           .help =
-              "the ABI of the contract: the list a compiler writes, an artefact that has it under "
-              "abi, or a list of signatures"};
+              "contract ABI: the JSON ABI as a list, an artifact with an abi field, or a list of "
+              "signatures"};
 }
 
 AbiEntry called(Call& call) {
@@ -50,7 +50,7 @@ AbiType types_option(Call& call) {
 Json encode_call(Call& call) {
   const AbiEntry entry = called(call);
   if (entry.kind != AbiEntry::Kind::function && entry.kind != AbiEntry::Kind::constructor) {
-    refuse(Code::option_invalid, fmt::format("eth.encode_call: {} is an {}, and cannot be called",
+    refuse(Code::option_invalid, fmt::format("eth.encode_call: {} is an {} and cannot be called",
                                              signature_text(entry), kind_text(entry.kind)));
   }
   const Json arguments = call.has("args") ? call.options().at("args") : Json::array();
@@ -66,19 +66,18 @@ Json encode_arguments(Call& call) {
 Function encode_call_declared() {
   return {.name = "encode_call",
           .summary =
-              "The data of a call: selector and arguments. Of a constructor, the arguments that "
-              "follow the bytecode.",
-          .options =
-              {signature_option(
-                   "\"transfer(address to, uint256 amount)\"; with abi the name of a function in "
-                   "it, or its full signature where several have the name; or constructor(…)",
-                   Required::yes),
-               positional(
-                   {"args", Type::data, Required::no,
-                    "the arguments: a list, or a table by name; tuples likewise. Whole numbers as "
-                    "number up to 2^53, digits, hex, \"1 ether\" or bigint; bytes as hex with 0x"}),
-               abi_option()},
-          .returns = {"string", "hex with 0x"},
+              "Encodes calldata: the function selector and the arguments. For a constructor, "
+              "encodes only the arguments, which follow the bytecode.",
+          .options = {signature_option("function signature, such as \"transfer(address to, uint256 "
+                                       "amount)\", or constructor(…); with abi, a function name "
+                                       "(or the full signature if it is overloaded)",
+                                       Required::yes),
+                      positional({"args", Type::data, Required::no,
+                                  "arguments (and tuples) as a list or a table keyed by name. An "
+                                  "integer is a number up to 2^53, a decimal or hex string, \"1 "
+                                  "ether\" or a bigint; bytes are 0x-prefixed hex"}),
+                      abi_option()},
+          .returns = {"string", "0x-prefixed hex"},
           .errors = {Code::abi_invalid, Code::abi_entry_unclear, Code::abi_value_invalid,
                      Code::option_invalid},
           .reveals = true,
@@ -87,15 +86,15 @@ Function encode_call_declared() {
 
 Function encode_arguments_declared() {
   return {.name = "encode_arguments",
-          .summary =
-              "Values as the ABI encodes them, without a selector: what abi.encode returns in "
-              "Solidity.",
-          .options = {positional({"types", Type::strings, Required::yes,
-                                  "\"uint256\", \"(address to, bytes data)[] calls\"; names are "
-                                  "only for values by name and for messages"}),
+          .summary = "ABI-encodes values without a selector, like abi.encode in Solidity.",
+          .options = {positional(
+                          {"types", Type::strings, Required::yes,
+                           "ABI types, such as \"uint256\" or \"(address to, bytes data)[] "
+                           "calls\"; names are used only for named values and in error messages"}),
                       positional({"values", Type::data, Required::yes,
-                                  "a list, or a table by name; each as encode_call takes it"})},
-          .returns = {"string", "hex with 0x"},
+                                  "values as a list or a table keyed by name, in the formats that "
+                                  "encode_call accepts"})},
+          .returns = {"string", "0x-prefixed hex"},
           .errors = {Code::abi_invalid, Code::abi_value_invalid},
           .reveals = true,
           .compute = encode_arguments};
@@ -103,7 +102,7 @@ Function encode_arguments_declared() {
 
 Json decode_result(Call& call) {
   if (call.has("signature") == call.has("types")) {
-    refuse(Code::option_invalid, "eth.decode_result takes one of signature and types");
+    refuse(Code::option_invalid, "eth.decode_result requires exactly one of signature and types");
   }
   const std::string data = from_hex(call.text("data"));
   const bool by_types = call.has("types");
@@ -118,7 +117,7 @@ RawLog log_option(Call& call) {
     log.topics.push_back(from_hex(topic.get<std::string>()));
     if (log.topics.back().size() != kWordBytes) {
       refuse(Code::option_invalid,
-             fmt::format("eth.decode_event: topic {} has {} bytes, not {}", log.topics.size(),
+             fmt::format("eth.decode_event: topic {} has {} bytes, expected {}", log.topics.size(),
                          log.topics.back().size(), kWordBytes));
     }
   }
@@ -128,7 +127,7 @@ RawLog log_option(Call& call) {
 Json decode_event(Call& call) {
   const std::string wanted = call.text_or("signature", "");
   if (wanted.empty() && !call.has("abi")) {
-    refuse(Code::option_invalid, "eth.decode_event takes a signature, an abi, or both");
+    refuse(Code::option_invalid, "eth.decode_event requires signature, abi, or both");
   }
   const Abi abi = call.has("abi") ? read_abi(call.options().at("abi"), AbiEntry::Kind::event)
                                   : Abi{parse_signature(wanted, AbiEntry::Kind::event)};
@@ -149,17 +148,18 @@ Function decode_result_declared() {
   return {
       .name = "decode_result",
       .summary =
-          "What a call returned. Data that is not exactly the encoding of these types is refused.",
-      .options = {signature_option("\"balanceOf(address) returns (uint256)\"; with abi the name or "
-                                   "full signature of a function in it"),
-                  data_option("the answer to the call, as hex"),
+          "Decodes the return data of a call. Data that is not an exact encoding of the types is "
+          "rejected.",
+      .options = {signature_option("function signature, such as \"balanceOf(address) returns "
+                                   "(uint256)\"; with abi, a function name or full signature"),
+                  data_option("return data of the call, as hex"),
                   abi_option(),
                   {"types", Type::strings, Required::no,
-                   "instead of a signature: what encode_arguments would have encoded"}},
+                   "ABI types to decode, as in encode_arguments; an alternative to signature"}},
       .returns = {"any",
-                  "nil, the one value, or all: a table by name if all have names, else a list. "
-                  "Integers of up to 48 bits are numbers, larger ones bigints; addresses have "
-                  "their checksum, bytes are hex; tuples are tables by name, or lists"},
+                  "nil, a single value, or a table of values (keyed by name if all are named, "
+                  "otherwise a list). Integers of up to 48 bits are numbers and larger ones are "
+                  "bigints; addresses are checksummed; bytes are hex; tuples are tables or lists"},
       .errors = {Code::abi_invalid, Code::abi_entry_unclear, Code::abi_data_invalid,
                  Code::encoding_invalid, Code::option_invalid},
       .tagged = true,
@@ -169,20 +169,20 @@ Function decode_result_declared() {
 Function decode_event_declared() {
   return {
       .name = "decode_event",
-      .summary = "Which event a log is, and its arguments.",
-      .options = {signature_option(
-                      "\"Transfer(address indexed from, address indexed to, uint256 value)\"; with "
-                      "abi the name of an event in it, needed only if it is anonymous"),
-                  abi_option(),
-                  {"topics", Type::strings, Required::yes, "the topics of the log, as hex"},
-                  with_fallback({"data", Type::string, Required::no, "the data of the log, as hex"},
-                                "0x")},
+      .summary = "Identifies the event of a log and decodes its arguments.",
+      .options =
+          {signature_option(
+               "event signature, such as \"Transfer(address indexed from, address indexed to, "
+               "uint256 value)\"; with abi, an event name (required only for anonymous events)"),
+           abi_option(),
+           {"topics", Type::strings, Required::yes, "topics of the log, as hex"},
+           with_fallback({"data", Type::string, Required::no, "data of the log, as hex"}, "0x")},
       .returns = table_with(
           {{"name", "string"},
            {"signature", "string"},
            {"arguments", "table",
-            "by name if all have names, else a list, each as decode_result gives it; of an "
-            "indexed string, bytes, array or tuple its hash, which is all that a log has"}}),
+            "keyed by name if all are named, otherwise a list; decoded as in decode_result. For an "
+            "indexed string, bytes, array or tuple, the log contains only the hash"}}),
       .errors = {Code::abi_invalid, Code::abi_entry_unclear, Code::abi_data_invalid,
                  Code::encoding_invalid, Code::option_invalid},
       .tagged = true,
@@ -190,23 +190,21 @@ Function decode_event_declared() {
 }
 
 Function decode_error_declared() {
-  return {
-      .name = "decode_error",
-      .summary =
-          "Why a call reverted: its reason, what its panic code means, or the error of the "
-          "contract's own.",
-      .options = {data_option("what the call reverted with, as hex"),
-                  {"abi", Type::data, Required::no,
-                   "the ABI of the contract, as for encode_call; signatures are those of "
-                   "errors: \"Unpaid(uint256 due)\""}},
-      .returns = table_with({{"message", "string", "says it in a sentence"},
-                             {"selector", "string?", "nil where it reverted without data"},
-                             {"name", "string?", "nil where the ABI has no such error"},
-                             {"signature", "string?"},
-                             {"arguments", "table?", "by name if all have names, else a list"}}),
-      .errors = {Code::abi_invalid, Code::abi_data_invalid, Code::encoding_invalid},
-      .tagged = true,
-      .compute = decode_error};
+  return {.name = "decode_error",
+          .summary = "Decodes revert data: a reason string, a panic code or a custom error.",
+          .options = {data_option("revert data, as hex"),
+                      {"abi", Type::data, Required::no,
+                       "contract ABI, as in encode_call; signatures are read as custom errors, "
+                       "such as \"Unpaid(uint256 due)\""}},
+          .returns = table_with(
+              {{"message", "string", "human-readable description"},
+               {"selector", "string?", "nil if the call reverted without data"},
+               {"name", "string?", "nil if the error is not in the ABI"},
+               {"signature", "string?"},
+               {"arguments", "table?", "keyed by name if all are named, otherwise a list"}}),
+          .errors = {Code::abi_invalid, Code::abi_data_invalid, Code::encoding_invalid},
+          .tagged = true,
+          .compute = decode_error};
 }
 
 }  // namespace

@@ -12,7 +12,7 @@ namespace {
 
 [[noreturn]] void refuse_abi(std::string message) {
   refuse(Code::abi_invalid, std::move(message),
-         "give the list that a compiler writes under \"abi\", or signatures as text");
+         "pass the \"abi\" list from the compiler output, or a list of signature strings");
 }
 
 std::string text_of(const Json& object, const char* key) {
@@ -21,7 +21,7 @@ std::string text_of(const Json& object, const char* key) {
     return {};
   }
   if (!found->is_string()) {
-    refuse_abi(fmt::format("the ABI's \"{}\" is not text: {}", key,
+    refuse_abi(fmt::format("the ABI's \"{}\" is not a string: {}", key,
                            one_line(found->dump(-1, ' ', false, Json::error_handler_t::replace))));
   }
   return found->get<std::string>();
@@ -36,7 +36,7 @@ AbiType read_parameters(const Json& owner, const char* key, unsigned depth);
 
 AbiType read_parameter(const Json& parameter, unsigned depth) {
   if (!parameter.is_object()) {
-    refuse_abi("a parameter of the ABI is not an object");
+    refuse_abi("an ABI parameter is not an object");
   }
   const std::string text = text_of(parameter, "type");
   const std::size_t brackets = std::min(text.find('['), text.size());
@@ -44,7 +44,7 @@ AbiType read_parameter(const Json& parameter, unsigned depth) {
   AbiType type =
       base == "tuple" ? read_parameters(parameter, "components", depth + 1) : elementary_type(base);
   if (base == "tuple" && type.parts.empty()) {
-    refuse_abi("a tuple of the ABI has no components");
+    refuse_abi("an ABI tuple has no components");
   }
   type = with_dimensions(std::move(type), std::string_view(text).substr(brackets));
   type.name = text_of(parameter, "name");
@@ -54,7 +54,7 @@ AbiType read_parameter(const Json& parameter, unsigned depth) {
 
 AbiType read_parameters(const Json& owner, const char* key, unsigned depth) {
   if (depth > kMostAbiDepth) {
-    refuse_abi(fmt::format("tuples of the ABI lie more than {} deep", kMostAbiDepth));
+    refuse_abi(fmt::format("ABI tuples are nested more than {} levels deep", kMostAbiDepth));
   }
   std::vector<AbiType> found;
   const auto list = owner.find(key);
@@ -75,7 +75,7 @@ AbiEntry read_entry(const Json& object, AbiEntry::Kind kind) {
     entry.name = kind_text(kind);
   }
   if (entry.name.empty()) {
-    refuse_abi(fmt::format("a {} of the ABI has no name", kind_text(kind)));
+    refuse_abi(fmt::format("an ABI {} has no name", kind_text(kind)));
   }
   try {
     entry.inputs = read_parameters(object, "inputs", 0);
@@ -83,7 +83,7 @@ AbiEntry read_entry(const Json& object, AbiEntry::Kind kind) {
   } catch (const Error& error) {
     refuse(
         Code::abi_invalid,
-        fmt::format("{} {} of the ABI: {}", kind_text(kind), one_line(entry.name), error.message),
+        fmt::format("{} {} in the ABI: {}", kind_text(kind), one_line(entry.name), error.message),
         error.hint);
   }
   entry.anonymous = flag_of(object, "anonymous");
@@ -109,7 +109,7 @@ void read_into(Abi& abi, const Json& item, AbiEntry::Kind of_signatures) {
     return;
   }
   if (!item.is_object()) {
-    refuse_abi("an entry of the ABI is neither an object nor a signature");
+    refuse_abi("an ABI entry is neither an object nor a signature");
   }
   const std::string type = text_of(item, "type");
   if (type == "fallback" || type == "receive") {
@@ -122,7 +122,7 @@ void read_into(Abi& abi, const Json& item, AbiEntry::Kind of_signatures) {
       return;
     }
   }
-  refuse_abi(fmt::format("the ABI has an entry of type \"{}\"", one_line(type)));
+  refuse_abi(fmt::format("the ABI has an entry of unknown type \"{}\"", one_line(type)));
 }
 
 }  // namespace
@@ -133,9 +133,9 @@ Abi read_abi(const Json& abi, AbiEntry::Kind kind) {
     list = &abi.at("abi");
   }
   if (!list->is_array() && !(list->is_object() && list->empty())) {
-    refuse_abi(fmt::format(
-        "the ABI is {}, not a list of entries",
-        abi.is_object() ? "a table without a list \"abi\"" : fmt::format("a {}", abi.type_name())));
+    refuse_abi(fmt::format("the ABI is {}, not a list of entries",
+                           abi.is_object() ? "a table without an \"abi\" list"
+                                           : fmt::format("a {}", abi.type_name())));
   }
   Abi entries;
   for (const Json& item : *list) {

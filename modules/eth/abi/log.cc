@@ -47,13 +47,13 @@ const AbiEntry& event_of(const Abi& abi, std::string_view wanted, const RawLog& 
       return event;
     }
   }
-  const std::string topics =
-      log.topics.empty()
-          ? "without topics"
-          : fmt::format("of {} topics, the first 0x{},", log.topics.size(), to_hex(log.topics[0]));
+  const std::string topics = log.topics.empty()
+                                 ? "without topics"
+                                 : fmt::format("with {} topics (topic 0 is 0x{})",
+                                               log.topics.size(), to_hex(log.topics[0]));
   refuse(Code::abi_entry_unclear,
-         fmt::format("a log {} is of no event{}", topics,
-                     wanted.empty() ? " of the ABI" : fmt::format(" {}", wanted)));
+         fmt::format("a log {} does not match any event{}", topics,
+                     wanted.empty() ? " in the ABI" : fmt::format(" {}", wanted)));
 }
 
 Json decode_log(const AbiEntry& event, const RawLog& log) {

@@ -21,17 +21,16 @@ struct Panic {
   std::string_view meaning;
 };
 // https://docs.soliditylang.org/en/latest/control-structures.html#panic-via-assert-and-error-via-require
-constexpr std::array<Panic, 10> kPanics = {
-    {{0x00, "a panic that the compiler inserted"},
-     {0x01, "an assert that does not hold"},
-     {0x11, "an arithmetic operation overflowed or underflowed"},
-     {0x12, "a division or modulo by zero"},
-     {0x21, "a value that the enum does not have"},
-     {0x22, "a storage byte array that is wrongly encoded"},
-     {0x31, "pop of an empty array"},
-     {0x32, "an index outside the array"},
-     {0x41, "too much memory, or too large an array"},
-     {0x51, "a call of a function variable that was never set"}}};
+constexpr std::array<Panic, 10> kPanics = {{{0x00, "generic compiler-inserted panic"},
+                                            {0x01, "assertion failed"},
+                                            {0x11, "arithmetic overflow or underflow"},
+                                            {0x12, "division or modulo by zero"},
+                                            {0x21, "invalid enum value"},
+                                            {0x22, "incorrectly encoded storage byte array"},
+                                            {0x31, "pop on an empty array"},
+                                            {0x32, "array index out of bounds"},
+                                            {0x41, "out of memory, or array too large"},
+                                            {0x51, "call to an uninitialized function variable"}}};
 
 const AbiEntry& error_with_text() {
   static const AbiEntry entry = parse_signature("error Error(string reason)");
@@ -60,7 +59,7 @@ std::string panic_text(const Json& code) {
   const auto known = std::ranges::find_if(
       kPanics, [&](const Panic& candidate) { return number == Bigint(candidate.code); });
   return fmt::format("panic {}: {}", number.hex(),
-                     known == kPanics.end() ? "a code without a known meaning" : known->meaning);
+                     known == kPanics.end() ? "unknown panic code" : known->meaning);
 }
 
 std::string message_of(const AbiEntry& entry, const Json& values) {
@@ -83,11 +82,11 @@ std::string message_of(const AbiEntry& entry, const Json& values) {
 
 Json decode_revert(const Abi& abi, std::string_view data) {
   if (data.empty()) {
-    return {{"message", "it gave no reason"}};
+    return {{"message", "no reason given"}};
   }
   if (data.size() < kSelectorBytes) {
     refuse(Code::abi_data_invalid,
-           fmt::format("0x{} is too short for an error, which begins with a selector of {} bytes",
+           fmt::format("revert data 0x{} is shorter than an error selector ({} bytes)",
                        to_hex(data), kSelectorBytes));
   }
   const std::string found(data.substr(0, kSelectorBytes));
@@ -95,7 +94,7 @@ Json decode_revert(const Abi& abi, std::string_view data) {
   const AbiEntry* entry = error_of(abi, found);
   if (entry == nullptr) {
     decoded["message"] =
-        fmt::format("an error with the selector 0x{}, which the ABI does not have", to_hex(found));
+        fmt::format("custom error with selector 0x{}, which is not in the ABI", to_hex(found));
     return decoded;
   }
   Json values = abi_decode(entry->inputs, data.substr(kSelectorBytes), signature_text(*entry));

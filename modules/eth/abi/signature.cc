@@ -63,7 +63,7 @@ class SignatureReader {
       entry.anonymous = true;
     } else if (std::ranges::find(kIgnored, found) == kIgnored.end() ||
                entry.kind == AbiEntry::Kind::event || entry.kind == AbiEntry::Kind::error) {
-      refuse(fmt::format("\"{}\" is not understood after the arguments", found));
+      refuse(fmt::format("unexpected \"{}\" after the arguments", found));
     }
   }
 
@@ -74,12 +74,12 @@ class SignatureReader {
         return kind;
       }
     }
-    refuse("it is not NAME(TYPE, …), with function, event, error or constructor before it");
+    refuse("expected NAME(TYPE, …), optionally preceded by function, event, error or constructor");
   }
 
   AbiType parameters(bool of_event, unsigned depth) {
     if (depth > kMostAbiDepth) {
-      refuse(fmt::format("tuples lie more than {} deep", kMostAbiDepth));
+      refuse(fmt::format("tuples are nested more than {} levels deep", kMostAbiDepth));
     }
     expect('(');
     std::vector<AbiType> found;
@@ -124,7 +124,7 @@ class SignatureReader {
       if (found == "indexed" && of_event && !type.indexed && type.name.empty()) {
         type.indexed = true;
       } else if (!type.name.empty()) {
-        refuse(fmt::format("\"{}\" stands after the name \"{}\"", found, type.name));
+        refuse(fmt::format("unexpected \"{}\" after the name \"{}\"", found, type.name));
       } else if (std::ranges::find(kLocations, found) == kLocations.end() &&
                  (found != "payable" || type.kind != AbiKind::address)) {
         type.name = name(found);
@@ -134,7 +134,7 @@ class SignatureReader {
 
   std::string name(std::string_view found) const {
     if (found.empty() || (found[0] >= '0' && found[0] <= '9') || found == "indexed") {
-      refuse(fmt::format("\"{}\" is no name", found));
+      refuse(fmt::format("\"{}\" is not a valid name", found));
     }
     return std::string(found);
   }
@@ -164,14 +164,14 @@ class SignatureReader {
 
   void expect(char c) {
     if (!take(c)) {
-      refuse(fmt::format("a \"{}\" is missing at character {}", c, at_ + 1));
+      refuse(fmt::format("expected \"{}\" at character {}", c, at_ + 1));
     }
   }
 
   void expect_end() {
     peek();
     if (at_ < text_.size()) {
-      refuse(fmt::format("it goes on after its end, at character {}", at_ + 1));
+      refuse(fmt::format("unexpected trailing text at character {}", at_ + 1));
     }
   }
 

@@ -38,14 +38,15 @@ std::optional<std::size_t> size_of(std::string_view digits) {
 [[noreturn]] void refuse_type(std::string_view word) {
   if (word.starts_with("fixed") || word.starts_with("ufixed")) {
     refuse(Code::abi_invalid,
-           fmt::format("{} is not supported: no compiler encodes fixed point numbers",
+           fmt::format("{} is not supported: compilers do not encode fixed-point numbers",
                        one_line(word)));
   }
   static const std::vector<std::string> kNames = {"uint256", "int256",   "address", "bool",
                                                   "bytes32", "function", "bytes",   "string"};
   refuse(Code::abi_invalid,
-         fmt::format("there is no ABI type \"{}\"{}", one_line(word), did_you_mean(word, kNames)),
-         "an enum is uint8, a contract is address, a struct is a tuple such as (address,uint256)");
+         fmt::format("unknown ABI type \"{}\"{}", one_line(word), did_you_mean(word, kNames)),
+         "use uint8 for an enum, address for a contract, and a tuple such as (address,uint256) for "
+         "a struct");
 }
 
 AbiType sized_type(std::string_view word) {
@@ -67,11 +68,11 @@ AbiType checked(AbiType type) {
   }
   if (type.depth > kMostAbiDepth) {
     refuse(Code::abi_invalid,
-           fmt::format("arrays and tuples lie more than {} deep", kMostAbiDepth));
+           fmt::format("arrays and tuples are nested more than {} levels deep", kMostAbiDepth));
   }
   if (type.words > kMostAbiWords ||
       (type.kind == AbiKind::fixed_array && type.size > kMostAbiWords)) {
-    refuse(Code::abi_invalid, fmt::format("the type takes more than {} words", kMostAbiWords));
+    refuse(Code::abi_invalid, fmt::format("the type is larger than {} words", kMostAbiWords));
   }
   return type;
 }
@@ -82,7 +83,7 @@ AbiType array_of(AbiType element, std::string_view length) {
   if (!length.empty()) {
     const auto size = size_of(length);
     if (!size) {
-      refuse(Code::abi_invalid, fmt::format("[{}] is no length of an array", one_line(length)));
+      refuse(Code::abi_invalid, fmt::format("[{}] is not a valid array length", one_line(length)));
     }
     array.kind = AbiKind::fixed_array;
     array.size = *size;
@@ -140,8 +141,7 @@ AbiType with_dimensions(AbiType element, std::string_view brackets) {
   while (!brackets.empty()) {
     const std::size_t end = brackets.find(']');
     if (brackets.front() != '[' || end == std::string_view::npos) {
-      refuse(Code::abi_invalid,
-             fmt::format("\"{}\" are no dimensions of an array", one_line(brackets)));
+      refuse(Code::abi_invalid, fmt::format("invalid array dimensions \"{}\"", one_line(brackets)));
     }
     element = array_of(std::move(element), brackets.substr(1, end - 1));
     brackets.remove_prefix(end + 1);

@@ -31,10 +31,12 @@ void check_range(const AbiType& type, const Bigint& number) {
   const Bigint most = most_of(type);
   const Bigint least = type.kind == AbiKind::signed_integer ? -most - Bigint(1) : Bigint();
   if (number < least) {
-    refuse(Code::abi_value_invalid, fmt::format("{} is below {}", number.text(), least.text()));
+    refuse(Code::abi_value_invalid,
+           fmt::format("{} is below the minimum of {}", number.text(), least.text()));
   }
   if (number > most) {
-    refuse(Code::abi_value_invalid, fmt::format("{} is above {}", number.text(), most.text()));
+    refuse(Code::abi_value_invalid,
+           fmt::format("{} is above the maximum of {}", number.text(), most.text()));
   }
 }
 
@@ -49,7 +51,7 @@ std::string bytes_at(const AbiWord& word, std::size_t start, std::size_t count) 
   for (std::size_t i = 0; i < kWordBytes; ++i) {
     if (word[i] != 0 && (i < start || i >= start + count)) {
       refuse(Code::abi_value_invalid,
-             fmt::format("0x{} has bits set beside its {} bytes", to_hex(word), count));
+             fmt::format("0x{} has non-zero bits outside its {} bytes", to_hex(word), count));
     }
   }
   const auto* first = word.begin() + start;
@@ -74,7 +76,7 @@ std::string shown_value(const Json& value) {
 std::string hex_value(const Json& value) {
   if (!value.is_string() || !value.get_ref<const std::string&>().starts_with("0x")) {
     refuse(Code::abi_value_invalid,
-           fmt::format("{} is no hex text, which begins with 0x", shown_value(value)));
+           fmt::format("{} is not a 0x-prefixed hex string", shown_value(value)));
   }
   return from_hex(value.get_ref<const std::string&>());
 }
@@ -94,8 +96,7 @@ AbiWord word_of(const AbiType& type, const Json& value) {
       return right_aligned(parse_address(value.get_ref<const std::string&>()));
     case AbiKind::boolean:
       if (!value.is_boolean()) {
-        refuse(Code::abi_value_invalid,
-               fmt::format("{} is neither true nor false", shown_value(value)));
+        refuse(Code::abi_value_invalid, fmt::format("{} is not a boolean", shown_value(value)));
       }
       return Bigint(value.get<bool>() ? 1 : 0).word();
     default:
@@ -104,7 +105,7 @@ AbiWord word_of(const AbiType& type, const Json& value) {
   const std::string bytes = hex_value(value);
   if (bytes.size() != type.size) {
     refuse(Code::abi_value_invalid,
-           fmt::format("it has {} bytes, not {}", bytes.size(), type.size));
+           fmt::format("got {} bytes, expected {}", bytes.size(), type.size));
   }
   return word_with(bytes);
 }

@@ -83,21 +83,21 @@ ChainRead read_receipt(const Json& options, ArtifactFiles& /*files*/) {
 
 Function block_declared() {
   Option which = block_option();
-  which.help = "which: a number, a hash, latest, pending, safe, finalized or earliest";
+  which.help = "block number, block hash, latest, pending, safe, finalized or earliest";
   return {.name = "block",
           .effect = Effect::read,
-          .summary = "A block of the chain; the newest if none is named.",
+          .summary = "Returns a block (default: the latest).",
           .options = joined({which}, chain_options()),
           .returns = {"table?",
-                      "nil if there is none",
-                      {{"number", "bigint?", "nil of the pending block"},
-                       {"hash", "string?", "nil of the pending block"},
-                       {"parent", "string?", "hash of the block before"},
-                       {"timestamp", "integer", "seconds since 1970"},
-                       {"base_fee", "bigint?", "nil where the chain has none"},
+                      "nil if the block does not exist",
+                      {{"number", "bigint?", "nil for the pending block"},
+                       {"hash", "string?", "nil for the pending block"},
+                       {"parent", "string?", "hash of the parent block"},
+                       {"timestamp", "integer", "Unix time in seconds"},
+                       {"base_fee", "bigint?", "nil if the chain has no base fee"},
                        {"gas_used", "bigint"},
                        {"gas_limit", "bigint"},
-                       {"transactions", "string[]", "their hashes"}}},
+                       {"transactions", "string[]", "transaction hashes"}}},
           .errors = chain_errors({Code::option_invalid}),
           .tagged = true,
           .run = run_read<read_block>};
@@ -106,9 +106,9 @@ Function block_declared() {
 Function receipt_declared() {
   return {.name = "receipt",
           .effect = Effect::read,
-          .summary = "What became of a transaction. eth.wait waits for it.",
+          .summary = "Returns the receipt of a transaction. To wait for the receipt, use eth.wait.",
           .options = joined({hash_option()}, chain_options()),
-          .returns = {"table?", "nil while it is in no block", receipt_fields()},
+          .returns = {"table?", "nil if the transaction has not been mined", receipt_fields()},
           .errors = chain_errors({Code::option_invalid}),
           .tagged = true,
           .run = run_read<read_receipt>};

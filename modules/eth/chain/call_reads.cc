@@ -46,13 +46,13 @@ const Json& accepted(const JsonRpcAnswer& answer, std::string_view method,
 std::string subject_of(const Json& options, const ContractCall& call) {
   const std::string to = address_option(options, "to");
   return fmt::format("{}{}", call.subject(),
-                     to.empty() ? "" : fmt::format(" of {}", checksum_address(to)));
+                     to.empty() ? "" : fmt::format(" on {}", checksum_address(to)));
 }
 
 ChainRead read_call(const Json& options, ArtifactFiles& files) {
   ContractCall call = contract_call(options, files);
   if (address_option(options, "to").empty()) {
-    refuse(Code::option_missing, "to is missing: the contract that is called");
+    refuse(Code::option_missing, "missing option to (the address of the contract to call)");
   }
   ChainRead read;
   read.request = {"eth_call",
@@ -91,13 +91,14 @@ ChainRead read_estimate(const Json& options, ArtifactFiles& files) {
 }
 
 std::vector<Option> would_be_options(Required to) {
-  return joined(joined(contract_call_options(),
-                       {{"to", Type::string, to, "address of the contract"},
-                        {"from", Type::string, Required::no, "who would send it"},
-                        {"value", Type::data, Required::no, "wei that would be sent along"},
-                        {"gas", Type::data, Required::no, "most gas it may take"},
-                        block_option()}),
-                chain_options());
+  return joined(
+      joined(contract_call_options(),
+             {{"to", Type::string, to, "contract address"},
+              {"from", Type::string, Required::no, "sender address for the simulated call"},
+              {"value", Type::data, Required::no, "wei to send with the simulated call"},
+              {"gas", Type::data, Required::no, "gas limit"},
+              block_option()}),
+      chain_options());
 }
 
 std::vector<Code> would_be_errors() {
@@ -107,24 +108,27 @@ std::vector<Code> would_be_errors() {
 }
 
 Function call_declared() {
-  return {.name = "call",
-          .effect = Effect::read,
-          .summary =
-              "Asks a function of a contract, and decodes its answer. Nothing is sent: what it "
-              "would change stays as it is.",
-          .options = would_be_options(Required::yes),
-          .returns = {"any", "what decode_result gives; of bare data the answer as hex"},
-          .errors = would_be_errors(),
-          .tagged = true,
-          .run = run_read<read_call>};
+  return {
+      .name = "call",
+      .effect = Effect::read,
+      .summary =
+          "Calls a contract function with eth_call and decodes the result. No transaction is sent "
+          "and no state changes.",
+      .options = would_be_options(Required::yes),
+      .returns =
+          {"any",
+           "the result, decoded as in decode_result; with the data option, the return data as hex"},
+      .errors = would_be_errors(),
+      .tagged = true,
+      .run = run_read<read_call>};
 }
 
 Function estimate_declared() {
   return {.name = "estimate",
           .effect = Effect::read,
           .summary =
-              "How much gas a transaction would take. Without `to` it would create a contract of "
-              "the code in `data`.",
+              "Estimates the gas for a transaction. Without `to`, estimates the deployment of the "
+              "bytecode in `data`.",
           .options = would_be_options(Required::no),
           .returns = {"bigint", ""},
           .errors = would_be_errors(),

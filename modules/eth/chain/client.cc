@@ -22,7 +22,7 @@ constexpr std::chrono::milliseconds kBehindAtMost{60'000};
 
 [[noreturn]] void throw_unexpected(const Json& value, std::string_view due) {
   refuse(Code::jsonrpc_invalid,
-         fmt::format("the node answered {} where {} is due",
+         fmt::format("the node returned {}, expected {}",
                      one_line(value.dump(-1, ' ', false, Json::error_handler_t::replace)), due));
 }
 
@@ -43,7 +43,7 @@ Bigint node_price(const Json& value) {
 
 Head read_head(const Json& block) {
   if (!block.is_object() || !block.value("hash", Json()).is_string()) {
-    throw Error(Code::jsonrpc_invalid, "the node answered no block where its newest is due")
+    throw Error(Code::jsonrpc_invalid, "the node did not return its latest block")
         .with_transient()
         .with_effect(EffectDone::none);
   }
@@ -80,7 +80,7 @@ std::optional<std::vector<Json>> results_of(std::vector<JsonRpcAnswer> answers,
     }
     if (!answer.error.is_null()) {
       throw Error(Code::jsonrpc_error,
-                  fmt::format("{} does not answer: {}", url, answer.error.dump()))
+                  fmt::format("{} returned an error: {}", url, answer.error.dump()))
           .with_transient()
           .with_effect(EffectDone::none);
     }
@@ -109,7 +109,7 @@ Bigint node_quantity(const Json& value) {
   const std::string text = value.is_string() ? value.get<std::string>() : "";
   if (!text.starts_with("0x") || text.size() == 2 ||
       text.find_first_not_of("0123456789abcdefABCDEF", 2) != std::string::npos) {
-    throw_unexpected(value, "a number in hex");
+    throw_unexpected(value, "a hex number");
   }
   try {
     return Bigint::parse(text);
@@ -140,7 +140,7 @@ std::string node_bytes(const Json& value) {
 std::string node_text(const Json& answer, const char* key) {
   const Json text = answer.is_object() ? answer.value(key, Json()) : Json();
   if (!text.is_string()) {
-    throw_unexpected(text, fmt::format("the text of \"{}\"", key));
+    throw_unexpected(text, fmt::format("a string for \"{}\"", key));
   }
   return text.get<std::string>();
 }
@@ -306,8 +306,9 @@ std::uint64_t ChainClient::seen_head() const {
 }
 
 void ChainClient::throw_behind(std::uint64_t block) const {
-  throw Error(Code::jsonrpc_error,
-              fmt::format("{} is behind block {}, which it had", shown_url(), block))
+  throw Error(
+      Code::jsonrpc_error,
+      fmt::format("{} has fallen behind block {}, which it reported earlier", shown_url(), block))
       .with_transient()
       .with_effect(EffectDone::none);
 }

@@ -32,7 +32,7 @@ Json addresses(const Json& address) {
 std::string topic_of(const AbiType& type, const Json& value, const std::string& subject) {
   if (type.is_array() || type.kind == AbiKind::tuple) {
     refuse(Code::option_invalid,
-           fmt::format("{}: a log has but a hash of {}; filter the results instead", subject,
+           fmt::format("{}: logs contain only the hash of {}; filter the results instead", subject,
                        type.name));
   }
   const AbiType alone = tuple_of({type});
@@ -93,15 +93,16 @@ RawLog raw_log(const Json& log) {
       raw.topics.push_back(from_hex(topic.get<std::string>()));
       if (raw.topics.back().size() != kWordBytes) {
         refuse(Code::jsonrpc_invalid,
-               fmt::format("topic {} has {} bytes, not {}", raw.topics.size(),
+               fmt::format("topic {} has {} bytes, expected {}", raw.topics.size(),
                            raw.topics.back().size(), kWordBytes));
       }
     }
     return raw;
   } catch (const Json::exception&) {
-    refuse(Code::jsonrpc_invalid, "the node's log has no data or no topics");
+    refuse(Code::jsonrpc_invalid, "the node returned a log without data or topics");
   } catch (const Error& error) {
-    refuse(Code::jsonrpc_invalid, fmt::format("the node's log: {}", error.message));
+    refuse(Code::jsonrpc_invalid,
+           fmt::format("the node returned an invalid log: {}", error.message));
   }
 }
 
@@ -126,7 +127,8 @@ LogFilter log_filter(const Json& options, ArtifactFiles& files) {
       found.filter["topics"] = topics;
     }
   } else if (!where.empty()) {
-    refuse(Code::option_invalid, "where needs an event, whose indexed arguments it names");
+    refuse(Code::option_invalid,
+           "option where requires an event, because it filters on indexed arguments");
   }
   return found;
 }

@@ -59,7 +59,7 @@ Task<JsonRpcAnswer> ask_range(ChainClient& client, const LogFilter& filter, Bloc
 Json range_parameter(const Json& options, const char* name) {
   const Json block = block_parameter(options, name);
   if (block.is_object()) {
-    refuse(Code::option_invalid, fmt::format("{} is a number or a tag, not a hash", name));
+    refuse(Code::option_invalid, fmt::format("{} must be a block number or tag, not a hash", name));
   }
   return block;
 }
@@ -116,35 +116,36 @@ std::vector<Function> logs_functions() {
   return {
       {.name = "logs",
        .effect = Effect::read,
-       .summary = "What contracts logged, from one block to another, decoded. Ranges that the node "
-                  "finds too large are asked for in parts.",
+       .summary = "Returns the decoded event logs in a block range. A range that the node rejects "
+                  "as too large is split into smaller requests.",
        .options = joined(
            {positional({"event", Type::string, Required::no,
-                        "\"Transfer(address indexed from, address indexed to, uint256 value)\"; "
-                        "with abi the name of an event in it; all events if absent"}),
+                        "event signature, such as \"Transfer(address indexed from, address indexed "
+                        "to, uint256 value)\"; with abi, an event name; default: all events"}),
             {"address", Type::data, Required::no,
-             "the contract, or a list of them; all contracts if absent"},
-            {"abi", Type::data, Required::no, "as for eth.call: a list, an artefact or its path"},
+             "contract address or list of addresses; default: all contracts"},
+            {"abi", Type::data, Required::no,
+             "contract ABI, as in eth.call: a list, an artifact or an artifact path"},
             {"where", Type::table, Required::no,
-             "values of indexed arguments by name; a list means any of them"},
+             "filter on indexed arguments, keyed by name; a list matches any of its values"},
             {"from_block", Type::data, Required::yes,
-             "the first block: a number, or latest, safe, finalized or earliest"},
-            with_fallback({"to_block", Type::data, Required::no, "the last block, itself included"},
+             "first block: a number, latest, safe, finalized or earliest"},
+            with_fallback({"to_block", Type::data, Required::no, "last block (inclusive)"},
                           "latest")},
            chain_options()),
        .returns = {"table[]",
                    "",
-                   {{"address", "string", "of the contract"},
-                    {"block", "bigint", "its number"},
+                   {{"address", "string", "contract address"},
+                    {"block", "bigint", "block number"},
                     {"block_hash", "string"},
-                    {"hash", "string", "of the transaction"},
-                    {"index", "integer", "in the block"},
+                    {"hash", "string", "transaction hash"},
+                    {"index", "integer", "log index in the block"},
                     {"topics", "string[]"},
                     {"data", "string"},
                     {"name", "string?",
-                     "of the event; nil where the log is none that was asked for"},
+                     "event name; nil if the log does not match a requested event"},
                     {"signature", "string?"},
-                    {"arguments", "table?", "as decode_event gives them"}}},
+                    {"arguments", "table?", "decoded as in decode_event"}}},
        .errors =
            chain_errors({Code::abi_invalid, Code::abi_entry_unclear, Code::abi_value_invalid,
                          Code::address_invalid, Code::artifact_invalid, Code::option_invalid}),

@@ -3,21 +3,20 @@
 namespace runbook::eth {
 
 std::vector<Option> chain_options() {
-  return {
-      {"url", Type::url, Required::yes, "JSON-RPC endpoint of a node"},
-      {"headers", Type::table, Required::no,
-       "names and values that go with each request, such as Authorization"},
-      with_fallback(
-          {"request_timeout", Type::duration, Required::no, "for one request to the node"}, "10s"),
-      with_fallback({"patience", Type::duration, Required::no,
-                     "how long a request is repeated that the node does not answer, or answers "
-                     "with an error that may pass"},
-                    "1m"),
-      with_fallback({"chain", Type::string, Required::no,
-                     "name of the handle, which tells equal calls on two chains apart"},
-                    "chain"),
-      {"chain_id", Type::data, Required::no,
-       "what eth_chainId must say; another chain is refused"}};
+  return {{"url", Type::url, Required::yes, "JSON-RPC endpoint of the node"},
+          {"headers", Type::table, Required::no,
+           "HTTP headers to send with each request, such as Authorization"},
+          with_fallback({"request_timeout", Type::duration, Required::no,
+                         "timeout for each request to the node"},
+                        "10s"),
+          with_fallback({"patience", Type::duration, Required::no,
+                         "how long to retry a request that gets no response or a transient error"},
+                        "1m"),
+          with_fallback({"chain", Type::string, Required::no,
+                         "name of the handle; distinguishes identical calls on different chains"},
+                        "chain"),
+          {"chain_id", Type::data, Required::no,
+           "expected chain ID (eth_chainId); any other chain is rejected"}};
 }
 
 std::vector<Code> chain_errors(std::vector<Code> more) {

@@ -80,30 +80,29 @@ Json block_parameter(const Json& options, const char* name) {
   try {
     return hex_number(count_option(options, name).value_or(0));
   } catch (const Error&) {
-    refuse(
-        Code::option_invalid,
-        fmt::format(
-            "{} is neither a number, a hash, nor latest, pending, safe, finalized or earliest: {}",
-            name, one_line(block.dump(-1, ' ', false, Json::error_handler_t::replace))));
+    refuse(Code::option_invalid,
+           fmt::format("{} must be a block number, a block hash, latest, pending, safe, finalized "
+                       "or earliest: {}",
+                       name, one_line(block.dump(-1, ' ', false, Json::error_handler_t::replace))));
   }
 }
 
 Option block_option() {
   return with_fallback(
       {"block", Type::data, Required::no,
-       "of which block: a number, a hash, latest, pending, safe, finalized or earliest"},
+       "block to read at: a number, a hash, latest, pending, safe, finalized or earliest"},
       "latest");
 }
 
 Option hash_option() {
-  return positional({"hash", Type::string, Required::yes, "the transaction's hash"});
+  return positional({"hash", Type::string, Required::yes, "transaction hash"});
 }
 
 std::string transaction_hash(const Json& options) {
   const Json hash = options.value("hash", Json());
   const std::string bytes = hash.is_string() ? from_hex(hash.get<std::string>()) : std::string();
   if (bytes.size() != kWordBytes) {
-    refuse(Code::option_invalid, "hash is not the 32 bytes of a transaction's hash, as hex");
+    refuse(Code::option_invalid, "hash must be a transaction hash (32 bytes as hex)");
   }
   return "0x" + to_hex(bytes);
 }

@@ -40,7 +40,7 @@ Json address(const Json& value) {
     return value.is_string() ? Json(checksum_address(parse_address(value.get<std::string>())))
                              : Json();
   } catch (const Error& error) {
-    refuse(Code::jsonrpc_invalid, "the node answered an address that is none: " + error.message);
+    refuse(Code::jsonrpc_invalid, "the node returned an invalid address: " + error.message);
   }
 }
 
@@ -75,7 +75,7 @@ Json taken(const Json& whole, const Part (&parts)[count], std::string_view what)
     }
     result[part.name] = part.convert(value);
     if (result[part.name].is_null()) {
-      refuse_part(what, part.key, part.convert == text_list ? "a list of texts" : "text");
+      refuse_part(what, part.key, part.convert == text_list ? "a list of strings" : "a string");
     }
   }
   return result;
@@ -121,7 +121,7 @@ Json receipt_result(const Json& receipt) {
     try {
       result["fee"] = stored(fee_of(receipt));
     } catch (const Error& error) {
-      refuse(Code::jsonrpc_invalid, "the fee in the node's receipt: " + error.message);
+      refuse(Code::jsonrpc_invalid, "invalid fee in the node's receipt: " + error.message);
     }
   }
   result["logs"] = Json::array();
@@ -133,21 +133,21 @@ Json receipt_result(const Json& receipt) {
 
 std::vector<Field> receipt_fields() {
   return with_receipt(
-      {{"status", "integer?", "1, or 0 if it reverted; nil in receipts from before 2017"},
-       {"to", "string?", "nil where it created a contract"},
-       {"address", "string?", "of the contract that it created"}});
+      {{"status", "integer?", "1 for success, 0 if reverted; nil in receipts from before 2017"},
+       {"to", "string?", "nil for a contract creation"},
+       {"address", "string?", "address of the created contract"}});
 }
 
 std::vector<Field> with_receipt(std::vector<Field> own) {
   for (const Field& field :
-       {Field{"hash", "string", "of the transaction"},
-        {"block", "bigint", "its number"},
+       {Field{"hash", "string", "transaction hash"},
+        {"block", "bigint", "block number"},
         {"block_hash", "string"},
         {"from", "string"},
         {"gas_used", "bigint"},
         {"fee", "bigint?",
-         "all that was paid, in wei, also to a rollup; nil where the node does not say it"},
-        {"logs", "table[]", "each { address, block, block_hash, hash, index, topics, data }"}}) {
+         "total fee in wei, including rollup fees; nil if the node does not report it"},
+        {"logs", "table[]", "list of { address, block, block_hash, hash, index, topics, data }"}}) {
     own.push_back(field);
   }
   return own;

@@ -53,7 +53,7 @@ ChainRead read_code(const Json& options, ArtifactFiles& /*files*/) {
   return account_read(options, "eth_getCode", [](const Json& answered) {
     if (!answered.is_string()) {
       refuse(Code::jsonrpc_invalid,
-             "the node does not say the code: it may have no state of this block");
+             "the node returned no code: it may not have the state for this block");
     }
     return answered;
   });
@@ -75,53 +75,54 @@ ChainRead read_storage(const Json& options, ArtifactFiles& /*files*/) {
 }
 
 Function balance_declared() {
-  return {
-      .name = "balance",
-      .effect = Effect::read,
-      .summary = "How much an account has, in wei.",
-      .options = joined({address_of_account("the account"), positional_block()}, chain_options()),
-      .returns = {"bigint", "in wei"},
-      .errors = chain_errors({Code::address_invalid, Code::option_invalid}),
-      .tagged = true,
-      .run = run_read<read_balance>};
+  return {.name = "balance",
+          .effect = Effect::read,
+          .summary = "Returns the balance of an account in wei.",
+          .options =
+              joined({address_of_account("account address"), positional_block()}, chain_options()),
+          .returns = {"bigint", "balance in wei"},
+          .errors = chain_errors({Code::address_invalid, Code::option_invalid}),
+          .tagged = true,
+          .run = run_read<read_balance>};
 }
 
 Function code_declared() {
-  return {
-      .name = "code",
-      .effect = Effect::read,
-      .summary = "The code of a contract, as it runs.",
-      .options = joined({address_of_account("the contract"), positional_block()}, chain_options()),
-      .returns = {"string", "hex; 0x where there is no contract"},
-      .errors = chain_errors({Code::address_invalid, Code::option_invalid}),
-      .tagged = true,
-      .run = run_read<read_code>};
+  return {.name = "code",
+          .effect = Effect::read,
+          .summary = "Returns the runtime bytecode of a contract.",
+          .options =
+              joined({address_of_account("contract address"), positional_block()}, chain_options()),
+          .returns = {"string", "hex; 0x if there is no contract at the address"},
+          .errors = chain_errors({Code::address_invalid, Code::option_invalid}),
+          .tagged = true,
+          .run = run_read<read_code>};
 }
 
 Function nonce_declared() {
-  return {
-      .name = "nonce",
-      .effect = Effect::read,
-      .summary =
-          "How many transactions an account has sent; of block pending also those that wait to be "
-          "mined.",
-      .options = joined({address_of_account("the account"), positional_block()}, chain_options()),
-      .returns = {"integer", ""},
-      .errors = chain_errors({Code::address_invalid, Code::option_invalid}),
-      .tagged = true,
-      .run = run_read<read_nonce>};
+  return {.name = "nonce",
+          .effect = Effect::read,
+          .summary =
+              "Returns the transaction count of an account. At block pending, the count includes "
+              "pending transactions.",
+          .options =
+              joined({address_of_account("account address"), positional_block()}, chain_options()),
+          .returns = {"integer", ""},
+          .errors = chain_errors({Code::address_invalid, Code::option_invalid}),
+          .tagged = true,
+          .run = run_read<read_nonce>};
 }
 
 Function storage_declared() {
   return {
       .name = "storage",
       .effect = Effect::read,
-      .summary = "One word of a contract's storage.",
-      .options = joined({address_of_account("the contract"),
-                         positional({"slot", Type::data, Required::yes,
-                                     "which word: a number, digits, hex or a bigint"}),
-                         block_option()},
-                        chain_options()),
+      .summary = "Returns one storage slot of a contract.",
+      .options =
+          joined({address_of_account("contract address"),
+                  positional({"slot", Type::data, Required::yes,
+                              "storage slot: a number, a decimal or hex string, or a bigint"}),
+                  block_option()},
+                 chain_options()),
       .returns = {"string", "32 bytes as hex"},
       .errors = chain_errors({Code::address_invalid, Code::bigint_invalid, Code::option_invalid}),
       .tagged = true,

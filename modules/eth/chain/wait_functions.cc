@@ -28,8 +28,8 @@ std::uint64_t block_of(const Json& receipt) {
 
 std::string seen(const Json& receipt, std::uint64_t head) {
   return receipt.is_null()
-             ? fmt::format("it is in no block; the newest is {}", head)
-             : fmt::format("it is in block {}, and the newest is {}", block_of(receipt), head);
+             ? fmt::format("not mined; the latest block is {}", head)
+             : fmt::format("mined in block {}; the latest block is {}", block_of(receipt), head);
 }
 
 /// True once `depth` blocks hold it: its own and those on top.
@@ -51,7 +51,7 @@ Task<Json> wait_for(Call& call) {
   const std::string hash = transaction_hash(call.options());
   const std::int64_t depth = call.integer_or("confirmations", 1);
   if (depth < 1) {
-    refuse(Code::option_invalid, "confirmations must be 1 or more");
+    refuse(Code::option_invalid, "confirmations must be at least 1");
   }
   ChainClient* client = co_await checked_client(call);
   Clock& clock = call.host().loop.clock();
@@ -65,8 +65,9 @@ Task<Json> wait_for(Call& call) {
       co_return settled(hash, priced);
     }
     if (clock.steady() >= deadline) {
-      refuse(Code::wait_timed_out, fmt::format("transaction {} is not {} blocks deep: {}", hash,
-                                               depth, seen(receipt, head.number)));
+      refuse(Code::wait_timed_out,
+             fmt::format("transaction {} does not have {} confirmation(s): {}", hash, depth,
+                         seen(receipt, head.number)));
     }
     co_await client->tick(pause, call.cancel());
     pause = std::min(pause * 2, kLongestPause);
@@ -90,15 +91,15 @@ const ReadPrimitive& primitive_of(const std::vector<ReadPrimitive>& all, const s
     names.emplace_back(primitive.function.name);
   }
   refuse(Code::option_invalid,
-         fmt::format("there is no read \"{}\"{}", name, did_you_mean(name, names)),
-         "balance, code, nonce, storage, block, receipt, call and estimate can be read together");
+         fmt::format("unknown read \"{}\"{}", name, did_you_mean(name, names)),
+         "a batch supports balance, code, nonce, storage, block, receipt, call and estimate");
 }
 
 /// { read = "balance", address = "0x…" }
 ChainRead read_of(const Json& item, const std::vector<ReadPrimitive>& all, ArtifactFiles& files) {
   const Json name = item.is_object() ? item.value("read", Json()) : Json();
   if (!name.is_string()) {
-    refuse(Code::option_invalid, "it is not a table such as { read = \"balance\", address = … }");
+    refuse(Code::option_invalid, "expected a table such as { read = \"balance\", address = … }");
   }
   const ReadPrimitive& primitive = primitive_of(all, name.get<std::string>());
   const std::vector<Option> of_chain = chain_options();
@@ -157,15 +158,17 @@ Function wait_declared() {
   return {
       .name = "wait",
       .effect = Effect::read,
-      .summary = "Waits until a transaction, of whomever, is as deep in the chain as wanted.",
+      .summary =
+          "Waits until a transaction from any sender has the required number of confirmations.",
       .options = joined(
           {hash_option(),
-           with_fallback({"confirmations", Type::integer, Required::no,
-                          "blocks from the transaction's own to the head, itself included"},
-                         1),
-           with_fallback({"timeout", Type::duration, Required::no, "how long it may take"}, "10m")},
+           with_fallback(
+               {"confirmations", Type::integer, Required::no,
+                "required confirmations, counting the block that contains the transaction"},
+               1),
+           with_fallback({"timeout", Type::duration, Required::no, "maximum time to wait"}, "10m")},
           chain_options()),
-      .returns = {"table", "what eth.receipt returns", receipt_fields()},
+      .returns = {"table", "the receipt, as in eth.receipt", receipt_fields()},
       .errors =
           chain_errors({Code::transaction_reverted, Code::wait_timed_out, Code::option_invalid}),
       .tagged = true,
@@ -173,23 +176,23 @@ Function wait_declared() {
 }
 
 Function batch_declared() {
-  return {
-      .name = "batch",
-      .effect = Effect::read,
-      .summary =
-          "Many reads at once: balance, code, nonce, storage, block, receipt, call and estimate.",
-      .options = joined({{.name = "reads",
-                          .type = Type::list,
-                          .required = Required::yes,
-                          .help = "list of { read = \"balance\", address = … }: the name of a "
-                                  "read, and its options by name",
-                          .rest = true}},
-                        chain_options()),
-      .returns = {"any[]", "what each returns, in their order"},
-      .errors = chain_errors({Code::transaction_reverted, Code::abi_data_invalid,
-                              Code::address_invalid, Code::option_invalid}),
-      .tagged = true,
-      .run = read_batch};
+  return {.name = "batch",
+          .effect = Effect::read,
+          .summary =
+              "Runs several reads in one batch: balance, code, nonce, storage, block, receipt, "
+              "call and estimate.",
+          .options = joined({{.name = "reads",
+                              .type = Type::list,
+                              .required = Required::yes,
+                              .help = "list of { read = \"balance\", address = … }: the name of "
+                                      "each read and its named options",
+                              .rest = true}},
+                            chain_options()),
+          .returns = {"any[]", "the results, in the order of the reads"},
+          .errors = chain_errors({Code::transaction_reverted, Code::abi_data_invalid,
+                                  Code::address_invalid, Code::option_invalid}),
+          .tagged = true,
+          .run = read_batch};
 }
 
 }  // namespace

@@ -54,7 +54,8 @@ void read_digits(Artifact& artifact, std::string_view digits, std::string_view f
       break;
     }
     if (at % 2 != 0) {
-      refuse_artifact(artifact.file, field, fmt::format("a placeholder at digit {}", at + 1));
+      refuse_artifact(artifact.file, field,
+                      fmt::format("misaligned library placeholder at digit {}", at + 1));
     }
     const auto named = names.find(at / 2);
     artifact.links.push_back(
@@ -67,13 +68,13 @@ void read_digits(Artifact& artifact, std::string_view digits, std::string_view f
       std::find_if_not(plain.begin(), plain.end(), [](char c) { return is_hex_digit(c); });
   if (wrong != plain.end()) {
     refuse_artifact(artifact.file, field,
-                    fmt::format("character {} is no hex digit: {}", wrong - plain.begin() + 1,
+                    fmt::format("character {} is not a hex digit: {}", wrong - plain.begin() + 1,
                                 plain.substr(static_cast<std::size_t>(wrong - plain.begin()), 20)));
   }
   if (plain.size() % 2 != 0) {
     refuse_artifact(artifact.file, field,
-                    fmt::format("it has {} digits, and half a byte is none", plain.size()),
-                    "the file was cut off; compile again");
+                    fmt::format("odd number of hex digits ({})", plain.size()),
+                    "the file is truncated; recompile the contract");
   }
   artifact.bytecode = from_hex(plain);
 }
@@ -83,7 +84,7 @@ LibraryNames read_references(const Artifact& artifact, const Json& references) {
   LibraryNames names;
   const auto list_of = [&](const Json& value, auto&& take) {
     if (!value.is_object()) {
-      refuse_artifact(artifact.file, "linkReferences", "it is not a table of files and libraries");
+      refuse_artifact(artifact.file, "linkReferences", "expected a table of files and libraries");
     }
     for (const auto& [key, part] : value.items()) {
       take(key, part);
@@ -95,7 +96,7 @@ LibraryNames read_references(const Artifact& artifact, const Json& references) {
         const Json start = place.is_object() ? place.value("start", Json()) : Json();
         if (!start.is_number_unsigned() || place.value("length", Json()) != kAddressBytes) {
           refuse_artifact(artifact.file, "linkReferences",
-                          fmt::format("{} has no start, or another length than 20", library));
+                          fmt::format("{} has no start, or its length is not 20", library));
         }
         names.emplace(start.get<std::size_t>(), source + ":" + library);
       }
@@ -109,7 +110,7 @@ void read_bytecode(Artifact& artifact, const Json& holder, const char* key,
   const Json& text = holder.at(key);
   if (!text.is_string()) {
     refuse_artifact(artifact.file, field,
-                    fmt::format("it is not hex text but a {}", text.type_name()));
+                    fmt::format("expected a hex string, got {}", text.type_name()));
   }
   const LibraryNames names =
       references.is_null() ? LibraryNames() : read_references(artifact, references);
@@ -181,7 +182,7 @@ Artifact artifact_of(const Json& data, std::string_view file, AbiEntry::Kind kin
 Artifact only_artifact(const Json& output, std::string_view file, AbiEntry::Kind kind) {
   const std::map<std::string, Json> contracts = contracts_in(output);
   if (contracts.empty()) {
-    refuse_artifact(file, "contracts", "there is none", "compile again");
+    refuse_artifact(file, "contracts", "no contracts found", "recompile the contract");
   }
   const std::string& first = contracts.begin()->first;
   if (contracts.size() == 1 && is_contract(contracts.begin()->second)) {
@@ -193,8 +194,8 @@ Artifact only_artifact(const Json& output, std::string_view file, AbiEntry::Kind
   }
   const std::size_t colon = output.contains(first) ? first.size() : first.find(':');
   const std::string inner = colon < first.size() ? "[\"" + first.substr(colon + 1) + "\"]" : "";
-  refuse_artifact(file, "contracts", fmt::format("there are {}: {}", contracts.size(), names),
-                  fmt::format("decode the file, and give the part of one: contracts[\"{}\"]{}",
+  refuse_artifact(file, "contracts", fmt::format("found {} contracts: {}", contracts.size(), names),
+                  fmt::format("decode the file and pass a single contract: contracts[\"{}\"]{}",
                               first.substr(0, colon), inner));
 }
 
@@ -208,7 +209,7 @@ Artifact artifact_of(const Json& data, std::string_view file, AbiEntry::Kind kin
     if (data.is_object() && data.value("contracts", Json()).is_object()) {
       return only_artifact(data.at("contracts"), file, kind);
     }
-    refuse_artifact(file, "", "it has neither \"abi\" nor \"bytecode\"");
+    refuse_artifact(file, "", "the artifact has neither \"abi\" nor \"bytecode\"");
   }
   if (data.contains("abi")) {
     read_entries(artifact, data.at("abi"), kind);
@@ -234,7 +235,7 @@ Artifact plain_artifact(std::string_view text, std::string_view file) {
   Artifact artifact{.file = std::string(file)};
   const std::string_view digits = trimmed(text.substr(0, text.find("//")));
   if (digits.empty()) {
-    refuse_artifact(file, "", "it is empty");
+    refuse_artifact(file, "", "the artifact is empty");
   }
   read_digits(artifact, digits, "bytecode", {});
   const std::map<std::string, std::string> names = named_placeholders(text);
@@ -257,7 +258,7 @@ Artifact parse_artifact(std::string_view text, std::string_view file, AbiEntry::
   try {
     data = parse_json(text, file);
   } catch (const Error& error) {
-    refuse(Code::artifact_invalid, error.message, "the file was cut off; compile again");
+    refuse(Code::artifact_invalid, error.message, "the file is truncated; recompile the contract");
   }
   return artifact_of(data, file, kind);
 }
@@ -275,7 +276,7 @@ Artifact read_artifact(const std::filesystem::path& root, const Json& artifact,
     if (error.code != Code::encoding_invalid) {
       throw;
     }
-    refuse(Code::artifact_invalid, error.message, "compile again");
+    refuse(Code::artifact_invalid, error.message, "recompile the contract");
   }
 }
 

@@ -18,22 +18,22 @@ Json option_of(const Json& options, const char* name) {
 }  // namespace
 
 std::string ContractCall::subject() const {
-  return function ? signature_text(*function) : fmt::format("a call of {} bytes", data.size());
+  return function ? signature_text(*function)
+                  : fmt::format("a call with {} bytes of data", data.size());
 }
 
 std::vector<Option> contract_call_options() {
   return {{.name = "signature",
            .type = Type::string,
-           .help = "\"transfer(address to, uint256 amount)\"; with abi the name of a function in "
-                   "it, or its full signature where several have the name",
+           .help = "function signature, such as \"transfer(address to, uint256 amount)\"; with "
+                   "abi, a function name (or the full signature if it is overloaded)",
            .positional = true},
           positional({"args", Type::data, Required::no,
-                      "the arguments: a list, or a table by name, as encode_call takes them"}),
+                      "arguments as a list or a table keyed by name, as in encode_call"}),
           {"abi", Type::data, Required::no,
-           "the ABI of the contract: the list a compiler writes, an artefact or the path of one, "
-           "or a list of signatures; also tells its errors"},
-          {"data", Type::string, Required::no,
-           "instead of a signature: the bytes of the call, as hex"}};
+           "contract ABI: the JSON ABI as a list, an artifact, an artifact path, or a list of "
+           "signatures; also used to decode custom errors"},
+          {"data", Type::string, Required::no, "raw calldata as hex; an alternative to signature"}};
 }
 
 Abi given_abi(const Json& options, ArtifactFiles& files, AbiEntry::Kind kind) {
@@ -56,26 +56,27 @@ ContractCall contract_call(const Json& options, ArtifactFiles& files) {
   const Json args = option_of(options, "args");
   if (!data.is_null()) {
     if (!signature.is_null() || !args.is_null() || !data.is_string()) {
-      refuse(Code::option_invalid, "data is hex text, and takes the place of signature and args");
+      refuse(Code::option_invalid,
+             "data must be a hex string and cannot be combined with signature or args");
     }
     call.data = from_hex(data.get_ref<const std::string&>());
     return call;
   }
   if (signature.is_null()) {
     if (!args.is_null()) {
-      refuse(Code::option_invalid, "args are those of a signature, and there is none");
+      refuse(Code::option_invalid, "args requires a signature");
     }
     return call;
   }
   if (!signature.is_string()) {
-    refuse(Code::option_invalid, "signature is not text");
+    refuse(Code::option_invalid, "signature must be a string");
   }
   const auto& wanted = signature.get_ref<const std::string&>();
   call.function = option_of(options, "abi").is_null()
                       ? parse_signature(wanted)
                       : find_entry(call.abi, AbiEntry::Kind::function, wanted);
   if (call.function->kind != AbiEntry::Kind::function) {
-    refuse(Code::option_invalid, fmt::format("{} is an {}, and cannot be called", call.subject(),
+    refuse(Code::option_invalid, fmt::format("{} is an {} and cannot be called", call.subject(),
                                              kind_text(call.function->kind)));
   }
   call.data =

@@ -42,10 +42,10 @@ void check_known(const Artifact& artifact, const Json& libraries) {
   for (const auto& [name, address] : libraries.items()) {
     if (std::none_of(artifact.links.begin(), artifact.links.end(),
                      [&name = name](const auto& link) { return is_named(link.library, name); })) {
-      refuse_links(
-          artifact,
-          fmt::format("the bytecode links to no {}{}", one_line(name), did_you_mean(name, linked)),
-          linked.empty() ? "leave libraries out: nothing is left to be linked" : "");
+      refuse_links(artifact,
+                   fmt::format("the bytecode does not reference {}{}", one_line(name),
+                               did_you_mean(name, linked)),
+                   linked.empty() ? "omit libraries: the bytecode has no unlinked references" : "");
     }
   }
 }
@@ -66,8 +66,9 @@ std::string address_of_library(const Artifact& artifact, const std::string& libr
   }
   if (found.size() > 1) {
     refuse_links(artifact,
-                 fmt::format("{} is given as {} and as {}", one_line(library), found[0], found[1]),
-                 "give it once");
+                 fmt::format("{} is specified twice, as {} and as {}", one_line(library), found[0],
+                             found[1]),
+                 "specify each library only once");
   }
   const Json& address = libraries.at(found.front());
   if (!address.is_string()) {
@@ -91,9 +92,9 @@ void check_distinct(const Artifact& artifact, const Json& libraries) {
     }
     if (meant.size() > 1) {
       refuse_links(artifact,
-                   fmt::format("{} may be {} or {}", one_line(name), *meant.begin(),
-                               *std::next(meant.begin())),
-                   "name each as file:Name");
+                   fmt::format("{} is ambiguous: it matches {} and {}", one_line(name),
+                               *meant.begin(), *std::next(meant.begin())),
+                   "use fully qualified names (file:Name)");
     }
   }
 }
@@ -115,17 +116,15 @@ std::string init_code(const Artifact& artifact, const Json& libraries, const Jso
   if (artifact.bytecode.empty()) {
     refuse(
         Code::artifact_invalid,
-        fmt::format(
-            "{}: bytecode: there is none; an interface or an abstract contract cannot be deployed",
-            one_line(artifact.file)));
+        fmt::format("{}: bytecode: empty; an interface or an abstract contract cannot be deployed",
+                    one_line(artifact.file)));
   }
   const std::string linked = link_bytecode(artifact, libraries);
   if (!artifact.has_abi) {
     if (!args.is_null() && !args.empty()) {
-      refuse(
-          Code::artifact_invalid,
-          fmt::format("{}: abi: there is none, so args cannot be encoded", one_line(artifact.file)),
-          "say what the constructor takes: abi = { \"constructor(uint256)\" }");
+      refuse(Code::artifact_invalid,
+             fmt::format("{}: abi: missing, so args cannot be encoded", one_line(artifact.file)),
+             "specify the constructor: abi = { \"constructor(uint256)\" }");
     }
     return linked;
   }

@@ -19,7 +19,8 @@ constexpr std::size_t kMostLevels = 16;
 
 [[noreturn]] void refuse_path(std::string_view path) {
   refuse(Code::key_invalid,
-         fmt::format("\"{}\" is no derivation path, such as m/44'/60'/0'/0/0", one_line(path, 80)));
+         fmt::format("\"{}\" is not a valid derivation path (example: m/44'/60'/0'/0/0)",
+                     one_line(path, 80)));
 }
 
 /// 64 bytes: of a key or what is added to one, and of its chain code.

@@ -22,8 +22,8 @@ Json public_key_function(Call& call) {
   return to_hex(PrivateKey::parse(call.text("key")).public_point());
 }
 
-const Option kPositionalKey =
-    positional({"key", Type::secret, Required::yes, "64 hex digits, with or without 0x"});
+const Option kPositionalKey = positional(
+    {"key", Type::secret, Required::yes, "private key: 64 hex digits, with or without 0x"});
 
 Json derive_key_function(Call& call) {
   const std::vector<std::uint32_t> path = parse_derivation_path(call.text("path"));
@@ -98,7 +98,7 @@ std::string address_in_keystore(const std::string& content) {
   const Json address = keystore.is_object() ? keystore.value("address", Json()) : Json();
   std::string bytes = from_hex(address.is_string() ? address.get<std::string>() : "");
   if (bytes.size() != kAddressBytes) {
-    refuse(Code::keystore_invalid, "it names no address");
+    refuse(Code::keystore_invalid, "the keystore has no address");
   }
   return bytes;
 }
@@ -110,9 +110,9 @@ Task<Outcome> probe_keystore(Call& call) {
 
 Function address_of_declared() {
   return {.name = "address_of",
-          .summary = "The address of a private key.",
+          .summary = "Returns the address of a private key.",
           .options = {kPositionalKey},
-          .returns = {"string", "with its checksum"},
+          .returns = {"string", "checksummed address"},
           .errors = {Code::key_invalid},
           .reveals = true,
           .result_public = true,
@@ -120,26 +120,28 @@ Function address_of_declared() {
 }
 
 Function public_key_declared() {
-  return {.name = "public_key",
-          .summary = "The public half of a private key, by which Ethereum nodes know each other.",
-          .options = {kPositionalKey},
-          .returns = {"string", "128 hex digits without 0x, as in enode://DIGITS@HOST:PORT"},
-          .errors = {Code::key_invalid},
-          .reveals = true,
-          .result_public = true,
-          .compute = public_key_function};
+  return {
+      .name = "public_key",
+      .summary = "Returns the public key of a private key. Ethereum nodes use it as their node ID.",
+      .options = {kPositionalKey},
+      .returns = {"string", "128 hex digits without 0x, as in enode://DIGITS@HOST:PORT"},
+      .errors = {Code::key_invalid},
+      .reveals = true,
+      .result_public = true,
+      .compute = public_key_function};
 }
 
 Function derive_key_declared() {
   return {
       .name = "derive_key",
-      .summary = "The private key at a path below a mnemonic (BIP-39, BIP-32).",
-      .options = {{"mnemonic", Type::secret, Required::yes, "12 to 24 words of the English list"},
+      .summary = "Derives a private key from a mnemonic and a derivation path (BIP-39, BIP-32).",
+      .options = {{"mnemonic", Type::secret, Required::yes,
+                   "12 to 24 words from the English BIP-39 word list"},
                   {"passphrase", Type::secret, Required::no,
-                   "what some wallets call the 25th word; none if absent"},
-                  with_fallback({"path", Type::string, Required::no, "where below the seed"},
+                   "BIP-39 passphrase, which some wallets call the 25th word; default: none"},
+                  with_fallback({"path", Type::string, Required::no, "derivation path"},
                                 "m/44'/60'/0'/0/0")},
-      .returns = {"string", "0x and 64 hex digits; a secret if the mnemonic is one"},
+      .returns = {"string", "0x and 64 hex digits; a secret if the mnemonic is a secret"},
       .errors = {Code::key_invalid, Code::option_invalid},
       .reveals = true,
       .compute = derive_key_function};
@@ -148,12 +150,12 @@ Function derive_key_declared() {
 Function keystore_read_declared() {
   return {.name = "keystore_read",
           .summary =
-              "The private key in a keystore file of version 3 (scrypt or PBKDF2). Takes about a "
-              "second with the usual costs; costs far beyond them are refused.",
+              "Decrypts the private key in a version 3 keystore (scrypt or PBKDF2). Takes about a "
+              "second with typical KDF parameters; much more expensive parameters are rejected.",
           .options = {{"keystore", Type::data, Required::yes,
-                       "what the file holds: its JSON as text, or as a table"},
+                       "contents of the keystore file, as a JSON string or a table"},
                       {"password", Type::secret, Required::yes,
-                       "what it was encrypted with; in a run a secret"}},
+                       "keystore password; must be a secret in a run"}},
           .returns = {"string", "0x and 64 hex digits; a secret"},
           .errors = {Code::keystore_invalid, Code::option_invalid},
           .reveals = true,
@@ -164,12 +166,12 @@ Function random_key_declared() {
   return {.name = "random_key",
           .effect = Effect::once,
           .summary =
-              "Makes a private key and writes it to a new file, for its owner alone (0600). The "
-              "key itself is not returned: secret(name, { file = path }) is it.",
+              "Generates a private key and writes it to a new file with mode 0600. The key is not "
+              "returned: read it with secret(name, { file = path }).",
           .options = {{"path", Type::path, Required::yes,
-                       "a file that does not exist; missing folders are made"}},
-          .returns =
-              table_with({{"address", "string", "of the key"}, {"path", "string", "of the file"}}),
+                       "file to create, which must not exist; missing directories are created"}},
+          .returns = table_with({{"address", "string", "address of the key"},
+                                 {"path", "string", "path of the file"}}),
           .errors = {Code::key_file_exists, Code::file_unwritable},
           .is_local = true,
           .run = random_key,
@@ -181,16 +183,17 @@ Function keystore_write_declared() {
   return {.name = "keystore_write",
           .effect = Effect::once,
           .summary =
-              "Writes a private key, or a new one, to a new keystore file of version 3 (scrypt), "
-              "for its owner alone (0600).",
+              "Writes a private key (default: a newly generated key) to a new version 3 keystore "
+              "file (scrypt) with mode 0600.",
           .options = {{"path", Type::path, Required::yes,
-                       "a file that does not exist; missing folders are made"},
+                       "file to create, which must not exist; missing directories are created"},
                       {"password", Type::secret, Required::yes,
-                       "what it is encrypted with: a secret, taken as its bytes are"},
+                       "keystore password (a secret), used byte for byte without normalization"},
                       {"key", Type::secret, Required::no,
-                       "a secret: 64 hex digits, with or without 0x; a new key if absent"}},
-          .returns =
-              table_with({{"address", "string", "of the key"}, {"path", "string", "of the file"}}),
+                       "private key (a secret): 64 hex digits, with or without 0x; default: a "
+                       "newly generated key"}},
+          .returns = table_with({{"address", "string", "address of the key"},
+                                 {"path", "string", "path of the file"}}),
           .errors = {Code::key_invalid, Code::key_file_exists, Code::file_unwritable,
                      Code::option_invalid},
           .is_local = true,

@@ -65,7 +65,7 @@ Signature parse_signature_bytes(std::string_view bytes) {
   if (bytes.size() != kCompactBytes && bytes.size() != kCompactBytes + 1) {
     refuse(
         Code::signature_invalid,
-        fmt::format("a signature has 65 bytes, or 64 in its compact form, not {}", bytes.size()));
+        fmt::format("a signature must have 65 bytes (64 in compact form), not {}", bytes.size()));
   }
   Signature signature{.r = std::string(bytes.substr(0, kKeyBytes)),
                       .s = std::string(bytes.substr(kKeyBytes, kKeyBytes))};
@@ -78,7 +78,7 @@ Signature parse_signature_bytes(std::string_view bytes) {
   const int v = static_cast<unsigned char>(bytes.back());
   if (v != 0 && v != 1 && v != 27 && v != 28) {
     refuse(Code::signature_invalid,
-           fmt::format("a signature ends in 0, 1, 27 or 28 (v), not {}", v));
+           fmt::format("the last byte of a signature (v) must be 0, 1, 27 or 28, not {}", v));
   }
   signature.recovery = v % 27;
   return signature;
@@ -93,7 +93,7 @@ std::string Signature::bytes() const {
 Signature parse_signature_text(std::string_view hex) {
   const std::string_view digits = hex.substr(hex.starts_with("0x") ? 2 : 0);
   if (digits.size() % 2 != 0 || !std::ranges::all_of(digits, is_hex_digit)) {
-    refuse(Code::signature_invalid, "the signature is not hex");
+    refuse(Code::signature_invalid, "the signature is not a hex string");
   }
   return parse_signature_bytes(from_hex(digits));
 }
@@ -103,9 +103,10 @@ PrivateKey PrivateKey::parse(std::string_view text) {
   if (digits.size() != 2 * kKeyBytes || !std::ranges::all_of(digits, is_hex_digit)) {
     const bool quoted = !text.empty() && (text.front() == '"' || text.front() == '\'');
     refuse(Code::key_invalid,
-           quoted ? "the key is in quotes, which are no part of it"
-                  : "the key is not 64 hex digits, with or without 0x",
-           quoted ? "take the quotes out of the variable or file that it comes from" : "");
+           quoted ? "the key is enclosed in quotes"
+                  : "the key must be 64 hex digits, with or without 0x",
+           quoted ? "remove the quotes from the environment variable or file that contains the key"
+                  : "");
   }
   std::string bytes = from_hex(digits);
   PrivateKey key(bytes);
@@ -128,7 +129,7 @@ PrivateKey::PrivateKey(std::string_view bytes) {
   std::copy(bytes.begin(), bytes.end(), bytes_.begin());
   if (secp256k1_ec_seckey_verify(context(), bytes_.data()) != 1) {
     refuse(Code::key_invalid,
-           "the key is zero or not below the order of secp256k1, so it is no private key");
+           "invalid private key: it is zero or not below the order of secp256k1");
   }
 }
 
@@ -179,8 +180,9 @@ PrivateKey PrivateKey::plus(std::string_view number) const {
   Bytes sum = bytes_;
   if (secp256k1_ec_seckey_tweak_add(context(), sum.data(),
                                     reinterpret_cast<const std::uint8_t*>(number.data())) != 1) {
-    refuse(Code::key_invalid,
-           "no key results from this path, which happens once in 2^127; take the next index");
+    refuse(
+        Code::key_invalid,
+        "this derivation path yields an invalid key (probability 1 in 2^127); use the next index");
   }
   PrivateKey key({reinterpret_cast<const char*>(sum.data()), sum.size()});
   OPENSSL_cleanse(sum.data(), sum.size());
@@ -196,7 +198,7 @@ std::string recover_address(const Digest& digest, const Signature& signature) {
           signature.recovery) != 1 ||
       secp256k1_ecdsa_recover(context(), &key, &parsed, digest.data()) != 1) {
     refuse(Code::signature_invalid,
-           "no key can have made this signature: it is damaged, or of something else");
+           "cannot recover a key from the signature: it is corrupt or was made for different data");
   }
   return address_of_public(key);
 }

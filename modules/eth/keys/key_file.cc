@@ -16,7 +16,7 @@ constexpr std::size_t kMostBytes = 64U << 10U;
 
 [[noreturn]] void refuse_file(const fs::path& path) {
   refuse(Code::key_file_exists,
-         fmt::format("{} exists, and may be the only copy of a key", path.string()));
+         fmt::format("{} already exists and may be the only copy of a key", path.string()));
 }
 
 bool is_there(const fs::path& path) {
@@ -53,11 +53,11 @@ Outcome examine_key_file(const fs::path& path, KeyFileAddress address_in,
     found = address_in(value_in_file(read_file(path, kMostBytes)));
   } catch (const Error& error) {
     return Outcome::cannot_tell(
-        fmt::format("{} is not what would have been written: {}", path.string(), error.message));
+        fmt::format("{} does not have the expected contents: {}", path.string(), error.message));
   }
   Json described = described_key_file(found, path);
   if (!expected.empty() && described["address"] != expected) {
-    return Outcome::cannot_tell(fmt::format("{} is the key of {}, not of {}", path.string(),
+    return Outcome::cannot_tell(fmt::format("{} contains the key for {}, not for {}", path.string(),
                                             described["address"].get<std::string>(), expected));
   }
   return Outcome::done(std::move(described));

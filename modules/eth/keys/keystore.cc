@@ -31,7 +31,7 @@ constexpr ScryptCost kOwnCost = {.n = 1U << 17U, .r = 8, .p = 1};
 
 const Json& part(const Json& object, const char* name) {
   if (!object.is_object() || !object.contains(name)) {
-    refuse_keystore(fmt::format("has no {}", name));
+    refuse_keystore(fmt::format("is missing the field {}", name));
   }
   return object[name];
 }
@@ -39,19 +39,19 @@ const Json& part(const Json& object, const char* name) {
 std::string bytes_part(const Json& object, const char* name) {
   const Json& text = part(object, name);
   if (!text.is_string()) {
-    refuse_keystore(fmt::format("has no hex under {}", name));
+    refuse_keystore(fmt::format("field {} is not a hex string", name));
   }
   try {
     return from_hex(text.get_ref<const std::string&>());
   } catch (const Error&) {
-    refuse_keystore(fmt::format("has no hex under {}", name));
+    refuse_keystore(fmt::format("field {} is not a hex string", name));
   }
 }
 
 std::string sized_part(const Json& object, const char* name, std::size_t size) {
   std::string bytes = bytes_part(object, name);
   if (bytes.size() != size) {
-    refuse_keystore(fmt::format("has {} bytes under {}, not {}", bytes.size(), name, size));
+    refuse_keystore(fmt::format("has {} bytes in {}, expected {}", bytes.size(), name, size));
   }
   return bytes;
 }
@@ -60,7 +60,7 @@ std::string sized_part(const Json& object, const char* name, std::size_t size) {
 std::string shortened_part(const Json& object, const char* name, std::size_t size) {
   std::string bytes = bytes_part(object, name);
   if (bytes.empty() || bytes.size() > size) {
-    refuse_keystore(fmt::format("has {} bytes under {}, not up to {}", bytes.size(), name, size));
+    refuse_keystore(fmt::format("has {} bytes in {}, expected 1 to {}", bytes.size(), name, size));
   }
   return bytes;
 }
@@ -72,14 +72,14 @@ std::string with_zeros(const std::string& bytes, std::size_t size) {
 std::size_t number_part(const Json& object, const char* name, std::size_t most) {
   const Json& number = part(object, name);
   if (!number.is_number_integer() || number < 1 || number > most) {
-    refuse_keystore(fmt::format("has no whole number from 1 to {} under {}", most, name));
+    refuse_keystore(fmt::format("must have an integer from 1 to {} in {}", most, name));
   }
   return number.get<std::size_t>();
 }
 
 void expect_text(const Json& object, const char* name, std::string_view wanted) {
   if (part(object, name) != wanted) {
-    refuse_keystore(fmt::format("has another {} than {}", name, wanted));
+    refuse_keystore(fmt::format("has an unsupported {}, expected {}", name, wanted));
   }
 }
 
@@ -89,13 +89,13 @@ ScryptCost scrypt_cost(const Json& parameters) {
                         .r = number_part(parameters, "r", kMostOfOne),
                         .p = number_part(parameters, "p", kMostOfOne)};
   if (cost.n < 2 || (cost.n & (cost.n - 1)) != 0) {
-    refuse_keystore("has an n that is no power of two");
+    refuse_keystore("parameter n is not a power of two");
   }
   if (cost.n * cost.r > kMostBlockBytes / 128 || cost.r * cost.p > kMostBlocks ||
       cost.n * cost.r * cost.p > kMostWork) {
-    refuse_keystore(fmt::format(
-        "asks for scrypt with n = {}, r = {}, p = {}, which takes too much memory or time", cost.n,
-        cost.r, cost.p));
+    refuse_keystore(
+        fmt::format("uses scrypt with n = {}, r = {}, p = {}, which needs too much memory or time",
+                    cost.n, cost.r, cost.p));
   }
   return cost;
 }
@@ -105,7 +105,7 @@ std::string derived_key(const Json& crypto, std::string_view password) {
   number_part(parameters, "dklen", kDerivedBytes);
   const std::string salt = bytes_part(parameters, "salt");
   if (parameters["dklen"] != kDerivedBytes || salt.size() > kMostSaltBytes) {
-    refuse_keystore(fmt::format("has a dklen that is not {}, or a salt beyond {} bytes",
+    refuse_keystore(fmt::format("has a dklen other than {}, or a salt longer than {} bytes",
                                 kDerivedBytes, kMostSaltBytes));
   }
   const Json& kdf = part(crypto, "kdf");
@@ -113,7 +113,7 @@ std::string derived_key(const Json& crypto, std::string_view password) {
     return scrypt(password, salt, scrypt_cost(parameters), kDerivedBytes);
   }
   if (kdf != "pbkdf2") {
-    refuse_keystore("has another kdf than scrypt and pbkdf2");
+    refuse_keystore("has an unsupported kdf, expected scrypt or pbkdf2");
   }
   expect_text(parameters, "prf", "hmac-sha256");
   return pbkdf2(password, salt, number_part(parameters, "c", kMostRounds), kDerivedBytes);
@@ -142,7 +142,7 @@ std::string fitting_key(const Json& crypto, std::string_view password,
   }
   OPENSSL_cleanse(other.data(), other.size());
   if (derived.empty()) {
-    refuse_keystore("does not open: the password is not its own, or the file is damaged");
+    refuse_keystore("cannot be decrypted: the password is wrong or the file is corrupt");
   }
   return derived;
 }
@@ -150,7 +150,7 @@ std::string fitting_key(const Json& crypto, std::string_view password,
 void check_address(const Json& keystore, const PrivateKey& key) {
   if (keystore.contains("address") &&
       sized_part(keystore, "address", kAddressBytes) != key.address()) {
-    refuse_keystore("has the key of another address than it says");
+    refuse_keystore("contains a key that does not match its address field");
   }
 }
 
@@ -162,7 +162,7 @@ Json parsed(const Json& option) {
   try {
     return parse_json(option.get_ref<const std::string&>(), "keystore");
   } catch (const Error&) {
-    refuse_keystore("is no JSON");
+    refuse_keystore("is not valid JSON");
   }
 }
 
@@ -187,7 +187,7 @@ Task<PrivateKey> open_keystore(Loop& loop, Json keystore, std::string password) 
 PrivateKey read_keystore(const Json& file, std::string_view password) {
   const Json keystore = parsed(file);
   if (part(keystore, "version") != 3) {
-    refuse_keystore("is not of version 3");
+    refuse_keystore("is not version 3");
   }
   const Json& crypto = part(keystore, keystore.contains("Crypto") ? "Crypto" : "crypto");
   expect_text(crypto, "cipher", "aes-128-ctr");

@@ -51,9 +51,10 @@ std::size_t word_number(std::string_view word, std::size_t position) {
   const std::vector<std::string_view>& list = word_list();
   const auto found = std::ranges::lower_bound(list, word);
   if (found == list.end() || *found != word) {
-    refuse(Code::key_invalid,
-           fmt::format("the mnemonic's word {} is not in the English list of BIP-39 (lower case)",
-                       position));
+    refuse(
+        Code::key_invalid,
+        fmt::format("word {} of the mnemonic is not in the English BIP-39 word list (lower case)",
+                    position));
   }
   return static_cast<std::size_t>(found - list.begin());
 }
@@ -62,7 +63,7 @@ std::size_t word_number(std::string_view word, std::size_t position) {
 void check_words(const std::vector<std::string_view>& words) {
   if (words.size() < 12 || words.size() > 24 || words.size() % 3 != 0) {
     refuse(Code::key_invalid,
-           fmt::format("the mnemonic has {} words, not 12, 15, 18, 21 or 24", words.size()));
+           fmt::format("the mnemonic has {} words, expected 12, 15, 18, 21 or 24", words.size()));
   }
   std::string bits;
   for (std::size_t i = 0; i < words.size(); ++i) {
@@ -86,7 +87,7 @@ void check_words(const std::vector<std::string_view>& words) {
   OPENSSL_cleanse(entropy.data(), entropy.size());
   if (!right) {
     refuse(Code::key_invalid,
-           "the mnemonic's checksum is wrong: a word is mistyped, or two have changed places");
+           "the mnemonic's checksum is wrong: a word is mistyped, or two words are swapped");
   }
 }
 
@@ -99,7 +100,7 @@ std::string normalized(std::string_view passphrase) {
       utf8proc_map(reinterpret_cast<const utf8proc_uint8_t*>(passphrase.data()),
                    static_cast<utf8proc_ssize_t>(passphrase.size()), &mapped, kForm);
   if (size < 0) {
-    refuse(Code::key_invalid, "the passphrase is not UTF-8");
+    refuse(Code::key_invalid, "the passphrase is not valid UTF-8");
   }
   std::string text(mapped, mapped + size);
   OPENSSL_cleanse(mapped, static_cast<std::size_t>(size));

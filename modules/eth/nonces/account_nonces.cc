@@ -36,7 +36,7 @@ State state_of(SignedNonce::State state) {
 [[noreturn]] void throw_busy(const SignedTransactions& one, const std::string& why) {
   Error error(
       Code::sender_busy,
-      fmt::format("{} has an open transaction in run {}: {}, which the node refuses: {}",
+      fmt::format("{} has an open transaction in run {}: {}, which the node rejects: {}",
                   checksum_address(one.intent.sender), one.run, intent_text(one.intent), why),
       fmt::format("finish that run first: runbook resume {}", one.run));
   throw error.with_effect(EffectDone::none);
@@ -275,9 +275,8 @@ Task<void> AccountNonces::send_again(SenderQueue& queue, std::uint64_t below) {
     if (one->state == State::paid && before == queue.sent_again.end()) {
       call_.log(
           Stream::err,
-          fmt::format(
-              "the transaction of step \"{}\" is not on the chain any more; it is sent again: {}",
-              one->step, intent_text(one->intent)));
+          fmt::format("the transaction of step \"{}\" is no longer on the chain; resending it: {}",
+                      one->step, intent_text(one->intent)));
     }
     const SendResult sent = co_await send_newest(client_, one->intent, call_.cancel());
     if (sent.answer == SendAnswer::refused && one->state == State::open &&

@@ -37,7 +37,7 @@ const TransactionIntent* AccountNonces::empty_transfer_with(std::uint64_t nonce)
 Task<void> AccountNonces::fill_gap(Fees fees) {
   co_await take_with_nothing(latest_, fees, false);
   const std::string text =
-      fmt::format("nobody has nonce {}: a transfer of nothing takes it", latest_);
+      fmt::format("nonce {} is unused: filling the gap with a zero-value transfer", latest_);
   call_.log(Stream::err, text);
 }
 

@@ -35,9 +35,10 @@ Task<void> lease_sender(Call& call, std::string resource, std::string sender) {
     if (error.code != Code::lock_held) {
       throw;
     }
-    refuse(Code::sender_busy,
-           fmt::format("the nonces of {}: {}", checksum_address(sender), error.message),
-           "wait until that run has sent, then runbook resume");
+    refuse(
+        Code::sender_busy,
+        fmt::format("cannot reserve a nonce for {}: {}", checksum_address(sender), error.message),
+        "wait until that run has sent its transaction, then runbook resume");
   }
 }
 
@@ -74,8 +75,9 @@ Task<void> lead(Call& call, KnownChain chain, std::shared_ptr<SenderQueue> queue
 }
 
 std::string place_text(const SenderQueue& queue, std::int64_t most) {
-  return fmt::format("{} transactions wait until the node has mined some of {} (in_flight = {})",
-                     queue.waiting(), queue.active.size(), most);
+  return fmt::format(
+      "{} transactions are queued until some of the {} pending ones are mined (in_flight = {})",
+      queue.waiting(), queue.active.size(), most);
 }
 
 /// Until the node can be given more. Looks often at first and then, as time goes by, as seldom as

@@ -22,7 +22,7 @@ constexpr std::chrono::milliseconds kVoidPatience{10'000};
 
 Error not_sent(const TransactionIntent& intent, const std::string& why) {
   Error error(Code::transaction_refused,
-              fmt::format("not sent: nonce {} of {} was refused: {}", intent.nonce,
+              fmt::format("not sent: nonce {} of {} was rejected: {}", intent.nonce,
                           checksum_address(intent.sender), why));
   return error.with_effect(EffectDone::none);
 }
@@ -86,7 +86,8 @@ Task<TransactionIntent> signed_anew(Call& call, KnownChain chain, Account accoun
   intent = co_await signed_intent(call, chain, ticket, std::move(account), std::move(intent));
   Json amended = intent_json(intent);
   co_await call.amend(std::move(amended));
-  call.log(Stream::err, fmt::format("{}; signed anew: {}", intent.reason, intent_text(intent)));
+  call.log(Stream::err,
+           fmt::format("{}; signed a new transaction: {}", intent.reason, intent_text(intent)));
   co_return intent;
 }
 
@@ -137,12 +138,12 @@ Task<Outcome> voided(Call& call, AccountNonces& nonces, bool can_sign, Transacti
     co_await nonces.fill_old_gap(*queue);
     call.give_back_leases();
     if (const TransactionIntent* empty = nonces.empty_transfer_with(intent.nonce)) {
-      outcome.text += fmt::format(
-          "; that cannot happen once the transfer of nothing is mined that takes its nonce: {}",
-          intent_text(*empty));
+      outcome.text +=
+          fmt::format("; a zero-value transfer with the same nonce cancels it once mined: {}",
+                      intent_text(*empty));
     }
   } else {
-    outcome.text += "; no key is at hand to take its nonce";
+    outcome.text += "; no key is available to cancel it";
   }
   co_return outcome;
 }
@@ -254,7 +255,7 @@ Task<Outcome> probe_transaction(Call& call, TransactionRequest request) {
   const Verdict verdict = co_await watch.outcome(std::min(deadline, now + kProbePatience));
   if (is_replaced && verdict.kind != Verdict::Kind::done) {
     Outcome outcome = Outcome::cannot_tell(
-        fmt::format("a new run of the recipe has taken its place: {}", intent_text(intent)));
+        fmt::format("superseded by a new run of the recipe: {}", intent_text(intent)));
     outcome.is_over = true;
     co_return outcome;
   }
@@ -271,7 +272,7 @@ Task<Outcome> probe_transaction(Call& call, TransactionRequest request) {
       co_return Outcome::failed(error);
     }
     case Verdict::Kind::taken:
-      call.log(Stream::err, verdict.text + "; it is signed anew");
+      call.log(Stream::err, verdict.text + "; signing a new transaction");
       co_return Outcome::not_done();
     case Verdict::Kind::cancelled:
     case Verdict::Kind::lost: {

@@ -48,9 +48,10 @@ Task<void> expect_contract(Call& call, KnownChain chain, const TransactionReques
     }
     if (call.host().loop.clock().steady() >= deadline) {
       refuse(Code::transaction_refused,
-             fmt::format("{}: there is no contract at this address of chain {}", request.subject,
+             fmt::format("{}: there is no contract at this address on chain {}", request.subject,
                          chain.identity.chain_id),
-             "correct the address or the URL; what is for an account without code is sent as data");
+             "correct the address or the URL; to send calldata to an account without code, use the "
+             "data option");
     }
     co_await chain.client.tick(kPause, call.cancel());
   }

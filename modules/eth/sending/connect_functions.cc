@@ -43,15 +43,15 @@ ChainIdentity recorded_chain(const Json& recorded) {
 std::string difference(const Json& recorded, const ChainIdentity& chain, const Json& sender) {
   const ChainIdentity begun = recorded_chain(recorded);
   if (!may_be_same(begun, chain)) {
-    return fmt::format("the run began on {}, and the node serves {}", chain_text(begun),
+    return fmt::format("the run started on {}, but the node serves {}", chain_text(begun),
                        chain_text(chain));
   }
   const Json from = recorded.value("sender", Json());
   if (from != sender) {
     const auto named = [](const Json& who) {
-      return who.is_string() ? who.get<std::string>() : "nobody";
+      return who.is_string() ? who.get<std::string>() : "none";
     };
-    return fmt::format("the run began with the sender {}, now it is {}", named(from),
+    return fmt::format("the run started with sender {}, but the sender is now {}", named(from),
                        named(sender));
   }
   return {};
@@ -63,13 +63,13 @@ std::string gone_text(const GoneCall& found) {
                                                 : fmt::format("the contract at {}", gone.address);
   std::string where = fmt::format("it was in block {}", gone.block);
   if (found.has_reverted) {
-    where = "it was mined again after a reorganisation, and reverted";
+    where = "it was mined again after a reorganization and reverted";
   } else if (!found.replaced.empty()) {
-    where = fmt::format("another one has used up its nonce, {}", *gone.nonce);
+    where = fmt::format("another transaction has used its nonce ({})", *gone.nonce);
   } else if (found.head < gone.block) {
-    where = fmt::format("the node's newest block is {}, and {}", found.head, where);
+    where = fmt::format("the node's latest block is {}, and {}", found.head, where);
   }
-  return fmt::format("{} of step \"{}\" is not on the chain any more: {}", what, gone.step, where);
+  return fmt::format("{} of step \"{}\" is no longer on the chain: {}", what, gone.step, where);
 }
 
 Json gone_result(const GoneCall& gone) {
@@ -118,12 +118,13 @@ Task<Json> verify(Call& call) {
 
 Function sender_of_declared() {
   return {.name = "sender_of",
-          .summary = "The address that a key, a keystore file or an account stands for.",
-          .options = {{"key", Type::secret, Required::no, "a private key"},
+          .summary = "Returns the sender address for a private key, a keystore file or an account.",
+          .options = {{"key", Type::secret, Required::no, "private key"},
                       {"keystore", Type::path, Required::no,
-                       "or: the file that holds it, encrypted, and says its address"},
-                      {"account", Type::string, Required::no, "or: the address itself"}},
-          .returns = {"string", "with its checksum"},
+                       "keystore file with an address field; an alternative to key"},
+                      {"account", Type::string, Required::no,
+                       "account address; an alternative to key"}},
+          .returns = {"string", "checksummed address"},
           .errors = {Code::key_invalid, Code::address_invalid, Code::file_not_found,
                      Code::option_invalid},
           .reveals = true,
@@ -135,12 +136,13 @@ Function connect_declared() {
   return {.name = "connect",
           .effect = Effect::read,
           .summary =
-              "Which chain a node serves, and who would send: the target that eth.chain records.",
+              "Identifies the chain that a node serves, and the sender. eth.chain records the "
+              "result as its target.",
           .options = sending_options(),
           .returns = table_with(
               {{"chain_id", "integer"},
-               {"genesis", "string?", "hash of block 0; nil where the node does not have it"},
-               {"sender", "string?", "nil where nobody would send"}}),
+               {"genesis", "string?", "hash of block 0; nil if the node does not have that block"},
+               {"sender", "string?", "nil if no sender is configured"}}),
           .errors = chain_errors({Code::key_invalid, Code::option_invalid}),
           .tagged = true,
           .run = connect};
@@ -150,26 +152,26 @@ Function verify_declared() {
   return {.name = "verify",
           .effect = Effect::read,
           .summary =
-              "Whether the chain and the sender are those that connect found, and whether what the "
-              "run did is still there: the newest transaction in its block, and the code of "
-              "contracts. What a reorganisation took away is sent again.",
+              "Verifies that the chain and sender match the result of connect, that the run's "
+              "latest transaction is still in its block, and that its contracts still have code. "
+              "Transactions dropped by a reorganization are resent.",
           .options =
               joined(sending_options(),
-                     {{"recorded", Type::table, Required::yes, "what connect returned"},
+                     {{"recorded", Type::table, Required::yes, "the result of connect"},
                       with_fallback({"calls", Type::list, Required::no,
-                                     "list of { step, chain_id, genesis, hash, block, block_hash, "
-                                     "address, sender, nonce, resets }: the run's transactions"},
+                                     "the run's transactions: a list of { step, chain_id, genesis, "
+                                     "hash, block, block_hash, address, sender, nonce, resets }"},
                                     Json::array()),
                       {"final",
                        Type::string,
                        Required::no,
-                       "the check at the end of a run: \"check\" returns { waiting = true } if it "
-                       "sent a transaction again, and { warning } if the node is unreachable; "
-                       "\"wait\" waits for such transactions",
+                       "selects the check at the end of a run: \"check\" returns { waiting = true "
+                       "} if it resent a transaction, and { warning } if the node is unreachable; "
+                       "\"wait\" waits for resent transactions",
                        {"check", "wait"}}}),
           .returns = {"any",
-                      "true, or { message, step, again }: step is the first whose effect is gone, "
-                      "again lists those that must be done again"},
+                      "true, or { message, step, again }: step is the first step whose side effect "
+                      "was lost, and again lists the steps that must be rerun"},
           .errors = chain_errors({Code::key_invalid, Code::option_invalid, Code::transaction_open}),
           .tagged = true,
           .run = verify};

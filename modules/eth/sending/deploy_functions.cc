@@ -40,21 +40,22 @@ Function deploy_declared() {
   return {.name = "deploy",
           .effect = Effect::once,
           .summary =
-              "Creates a contract, once, and waits until its code is on the chain. The address is "
-              "that of the receipt.",
+              "Deploys a contract once and waits until its code is on the chain. The address is "
+              "taken from the receipt.",
           .options = joined(
               {{"artifact", Type::data, Required::yes,
-                "path of what Hardhat, hardhat-deploy, Foundry, Remix or solc wrote, relative to "
-                "the project root, or what such a file holds"},
-               {"args", Type::data, Required::no, "of the constructor: a list, or a table by name"},
+                "path of a Hardhat, hardhat-deploy, Foundry, Remix or solc artifact, relative to "
+                "the project root, or the contents of such a file"},
+               {"args", Type::data, Required::no,
+                "constructor arguments: a list or a table keyed by name"},
                {"abi", Type::data, Required::no,
-                "where the artefact has none: { \"constructor(uint256 supply)\" }"},
+                "ABI to use if the artifact has none, such as { \"constructor(uint256 supply)\" }"},
                {"libraries", Type::table, Required::no,
-                "addresses by name, \"Math\" or \"contracts/Math.sol:Math\""},
-               {"value", Type::data, Required::no, "wei that goes to the contract"}},
+                "library addresses keyed by name, such as \"Math\" or \"contracts/Math.sol:Math\""},
+               {"value", Type::data, Required::no, "wei to send to the constructor"}},
               sending_options()),
-          .returns = table_with(with_receipt({{"address", "string", "of the contract"},
-                                              {"status", "integer", "1: it did not revert"},
+          .returns = table_with(with_receipt({{"address", "string", "contract address"},
+                                              {"status", "integer", "always 1 (success)"},
                                               {"nonce", "integer"}})),
           .errors = sending_errors({Code::abi_value_invalid, Code::artifact_invalid}),
           .tagged = true,

@@ -17,9 +17,8 @@ std::string waiting_text(const std::vector<SettledCall>& sent_again) {
   const SettledCall& first = sent_again.front();
   const std::string more =
       sent_again.size() == 1 ? "" : fmt::format(" (and {} more)", sent_again.size() - 1);
-  return fmt::format(
-      "transaction {} of step \"{}\"{} is not on the chain any more and was sent again", first.hash,
-      first.step, more);
+  return fmt::format("transaction {} of step \"{}\"{} is no longer on the chain and was resent",
+                     first.hash, first.step, more);
 }
 
 std::vector<SettledCall> calls_to_check(Call& call, const ChainIdentity& chain) {
@@ -55,7 +54,7 @@ Task<FinalCheck> check_once(Call& call, ChainIdentity recorded, std::string& pro
     co_return found;
   }
   if (missing.head + kMostLost < newest_of(calls).block) {
-    found.warning = fmt::format("the node is at block {}, and the last of them was in block {}",
+    found.warning = fmt::format("the node is at block {}, but the last transaction was in block {}",
                                 missing.head, newest_of(calls).block);
     co_return found;
   }
@@ -92,7 +91,7 @@ Task<FinalCheck> wait_until_back(Call& call, ChainIdentity recorded, std::string
     }
     if (clock.steady() >= deadline) {
       refuse(Code::transaction_open,
-             fmt::format("it is not confirmed after {}", format_duration(timeout)));
+             fmt::format("not confirmed after {}", format_duration(timeout)));
     }
     co_await chain.client.tick(kReturnPoll, call.cancel());
   }
@@ -101,7 +100,7 @@ Task<FinalCheck> wait_until_back(Call& call, ChainIdentity recorded, std::string
 }  // namespace
 
 Task<FinalCheck> check_finally(Call& call, ChainIdentity recorded, bool wait) {
-  std::string problem = wait ? "a transaction that the chain had lost was sent again" : "";
+  std::string problem = wait ? "a transaction that was dropped from the chain was resent" : "";
   try {
     if (wait) {
       co_return co_await wait_until_back(call, recorded, problem);

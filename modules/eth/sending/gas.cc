@@ -37,9 +37,9 @@ Task<std::uint64_t> gas_for(Call& call, ChainClient& client, const TransactionIn
     }
     const Json message = answer.error.value("message", Json());
     refuse(Code::transaction_refused,
-           fmt::format("{}: the node does not estimate its gas: {}", request.subject,
+           fmt::format("{}: gas estimation failed: {}", request.subject,
                        message.is_string() ? message.get<std::string>() : answer.error.dump()),
-           "if the transaction itself is right, say how much gas it may use: gas = 100000");
+           "if the transaction is correct, set its gas limit: gas = 100000");
   }
   const Head head = co_await client.recent_head(call.cancel());
   co_return gas_of(node_number(answer.result), head.gas_limit);

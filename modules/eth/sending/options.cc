@@ -9,26 +9,26 @@ namespace runbook::eth {
 std::vector<Option> sending_options() {
   return joined(
       chain_options(),
-      {{"key", Type::secret, Required::no, "the sender's private key"},
-       {"keystore", Type::path, Required::no, "or: the file that holds it, encrypted"},
-       {"password", Type::secret, Required::no, "of the keystore"},
-       {"account", Type::string, Required::no, "or: an account that the node unlocks"},
-       {"sender", Type::string, Required::no, "the address that key or keystore must be of"},
-       with_fallback(
-           {"confirmations", Type::integer, Required::no,
-            "blocks from the transaction's own to the head, itself included, until it is done"},
-           1),
+      {{"key", Type::secret, Required::no, "private key of the sender"},
+       {"keystore", Type::path, Required::no, "encrypted keystore file; an alternative to key"},
+       {"password", Type::secret, Required::no, "keystore password"},
+       {"account", Type::string, Required::no,
+        "address of an unlocked account on the node; an alternative to key"},
+       {"sender", Type::string, Required::no, "expected address of the key or keystore"},
+       with_fallback({"confirmations", Type::integer, Required::no,
+                      "required confirmations, counting the block that contains the transaction"},
+                     1),
        with_fallback({"timeout", Type::duration, Required::no,
-                      "how long the transaction is waited for; then its outcome is unknown, and it "
-                      "stays open"},
+                      "how long to wait for the transaction; after that, the outcome is unknown "
+                      "and the transaction stays open"},
                      "10m"),
-       {"gas", Type::data, Required::no, "most gas it may take; estimated if absent"},
+       {"gas", Type::data, Required::no, "gas limit; default: estimated"},
        {"fees", Type::table, Required::no,
-        "{ max_fee =, max_spend = } limit what a gas, and all gas of one transaction, may cost, in "
-        "wei; { max_priority_fee = } or { gas_price = } is what is offered first"},
+        "in wei: max_fee limits the price per gas and max_spend the total fee of one transaction; "
+        "max_priority_fee or gas_price sets the initial offer"},
        with_fallback({"in_flight", Type::integer, Required::no,
-                      "most transactions of one sender that wait to be mined at a time; there are "
-                      "16 at first, and more as the node mines them"},
+                      "maximum number of pending transactions per sender; the limit starts at 16 "
+                      "and grows as the node mines them"},
                      kInFlight)});
 }
 

@@ -104,9 +104,8 @@ Task<std::optional<TransactionIntent>> take_replaced(Call& call, KnownChain chai
     }
     const bool happened = co_await may_have_happened(call, chain, one);
     if (happened && take(one)) {
-      call.log(Stream::err,
-               fmt::format("the run whose place this one takes has made it already: {}",
-                           intent_text(one)));
+      call.log(Stream::err, fmt::format("the superseded run has already sent this transaction: {}",
+                                        intent_text(one)));
       co_return one;
     }
   }

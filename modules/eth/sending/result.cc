@@ -19,9 +19,8 @@ Task<Error> revert_of(Call& call, ChainClient& client, TransactionIntent intent,
       revert_data(answer.error)
           ? revert_error(request.subject, request.abi, answer.error)
           : Error(Code::transaction_reverted,
-                  fmt::format(
-                      "{} reverted{}", request.subject,
-                      used_all ? fmt::format(": all of its {} gas is used up", intent.gas) : ""));
+                  fmt::format("{} reverted{}", request.subject,
+                              used_all ? fmt::format(": out of gas (limit {})", intent.gas) : ""));
   error.message += fmt::format(" (transaction {} in block {})", hash, block);
   error.detail = error.detail.is_object() ? error.detail : Json::object();
   error.detail["hash"] = hash;
@@ -42,9 +41,10 @@ Task<Json> result_of(Call& call, ChainClient& client, TransactionIntent intent, 
   const std::optional<bool> has_code =
       co_await client.has_code(address, std::move(own_block), call.cancel());
   if (has_code == false) {
-    throw Error(Code::transaction_reverted,
-                fmt::format("{} was created by {}, and has no code: its constructor returned none",
-                            address, result.at("hash").get<std::string>()))
+    throw Error(
+        Code::transaction_reverted,
+        fmt::format("{} was created by {} but has no code: the constructor returned no bytecode",
+                    address, result.at("hash").get<std::string>()))
         .with_effect(EffectDone::done);
   }
   co_return result;

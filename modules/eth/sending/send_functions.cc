@@ -22,7 +22,7 @@ TransactionRequest send_request(Call& call) {
   request.to = address_option(call.options(), "to");
   request.value = quantity_option(call.options(), "value").value_or(Bigint());
   request.data = std::move(called.data);
-  request.subject = fmt::format("{} of {}", called.subject(), checksum_address(request.to));
+  request.subject = fmt::format("{} on {}", called.subject(), checksum_address(request.to));
   request.abi = std::move(called.abi);
   return request;
 }
@@ -67,7 +67,7 @@ Task<Outcome> probe_request(Call& call) {
 
 Result sent() {
   return table_with(with_receipt(
-      {{"status", "integer", "1: it did not revert"}, {"nonce", "integer"}, {"to", "string"}}));
+      {{"status", "integer", "always 1 (success)"}, {"nonce", "integer"}, {"to", "string"}}));
 }
 
 Option to_option(std::string_view help) {
@@ -75,44 +75,45 @@ Option to_option(std::string_view help) {
 }
 
 Function send_declared() {
-  return {
-      .name = "send",
-      .effect = Effect::once,
-      .summary =
-          "Sends a transaction, once, and waits for its receipt. Signed bytes, hash and nonce are "
-          "recorded before anything is sent: a run that is cut off finds out what became of it, or "
-          "sends the same bytes again. A function is only called where there is a contract.",
-      .options =
-          joined(joined(contract_call_options(),
-                        {to_option("address of the contract or account"),
-                         {"value", Type::data, Required::no,
-                          "wei that goes along: a number, digits, \"0.5 ether\" or a bigint"}}),
-                 sending_options()),
-      .returns = sent(),
-      .errors = sending_errors({Code::abi_invalid, Code::abi_entry_unclear, Code::abi_value_invalid,
-                                Code::artifact_invalid}),
-      .tagged = true,
-      .identity = request_identity<send_request>,
-      .run = run_request<send_request>,
-      .prepare = prepare_send,
-      .probe = probe_request<send_request>};
+  return {.name = "send",
+          .effect = Effect::once,
+          .summary =
+              "Sends a transaction once and waits for its receipt. The signed transaction, its "
+              "hash and its nonce are recorded before sending, so a resumed run looks up the "
+              "outcome or resends the same bytes. A function call is rejected if there is no "
+              "contract at the address.",
+          .options = joined(
+              joined(contract_call_options(),
+                     {to_option("address of the contract or account"),
+                      {"value", Type::data, Required::no,
+                       "wei to send: a number, a decimal string, \"0.5 ether\" or a bigint"}}),
+              sending_options()),
+          .returns = sent(),
+          .errors = sending_errors({Code::abi_invalid, Code::abi_entry_unclear,
+                                    Code::abi_value_invalid, Code::artifact_invalid}),
+          .tagged = true,
+          .identity = request_identity<send_request>,
+          .run = run_request<send_request>,
+          .prepare = prepare_send,
+          .probe = probe_request<send_request>};
 }
 
 Function transfer_declared() {
-  return {.name = "transfer",
-          .effect = Effect::once,
-          .summary = "Sends an amount of the chain's own coin, once, and waits for the receipt.",
-          .options = joined({to_option("address of the receiver"),
-                             {"value", Type::data, Required::yes,
-                              "wei: a number, digits, \"0.5 ether\" or a bigint"}},
-                            sending_options()),
-          .returns = sent(),
-          .errors = sending_errors({}),
-          .tagged = true,
-          .identity = request_identity<transfer_request>,
-          .run = run_request<transfer_request>,
-          .prepare = prepare_request<transfer_request>,
-          .probe = probe_request<transfer_request>};
+  return {
+      .name = "transfer",
+      .effect = Effect::once,
+      .summary = "Transfers the chain's native currency once and waits for the receipt.",
+      .options = joined({to_option("recipient address"),
+                         {"value", Type::data, Required::yes,
+                          "amount in wei: a number, a decimal string, \"0.5 ether\" or a bigint"}},
+                        sending_options()),
+      .returns = sent(),
+      .errors = sending_errors({}),
+      .tagged = true,
+      .identity = request_identity<transfer_request>,
+      .run = run_request<transfer_request>,
+      .prepare = prepare_request<transfer_request>,
+      .probe = probe_request<transfer_request>};
 }
 
 }  // namespace

@@ -28,8 +28,8 @@ TopUp top_up_of(Call& call) {
   wanted.target = *quantity_option(call.options(), "target");
   wanted.below = quantity_option(call.options(), "below").value_or(wanted.target / Bigint(2));
   if (wanted.below > wanted.target) {
-    refuse(Code::option_invalid, fmt::format("below = {} is above target = {}", wanted.below.text(),
-                                             wanted.target.text()));
+    refuse(Code::option_invalid, fmt::format("below = {} is greater than target = {}",
+                                             wanted.below.text(), wanted.target.text()));
   }
   return wanted;
 }
@@ -101,9 +101,9 @@ Task<Bigint> funds_to_be(Call& call, KnownChain chain, TopUp wanted) {
       co_return is_settled ? funds.sure : funds.sure + funds.unwanted;
     }
     if (is_first) {
-      call.log(Stream::err, fmt::format("a payment to {} that nobody wants any more may still be "
-                                        "made: first its nonce is taken",
-                                        checksum_address(wanted.to)));
+      call.log(Stream::err,
+               fmt::format("an abandoned payment to {} may still be mined: canceling it first",
+                           checksum_address(wanted.to)));
     }
     co_await void_unwanted(call, chain);
     co_await chain.client.tick(kLookAgain, call.cancel());
@@ -114,7 +114,7 @@ Task<Bigint> funds_to_be(Call& call, KnownChain chain, TopUp wanted) {
 Json enough(const TopUp& wanted, const Bigint& funds) {
   return {{"to", checksum_address(wanted.to)},
           {"funds", funds.text()},
-          {"text", fmt::format("{} has enough", checksum_address(wanted.to))}};
+          {"text", fmt::format("{} has sufficient funds", checksum_address(wanted.to))}};
 }
 
 bool is_enough(const Json& intent) {
@@ -187,39 +187,40 @@ Task<Outcome> probe_top_up(Call& call) {
 }
 
 Function top_up_declared() {
-  return {
-      .name = "top_up",
-      .effect = Effect::once,
-      .summary =
-          "Fills an account up to an amount, if what it has and what is on its way from any run of "
-          "this store is below a limit. Two runs that top up one account do not pay twice.",
-      .options = joined(
-          {{"to", Type::string, Required::yes, "address of the receiver"},
-           {"target", Type::data, Required::yes,
-            "wei that it shall have: \"0.5 ether\", digits or a bigint"},
-           {"below", Type::data, Required::no, "only if it has less; half of target if absent"}},
-          sending_options()),
-      .returns = {"table",
-                  "the first four alone where nothing was sent",
-                  {{"sent", "boolean", "false: it had enough"},
-                   {"to", "string"},
-                   {"value", "bigint", "what was sent"},
-                   {"balance", "bigint?", "what it had, if that was enough"},
-                   {"hash", "string?", "of the transaction"},
-                   {"block", "bigint?", "its number"},
-                   {"block_hash", "string?"},
-                   {"from", "string?"},
-                   {"status", "integer?"},
-                   {"nonce", "integer?"},
-                   {"gas_used", "bigint?"},
-                   {"fee", "bigint?", "all that was paid, in wei"},
-                   {"logs", "table[]?"}}},
-      .errors = sending_errors({Code::lock_held}),
-      .tagged = true,
-      .identity = top_up_identity,
-      .run = run_top_up,
-      .prepare = prepare_top_up,
-      .probe = probe_top_up};
+  return {.name = "top_up",
+          .effect = Effect::once,
+          .summary =
+              "Tops up an account to a target balance if its balance, plus pending payments from "
+              "any run in this store, is below a threshold. Two runs that top up the same account "
+              "do not pay twice.",
+          .options =
+              joined({{"to", Type::string, Required::yes, "recipient address"},
+                      {"target", Type::data, Required::yes,
+                       "target balance in wei: \"0.5 ether\", a decimal string or a bigint"},
+                      {"below", Type::data, Required::no,
+                       "top up only if the balance is below this amount; default: half of target"}},
+                     sending_options()),
+          .returns = {"table",
+                      "only the first four fields are set if nothing was sent",
+                      {{"sent", "boolean", "false if the balance was sufficient"},
+                       {"to", "string"},
+                       {"value", "bigint", "amount sent, in wei"},
+                       {"balance", "bigint?", "the balance, if it was sufficient"},
+                       {"hash", "string?", "transaction hash"},
+                       {"block", "bigint?", "block number"},
+                       {"block_hash", "string?"},
+                       {"from", "string?"},
+                       {"status", "integer?"},
+                       {"nonce", "integer?"},
+                       {"gas_used", "bigint?"},
+                       {"fee", "bigint?", "total fee in wei"},
+                       {"logs", "table[]?"}}},
+          .errors = sending_errors({Code::lock_held}),
+          .tagged = true,
+          .identity = top_up_identity,
+          .run = run_top_up,
+          .prepare = prepare_top_up,
+          .probe = probe_top_up};
 }
 
 }  // namespace

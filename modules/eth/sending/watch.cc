@@ -137,7 +137,7 @@ Task<std::optional<Verdict>> TransactionWatch::judge(Finding finding,
     case Kind::foreign:
       co_return co_await used_by_another(*view_.consumed_at);
     case Kind::ask_again:
-      say("nodes do not agree on whether it is on the chain");
+      say("nodes disagree on whether the transaction was mined");
       break;
   }
   co_return std::nullopt;
@@ -148,10 +148,11 @@ void TransactionWatch::note_depth(const Finding& finding) {
   const bool stands = call_.host().loop.clock().steady() - view_.head_since > kStandsStill;
   say(fmt::format(
       "{} of {} confirmations{}", finding.depth, confirmations_,
-      stands ? fmt::format("; the head stands still at block {}: a node that mines on demand makes "
-                           "no further block by itself (confirmations = 1, or a block time)",
-                           view_.head.number)
-             : ""));
+      stands
+          ? fmt::format("; the chain has stalled at block {}: a node that mines on demand produces "
+                        "no further blocks (set confirmations = 1, or give the node a block time)",
+                        view_.head.number)
+          : ""));
 }
 
 void TransactionWatch::say(std::string why) {
@@ -164,9 +165,9 @@ void TransactionWatch::say(std::string why) {
 
 Task<std::optional<Verdict>> TransactionWatch::pending(std::uint64_t count) {
   say(count < intent_.nonce
-          ? fmt::format("not mined; first comes nonce {} of the same sender", count)
+          ? fmt::format("not mined; waiting for nonce {} of the same sender", count)
       : refusal_.empty() ? "not mined"
-                         : "not mined; the node says: " + refusal_);
+                         : "not mined; the node reports: " + refusal_);
   if (!is_wanted_) {
     Verdict open{.kind = Verdict::Kind::open, .receipt = nullptr, .text = why_};
     co_return open;
@@ -226,13 +227,13 @@ Task<std::optional<Alternative>> TransactionWatch::higher(TransactionIntent tran
 Task<bool> TransactionWatch::bump() {
   std::optional<Alternative> alternative = co_await higher(intent_);
   if (!alternative) {
-    say("not mined, and fees.max_fee or fees.max_spend allow no higher fee");
+    say("not mined, and fees.max_fee or fees.max_spend prevents a higher fee");
     co_return false;
   }
   intent_.alternatives.push_back(std::move(*alternative));
   Json amended = intent_json(intent_);
   co_await call_.amend(std::move(amended));
-  call_.log(Stream::err, fmt::format("a higher fee: {}", intent_text(intent_)));
+  call_.log(Stream::err, fmt::format("raised the fee: {}", intent_text(intent_)));
   made_ = call_.host().loop.clock().steady();
   sent_head_ = view_.head.number;
   answer_ = SendAnswer::accepted;
@@ -253,11 +254,11 @@ Task<std::optional<Verdict>> TransactionWatch::send() {
     co_return co_await refused(sent.message);
   }
   if (sent.answer == SendAnswer::underpriced) {
-    say("the node wants a higher fee: " + sent.message);
+    say("the node requires a higher fee: " + sent.message);
     co_return std::nullopt;
   }
   if (sent.answer == SendAnswer::open) {
-    say("the node did not say whether it has it: " + sent.message);
+    say("the node did not confirm that it received the transaction: " + sent.message);
   }
   fresh_ = fresh_ && sent.answer != SendAnswer::accepted && sent.answer != SendAnswer::known &&
            sent.answer != SendAnswer::open;
@@ -291,7 +292,7 @@ void TransactionWatch::note_answer(const SendResult& sent, bool was_behind) {
 
 // Some nodes answer a transaction that reverts with an error, and have mined it (Hardhat).
 Task<std::optional<Verdict>> TransactionWatch::refused(std::string message) {
-  say("the node refuses it: " + message);
+  say("the node rejects the transaction: " + message);
   const std::string& hash = intent_.newest().hash;
   std::vector<JsonRpcCall> calls = {
       {"eth_getTransactionCount", Json::array({"0x" + to_hex(intent_.sender), "latest"})}};
@@ -315,7 +316,7 @@ Task<std::optional<Verdict>> TransactionWatch::used_by_another(std::uint64_t blo
   const Json transaction = co_await find_nonce_use(client_, intent_, block, call_.cancel());
   Verdict verdict{.kind = Verdict::Kind::lost,
                   .receipt = nullptr,
-                  .text = fmt::format("nonce {} is used up by a transaction that cannot be found",
+                  .text = fmt::format("nonce {} was used by a transaction that cannot be found",
                                       intent_.nonce)};
   if (!transaction.is_object()) {
     view_.consumed_at.reset();
@@ -342,25 +343,26 @@ Task<std::optional<Verdict>> TransactionWatch::used_by_another(std::uint64_t blo
   const std::uint64_t depth = view_.head.number >= at ? view_.head.number - at + 1 : 0;
   if (depth < confirmations_) {  // a reorganisation may still bring ours back
     view_.consumed_at.reset();
-    say(fmt::format("{} used up its nonce, {} of {} confirmations deep", hash, depth,
+    say(fmt::format("its nonce was used by {}, which has {} of {} confirmations", hash, depth,
                     confirmations_));
     co_return std::nullopt;
   }
   if (use == NonceUse::unclear) {
     verdict.text = fmt::format(
-        "nonce {} was used up by {}, which does the same: it may be this one, sent again by a "
-        "wallet, or one of somebody else",
+        "nonce {} was used by {}, an equivalent transaction: either a wallet resent this "
+        "transaction, or another user of the key sent it",
         intent_.nonce, hash);
     co_return verdict;
   }
   verdict.kind = use == NonceUse::cancelled ? Verdict::Kind::cancelled : Verdict::Kind::taken;
-  verdict.text = fmt::format(
-      "nonce {} was used up by {}, {}", intent_.nonce, hash,
-      use == NonceUse::cancelled ? "which sends nothing to itself: somebody cancelled it"
-      : replaced != nullptr      ? fmt::format("which step \"{}\" of run {} had sent before nobody "
-                                                    "wanted it any more: it has happened",
-                                               replaced->step, replaced->run)
-                                 : "which somebody else sent with the same key");
+  verdict.text =
+      fmt::format("nonce {} was used by {}, {}", intent_.nonce, hash,
+                  use == NonceUse::cancelled
+                      ? "a zero-value transfer to the sender: the transaction was canceled"
+                  : replaced != nullptr ? fmt::format("which step \"{}\" of run {} sent and later "
+                                                      "abandoned: that transaction took effect",
+                                                      replaced->step, replaced->run)
+                                        : "which another user of the same key sent");
   co_return verdict;
 }
 

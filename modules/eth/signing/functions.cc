@@ -13,7 +13,7 @@ namespace runbook::eth {
 namespace {
 
 const Option kKey{"key", Type::secret, Required::yes,
-                  "the private key: 64 hex digits, with or without 0x"};
+                  "private key: 64 hex digits, with or without 0x"};
 
 /// Returns what is signed of a personal message (EIP-191, version 0x45).
 Digest message_hash(Call& call) {
@@ -47,11 +47,11 @@ Json sign_typed_data(Call& call) {
 
 Function sign_message_declared() {
   return {.name = "sign_message",
-          .summary = "Signs a personal message (EIP-191), as wallets do.",
+          .summary = "Signs a personal message (EIP-191), like personal_sign in a wallet.",
           .options = {kKey,
-                      {"message", Type::bytes, Required::yes, "any bytes"},
+                      {"message", Type::bytes, Required::yes, "message to sign (any bytes)"},
                       {"hex", Type::boolean, Required::no,
-                       "true: message is hex text and stands for its bytes"}},
+                       "if true, message is a hex string and is decoded first"}},
           .returns = {"string", "0x and 130 hex digits"},
           .errors = {Code::encoding_invalid, Code::option_invalid},
           .reveals = true,
@@ -61,10 +61,10 @@ Function sign_message_declared() {
 
 Function sign_typed_data_declared() {
   return {.name = "sign_typed_data",
-          .summary = "Signs typed data (EIP-712), as eth_signTypedData_v4 does.",
+          .summary = "Signs typed data (EIP-712), like eth_signTypedData_v4.",
           .options = {kKey,
                       {"typed_data", Type::data, Required::yes,
-                       "{ types, primaryType, domain, message }, or its JSON as text"}},
+                       "{ types, primaryType, domain, message }, as a table or a JSON string"}},
           .returns = {"string", "0x and 130 hex digits"},
           .errors = {Code::abi_invalid, Code::abi_value_invalid, Code::address_invalid,
                      Code::bigint_invalid, Code::encoding_invalid, Code::json_invalid,
@@ -76,7 +76,8 @@ Function sign_typed_data_declared() {
 
 Digest signed_digest(Call& call) {
   if (int{call.has("message")} + int{call.has("hash")} + int{call.has("typed_data")} != 1) {
-    refuse(Code::option_invalid, "eth.recover takes one of message, typed_data and hash");
+    refuse(Code::option_invalid,
+           "eth.recover requires exactly one of message, typed_data and hash");
   }
   if (call.has("typed_data")) {
     return typed_data_hash(call.options().at("typed_data"));
@@ -92,16 +93,17 @@ Json recover(Call& call) {
 Function recover_declared() {
   return {
       .name = "recover",
-      .summary = "The address whose key made a signature.",
+      .summary = "Recovers the signer's address from a signature.",
       .options = {{"signature", Type::string, Required::yes,
                    "65 bytes as hex, or 64 in compact form (EIP-2098)"},
                   {"message", Type::bytes, Required::no, "the personal message that was signed"},
                   {"hex", Type::boolean, Required::no,
-                   "true: message is hex text and stands for its bytes"},
+                   "if true, message is a hex string and is decoded first"},
                   {"typed_data", Type::data, Required::no,
-                   "or the typed data, as eth.sign_typed_data takes it"},
-                  {"hash", Type::string, Required::no, "or the 32 bytes that were signed, as hex"}},
-      .returns = {"string", "with its checksum"},
+                   "the signed typed data, as in eth.sign_typed_data; an alternative to message"},
+                  {"hash", Type::string, Required::no,
+                   "the signed 32-byte hash, as hex; an alternative to message"}},
+      .returns = {"string", "checksummed address"},
       .errors = {Code::abi_invalid, Code::abi_value_invalid, Code::address_invalid,
                  Code::bigint_invalid, Code::encoding_invalid, Code::json_invalid,
                  Code::option_invalid, Code::signature_invalid},

@@ -27,7 +27,7 @@ class Hasher {
                    unsigned depth) {
     const TypedFields* fields = structs_.find(type);
     if (fields == nullptr) {
-      refuse(Code::abi_invalid, fmt::format("typed data: there is no type {}", type));
+      refuse(Code::abi_invalid, fmt::format("typed data: unknown type {}", type));
     }
     check_fields(*fields, type, value, place);
     if (type != kDomain || !declares_domain_) {
@@ -45,12 +45,12 @@ class Hasher {
                            const std::string& place) {
     if (!value.is_object() && !(value.is_array() && value.empty())) {
       refuse(Code::abi_value_invalid,
-             fmt::format("{}: {} is no {}", place, shown_value(value), type));
+             fmt::format("{}: {} is not a valid {}", place, shown_value(value), type));
     }
     for (const TypedField& field : fields) {
       if (!value.contains(field.name)) {
         refuse(Code::abi_value_invalid,
-               fmt::format("{}.{} ({}) is absent", place, field.name, field.type));
+               fmt::format("{}.{} ({}) is missing", place, field.name, field.type));
       }
     }
   }
@@ -59,9 +59,9 @@ class Hasher {
                               const std::string& place) {
     for (const auto& [name, ignored] : value.items()) {
       if (std::ranges::find(fields, name, &TypedField::name) == fields.end()) {
-        refuse(
-            Code::abi_value_invalid,
-            fmt::format("{}.{} is no field of {}, so it would not be signed", place, name, type));
+        refuse(Code::abi_value_invalid,
+               fmt::format("{}.{} is not a field of {}, so it would not be signed", place, name,
+                           type));
       }
     }
   }
@@ -71,7 +71,8 @@ class Hasher {
                    unsigned depth) {
     if (depth > kMostDepth) {
       refuse(Code::abi_value_invalid,
-             fmt::format("typed data: more than {} structs and arrays in each other", kMostDepth));
+             fmt::format("typed data: structs and arrays are nested more than {} levels deep",
+                         kMostDepth));
     }
     if (type.ends_with(']')) {
       return array_word(type, value, place, depth);
@@ -81,8 +82,8 @@ class Hasher {
     }
     const AbiType elementary = elementary_type(type);
     if (type_text(elementary) != type) {
-      refuse(Code::abi_invalid,
-             fmt::format("{}: {} is written {} here", place, type, type_text(elementary)));
+      refuse(Code::abi_invalid, fmt::format("{}: {} must be written as {} in typed data", place,
+                                            type, type_text(elementary)));
     }
     try {
       return elementary_word(elementary, value);
@@ -98,7 +99,7 @@ class Hasher {
     }
     if (type.kind == AbiKind::string) {
       if (!value.is_string()) {
-        refuse(Code::abi_value_invalid, shown_value(value) + " is no text");
+        refuse(Code::abi_value_invalid, shown_value(value) + " is not a string");
       }
       return word_bytes(keccak256(value.get_ref<const std::string&>()));
     }
@@ -109,17 +110,17 @@ class Hasher {
                          unsigned depth) {
     const std::size_t open = type.rfind('[');
     if (open == std::string::npos || open == 0) {
-      refuse(Code::abi_invalid, fmt::format("{}: {} is no type", place, type));
+      refuse(Code::abi_invalid, fmt::format("{}: {} is not a valid type", place, type));
     }
     const bool list = value.is_array() || (value.is_object() && value.empty());
     if (!list) {
       refuse(Code::abi_value_invalid,
-             fmt::format("{} ({}): {} is no list", place, type, shown_value(value)));
+             fmt::format("{} ({}): {} is not a list", place, type, shown_value(value)));
     }
     const std::string length = type.substr(open + 1, type.size() - open - 2);
     if (!length.empty() && length != std::to_string(value.size())) {
       refuse(Code::abi_value_invalid,
-             fmt::format("{} ({}): it has {} entries", place, type, value.size()));
+             fmt::format("{} ({}): wrong number of elements ({})", place, type, value.size()));
     }
     std::string encoded;
     std::size_t position = 0;
@@ -143,13 +144,13 @@ Json read_typed_data(const Json& option) {
 
 Digest typed_data_hash(const Json& option) {
   const Json typed_data = read_typed_data(option);
-  const std::string primary = typed_text(typed_data, "primaryType", "it");
+  const std::string primary = typed_text(typed_data, "primaryType", "the top level");
   for (const char* name : {"types", "domain", "message"}) {
     const bool table =
         typed_data.contains(name) &&
         (typed_data[name].is_object() || (typed_data[name].is_array() && typed_data[name].empty()));
     if (!table) {
-      refuse(Code::abi_value_invalid, fmt::format("typed data: there is no table under {}", name));
+      refuse(Code::abi_value_invalid, fmt::format("typed data: {} must be a table", name));
     }
   }
   const Json& domain = typed_data["domain"];

@@ -18,7 +18,7 @@ std::string_view without_dimensions(std::string_view type) {
 TypedFields read_fields(const std::string& owner, const Json& list) {
   if (!list.is_array() && !list.empty()) {
     refuse(Code::abi_value_invalid,
-           fmt::format("typed data: type {} is no list of {{ name, type }}", owner));
+           fmt::format("typed data: type {} is not a list of {{ name, type }}", owner));
   }
   TypedFields fields;
   for (const Json& each : list) {
@@ -26,7 +26,7 @@ TypedFields read_fields(const std::string& owner, const Json& list) {
     for (std::size_t i = 0; i + 1 < fields.size(); ++i) {
       if (fields[i].name == fields.back().name) {
         refuse(Code::abi_value_invalid,
-               fmt::format("typed data: type {} has two fields {}", owner, fields[i].name));
+               fmt::format("typed data: type {} has two fields named {}", owner, fields[i].name));
       }
     }
   }
@@ -80,7 +80,7 @@ std::string typed_text(const Json& object, const char* name, std::string_view ow
   if (!object.is_object() || !object.contains(name) || !object[name].is_string() ||
       object[name].get_ref<const std::string&>().empty()) {
     refuse(Code::abi_value_invalid,
-           fmt::format("typed data: {} has no text under {}", owner, name));
+           fmt::format("typed data: {} needs a non-empty string for {}", owner, name));
   }
   return object[name].get<std::string>();
 }

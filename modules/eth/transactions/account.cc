@@ -29,8 +29,8 @@ std::string keystore_address(Call& call) {
   const Json address = file.is_object() ? file.value("address", Json()) : Json();
   if (!address.is_string()) {
     refuse(Code::option_invalid,
-           fmt::format("the keystore {} does not say its address", call.text("keystore")),
-           "say it: sender = \"0x…\"");
+           fmt::format("the keystore {} has no address field", call.text("keystore")),
+           "specify the address: sender = \"0x…\"");
   }
   const std::string text = address.get<std::string>();
   return parse_address(text.starts_with("0x") ? text : "0x" + text);
@@ -41,8 +41,8 @@ void check_who_sends(Call& call) {
       (call.has("key") ? 1 : 0) + (call.has("keystore") ? 1 : 0) + (call.has("account") ? 1 : 0);
   if (ways != 1) {
     refuse(Code::option_invalid, ways == 0
-                                     ? "nobody sends: give key, keystore and password, or account"
-                                     : "key, keystore and account exclude each other");
+                                     ? "no sender: specify key, keystore and password, or account"
+                                     : "key, keystore and account are mutually exclusive");
   }
   for (const char* name : {"key", "password"}) {
     if (call.has(name)) {
@@ -54,7 +54,7 @@ void check_who_sends(Call& call) {
 Task<std::shared_ptr<const PrivateKey>> opened_keystore(Call& call) {
   if (!call.has("password")) {
     refuse(Code::option_invalid,
-           fmt::format("the keystore {} needs its password", call.text("keystore")));
+           fmt::format("the keystore {} requires a password", call.text("keystore")));
   }
   const std::string text = keystore_text(call);
   const std::pair<Digest, Digest> which(sha256(text), sha256(call.text("password")));
@@ -77,7 +77,7 @@ std::string sender_of(Call& call) {
   const std::string sender = address_option(call.options(), "sender");
   const std::string account = address_option(call.options(), "account");
   if (!sender.empty() && !account.empty() && sender != account) {
-    refuse(Code::option_invalid, fmt::format("the account is {}, and the sender is {}",
+    refuse(Code::option_invalid, fmt::format("the account is {}, but the sender is {}",
                                              checksum_address(account), checksum_address(sender)));
   }
   if (!sender.empty() || !account.empty()) {
@@ -94,7 +94,7 @@ Task<Account> account_of(Call& call) {
     account.key = co_await opened_keystore(call);
   }
   if (account.key != nullptr && account.key->address() != account.address) {
-    refuse(Code::key_invalid, fmt::format("the key is that of {}, and the sender is {}",
+    refuse(Code::key_invalid, fmt::format("the key belongs to {}, but the sender is {}",
                                           checksum_address(account.key->address()),
                                           checksum_address(account.address)));
   }

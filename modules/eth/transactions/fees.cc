@@ -43,7 +43,7 @@ std::optional<Bigint> most_per_gas(const Bigint& gas, const FeeLimits& limits) {
 
 [[noreturn]] void throw_limit(const Bigint& needed, const Bigint& most, const Bigint& gas) {
   refuse(Code::fee_limit,
-         fmt::format("a gas costs {} gwei now, and fees allows {} gwei for each of {}",
+         fmt::format("the gas price is {} gwei, but fees allows only {} gwei at a gas limit of {}",
                      needed.text_in(kGweiDecimals), most.text_in(kGweiDecimals), gas.text()));
 }
 
@@ -61,9 +61,9 @@ FeeLimits read_fee_limits(const Json& fees) {
                                    : name == "gas_price"        ? &limits.gas_price
                                                                 : nullptr;
     if (field == nullptr) {
-      refuse(Code::option_invalid,
-             fmt::format("fees has {}; it has max_fee, max_spend, max_priority_fee and gas_price",
-                         name));
+      refuse(Code::option_invalid, fmt::format("fees has an unknown field {}; expected max_fee, "
+                                               "max_spend, max_priority_fee or gas_price",
+                                               name));
     }
     *field = quantity_option(fees, name);
   }

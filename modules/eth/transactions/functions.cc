@@ -30,7 +30,7 @@ Bigint quantity(Call& call, std::string_view name, std::string_view most, std::i
     throw;
   }
   if (number < Bigint(least) || number > Bigint::parse(most)) {
-    refuse_transaction(fmt::format("{} = {}; it is {} to {}", name, number.text(), least,
+    refuse_transaction(fmt::format("{} = {}; must be from {} to {}", name, number.text(), least,
                                    Bigint::parse(most).text()));
   }
   return number;
@@ -55,7 +55,7 @@ std::string storage_key(const Json& value) {
 /// `storage_keys`, or `storageKeys` as nodes write it.
 AccessedAccount accessed_account(const Json& entry) {
   if (!entry.is_object() || !entry.contains("address") || !entry["address"].is_string()) {
-    refuse_transaction("an entry of access_list is not { address =, storage_keys = { … } }");
+    refuse_transaction("each access_list entry must be { address =, storage_keys = { … } }");
   }
   AccessedAccount account{.address = parse_address(entry["address"].get<std::string>()),
                           .keys = {}};
@@ -63,8 +63,10 @@ AccessedAccount accessed_account(const Json& entry) {
     const bool keys = name == "storage_keys" || name == "storageKeys";
     const bool list = value.is_array() || (value.is_object() && value.empty());
     if (name != "address" && !(keys && list)) {
-      refuse_transaction(fmt::format(
-          "an entry of access_list has {}; it has address and storage_keys, a list", name));
+      refuse_transaction(
+          fmt::format("an access_list entry has an invalid field {}; expected address and "
+                      "storage_keys (a list)",
+                      name));
     }
     if (keys) {
       for (const Json& key : value) {
@@ -78,10 +80,10 @@ AccessedAccount accessed_account(const Json& entry) {
 Transaction::Kind kind_of(Call& call) {
   const bool base_fee = call.has("max_fee") || call.has("max_priority_fee");
   if (base_fee == call.has("gas_price")) {
-    refuse_transaction("it takes gas_price, or max_fee and max_priority_fee");
+    refuse_transaction("specify either gas_price, or max_fee and max_priority_fee");
   }
   if (base_fee && !(call.has("max_fee") && call.has("max_priority_fee"))) {
-    refuse_transaction("max_fee and max_priority_fee go together");
+    refuse_transaction("max_fee and max_priority_fee must be specified together");
   }
   if (base_fee) {
     return Transaction::Kind::base_fee;
@@ -97,7 +99,7 @@ void fill_fees(Call& call, Transaction& transaction) {
   transaction.max_fee = quantity(call, "max_fee", kMostWord);
   transaction.max_priority_fee = quantity(call, "max_priority_fee", kMostWord);
   if (transaction.max_priority_fee > transaction.max_fee) {
-    refuse_transaction(fmt::format("max_priority_fee = {} is above max_fee = {}",
+    refuse_transaction(fmt::format("max_priority_fee = {} is greater than max_fee = {}",
                                    transaction.max_priority_fee.text(),
                                    transaction.max_fee.text()));
   }
@@ -115,7 +117,7 @@ Transaction transaction_of(Call& call) {
   transaction.gas = quantity(call, "gas", kMostGas);
   fill_fees(call, transaction);
   if (call.has("to") && !call.options().at("to").is_string()) {
-    refuse_transaction("to is no address");
+    refuse_transaction("to is not an address");
   }
   transaction.to = recipient(call);
   if (call.has("value")) {
@@ -144,28 +146,33 @@ Function sign_transaction_declared() {
   return {
       .name = "sign_transaction",
       .summary =
-          "Signs a transaction: legacy with a chain id (EIP-155), with an access list (EIP-2930), "
-          "or with a base fee (EIP-1559), by the fees it is given. Sends nothing.",
+          "Signs a transaction without sending it. The options select the type: legacy (EIP-155), "
+          "access list (EIP-2930) or dynamic fee (EIP-1559).",
       .options =
-          {{"key", Type::secret, Required::yes,
-            "the private key: 64 hex digits, with or without 0x"},
-           amount_option("chain_id", "the chain's id, as eth_chainId says", Required::yes),
-           amount_option("nonce", "how many transactions the sender had before", Required::yes),
+          {{"key", Type::secret, Required::yes, "private key: 64 hex digits, with or without 0x"},
+           amount_option("chain_id", "chain ID, as returned by eth_chainId", Required::yes),
+           amount_option("nonce", "nonce: the number of earlier transactions from the sender",
+                         Required::yes),
            {"to", Type::data, Required::no,
-            "address of the recipient; absent, null or \"\" creates a contract"},
-           amount_option("value", "wei: a number, digits, \"0.5 ether\" or a bigint; 0 if absent"),
-           amount_option("gas", "most gas it may take", Required::yes),
+            "recipient address; omit it, or pass null or \"\", to create a contract"},
+           amount_option(
+               "value",
+               "amount in wei: a number, a decimal string, \"0.5 ether\" or a bigint; default: 0"),
+           amount_option("gas", "gas limit", Required::yes),
            amount_option("gas_price",
-                         "wei for each gas: a legacy transaction (EIP-155), with an access_list "
-                         "one of EIP-2930"),
-           amount_option("max_fee", "most wei for each gas, base fee included (EIP-1559)"),
-           amount_option("max_priority_fee", "of that, at most for the block's proposer"),
+                         "gas price in wei; selects a legacy transaction (EIP-155), or EIP-2930 "
+                         "with access_list"),
+           amount_option("max_fee",
+                         "maximum fee per gas in wei, including the base fee (EIP-1559)"),
+           amount_option("max_priority_fee",
+                         "maximum priority fee (tip) per gas in wei; part of max_fee"),
            {"data", Type::string, Required::no,
-            "hex: a call, or the creation bytecode; none if absent"},
+            "calldata or creation bytecode, as hex; default: none"},
            {"access_list", Type::list, Required::no, "{ { address =, storage_keys = { … } }, … }"}},
-      .returns = table_with({{"raw", "string", "what nodes take"},
-                             {"hash", "string"},
-                             {"from", "string", "the key's address"}}),
+      .returns =
+          table_with({{"raw", "string", "the signed transaction, for eth_sendRawTransaction"},
+                      {"hash", "string"},
+                      {"from", "string", "address of the key"}}),
       .errors = {Code::address_invalid, Code::bigint_invalid, Code::encoding_invalid,
                  Code::option_invalid},
       .reveals = true,

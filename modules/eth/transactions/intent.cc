@@ -97,7 +97,7 @@ Json intent_json(const TransactionIntent& intent) {
 
 TransactionIntent read_intent(const Json& json) {
   if (!json.is_object() || !json.contains("alternatives") || json.at("alternatives").empty()) {
-    throw Error(Code::jsonrpc_invalid, "the record is not that of a transaction")
+    throw Error(Code::jsonrpc_invalid, "the recorded intent is not a transaction")
         .with_effect(EffectDone::unknown);
   }
   TransactionIntent intent;

@@ -31,7 +31,7 @@ std::string parse_address(std::string_view text) {
   if (digits.size() == text.size() || digits.size() != kDigits ||
       digits.find_first_not_of("0123456789abcdefABCDEF") != std::string_view::npos) {
     refuse(Code::address_invalid,
-           fmt::format("\"{}\" is not an address, which is 0x and {} hex digits",
+           fmt::format("\"{}\" is not an address: expected 0x and {} hex digits",
                        one_line(text, 2 * kDigits), kDigits));
   }
   std::string bytes = from_hex(digits);
@@ -39,7 +39,7 @@ std::string parse_address(std::string_view text) {
                      digits.find_first_of("ABCDEF") != std::string_view::npos;
   if (mixed && checksum_address(bytes).substr(2) != digits) {
     refuse(Code::address_invalid,
-           fmt::format("{} is mistyped: its mixed case is not the checksum of its digits", text));
+           fmt::format("{} has an invalid EIP-55 checksum and may be mistyped", text));
   }
   return bytes;
 }
@@ -50,7 +50,8 @@ std::string address_option(const Json& options, std::string_view name) {
     return {};
   }
   if (!found->is_string()) {
-    refuse(Code::address_invalid, fmt::format("{} is no address but {}", name, found->dump()));
+    refuse(Code::address_invalid,
+           fmt::format("{} must be an address, not {}", name, found->dump()));
   }
   try {
     return parse_address(found->get_ref<const std::string&>());

@@ -28,7 +28,7 @@ Json create_address_function(Call& call) {
   const Bigint nonce = parse_quantity(call.options().at("nonce"));
   if (nonce.is_negative() || nonce > kMostNonce) {
     refuse(Code::option_invalid,
-           fmt::format("eth.create_address: nonce = {}; it is 0 to 2^64 - 2", nonce.text()));
+           fmt::format("eth.create_address: nonce = {}; must be from 0 to 2^64 - 2", nonce.text()));
   }
   const std::string from = parse_address(call.text("from"));
   return checksum_address(create_address(from, std::stoull(nonce.text())));
@@ -36,7 +36,8 @@ Json create_address_function(Call& call) {
 
 Digest init_code_hash(Call& call) {
   if (call.has("init_code") == call.has("init_code_hash")) {
-    refuse(Code::option_invalid, "eth.create2_address takes one of init_code and init_code_hash");
+    refuse(Code::option_invalid,
+           "eth.create2_address requires exactly one of init_code and init_code_hash");
   }
   if (call.has("init_code")) {
     return keccak256(from_hex(call.text("init_code")));
@@ -52,10 +53,10 @@ Json create2_address_function(Call& call) {
 
 Function keccak256_declared() {
   return {.name = "keccak256",
-          .summary = "Keccak-256 of bytes.",
-          .options = {positional({"data", Type::bytes, Required::yes, "any bytes"}),
+          .summary = "Returns the Keccak-256 hash of the data.",
+          .options = {positional({"data", Type::bytes, Required::yes, "data to hash (any bytes)"}),
                       {"hex", Type::boolean, Required::no,
-                       "true: data is hex text and stands for its bytes"}},
+                       "if true, data is a hex string and is decoded first"}},
           .returns = {"string", "0x and 64 hex digits"},
           .errors = {Code::encoding_invalid},
           .reveals = true,
@@ -66,10 +67,11 @@ Function keccak256_declared() {
 Function to_checksum_address_declared() {
   return {.name = "to_checksum_address",
           .summary =
-              "Writes an address with its checksum (EIP-55), and refuses one whose mixed case is "
-              "not its checksum.",
-          .options = {positional({"address", Type::string, Required::yes,
-                                  "0x and 40 hex digits, in one case or with the right checksum"})},
+              "Returns the checksummed form of an address (EIP-55). A mixed-case address with an "
+              "invalid checksum is rejected.",
+          .options = {positional(
+              {"address", Type::string, Required::yes,
+               "0x and 40 hex digits: all lower case, all upper case, or correctly checksummed"})},
           .returns = {"string", "0x and 40 hex digits in mixed case"},
           .errors = {Code::address_invalid},
           .compute = to_checksum_address};
@@ -78,27 +80,29 @@ Function to_checksum_address_declared() {
 Function create_address_declared() {
   return {.name = "create_address",
           .summary =
-              "The address of the contract that an account creates with a nonce. Deployed "
-              "addresses come from receipts, never from here.",
-          .options = {positional(
-                          {"from", Type::string, Required::yes, "address of the creating account"}),
-                      positional({"nonce", Type::data, Required::yes,
-                                  "nonce of the creating transaction: number, digits or bigint"})},
-          .returns = {"string", "with its checksum"},
+              "Computes the address of the contract that an account creates with a given nonce. "
+              "Deployments always take the address from the receipt instead.",
+          .options =
+              {positional({"from", Type::string, Required::yes, "address of the creating account"}),
+               positional(
+                   {"nonce", Type::data, Required::yes,
+                    "nonce of the creating transaction: a number, a decimal string or a bigint"})},
+          .returns = {"string", "checksummed address"},
           .errors = {Code::address_invalid, Code::bigint_invalid, Code::option_invalid},
           .compute = create_address_function};
 }
 
 Function create2_address_declared() {
   return {.name = "create2_address",
-          .summary = "The address of a contract created with CREATE2 (EIP-1014).",
+          .summary = "Computes the address of a contract created with CREATE2 (EIP-1014).",
           .options = {{"from", Type::string, Required::yes,
                        "address of the contract that executes CREATE2, often a factory"},
                       {"salt", Type::string, Required::yes, "32 bytes as hex"},
                       {"init_code", Type::string, Required::no,
                        "creation bytecode with the constructor's arguments, as hex"},
-                      {"init_code_hash", Type::string, Required::no, "or its Keccak-256, as hex"}},
-          .returns = {"string", "with its checksum"},
+                      {"init_code_hash", Type::string, Required::no,
+                       "Keccak-256 hash of the init code, as hex; an alternative to init_code"}},
+          .returns = {"string", "checksummed address"},
           .errors = {Code::address_invalid, Code::encoding_invalid, Code::option_invalid},
           .compute = create2_address_function};
 }

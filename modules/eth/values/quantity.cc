@@ -20,9 +20,9 @@ Bigint parse_quantity(const Json& value) {
   }
   refuse(Code::bigint_invalid,
          value.is_number_float()
-             ? fmt::format("{} is no whole number up to 2^53; give its digits as text, or a bigint",
+             ? fmt::format("{} is not an integer up to 2^53; pass a decimal string or a bigint",
                            value.dump())
-             : fmt::format("a {} is no whole number", value.type_name()));
+             : fmt::format("expected an integer, got {}", value.type_name()));
 }
 
 std::optional<Bigint> quantity_option(const Json& options, std::string_view name) {

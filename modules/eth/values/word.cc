@@ -21,7 +21,7 @@ Digest word_option(Call& call, std::string_view function, std::string_view name)
   const std::string bytes = from_hex(call.text(name));
   if (bytes.size() != std::tuple_size_v<Digest>) {
     refuse(Code::option_invalid,
-           fmt::format("{}: {} has {} bytes, not 32", function, name, bytes.size()));
+           fmt::format("{}: {} has {} bytes, expected 32", function, name, bytes.size()));
   }
   return word_with(bytes);
 }
