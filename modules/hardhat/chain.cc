@@ -20,7 +20,7 @@ std::string decimal(const Json& quantity) {
 /// Many nodes have no state of old blocks, and say null.
 Json said(Json answer, const char* method) {
   if (answer.is_null()) {
-    refuse(Code::jsonrpc_error, fmt::format("{}: the node does not know", method));
+    refuse(Code::jsonrpc_error, fmt::format("{}: the node returned null", method));
   }
   return answer;
 }
@@ -75,7 +75,7 @@ Error read_error(const Error& error) {
       error.code == Code::hardhat_unreachable) {
     return error;
   }
-  return Error(Code::hardhat_unreachable, "the node does not answer: " + error.message, {},
+  return Error(Code::hardhat_unreachable, "the node is unreachable: " + error.message, {},
                error.detail)
       .with_transient()
       .with_effect(EffectDone::none);

@@ -70,7 +70,7 @@ Task<std::vector<std::string>> staleness(Call& call, Chain& chain, HardhatNetwor
   const DeploymentsFolder folder(network.deployments);
   const auto id = folder.chain_id();
   if (id && *id != chain.id()) {
-    std::vector<std::string> other{fmt::format("{} is of chain {}, the node serves {}",
+    std::vector<std::string> other{fmt::format("{} is for chain {}, but the node serves chain {}",
                                                folder.path().string(), *id, chain.id())};
     co_return other;
   }
@@ -86,7 +86,8 @@ void refuse_stale(const HardhatNetwork& network, const Chain& chain,
   refuse(code,
          fmt::format("{} does not belong to chain {}: {}", network.deployments.string(), chain.id(),
                      fmt::join(why, "; ")),
-         "stale = \"remove\" deploys afresh; or restore the chain", {{"deployments", why}});
+         "restore the chain, or set stale = \"remove\" to redeploy from scratch",
+         {{"deployments", why}});
 }
 
 Task<Intent> prepare(Call& call) {
@@ -125,7 +126,7 @@ std::vector<std::string> task_of(const Call& call) {
 
 [[noreturn]] void missing(const std::vector<std::string>& what, const std::string& hint) {
   refuse(Code::hardhat_deployment_missing,
-         fmt::format("hardhat deploy ended well, but {}", fmt::join(what, "; ")), hint,
+         fmt::format("hardhat deploy succeeded, but {}", fmt::join(what, "; ")), hint,
          {{"deployments", what}});
 }
 
@@ -135,17 +136,17 @@ void check_expected(const Call& call, const DeploymentsFolder& folder,
   std::vector<std::string> absent;
   for (const std::string& name : expected) {
     if (std::ranges::none_of(found, [&](const Deployment& d) { return d.name == name; })) {
-      absent.push_back("left no deployment of " + name);
+      absent.push_back("saved no deployment of " + name);
     }
   }
   if (!call.has("expect") && found.empty()) {
-    absent.push_back("left no deployment in " + folder.path().string());
+    absent.push_back("saved no deployment in " + folder.path().string());
   }
   if (!folder.pending().empty()) {
-    absent.emplace_back("left transactions open");
+    absent.emplace_back("left pending transactions");
   }
   if (!absent.empty()) {
-    missing(absent, "see the step's log; expect = {} if the scripts save no deployment");
+    missing(absent, "check the step's log; set expect = {} if the scripts save no deployments");
   }
 }
 
@@ -163,7 +164,7 @@ Task<std::string> doubt(Chain& chain, DeploymentsFolder folder, Json intent) {
     const Outcome outcome = co_await examine_accounts(chain, std::move(folder), std::move(intent));
     co_return outcome.kind == Outcome::Kind::not_done ? std::string() : outcome.text;
   } catch (const Error& error) {
-    co_return "what its accounts sent is not known: " + error.message;
+    co_return "could not check which transactions its accounts sent: " + error.message;
   }
 }
 
@@ -193,7 +194,7 @@ Task<Json> deploy(Call& call) {
   Chain chain(call, network.url);
   co_await chain.identify();
   if (!is_of(call.intent(), chain)) {
-    refuse(Code::chain_mismatch, "the node serves another chain than a moment ago");
+    refuse(Code::chain_mismatch, "the node's chain changed just before the deploy");
   }
   co_await hold_senders(call, chain, network);
   if (call.intent().at("stale") == true) {
@@ -236,15 +237,16 @@ Task<Outcome> examine(Call& call) {
   co_await chain.identify();
   const Json intent = call.intents().back();
   if (!is_of(intent, chain)) {
-    co_return Outcome::cannot_tell(fmt::format(
-        "the deploy began on chain {} with genesis {}; the node serves chain {} with {}",
-        intent.at("chain_id").get<std::string>(), intent.at("genesis").get<std::string>(),
-        chain.id(), chain.genesis()));
+    co_return Outcome::cannot_tell(
+        fmt::format("the deploy started on chain {} with genesis {}, but the node serves chain {} "
+                    "with genesis {}",
+                    intent.at("chain_id").get<std::string>(),
+                    intent.at("genesis").get<std::string>(), chain.id(), chain.genesis()));
   }
   const std::vector<std::string> why = co_await staleness(call, chain, network);
   if (!why.empty() && intent.at("stale") == false) {
     co_return Outcome::cannot_tell(
-        fmt::format("the chain is not the one that was deployed to: {}", fmt::join(why, "; ")));
+        fmt::format("the chain has changed since the deploy: {}", fmt::join(why, "; ")));
   }
   if (!why.empty()) {
     co_return Outcome::not_done();
@@ -277,28 +279,30 @@ Json identity(Call& call) {
 std::vector<Option> deploy_options() {
   Option network = kNetworkOption;
   network.required = Required::yes;
-  network.help = "a network of hardhat.config";
-  return {network,
-          {"tags", Type::strings, Required::no, "only the scripts with one of these tags"},
-          {"expect", Type::strings, Required::no,
-           "deployments that must be on the chain afterwards; default: at least one"},
-          with_fallback({"stale",
-                         Type::string,
-                         Required::no,
-                         "what becomes of a deployments folder whose contracts the chain does not "
-                         "have: \"refuse\", or \"remove\" and deploy afresh",
-                         {"refuse", "remove"}},
-                        "refuse"),
-          {"chain_id", Type::integer, Required::no, "refuse any other chain"},
-          kUrlOption,
-          kSenderOption,
-          with_fallback({"patience", Type::duration, Required::no,
-                         "how long a transaction of an earlier, cut-off deploy is waited for"},
-                        "10m"),
-          kEnvOption,
-          kCwdOption,
-          kConfigOption,
-          kTimeoutOption};
+  network.help = "network name from hardhat.config";
+  return {
+      network,
+      {"tags", Type::strings, Required::no,
+       "run only the deploy scripts that have one of these tags"},
+      {"expect", Type::strings, Required::no,
+       "deployments that must be on the chain afterwards; default: at least one"},
+      with_fallback({"stale",
+                     Type::string,
+                     Required::no,
+                     "action if the contracts in the deployments directory are not on the chain: "
+                     "\"refuse\" fails; \"remove\" deletes the directory and redeploys",
+                     {"refuse", "remove"}},
+                    "refuse"),
+      {"chain_id", Type::integer, Required::no, "expected chain ID; any other chain is rejected"},
+      kUrlOption,
+      kSenderOption,
+      with_fallback({"patience", Type::duration, Required::no,
+                     "how long to wait for a pending transaction of an interrupted deploy"},
+                    "10m"),
+      kEnvOption,
+      kCwdOption,
+      kConfigOption,
+      kTimeoutOption};
 }
 
 }  // namespace
@@ -308,16 +312,15 @@ Function deploy_function() {
       .name = "deploy",
       .effect = Effect::once,
       .summary =
-          "Runs hardhat deploy (hardhat-deploy), settles first what an earlier one left open, and "
-          "holds its result against the chain.",
+          "Runs hardhat deploy (hardhat-deploy). Resolves the pending transactions of an "
+          "interrupted deploy first, and verifies the deployments against the chain afterwards.",
       .options = deploy_options(),
-      .returns = table_with(
-          {{"network", "string"},
-           {"chain_id", "integer"},
-           {"contracts", "table<string, table>",
-            "by name, each { address, transaction_hash, block, args, libraries, new }; new "
-            "= false: it stood already"},
-           {"ms", "integer", "how long it took"}}),
+      .returns = table_with({{"network", "string"},
+                             {"chain_id", "integer"},
+                             {"contracts", "table<string, table>",
+                              "keyed by name: { address, transaction_hash, block, args, libraries, "
+                              "new }; new is false if an existing deployment was reused"},
+                             {"ms", "integer", "duration in milliseconds"}}),
       .errors = {Code::hardhat_missing, Code::hardhat_config, Code::hardhat_compile_failed,
                  Code::hardhat_unreachable, Code::hardhat_network_unknown, Code::hardhat_compiler,
                  Code::hardhat_prompted, Code::hardhat_deployment_missing, Code::hardhat_failed,

@@ -25,8 +25,9 @@ Task<std::string> trouble_of(Call& call, Chain& chain, const Deployment& deploym
     };
     co_await call.host().loop.blocking(std::move(look));
   }
-  co_return is_same ? std::string()
-                    : fmt::format("{} has other code at {}", deployment.name, deployment.address());
+  co_return is_same
+      ? std::string()
+      : fmt::format("{} has different code at {}", deployment.name, deployment.address());
 }
 
 }  // namespace

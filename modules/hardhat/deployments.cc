@@ -26,7 +26,8 @@ Json read_json(const std::filesystem::path& path) {
     return parse_json(read_file(path, kMostBytes), path.string());
   } catch (Error& error) {
     if (error.code == Code::json_invalid) {
-      error.hint = "see on the chain what its account sent last, then mend or remove the file";
+      error.hint =
+          "check the account's latest transactions on the chain, then repair or remove the file";
     }
     throw error.with_effect(EffectDone::none);
   }
@@ -96,8 +97,8 @@ std::vector<Deployment> DeploymentsFolder::read() const {
     if (!deployment.content.is_object() ||
         !deployment.content.value("address", Json()).is_string()) {
       refuse(Code::hardhat_deployment_missing,
-             fmt::format("{} names no address", (path_ / file).string()),
-             "remove the file, or restore it");
+             fmt::format("{} contains no address", (path_ / file).string()),
+             "remove or restore the file");
     }
     found.push_back(std::move(deployment));
   }
@@ -114,7 +115,7 @@ std::optional<std::string> DeploymentsFolder::chain_id() const {
              text.end());
   constexpr std::size_t kDigitsThatFit = 18;
   if (text.empty() || text.size() > kDigitsThatFit) {
-    refuse(Code::json_invalid, fmt::format("{} holds no chain id", file.string()));
+    refuse(Code::json_invalid, fmt::format("{} does not contain a chain ID", file.string()));
   }
   return text;
 }
@@ -127,7 +128,8 @@ Json DeploymentsFolder::pending() const {
   Json pending = read_json(file);
   if (!pending.is_object() ||
       std::ranges::any_of(pending, [](const Json& entry) { return !entry.is_object(); })) {
-    refuse(Code::json_invalid, fmt::format("{} does not list transactions", file.string()));
+    refuse(Code::json_invalid,
+           fmt::format("{} is not a valid list of pending transactions", file.string()));
   }
   return pending;
 }

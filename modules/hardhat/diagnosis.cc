@@ -136,45 +136,47 @@ std::string point_or_text(const std::string& text) {
 }
 
 Sentence missing(const Failure& failure) {
-  return {Code::hardhat_missing, fmt::format("{} does not have Hardhat of its own", failure.cwd),
-          "npm install, in that folder"};
+  return {Code::hardhat_missing, fmt::format("Hardhat is not installed locally in {}", failure.cwd),
+          "run npm install in that directory"};
 }
 
 Sentence no_project(const Failure& failure) {
   return {Code::hardhat_config, fmt::format("{} has no Hardhat configuration", failure.cwd),
-          "cwd = names the folder of hardhat.config"};
+          "set cwd to the directory that contains hardhat.config"};
 }
 
 Sentence bad_config(const std::string& text) {
-  return {Code::hardhat_config, "hardhat.config is refused: " + point_or_text(text),
-          "an unset variable makes an invalid account: pass it, env = { NAME = … }"};
+  return {
+      Code::hardhat_config, "hardhat.config is invalid: " + point_or_text(text),
+      "an unset environment variable causes an invalid account; pass it with env = { NAME = … }"};
 }
 
 Sentence no_compiler(const std::string& text) {
   return {Code::hardhat_compiler, "Hardhat has no Solidity compiler: " + point_or_text(text),
-          "allow the download, or let the configuration take the compiler of npm solc", true};
+          "allow the download, or configure Hardhat to use the compiler from the npm package solc",
+          true};
 }
 
 Sentence wrong_compiler(const std::string& text) {
-  return {Code::hardhat_compiler, "no configured compiler fits: " + point_or_text(text),
-          "add the version that the source asks for to hardhat.config"};
+  return {Code::hardhat_compiler, "no configured compiler version matches: " + point_or_text(text),
+          "add the Solidity version that the source requires to hardhat.config"};
 }
 
 Sentence unreachable(const Failure& failure) {
   return {Code::hardhat_unreachable,
-          fmt::format("no node answers for {} of Hardhat", network_of(failure)),
+          fmt::format("Hardhat cannot connect to {}", network_of(failure)),
           "start the node, or correct the url of that network", true};
 }
 
 Sentence no_network(const Failure& failure) {
   return {Code::hardhat_network_unknown,
           fmt::format("hardhat.config has no network \"{}\"", failure.network),
-          "name one that hardhat.config declares"};
+          "use a network that hardhat.config declares"};
 }
 
 Sentence wrong_chain(const Failure& failure, const std::string& text) {
   return {Code::hardhat_network_unknown,
-          fmt::format("{} is another chain: {}", network_of(failure), one_line(text)),
+          fmt::format("{} has an unexpected chain ID: {}", network_of(failure), one_line(text)),
           "correct chainId in hardhat.config, or the url of that network"};
 }
 
@@ -203,8 +205,8 @@ std::optional<Sentence> by_number(const Failure& failure, const HardhatError& er
       return wrong_compiler(error.text);
     case 604:
       return Sentence{Code::hardhat_failed,
-                      "Hardhat's node could not listen: " + one_line(error.text),
-                      "see what uses its port"};
+                      "the Hardhat node could not listen: " + one_line(error.text),
+                      "check which process is using the port"};
     default:
       return std::nullopt;
   }
@@ -229,15 +231,17 @@ struct Phrase {
 };
 constexpr std::array<Phrase, 5> kPhrases{{
     {"previous deployment, please check your node", Code::hardhat_deployment_missing,
-     "the deployments folder is of a chain that is no more", "remove it, or stale = \"remove\""},
-    {"for a different chainId", Code::chain_mismatch, "the deployments folder is of another chain",
-     "keep one network name per chain, or remove the folder"},
+     "the deployments directory is for a chain that no longer exists",
+     "remove the directory, or set stale = \"remove\""},
+    {"for a different chainId", Code::chain_mismatch,
+     "the deployments directory is for a different chain",
+     "use one network name per chain, or remove the directory"},
     {"Unknown Signer for account", Code::hardhat_config,
      "a deploy script sends from an account that the network has no key for",
-     "pass the variables that hardhat.config reads, env = { NAME = … }; a .env file that "
-     "DOTENV_CONFIG_PATH names is read too late"},
+     "pass the environment variables that hardhat.config reads with env = { NAME = … }; a .env "
+     "file named by DOTENV_CONFIG_PATH is loaded too late"},
     {"Cannot find module", Code::hardhat_config, "a package is not installed", "npm install"},
-    {"EADDRINUSE", Code::hardhat_failed, "Hardhat's node could not listen: its port is taken",
+    {"EADDRINUSE", Code::hardhat_failed, "the Hardhat node could not listen: the port is in use",
      "port = \"auto\""},
 }};
 

@@ -17,7 +17,7 @@ std::vector<Function> reading_functions();  ///< reading.cc: deployments, igniti
 namespace runbook {
 
 Module hardhat_module() {
-  Module module{.name = "hardhat", .summary = "Contracts compiled and deployed by Hardhat 2."};
+  Module module{.name = "hardhat", .summary = "Compiles and deploys contracts with Hardhat 2."};
   module.functions = hardhat::task_functions();
   module.functions.push_back(hardhat::deploy_function());
   module.functions.push_back(hardhat::node_function());

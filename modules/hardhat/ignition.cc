@@ -90,8 +90,8 @@ void apply_line(Json& state, const Json& message, std::string_view what) {
   try {
     apply(state, message);
   } catch (const Json::exception&) {
-    refuse(Code::json_invalid,
-           fmt::format("{}: not a message of Ignition: {}", what, one_line(message.dump())));
+    refuse(Code::json_invalid, fmt::format("{}: not a valid Ignition journal entry: {}", what,
+                                           one_line(message.dump())));
   }
 }
 

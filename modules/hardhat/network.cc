@@ -12,15 +12,15 @@ namespace runbook::hardhat {
 const Option kUrlOption{.name = "url",
                         .type = Type::url,
                         .help =
-                            "the node of that network, where the deployments are looked up; "
-                            "default: what hardhat.config says, asked each time"};
+                            "JSON-RPC endpoint used to verify the deployments; default: read from "
+                            "hardhat.config on each call"};
 const Option kSenderOption{
     .name = "sender",
     .type = Type::string,
     .help =
-        "the account that deploys: no other run sends from it meanwhile; "
-        "default: the network's account; of several none is held, but after a "
-        "cut all are looked at"};
+        "deployer account, locked so that no other run sends from it during the deploy; default: "
+        "the network's account. If the network has several accounts, none is locked, but all are "
+        "checked after an interruption"};
 
 namespace {
 
@@ -36,7 +36,7 @@ network.provider.request({ method: "eth_accounts" }).then((accounts) =>
 std::string lower_address(std::string text) {
   if (text.size() != 42 || text.substr(0, 2) != "0x" ||
       !std::all_of(text.begin() + 2, text.end(), is_hex_digit)) {
-    refuse(Code::address_invalid, fmt::format("sender: \"{}\" is no address", text));
+    refuse(Code::address_invalid, fmt::format("sender: \"{}\" is not an address", text));
   }
   return "0x" + to_hex(from_hex(text));
 }
@@ -44,10 +44,12 @@ std::string lower_address(std::string text) {
 Json told(const std::string& out) {
   const std::size_t at = out.rfind(kMark);
   if (at == std::string::npos) {
-    refuse(Code::hardhat_config, "hardhat.config ended the program before it said its network");
+    refuse(Code::hardhat_config,
+           "hardhat.config exited before the network configuration could be read");
   }
   const std::string_view line = std::string_view(out).substr(at + kMark.size());
-  return parse_json(line.substr(0, line.find('\n')), "the network of hardhat.config");
+  return parse_json(line.substr(0, line.find('\n')),
+                    "the network configuration from hardhat.config");
 }
 
 std::filesystem::path or_default(const Json& told, const char* key, std::filesystem::path path) {
@@ -92,9 +94,9 @@ Task<HardhatNetwork> network_of(Call& call) {
   }
   if (!call.has("url") && !told.value("url", Json()).is_string()) {
     refuse(Code::hardhat_network_unknown,
-           fmt::format("network {} has no url: what is deployed there ends with Hardhat",
+           fmt::format("network {} has no url: its deployments are lost when Hardhat exits",
                        call.text("network")),
-           "start one with hardhat.node, and name a network that has its url");
+           "start a node with hardhat.node, and use a network that has the node's url");
   }
   const std::filesystem::path project = project_of(call);
   co_return HardhatNetwork{

@@ -27,7 +27,7 @@ int port_of(Call& call) {
   if (port.is_number_integer() && port.get<int>() > 0 && port.get<int>() <= 65'535) {
     return port.get<int>();
   }
-  refuse(Code::option_invalid, "hardhat.node: port is neither \"auto\" nor a port number");
+  refuse(Code::option_invalid, "hardhat.node: port must be \"auto\" or a port number");
 }
 
 std::string url_of(Call& call) {
@@ -109,8 +109,8 @@ Task<void> wait_until_it_answers(Call& call, Chain& chain) {
     if (!status.supervised || call.host().loop.clock().steady() >= deadline) {
       Error error = status.supervised
                         ? not_ready(call, Code::service_not_ready,
-                                    "did not answer within " + format_duration(limit))
-                        : not_ready(call, Code::service_exited, "ended before it answered");
+                                    "did not respond within " + format_duration(limit))
+                        : not_ready(call, Code::service_exited, "exited before it responded");
       co_await services_of(call).stop(name, std::chrono::seconds{10});
       throw error;
     }
@@ -129,13 +129,13 @@ Task<Json> start(Call& call) {
 Task<Outcome> probe_start(Call& call) {
   const ServiceStatus status = services_of(call).status(call.text("name"));
   if (!status.running) {
-    co_return status.supervised ? Outcome::in_progress("its supervisor is about to start it")
+    co_return status.supervised ? Outcome::in_progress("the supervisor is about to start the node")
                                 : Outcome::not_done();
   }
   Chain chain(call, url_of(call));
   const bool ready = co_await answers(chain);
   if (!ready) {
-    co_return Outcome::in_progress("hardhat node does not answer yet");
+    co_return Outcome::in_progress("hardhat node is not responding yet");
   }
   services_of(call).adopt(spec_of(call, call.intent().at("port").get<int>()));
   co_return Outcome::done(result_of(call, chain));
@@ -147,28 +147,29 @@ Function node_function() {
   return {.name = "node",
           .effect = Effect::once,
           .summary =
-              "Starts hardhat node as a service of the run, and waits until it answers; "
-              "service.stop ends it.",
+              "Starts hardhat node as a service of the run and waits until it responds. Stop it "
+              "with service.stop.",
           .options = {with_fallback({"name", Type::string, Required::no,
-                                     "of the service, unique within the run"},
+                                     "service name, unique within the run"},
                                     "hardhat-node"),
                       with_fallback({"port", Type::data, Required::no,
-                                     "\"auto\" chooses a free one; or a number"},
+                                     "port number, or \"auto\" to choose a free port"},
                                     "auto"),
                       {"args", Type::strings, Required::no,
-                       "more arguments: \"--no-deploy\" where hardhat-deploy would deploy at its "
-                       "start, \"--fork\" and a URL"},
-                      with_fallback({"timeout", Type::duration, Required::no, "until it answers"},
+                       "extra arguments, such as \"--no-deploy\" (stops hardhat-deploy from "
+                       "deploying at startup), or \"--fork\" and a URL"},
+                      with_fallback({"timeout", Type::duration, Required::no,
+                                     "how long to wait for the node to respond"},
                                     "1m"),
                       kEnvOption,
                       kCwdOption,
                       kConfigOption},
-          .returns = table_with({{"name", "string", "of the service"},
+          .returns = table_with({{"name", "string", "service name"},
                                  {"pid", "integer"},
                                  {"port", "integer"},
                                  {"url", "string"},
                                  {"chain_id", "integer"},
-                                 {"log", "string", "the path of its log"}}),
+                                 {"log", "string", "path of the log file"}}),
           .errors = {Code::hardhat_missing, Code::service_running, Code::service_not_ready,
                      Code::service_exited, Code::spawn_failed, Code::secret_in_arguments,
                      Code::option_invalid},

@@ -69,7 +69,7 @@ Task<bool> is_replaced(Call& call, Chain& chain, const Open& open) {
   if (user.empty() || user == open.hash) {
     co_return false;
   }
-  call.log(Stream::err, fmt::format("{} of an earlier deploy never happened: {} used its nonce {}",
+  call.log(Stream::err, fmt::format("{} of an earlier deploy was replaced: {} used its nonce {}",
                                     open.name(), user, open.nonce()));
   co_return true;
 }
@@ -105,25 +105,28 @@ Task<void> send_again(Chain& chain, Open& open) {
 }
 
 Error refused(const Open& open) {
-  return Error(Code::transaction_refused,
-               fmt::format("{} of an earlier deploy was not mined, and the node refuses it: {}",
-                           open.name(), open.said),
-               "mend the cause; or remove .pendingTransactions if it must never happen",
-               {{"hash", open.hash}})
+  return Error(
+             Code::transaction_refused,
+             fmt::format("{} of an earlier deploy was not mined, and the node rejects it: {}",
+                         open.name(), open.said),
+             "fix the cause, or remove .pendingTransactions if the transaction must never be sent",
+             {{"hash", open.hash}})
       .with_effect(EffectDone::none);
 }
 
 Error still_open(const Open& open, std::chrono::milliseconds patience) {
   std::string message = fmt::format("{} of an earlier deploy is not mined after {}: {}{}",
                                     open.name(), format_duration(patience), open.hash,
-                                    open.said.empty() ? "" : "; the node says " + open.said);
+                                    open.said.empty() ? "" : "; the node reports: " + open.said);
   std::string hint;
   if (open.looks_after_use > 0) {
     message = fmt::format(
-        "whether {} of an earlier deploy happened is not known after {}: its nonce {} is used, and "
-        "the node has no receipt of {}, nor says what used it",
+        "the outcome of {} of an earlier deploy is unknown after {}: its nonce {} is used, but the "
+        "node has no receipt for {} and does not report which transaction used the nonce",
         open.name(), format_duration(patience), open.nonce(), open.hash);
-    hint = "look for it elsewhere; remove it from .pendingTransactions if it never happened";
+    hint =
+        "look up the transaction on another node or a block explorer; if it was never mined, "
+        "remove it from .pendingTransactions";
   }
   return Error(Code::transaction_open, std::move(message), std::move(hint),
                {{"hash", open.hash}, {"nonce", open.nonce()}})

@@ -8,18 +8,19 @@
 namespace runbook::hardhat {
 
 const Option kCwdOption{"cwd", Type::path, Required::no,
-                        "the folder of hardhat.config; default: the project root"};
+                        "directory that contains hardhat.config; default: the project root"};
 const Option kNetworkOption{"network", Type::string, Required::no,
-                            "a network of hardhat.config; default: the one it declares"};
+                            "network name from hardhat.config; default: its default network"};
 const Option kConfigOption{"config", Type::path, Required::no,
-                           "another configuration file than hardhat.config"};
+                           "configuration file to use instead of hardhat.config"};
 const Option kEnvOption{.name = "env",
                         .type = Type::table,
                         .help =
-                            "variables that hardhat.config and the scripts read, secrets too; "
-                            "false removes one. They win over a .env file"};
-const Option kTimeoutOption{"timeout", Type::duration, Required::no,
-                            "after it: SIGINT, 10s, SIGTERM, 10s, SIGKILL to the whole group"};
+                            "environment variables for hardhat.config and the scripts, including "
+                            "secrets; false unsets a variable. They override a .env file"};
+const Option kTimeoutOption{
+    "timeout", Type::duration, Required::no,
+    "when it expires, the process group gets SIGINT, SIGTERM and SIGKILL, 10s apart"};
 
 namespace {
 
@@ -39,9 +40,9 @@ tool::Tool hardhat_tool() {
 tool::Command project_command(Call& call) {
   if (call.options().value("env", Json::object()).contains("DOTENV_CONFIG_PATH")) {
     refuse(Code::option_invalid,
-           "env: DOTENV_CONFIG_PATH is read too late: a configuration imports its accounts before "
-           "it loads that file",
-           "pass the variables themselves: env = { DEPLOYER_KEY = p.key }");
+           "env: DOTENV_CONFIG_PATH is read too late: the configuration imports its accounts "
+           "before it loads that file",
+           "pass the environment variables directly: env = { DEPLOYER_KEY = p.key }");
   }
   tool::Command command{.cwd = project_of(call)};
   tool::add_environment(call, command);
@@ -109,9 +110,10 @@ Task<Output> run_program(Call& call, Program program) {
   };
   Output ran = co_await tool::run(call, hardhat, std::move(command));
   if (const auto question = asked_question(asked)) {
-    refuse(Code::hardhat_prompted,
-           fmt::format("hardhat {} asked, and did nothing: {}", program.name, *question), {},
-           {{"command", program.argv}});
+    refuse(
+        Code::hardhat_prompted,
+        fmt::format("hardhat {} prompted for input and did nothing: {}", program.name, *question),
+        {}, {{"command", program.argv}});
   }
   co_return ran;
 }

@@ -16,8 +16,9 @@ namespace {
 Task<Json> deployments(Call& call) {
   const DeploymentsFolder folder(deployments_of(call));
   if (!std::filesystem::is_directory(folder.path())) {
-    refuse(Code::file_not_found, fmt::format("there is no {}", folder.path().string()),
-           "hardhat deploy --network NAME makes it; cwd = names the folder of hardhat.config");
+    refuse(Code::file_not_found, fmt::format("{} does not exist", folder.path().string()),
+           "hardhat deploy --network NAME creates it; set cwd to the directory that contains "
+           "hardhat.config");
   }
   Json contracts = Json::object();
   for (const Deployment& deployment : folder.read()) {
@@ -53,7 +54,7 @@ std::filesystem::path ignition_folder(Call& call) {
   if (found.size() != 1) {
     refuse(found.empty() ? Code::file_not_found : Code::option_missing,
            fmt::format("{} has {} deployments", all.string(), found.size()),
-           "deployment = \"chain-1\" names one");
+           "select one, such as deployment = \"chain-1\"");
   }
   return found.front();
 }
@@ -80,18 +81,18 @@ Task<Json> ignition(Call& call) {
 Function deployments_function() {
   Option network = kNetworkOption;
   network.required = Required::yes;
-  network.help = "a folder of deployments/";
+  network.help = "name of a subdirectory of deployments/";
   return {.name = "deployments",
           .effect = Effect::read,
-          .summary = "Reads what hardhat-deploy wrote down of a network.",
+          .summary = "Reads the deployments that hardhat-deploy saved for a network.",
           .options = {network,
-                      {"abi", Type::boolean, Required::no, "with the ABI of each"},
+                      {"abi", Type::boolean, Required::no, "include the ABI of each contract"},
                       kCwdOption},
           .returns = table_with(
-              {{"chain_id", "integer?", "nil where no file says it"},
+              {{"chain_id", "integer?", "nil if there is no .chainId file"},
                {"contracts", "table<string, table>",
-                "by name, each { address, transaction_hash, block, args, libraries, abi }"},
-               {"pending", "table[]", "transactions that are open: { hash, name }"}}),
+                "keyed by name: { address, transaction_hash, block, args, libraries, abi }"},
+               {"pending", "table[]", "pending transactions: list of { hash, name }"}}),
           .errors = {Code::file_not_found, Code::file_unreadable, Code::json_invalid,
                      Code::hardhat_deployment_missing},
           .is_local = true,
@@ -103,16 +104,16 @@ Function ignition_function() {
           .effect = Effect::read,
           .summary = "Reads the journal of a Hardhat Ignition deployment.",
           .options = {{"deployment", Type::string, Required::no,
-                       "its id, \"chain-1\"; default: the only one there is"},
+                       "deployment ID, such as \"chain-1\"; default: the only deployment"},
                       kCwdOption},
-          .returns =
-              table_with({{"deployment", "string", "its id"},
-                          {"chain_id", "integer?", "nil where the journal does not say it"},
-                          {"contracts", "table<string, string>", "addresses, by \"Module#Name\""},
-                          {"futures", "table<string, table>",
-                           "by id, each { state, from, address, error, transactions = { { hash, "
-                           "nonce, block } } }; state is ok, failed, held or open"},
-                          {"open", "string[]", "ids of the futures that are open"}}),
+          .returns = table_with(
+              {{"deployment", "string", "deployment ID"},
+               {"chain_id", "integer?", "nil if the Ignition journal does not record it"},
+               {"contracts", "table<string, string>", "addresses keyed by \"Module#Name\""},
+               {"futures", "table<string, table>",
+                "keyed by ID: { state, from, address, error, transactions = { { hash, nonce, block "
+                "} } }; state is ok, failed, held or open"},
+               {"open", "string[]", "IDs of the futures in state open"}}),
           .errors = {Code::file_not_found, Code::file_unreadable, Code::json_invalid,
                      Code::option_missing},
           .is_local = true,

@@ -20,7 +20,7 @@ constexpr std::uint64_t kMostExamined = 1024;
 
 Error busy(const OpenIntent& open) {
   return Error(Code::sender_busy,
-               fmt::format("run {} has an open transaction of the account that deploys, in step {}",
+               fmt::format("run {} has an open transaction from the deployer account in step {}",
                            open.run, open.step),
                "runbook resume " + open.run, {{"run", open.run}, {"step", open.step}})
       .with_effect(EffectDone::none);
@@ -121,16 +121,17 @@ Task<Outcome> examine_account(Chain& chain, const DeploymentsFolder& folder, Not
   const std::uint64_t sent = co_await chain.count(noted.account, "pending");
   if (sent > std::max<std::uint64_t>(mined + open_by(folder, noted.account).size(), noted.sent)) {
     co_return Outcome::in_progress(
-        fmt::format("{} transactions of {} wait to be mined", sent - mined, noted.account));
+        fmt::format("{} transactions from {} are pending", sent - mined, noted.account));
   }
   if (mined > noted.nonce + kMostExamined) {
-    co_return Outcome::cannot_tell(fmt::format("{} has sent {} transactions since the deploy began",
-                                               noted.account, mined - noted.nonce));
+    co_return Outcome::cannot_tell(
+        fmt::format("{} has sent {} transactions since the deploy started", noted.account,
+                    mined - noted.nonce));
   }
   const std::vector<std::string> found = co_await unnoted(chain, folder, noted, mined);
   if (!found.empty()) {
     co_return Outcome::cannot_tell(
-        fmt::format("{} created {} since the deploy began, and no file in {} says so: hardhat "
+        fmt::format("{} created {} since the deploy started, but no file in {} records it: hardhat "
                     "deploy would deploy it a second time",
                     noted.account, fmt::join(found, ", "), folder.path().string()));
   }

@@ -59,7 +59,7 @@ Json output_of(const Call& call, const Output& ran) {
       {"stdout", ran.out}, {"stderr", ran.err}, {"value", nullptr}, {"ms", ran.duration.count()}};
   if (call.flag("json")) {
     try {
-      output["value"] = tool::parse_printed(ran.out, "what the task printed");
+      output["value"] = tool::parse_printed(ran.out, "the task's output");
     } catch (const Error& error) {
       throw Unusable(error, std::move(output));
     }
@@ -108,10 +108,10 @@ Task<Json> test(Call& call) {
 }
 
 const Option kJsonOption{"json", Type::boolean, Required::no,
-                         "what it prints is JSON: the result's value"};
+                         "parse stdout as JSON and return it in value"};
 
 Result printed() {
-  return table_with(tool::with_output({{"value", "any", "what json made of stdout"}}));
+  return table_with(tool::with_output({{"value", "any", "stdout parsed as JSON, if json is set"}}));
 }
 
 std::vector<Code> task_errors() {
@@ -122,57 +122,58 @@ std::vector<Code> task_errors() {
 }
 
 Function compile_function() {
-  return {
-      .name = "compile",
-      .effect = Effect::idempotent,
-      .summary = "Runs hardhat compile.",
-      .options = {{"force", Type::boolean, Required::no, "compile what has not changed, too"},
-                  kEnvOption,
-                  kCwdOption,
-                  kConfigOption,
-                  kTimeoutOption},
-      .returns = table_with({{"compiled", "integer", "how many files; 0 if nothing had changed"},
-                             {"ms", "integer", "how long it took"}}),
-      .errors = task_errors(),
-      .run = compile};
+  return {.name = "compile",
+          .effect = Effect::idempotent,
+          .summary = "Runs hardhat compile.",
+          .options = {{"force", Type::boolean, Required::no, "also recompile unchanged files"},
+                      kEnvOption,
+                      kCwdOption,
+                      kConfigOption,
+                      kTimeoutOption},
+          .returns = table_with(
+              {{"compiled", "integer", "number of files compiled; 0 if nothing had changed"},
+               {"ms", "integer", "duration in milliseconds"}}),
+          .errors = task_errors(),
+          .run = compile};
 }
 
 Function run_function() {
-  return {
-      .name = "run",
-      .effect = Effect::once,
-      .effect_of = effect_of_task,
-      .summary = "Runs a script with hardhat run.",
-      .options = {positional({"script", Type::string, Required::yes, "its path, relative to cwd"}),
-                  kNetworkOption,
-                  with_fallback(
-                      {"compile", Type::boolean, Required::no, "false: do not compile first"},
-                      true),
-                  kJsonOption, kReadsOption, kIdempotentOption, kEnvOption, kCwdOption,
-                  kConfigOption, kTimeoutOption},
-      .returns = printed(),
-      .errors = task_errors(),
-      .run = run_script};
+  return {.name = "run",
+          .effect = Effect::once,
+          .effect_of = effect_of_task,
+          .summary = "Runs a script with hardhat run.",
+          .options = {positional({"script", Type::string, Required::yes,
+                                  "path of the script, relative to cwd"}),
+                      kNetworkOption,
+                      with_fallback({"compile", Type::boolean, Required::no,
+                                     "set to false to skip compilation"},
+                                    true),
+                      kJsonOption, kReadsOption, kIdempotentOption, kEnvOption, kCwdOption,
+                      kConfigOption, kTimeoutOption},
+          .returns = printed(),
+          .errors = task_errors(),
+          .run = run_script};
 }
 
 Function test_function() {
   return {.name = "test",
           .effect = Effect::idempotent,
-          .summary = "Runs the project's tests; one that fails is an error.",
+          .summary = "Runs the project's tests. A failing test is an error.",
           .options = {{"files", Type::strings, Required::no,
-                       "only these, relative to cwd; default: all"},
-                      {"grep", Type::string, Required::no, "only tests of such a name"},
+                       "test files to run, relative to cwd; default: all"},
+                      {"grep", Type::string, Required::no,
+                       "run only the tests whose names match this pattern"},
                       kNetworkOption,
                       kEnvOption,
                       kCwdOption,
                       kConfigOption,
                       kTimeoutOption},
           .returns = {"table",
-                      "how many tests",
+                      "test counts",
                       {{"passing", "integer"},
                        {"failing", "integer"},
                        {"pending", "integer"},
-                       {"ms", "integer", "how long it took"}}},
+                       {"ms", "integer", "duration in milliseconds"}}},
           .errors = task_errors(),
           .run = test};
 }
@@ -181,10 +182,11 @@ Function task_function() {
   return {.name = "task",
           .effect = Effect::once,
           .effect_of = effect_of_task,
-          .summary = "Runs any other task of the project.",
-          .options = {positional({"name", Type::string, Required::yes, "as hardhat help lists it"}),
+          .summary = "Runs any other Hardhat task of the project.",
+          .options = {positional({"name", Type::string, Required::yes,
+                                  "task name, as listed by hardhat help"}),
                       {"args", Type::strings, Required::no,
-                       "its own arguments: { \"--amount\", \"1000\" }"},
+                       "task arguments, such as { \"--amount\", \"1000\" }"},
                       kNetworkOption,
                       kJsonOption,
                       kReadsOption,
