@@ -34,7 +34,7 @@ std::string bridge_name(const Call& call) {
   });
   if (!is_name) {
     refuse(Code::option_invalid,
-           fmt::format("\"{}\" is no name of a bridge: letters, digits, - and _", name));
+           fmt::format("\"{}\" is not a valid bridge name: use letters, digits, - and _", name));
   }
   return name;
 }
@@ -90,7 +90,7 @@ Task<Json> put_bridge(Call& call) {
 }
 
 Option name_option() {
-  return {"name", Type::string, Required::yes, "of the bridge"};
+  return {"name", Type::string, Required::yes, "bridge name"};
 }
 
 }  // namespace
@@ -98,27 +98,29 @@ Option name_option() {
 std::vector<Function> bridge_functions() {
   return {{.name = "bridges",
            .effect = Effect::read,
-           .summary = "Lists the bridges to external adapters that the node knows.",
+           .summary = "Lists the node's bridges to external adapters.",
            .options = with_connection({}),
            .returns = {"table[]", "", bridge_fields()},
            .errors = with_connection_errors({Code::chainlink_not_found}),
            .run = bridges},
           {.name = "bridge",
            .effect = Effect::read,
-           .summary = "Reads one bridge by its name.",
+           .summary = "Reads a bridge by name.",
            .options = with_connection({name_option()}),
-           .returns = {"table?", "nil if there is none", bridge_fields()},
+           .returns = {"table?", "nil if the bridge does not exist", bridge_fields()},
            .errors = with_connection_errors({}),
            .run = bridge},
           {.name = "put_bridge",
            .effect = Effect::idempotent,  // a name has one bridge, and the same URL changes nothing
-           .summary = "Makes a bridge, or gives it another URL; the same again changes nothing.",
+           .summary = "Creates a bridge or updates its URL. Changes nothing if the bridge already "
+                      "has this URL.",
            .options = with_connection({name_option(),
                                        {"bridge_url", Type::string, Required::yes,
-                                        "where the node finds the external adapter"}}),
-           .returns = table_with({{"name", "string"},
-                                  {"bridge_url", "string"},
-                                  {"changed", "boolean", "false: it was so already"}}),
+                                        "URL of the external adapter, as reached from the node"}}),
+           .returns =
+               table_with({{"name", "string"},
+                           {"bridge_url", "string"},
+                           {"changed", "boolean", "false if the bridge was already up to date"}}),
            .errors = with_connection_errors({Code::chainlink_not_found}),
            .run = put_bridge}};
 }

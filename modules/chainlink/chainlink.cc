@@ -25,7 +25,7 @@ std::span<const EmbeddedFile> chainlink_files();  // generated: chainlink.lua
 
 Module chainlink_module() {
   Module module{.name = "chainlink",
-                .summary = "Chainlink nodes: their keys, jobs and bridges.",
+                .summary = "Manages the keys, jobs and bridges of Chainlink nodes.",
                 .lua = chainlink_files().front().text};
   for (const auto declare :
        {chainlink::health_functions, chainlink::key_functions, chainlink::create_key_functions,

@@ -2,25 +2,25 @@
 local M, handles = ...
 
 --- @class chainlink.NodeOptions
---- @field url string of the node
---- @field name? string what messages call it; its address if absent
---- @field email? string of the node's user
---- @field password? string of the node's user, a secret
---- @field credentials? string instead of both: the two lines of the node's own file, a secret
---- @field api_key? string instead of email and password, a secret
---- @field api_secret? string that belongs to api_key, a secret
---- @field ca_file? string PEM file of those who may vouch for the node
---- @field timeout? string for a whole call, 1m if absent
---- @field request_timeout? string for each request, 30s if absent
+--- @field url string URL of the node
+--- @field name? string name of the node in messages; default: its address
+--- @field email? string email address of the API user
+--- @field password? string password of the API user (a secret)
+--- @field credentials? string contents of the node's API credentials file (a secret); replaces email and password
+--- @field api_key? string API access key (a secret); an alternative to email and password
+--- @field api_secret? string API secret for api_key (a secret)
+--- @field ca_file? string CA bundle (PEM) to use instead of the system trust store
+--- @field timeout? string timeout for a whole call; default: 1m
+--- @field request_timeout? string timeout for each request; default: 30s
 
---- A node, and who asks it. Its methods have the names of the primitives and take what these take
---- (`runbook explain chainlink.create_job`), without what the handle knows already.
+--- A handle for a node and its credentials. Every primitive is available as a method and takes the same options
+--- (`runbook explain chainlink.create_job`); the handle supplies its own.
 --- @class chainlink.Node
 --- @field name? string
 --- @field url string
 local Node = handles.class(M, 'url')
 
---- A node, and who asks it. Makes no request: the first call that must logs in.
+--- Creates a handle for a node and its credentials. Sends no request: the first call that needs a session logs in.
 --- @param options chainlink.NodeOptions
 --- @return chainlink.Node
 function M.node(options)

@@ -23,8 +23,8 @@ Error taken_by(const Node& node, const Resource& job, const std::string& what) {
   const Json said = job_of(node, job);
   return Error(Code::chainlink_name_taken,
                fmt::format(
-                   "{} has another job of this {}: job {}, \"{}\" of type {}", node.name(), what,
-                   job.id,
+                   "{} already has a job with this {}: job {}, \"{}\" of type {}", node.name(),
+                   what, job.id,
                    said.value("name", Json()).is_string() ? said.at("name").get<std::string>() : "",
                    said.at("type").get<std::string>()),
                {}, {{"id", job.id}, {"external_id", said.at("external_id")}})
@@ -147,7 +147,7 @@ Task<Error> with_loss(Node& node, std::string id, Error failure) {
   try {
     const std::optional<Resource> old = co_await find_job(node, id);
     if (!old) {
-      failure.message += fmt::format("; the node had deleted job {} before that", id);
+      failure.message += fmt::format("; the node had already deleted job {}", id);
       failure.hint = "correct the spec, then runbook resume, which creates the job";
     }
   } catch (const Error&) {  // what cannot be seen is not said
@@ -207,11 +207,12 @@ Json job_identity(Call& call) {
 }
 
 std::vector<Option> spec_options(std::vector<Option> more) {
-  more.push_back({"toml", Type::string, Required::yes,
-                  "the job spec; one without externalJobID gets one after its name"});
+  more.push_back(
+      {"toml", Type::string, Required::yes,
+       "job spec (TOML); if it has no externalJobID, one is inserted after the name line"});
   more.push_back(
       {"external_id", Type::string, Required::no,
-       "the externalJobID it gets, a UUID; if absent, one made of the run, the node and the spec"});
+       "externalJobID for the job (a UUID); default: derived from the run, the node and the spec"});
   return with_connection(std::move(more));
 }
 
@@ -219,8 +220,8 @@ Function create_job_declared() {
   return {.name = "create_job",
           .effect = Effect::once,  // names are unique, and a job without a name is made twice
           .summary =
-              "Creates a job, once. An answer that leaves it open is not believed: the job is "
-              "looked up by its externalJobID and its name.",
+              "Creates a job once. If the node's response is inconclusive, the job is looked up by "
+              "externalJobID and name.",
           .options = spec_options({}),
           .returns = table_with(job_fields()),
           .errors = with_connection_errors(
@@ -232,30 +233,30 @@ Function create_job_declared() {
 }
 
 Function replace_job_declared() {
-  return {.name = "replace_job",
-          .effect = Effect::once,  // the node deletes the old job and then makes the new one
-          .summary =
-              "Puts another spec in the place of a job, once. The node deletes the old job first: "
-              "where that was all it did, the new one is created.",
-          .options =
-              spec_options({{"id", Type::data, Required::yes, "the node's own number of the job"}}),
-          .returns = table_with(job_fields()),
-          .errors = with_connection_errors(
-              {Code::chainlink_name_taken, Code::chainlink_key_missing, Code::chainlink_not_found}),
-          .identity = job_identity,
-          .run = replace_job,
-          .prepare = prepare_replace,
-          .probe = probe_replace};
+  return {
+      .name = "replace_job",
+      .effect = Effect::once,  // the node deletes the old job and then makes the new one
+      .summary =
+          "Replaces the spec of a job once. The node deletes the old job first; if only the "
+          "deletion took effect, the new job is created.",
+      .options = spec_options({{"id", Type::data, Required::yes, "numeric job ID on the node"}}),
+      .returns = table_with(job_fields()),
+      .errors = with_connection_errors(
+          {Code::chainlink_name_taken, Code::chainlink_key_missing, Code::chainlink_not_found}),
+      .identity = job_identity,
+      .run = replace_job,
+      .prepare = prepare_replace,
+      .probe = probe_replace};
 }
 
 Function delete_job_declared() {
   return {.name = "delete_job",
           .effect = Effect::idempotent,  // what is gone is gone
-          .summary = "Deletes a job; one that is not there is deleted already.",
+          .summary = "Deletes a job. Succeeds if the job does not exist.",
           .options = with_connection(selecting_options()),
           .returns = {"table",
-                      "the first alone where there was no such job",
-                      {{"deleted", "boolean", "false: there was none"},
+                      "only deleted is set if the job did not exist",
+                      {{"deleted", "boolean", "false if the job did not exist"},
                        {"id", "string?"},
                        {"name", "string?"},
                        {"type", "string?"},

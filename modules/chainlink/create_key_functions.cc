@@ -36,8 +36,8 @@ KeyKind ocr2_kind(const Call& call) {
     return std::isalnum(letter) != 0 || letter == '-' || letter == '_';
   });
   if (type.empty() || !is_word) {
-    refuse(Code::option_invalid, fmt::format("chain_type: \"{}\" is no name of a chain type", type),
-           "such as evm, solana or tron");
+    refuse(Code::option_invalid, fmt::format("chain_type: \"{}\" is not a valid chain type", type),
+           "use a chain type such as evm, solana or tron");
   }
   return {.list = kOcr2Keys,
           .path = fmt::format("{}/{}", kOcr2Keys, type),
@@ -72,9 +72,9 @@ Task<Outcome> look_for_new(Call& call, KeyKind kind, Json before) {
   for (const Resource& key : keys) {
     ids.push_back(key.id);
   }
-  co_return Outcome::cannot_tell(fmt::format("{} has {} new keys, and one was asked for ({}): {}",
-                                             node.name(), keys.size(), kind.what,
-                                             fmt::join(ids, ", ")));
+  co_return Outcome::cannot_tell(
+      fmt::format("{} has {} new keys, but only one was requested ({}): {}", node.name(),
+                  keys.size(), kind.what, fmt::join(ids, ", ")));
 }
 
 template <KeyKind (*kind_of)(const Call&)>
@@ -138,20 +138,23 @@ Function creating(Function function) {
 }  // namespace
 
 std::vector<Function> create_key_functions() {
-  return {creating<ocr2_kind>({
-              .name = "create_ocr2_key",
-              .summary = "Makes an OCR2 key bundle, once: a node makes another for each request. "
-                         "After an interruption the bundles are counted.",
-              .options = with_connection({{"chain_type", Type::string, Required::yes,
-                                           "evm, aptos, solana, tron …: what the node knows"}}),
-              .returns = table_with(ocr2_key_fields()),
-          }),
-          creating<aptos_kind>({
-              .name = "create_aptos_key",
-              .summary = "Makes an Aptos key, once: a node makes another for each request.",
-              .options = with_connection({}),
-              .returns = table_with(aptos_key_fields()),
-          })};
+  return {
+      creating<ocr2_kind>({
+          .name = "create_ocr2_key",
+          .summary =
+              "Creates an OCR2 key bundle once (the node creates a new bundle for every request). "
+              "After an interruption, the node's bundles are compared with the earlier list.",
+          .options = with_connection(
+              {{"chain_type", Type::string, Required::yes,
+                "a chain type that the node supports, such as evm, aptos, solana or tron"}}),
+          .returns = table_with(ocr2_key_fields()),
+      }),
+      creating<aptos_kind>({
+          .name = "create_aptos_key",
+          .summary = "Creates an Aptos key once (the node creates a new key for every request).",
+          .options = with_connection({}),
+          .returns = table_with(aptos_key_fields()),
+      })};
 }
 
 }  // namespace runbook::chainlink

@@ -42,7 +42,7 @@ Resource resource_of(const Node& node, const Json& document) {
 std::vector<Resource> resources_of(const Node& node, const Json& document) {
   const bool has_data = document.is_object() && document.contains("data");
   if (!has_data || !(document.at("data").is_array() || document.at("data").is_null())) {
-    throw node.strange_answer("the data of the document is no list");
+    throw node.strange_answer("the document's data is not a list");
   }
   std::vector<Resource> resources;
   for (const Json& data : document.at("data")) {
@@ -67,7 +67,7 @@ Task<std::vector<Resource>> all_pages(Node& node, std::string path) {
       co_return all;
     }
   }
-  throw node.strange_answer(fmt::format("the pages of {} do not end", path));
+  throw node.strange_answer(fmt::format("the pagination of {} does not end", path));
 }
 
 std::string text_of(const Node& node, const Json& attributes, const char* name) {
@@ -84,7 +84,7 @@ Json text_or_null(const Node& node, const Json& attributes, const char* name) {
     return nullptr;
   }
   if (!found->is_string()) {
-    throw node.strange_answer(fmt::format("{} of an item is no text", name));
+    throw node.strange_answer(fmt::format("{} of an item is not a string", name));
   }
   return *found;
 }
@@ -98,7 +98,7 @@ Json amount_or_null(const Node& node, const Json& attributes, const char* name) 
   const bool is_amount = !digits.empty() && digits.size() <= kMostDigits &&
                          std::ranges::all_of(digits, [](char c) { return c >= '0' && c <= '9'; });
   if (!is_amount) {
-    throw node.strange_answer(fmt::format("{} of an item is no amount", name));
+    throw node.strange_answer(fmt::format("{} of an item is not an amount", name));
   }
   return {{"$bigint", digits}};
 }

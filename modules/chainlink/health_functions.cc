@@ -31,11 +31,11 @@ Task<Json> health(Call& call) {
   Node node(call, Node::Access::open);
   const NodeReply readiness = co_await node.look("/readyz");
   if (readiness.status != kOk && readiness.status != kUnavailable) {
-    throw node.strange_answer(fmt::format("/readyz has status {}", readiness.status));
+    throw node.strange_answer(fmt::format("/readyz returned status {}", readiness.status));
   }
   const NodeReply reply = co_await node.look("/health");
   if (reply.status != kOk && reply.status != kMultiStatus && reply.status != kUnavailable) {
-    throw node.strange_answer(fmt::format("/health has status {}", reply.status));
+    throw node.strange_answer(fmt::format("/health returned status {}", reply.status));
   }
   Json result = {{"ready", readiness.status == kOk}, {"healthy", reply.status == kOk}};
   result["checks"] = checks_of(node, reply);
@@ -53,22 +53,23 @@ Task<Json> build_info(Call& call) {
 }  // namespace
 
 std::vector<Function> health_functions() {
-  return {{.name = "health",
-           .effect = Effect::read,
-           .summary = "Asks whether the node is ready and healthy; needs no login.",
-           .options = with_connection({}),
-           .returns = table_with({{"ready", "boolean"},
-                                  {"healthy", "boolean"},
-                                  {"checks", "table[]", "each { name, status, output }"}}),
-           .errors = with_connection_errors({}),
-           .run = health},
-          {.name = "build_info",
-           .effect = Effect::read,
-           .summary = "Asks which version the node is, logging in: a cheap way to try a login.",
-           .options = with_connection({}),
-           .returns = table_with({{"version", "string"}, {"commit", "string?"}}),
-           .errors = with_connection_errors({}),
-           .run = build_info}};
+  return {
+      {.name = "health",
+       .effect = Effect::read,
+       .summary = "Checks whether the node is ready and healthy. Requires no credentials.",
+       .options = with_connection({}),
+       .returns = table_with({{"ready", "boolean"},
+                              {"healthy", "boolean"},
+                              {"checks", "table[]", "list of { name, status, output }"}}),
+       .errors = with_connection_errors({}),
+       .run = health},
+      {.name = "build_info",
+       .effect = Effect::read,
+       .summary = "Returns the node's version. Logs in, so it is a cheap way to test credentials.",
+       .options = with_connection({}),
+       .returns = table_with({{"version", "string"}, {"commit", "string?"}}),
+       .errors = with_connection_errors({}),
+       .run = build_info}};
 }
 
 }  // namespace runbook::chainlink

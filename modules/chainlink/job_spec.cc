@@ -28,7 +28,7 @@ toml::table parse_toml(const std::string& text) {
   try {
     return toml::parse(text);
   } catch (const toml::parse_error& error) {
-    refuse(Code::chainlink_refused, fmt::format("the job spec is no TOML: line {}: {}",
+    refuse(Code::chainlink_refused, fmt::format("the job spec is not valid TOML: line {}: {}",
                                                 error.source().begin.line, error.description()));
   }
 }
@@ -51,8 +51,9 @@ std::string own_id(const toml::table& table) {
   }
   const std::string text = table[kIdKey].value_or(std::string());
   if (text.empty()) {
-    refuse(Code::option_invalid, fmt::format("the {} of the job spec is empty or no text", kIdKey),
-           "leave it out of the spec, and the job gets one; or give a UUID");
+    refuse(Code::option_invalid,
+           fmt::format("the {} in the job spec is empty or not a string", kIdKey),
+           "set it to a UUID, or omit it to have one generated");
   }
   return read_uuid(kIdKey, text);
 }
@@ -65,7 +66,7 @@ std::string given_id(const Call& call, const std::string& own) {
   if (!own.empty() && id != own) {
     refuse(
         Code::option_invalid,
-        fmt::format("the job spec has {} {}, and option \"external_id\" is {}", kIdKey, own, id));
+        fmt::format("the job spec has {} {}, but option \"external_id\" is {}", kIdKey, own, id));
   }
   return id;
 }
@@ -82,7 +83,7 @@ std::string read_uuid(std::string_view name, const std::string& text) {
     uuid[at] = static_cast<char>(std::tolower(letter));
   }
   if (!is_right) {
-    refuse(Code::option_invalid, fmt::format("{} \"{}\" is no UUID", name, text));
+    refuse(Code::option_invalid, fmt::format("{} \"{}\" is not a UUID", name, text));
   }
   return uuid;
 }

@@ -24,7 +24,7 @@ Json errors_of(const Node& node, const Resource& job) {
   const Json said = job.attributes.value("errors", Json());
   for (const Json& error : said.is_array() ? said : Json::array()) {
     if (!error.is_object()) {
-      throw node.strange_answer("an error of a job is no object");
+      throw node.strange_answer("a job error is not an object");
     }
     errors.push_back({{"description", text_or_null(node, error, "description")},
                       {"occurrences", error.value("occurrences", Json())}});
@@ -36,10 +36,10 @@ Json errors_of(const Node& node, const Resource& job) {
 void check_selection(const Call& call) {
   const int given = int{call.has("id")} + int{call.has("external_id")} + int{call.has("name")};
   if (given != 1) {
-    refuse(Code::option_invalid, "say which job: one of id, external_id and name");
+    refuse(Code::option_invalid, "specify exactly one of id, external_id and name");
   }
   if (call.has("name") && call.text("name").empty()) {
-    refuse(Code::option_invalid, "name is empty, and jobs without a name are many");
+    refuse(Code::option_invalid, "name must not be empty: several jobs can be unnamed");
   }
   if (call.has("external_id")) {
     read_uuid("external_id", call.text("external_id"));
@@ -68,22 +68,23 @@ Json job_of(const Node& node, const Resource& job) {
 }
 
 std::vector<Field> job_fields() {
-  return {{"id", "string", "the node's own number of it"},
+  return {{"id", "string", "numeric job ID on the node"},
           {"name", "string?"},
           {"type", "string"},
-          {"external_id", "string", "its externalJobID"},
-          {"contract_id", "string?", "nil, like the next three, where its type has none"},
+          {"external_id", "string", "externalJobID of the job"},
+          {"contract_id", "string?",
+           "this field and the next three are nil for job types that do not have them"},
           {"workflow_id", "string?"},
           {"workflow_owner", "string?"},
           {"workflow_name", "string?"},
-          {"errors", "table[]", "each { description, occurrences }"}};
+          {"errors", "table[]", "list of { description, occurrences }"}};
 }
 
 std::vector<Field> whole_job_fields() {
   std::vector<Field> fields = job_fields();
   fields.push_back({"schema_version", "integer?"});
-  fields.push_back({"spec", "table?", "as the node writes it"});
-  fields.push_back({"pipeline", "table?", "as the node writes it"});
+  fields.push_back({"spec", "table?", "as returned by the node"});
+  fields.push_back({"pipeline", "table?", "as returned by the node"});
   return fields;
 }
 
@@ -127,9 +128,10 @@ Task<std::optional<Resource>> find_job_named(Node& node, std::string name) {
 }
 
 std::vector<Option> selecting_options() {
-  return {{"id", Type::data, Required::no, "the node's own number of the job"},
-          {"external_id", Type::string, Required::no, "or: its externalJobID"},
-          {"name", Type::string, Required::no, "or: its name"}};
+  return {
+      {"id", Type::data, Required::no, "numeric job ID on the node"},
+      {"external_id", Type::string, Required::no, "externalJobID of the job; an alternative to id"},
+      {"name", Type::string, Required::no, "job name; an alternative to id"}};
 }
 
 Task<std::optional<Resource>> find_selected(Node& node) {

@@ -122,7 +122,7 @@ std::vector<Field> ocr2_key_fields() {
           {"onchain_public_key", "string", "hex"},
           {"offchain_public_key", "string", "hex"},
           {"config_public_key", "string", "hex"},
-          {"raw", "table", "the three keys as the node writes them, with its prefixes"}};
+          {"raw", "table", "the three keys as returned by the node, with their prefixes"}};
 }
 
 std::vector<Field> aptos_key_fields() {
@@ -131,29 +131,32 @@ std::vector<Field> aptos_key_fields() {
 
 std::vector<Function> key_functions() {
   Function eth = key_list(
-      "eth_keys", "Lists the node's keys for EVM chains, enabled ones first, with their balances.",
+      "eth_keys", "Lists the node's EVM keys and their balances, enabled keys first.",
       {{"address", "string"},
-       {"chain_id", "string", "its digits"},
-       {"balance", "bigint?", "in wei; nil where the node cannot reach the chain"},
-       {"link_balance", "bigint?", "the same"},
+       {"chain_id", "string", "chain ID as a decimal string"},
+       {"balance", "bigint?", "in wei; nil if the node cannot reach the chain"},
+       {"link_balance", "bigint?", "LINK balance in juels; nil if the node cannot reach the chain"},
        {"disabled", "boolean"}},
-      eth_keys, {{"chain_id", Type::data, Required::no, "only those of this chain, 1 or \"1\""}});
+      eth_keys,
+      {{"chain_id", Type::data, Required::no,
+        "list only the keys for this chain ID, such as 1 or \"1\""}});
   eth.tagged = true;
   return {std::move(eth),
           key_list("p2p_keys", "Lists the node's peer-to-peer keys.",
                    {{"id", "string"},
                     {"peer_id", "string", "without the prefix p2p_"},
                     {"public_key", "string?"},
-                    {"raw", "table", "{ peer_id } as the node writes it"}},
+                    {"raw", "table", "{ peer_id } as returned by the node"}},
                    p2p_keys),
-          key_list("ocr2_keys", "Lists the node's OCR2 key bundles, by chain type and id.",
-                   ocr2_key_fields(), ocr2_keys,
-                   {{"chain_type", Type::string, Required::no,
-                     "only those of this type: evm, aptos, solana, starknet, cosmos"}}),
+          key_list(
+              "ocr2_keys", "Lists the node's OCR2 key bundles, sorted by chain type and ID.",
+              ocr2_key_fields(), ocr2_keys,
+              {{"chain_type", Type::string, Required::no,
+                "list only the bundles of this chain type: evm, aptos, solana, starknet, cosmos"}}),
           key_list("csa_keys", "Lists the node's CSA keys.",
                    {{"id", "string"},
                     {"public_key", "string", "without the prefix csa_"},
-                    {"raw", "table", "{ public_key } as the node writes it"}},
+                    {"raw", "table", "{ public_key } as returned by the node"}},
                    csa_keys),
           key_list("aptos_keys", "Lists the node's Aptos keys.", aptos_key_fields(), aptos_keys)};
 }

@@ -69,7 +69,7 @@ Error as_unreachable(const Error& error, const std::string& name, const std::str
     return error;
   }
   const std::string reason = without_prefix(error.message, request);
-  Error own(Code::chainlink_unreachable, fmt::format("{} does not answer: {}", name, reason), {},
+  Error own(Code::chainlink_unreachable, fmt::format("{} is unreachable: {}", name, reason), {},
             error.detail);
   own.with_transient(error.transient);
   return own.with_effect(error.effect);
@@ -85,7 +85,7 @@ Node::Node(Call& call, Access access)
   const std::string shown = parse_origin(url_).shown();
   name_ = call.has("node") ? fmt::format("{} ({})", call.text("node"), shown) : shown;
   if (url_.find_first_of("?#") != std::string::npos) {
-    refuse(Code::option_invalid, "option \"url\" is the node's own address, without ? and #");
+    refuse(Code::option_invalid, "option \"url\" must be the node's base URL, without ? or #");
   }
   while (url_.ends_with('/')) {
     url_.pop_back();
@@ -99,18 +99,19 @@ void Node::check_login() {
   const bool has_key = call_.has("api_key") || call_.has("api_secret");
   const int ways = int{has_key} + int{call_.has("email")} + int{call_.has("credentials")};
   if (ways != 1) {
-    refuse(Code::option_invalid,
-           fmt::format("{}: give one of email and password, credentials, or api_key and api_secret",
-                       name_));
+    refuse(Code::option_invalid, fmt::format("{}: specify exactly one of: email and password, "
+                                             "credentials, or api_key and api_secret",
+                                             name_));
   }
   const char* secret = has_key ? "api_secret" : call_.has("email") ? "password" : "credentials";
   if (!call_.has(secret) || (has_key && !call_.has("api_key"))) {
-    refuse(Code::chainlink_login, fmt::format("{}: no {} is known", name_, secret),
-           "secrets that a resume needs are declared outside steps");
+    refuse(Code::chainlink_login, fmt::format("{}: {} is not available", name_, secret),
+           "declare secrets outside steps, so that they are available on resume");
   }
   if (call_.host().secrets != nullptr && !call_.holds_secret(call_.text(secret))) {
-    refuse(Code::option_invalid, fmt::format("{}: the {} is no secret", name_, secret),
-           fmt::format("declare it: secret(\"{0}\", {{ env = \"…\" }}), or file = a path", secret));
+    refuse(Code::option_invalid, fmt::format("{}: the {} must be a secret", name_, secret),
+           fmt::format("declare it with secret(\"{0}\", {{ env = \"…\" }}), or with file = PATH",
+                       secret));
   }
   if (!has_key) {
     session_ = session_of(call_);
@@ -171,16 +172,15 @@ Task<HttpResponse> Node::patiently(const NodeRequest& request, const std::string
     }
     const std::chrono::milliseconds wait = retry_after(response).value_or(pause);
     if (wait >= left()) {
-      throw Error(
-          Code::chainlink_rate_limited,
-          fmt::format("{} takes no more requests for now: {}", name_, words_of(response.body)),
-          "raise timeout =, or ask it less at a time; then runbook resume")
+      throw Error(Code::chainlink_rate_limited,
+                  fmt::format("{} is rate limiting requests: {}", name_, words_of(response.body)),
+                  "increase timeout or send fewer concurrent requests, then runbook resume")
           .with_transient()
           .with_effect(EffectDone::none);
     }
-    const std::string why = fmt::format("{} takes no more requests for now", name_);
+    const std::string why = fmt::format("{} is rate limiting requests", name_);
     call_.waits(why, call_.host().loop.clock().now() + left().count());
-    call_.log(Stream::err, fmt::format("{}; again in {}", why, format_duration(wait)));
+    call_.log(Stream::err, fmt::format("{}; retrying in {}", why, format_duration(wait)));
     co_await call_.host().loop.sleep(wait, call_.cancel());
     call_.waits({}, 0);
     pause = std::min(pause * 2, kLongestPause);
@@ -205,7 +205,7 @@ Task<std::string> Node::log_in() {
   }
   std::string cookie = session_cookie(response);
   if (cookie.empty()) {
-    throw strange_answer("it answers a login without a session").with_effect(EffectDone::none);
+    throw strange_answer("the login response has no session cookie").with_effect(EffectDone::none);
   }
   co_return cookie;
 }
@@ -246,9 +246,9 @@ Task<Json> Node::send(std::string method, std::string path, Json body) {
   NodeRequest request{std::move(method), std::move(path), body.is_null() ? "" : dump_json(body)};
   if (request.body.size() > kMaxRequest) {
     refuse(Code::chainlink_refused,
-           fmt::format("{}: the request would have {} bytes, and a node takes {}", name_,
+           fmt::format("{}: the request is {} bytes, but a node accepts at most {}", name_,
                        request.body.size(), kMaxRequest),
-           "make the job spec shorter");
+           "shorten the job spec");
   }
   const NodeReply reply = co_await exchange(request);
   co_return document_of(name_, request, reply);

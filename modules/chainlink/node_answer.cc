@@ -58,7 +58,7 @@ std::string title_of(const std::string& body) {
 
 Json json_in(const std::string& body) {
   try {
-    return parse_json(body, "the answer");
+    return parse_json(body, "the response");
   } catch (const Error& error) {
     RB_CHECK(error.code == Code::json_invalid);
     return nullptr;
@@ -81,24 +81,24 @@ std::string words_of(const std::string& body) {
 
 Error not_a_node(const std::string& node, const std::string& what) {
   return Error(Code::chainlink_unreachable,
-               fmt::format("what answers at {} is no Chainlink node: {}", node, what),
-               "correct the node's url, or the proxy before it, then runbook resume");
+               fmt::format("the server at {} is not a Chainlink node: {}", node, what),
+               "correct the node's url or the proxy in front of it, then runbook resume");
 }
 
 Error failure_of(const std::string& node, const NodeRequest& request, const NodeReply& reply) {
   if (reply.status < 400) {
-    return not_a_node(node, fmt::format("it answers {} {} with status {}", request.method,
+    return not_a_node(node, fmt::format("it responded to {} {} with status {}", request.method,
                                         request.path, reply.status))
         .with_effect(request.method == "GET" ? EffectDone::none : status_effect(reply.status));
   }
   const std::string words = words_of(reply.body);
   const Code code = code_of(reply.status, words);
   Error error(code,
-              fmt::format("{} answered {} {} with {}{}{}", node, request.method, request.path,
+              fmt::format("{} responded to {} {} with {}{}{}", node, request.method, request.path,
                           reply.status, words.empty() ? "" : ": ", words),
               {}, {{"status", reply.status}, {"said", words}});
   if (code == Code::chainlink_login && request.path != "/sessions") {
-    error.hint = "the user or API key may need the role edit or admin";
+    error.hint = "the user or API key may need the edit or admin role";
   }
   error.with_transient(code == Code::chainlink_unreachable);
   return error.with_effect(request.method == "GET" ? EffectDone::none
@@ -109,7 +109,7 @@ Error failure_of(const std::string& node, const NodeRequest& request, const Node
 // says in its own words.
 bool is_absent(const std::string& node, const NodeRequest& request, const NodeReply& reply) {
   if (reply.status == kNotFound && !json_in(reply.body).contains("errors")) {
-    throw not_a_node(node, fmt::format("it answers {} {} with 404: {}", request.method,
+    throw not_a_node(node, fmt::format("it responded to {} {} with 404: {}", request.method,
                                        request.path, words_of(reply.body)))
         .with_effect(EffectDone::none);
   }
@@ -126,8 +126,8 @@ Json document_of(const std::string& node, const NodeRequest& request, const Node
   Json document = json_in(reply.body);
   if (!document.is_object()) {
     throw not_a_node(
-        node, fmt::format("its answer to {} {} is no JSON object, it begins {}", request.method,
-                          request.path, one_line(body_excerpt(reply.body), 60)))
+        node, fmt::format("its response to {} {} is not a JSON object and starts with {}",
+                          request.method, request.path, one_line(body_excerpt(reply.body), 60)))
         .with_effect(request.method == "GET" ? EffectDone::none : EffectDone::unknown);
   }
   return document;

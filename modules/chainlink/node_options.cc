@@ -11,22 +11,22 @@ namespace runbook::chainlink {
 std::vector<Option> with_connection(std::vector<Option> more) {
   return joined(
       std::move(more),
-      {{"url", Type::url, Required::yes, "of the node, such as https://node1.example"},
-       {"node", Type::string, Required::no, "what messages call the node; its address if absent"},
-       {"email", Type::string, Required::no, "of the node's user"},
-       {"password", Type::secret, Required::no, "of the node's user"},
+      {{"url", Type::url, Required::yes, "URL of the node, such as https://node1.example"},
+       {"node", Type::string, Required::no, "name of the node in messages; default: its address"},
+       {"email", Type::string, Required::no, "email address of the API user"},
+       {"password", Type::secret, Required::no, "password of the API user"},
        {"credentials", Type::secret, Required::no,
-        "instead of email and password: both, a line each, as a node's own file has them"},
-       {"api_key", Type::secret, Required::no, "instead of email and password"},
-       {"api_secret", Type::secret, Required::no, "that belongs to api_key"},
+        "email and password on two lines, as in the node's API credentials file; an alternative to "
+        "email and password"},
+       {"api_key", Type::secret, Required::no,
+        "API access key; an alternative to email and password"},
+       {"api_secret", Type::secret, Required::no, "API secret for api_key"},
        {"ca_file", Type::string, Required::no,
-        "PEM file of those who may vouch for the node, instead of the system's; relative to the "
-        "project root"},
+        "CA bundle (PEM) to use instead of the system trust store, relative to the project root"},
        with_fallback({"timeout", Type::duration, Required::no,
-                      "for the whole call, with logging in and waiting where the node takes no "
-                      "more requests"},
+                      "timeout for the whole call, including login and rate-limit waits"},
                      "1m"),
-       with_fallback({"request_timeout", Type::duration, Required::no, "for each request"},
+       with_fallback({"request_timeout", Type::duration, Required::no, "timeout for each request"},
                      "30s")});
 }
 
@@ -46,7 +46,7 @@ std::string digits_option(const Call& call, const char* name) {
       !text.empty() && std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
   if (!is_number || text.size() > 20 || (text.size() > 1 && text.front() == '0')) {
     refuse(Code::option_invalid,
-           fmt::format("option \"{}\" must be a whole number, not {}", name, given.dump()));
+           fmt::format("option \"{}\" must be a non-negative integer, not {}", name, given.dump()));
   }
   return text;
 }

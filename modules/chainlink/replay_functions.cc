@@ -14,7 +14,7 @@ Task<Json> replay(Call& call) {
   const std::string block = digits_option(call, "block");
   const std::string chain = digits_option(call, "chain_id");
   if (block.find_first_not_of('0') == std::string::npos) {
-    refuse(Code::option_invalid, "block must be 1 or more: the block to replay from");
+    refuse(Code::option_invalid, "block (the block to replay from) must be at least 1");
   }
   Node node(call);
   std::string path =
@@ -31,15 +31,15 @@ Task<Json> replay(Call& call) {
 std::vector<Function> replay_functions() {
   return {{.name = "replay",
            .effect = Effect::idempotent,  // logs that were seen already are not processed again
-           .summary = "Has the node look at the logs of a chain again, from a block on: so it sees "
-                      "what is older than its job.",
+           .summary = "Makes the node replay a chain's logs from a given block, so that a job sees "
+                      "events emitted before it was created.",
            .options = with_connection(
                {{"block", Type::data, Required::yes,
-                 "the first block, 1 or more; such as that of setConfig"},
-                {"chain_id", Type::data, Required::yes, "the EVM chain, 1 or \"1\""}}),
-           .returns = table_with({{"block", "string", "its digits"},
-                                  {"chain_id", "string", "its digits"},
-                                  {"message", "string?", "of the node"}}),
+                 "first block to replay (at least 1), such as the block of setConfig"},
+                {"chain_id", Type::data, Required::yes, "EVM chain ID, such as 1 or \"1\""}}),
+           .returns = table_with({{"block", "string", "block number as a decimal string"},
+                                  {"chain_id", "string", "chain ID as a decimal string"},
+                                  {"message", "string?", "message from the node"}}),
            .errors = with_connection_errors({Code::chainlink_not_found}),
            .run = replay}};
 }

@@ -28,11 +28,12 @@ Task<Json> settle(Call& call, Error failure, OutcomeQuery look) {
     try {
       outcome = co_await look();
     } catch (const Error& error) {
-      failure.message += fmt::format("; and whether it was done all the same: {}", error.message);
+      failure.message +=
+          fmt::format("; checking whether the request took effect also failed: {}", error.message);
       throw failure;
     }
     if (outcome.kind == Outcome::Kind::done) {
-      call.log(Stream::err, failure.message + "; it was done all the same");
+      call.log(Stream::err, failure.message + "; the request took effect anyway");
       co_return outcome.value;
     }
     if (outcome.kind == Outcome::Kind::failed) {
@@ -53,7 +54,7 @@ Task<Outcome> settle_recorded(Call& call, Timestamp begun, OutcomeQuery look) {
   Outcome outcome = co_await look();
   const Timestamp age = call.host().loop.clock().now() - begun;
   if (outcome.kind == Outcome::Kind::not_done && age >= 0 && age < kSettleTime.count()) {
-    co_return Outcome::in_progress("the node may still be at it");
+    co_return Outcome::in_progress("the node may still be processing the request");
   }
   co_return outcome;
 }

@@ -26,8 +26,8 @@ struct Transfer {
   Bigint value;
 
   std::string text() const {
-    return fmt::format("{} of the coins of chain {} from {} to {}", value.text_in(kEtherDecimals),
-                       chain, shown(from), shown(to));
+    return fmt::format("{} in the native currency of chain {} from {} to {}",
+                       value.text_in(kEtherDecimals), chain, shown(from), shown(to));
   }
   static std::string shown(const std::string& address) {
     return "0x" + with_checksum(std::string_view(address).substr(2));
@@ -43,8 +43,8 @@ std::string address_option(const Call& call, const char* name) {
   const bool has_checksum = given != lower && given != "0x" + boost::to_upper_copy(lower.substr(2));
   if (!is_address || (has_checksum && given != Transfer::shown(lower))) {
     refuse(Code::address_invalid,
-           fmt::format("option \"{}\": {} is no address{}", name, given,
-                       is_address ? ": the checksum in its capital letters is wrong" : ""));
+           fmt::format("option \"{}\": {} is not a valid address{}", name, given,
+                       is_address ? ": the EIP-55 checksum is wrong" : ""));
   }
   return lower;
 }
@@ -57,7 +57,7 @@ Transfer transfer_of(const Call& call) {
       .chain = digits_option(call, "chain_id"),
       .value = Bigint::parse(value.is_string() ? value.get<std::string>() : value.dump())};
   if (transfer.value <= Bigint()) {
-    refuse(Code::option_invalid, "option \"value\" must be more than 0");
+    refuse(Code::option_invalid, "option \"value\" must be greater than 0");
   }
   return transfer;
 }
@@ -92,7 +92,7 @@ Bigint sent_value(const Node& node, const Json& attributes) {
   try {
     return Bigint::parse(ether, kEtherDecimals);
   } catch (const Error& error) {
-    throw node.strange_answer("the value of a transaction: " + error.message);
+    throw node.strange_answer("invalid transaction value: " + error.message);
   }
 }
 
@@ -105,7 +105,7 @@ std::optional<SentTransaction> read_sent(const Node& node, const Transfer& trans
     return std::nullopt;
   }
   if (nonce.size() > 18 || nonce.find_first_not_of("0123456789") != std::string::npos) {
-    throw node.strange_answer("the nonce of a transaction is no number");
+    throw node.strange_answer("a transaction nonce is not a number");
   }
   return SentTransaction{.nonce = std::stoull(nonce),
                          .result = result_of(transfer, attributes),
@@ -153,8 +153,8 @@ Task<void> check_account(Node& node, Transfer transfer) {
     accounts.push_back(text_of(node, key.attributes, "address"));
   }
   refuse(Code::chainlink_key_missing,
-         fmt::format("{} has no account {} on chain {}; there it has {}", node.name(),
-                     Transfer::shown(transfer.from), transfer.chain,
+         fmt::format("{} has no account {} on chain {}; its accounts on that chain: {}",
+                     node.name(), Transfer::shown(transfer.from), transfer.chain,
                      accounts.empty() ? "none" : fmt::format("{}", fmt::join(accounts, ", "))));
 }
 
@@ -181,15 +181,15 @@ Task<Outcome> look_for_transfer(Call& call, Json intent) {
   }
   if (sent.size() > 1) {
     co_return Outcome::cannot_tell(
-        fmt::format("{} has sent this {} times since, and once was asked for: {}", node.name(),
-                    sent.size(), transfer.text()));
+        fmt::format("{} has sent {} matching transfers, but only one was requested: {}",
+                    node.name(), sent.size(), transfer.text()));
   }
   const Timestamp age = call.host().loop.clock().now() - intent.at("begun").get<Timestamp>();
   if (age >= 0 && age < kSendTime.count()) {
-    co_return Outcome::in_progress(fmt::format("{} may still send it", node.name()));
+    co_return Outcome::in_progress(fmt::format("{} may still send the transfer", node.name()));
   }
-  co_return Outcome::cannot_tell(fmt::format("{} has not sent it, and may have it in its queue: {}",
-                                             node.name(), transfer.text()));
+  co_return Outcome::cannot_tell(fmt::format(
+      "{} has not sent the transfer, but may have queued it: {}", node.name(), transfer.text()));
 }
 
 Task<Json> send_transfer(Call& call) {
@@ -215,10 +215,10 @@ Task<Json> send_transfer(Call& call) {
     try {
       outcome = co_await look_for_transfer(call, call.intent());
     } catch (const Error& error) {  // that the lookup had no effect says nothing about the transfer
-      outcome = Outcome::cannot_tell("looking it up failed too: " + error.message);
+      outcome = Outcome::cannot_tell("looking up the transfer also failed: " + error.message);
     }
     if (outcome.kind == Outcome::Kind::done) {
-      call.log(Stream::err, failure->message + "; it was done all the same");
+      call.log(Stream::err, failure->message + "; the request took effect anyway");
       co_return outcome.value;
     }
     if (outcome.kind != Outcome::Kind::in_progress) {
@@ -247,19 +247,20 @@ Json transfer_identity(Call& call) {
 std::vector<Function> transfer_functions() {
   return {{.name = "transfer",
            .effect = Effect::once,
-           .summary =
-               "Has the node send coins of one of its accounts, once. The node answers when it "
-               "has sent the transaction, not when that is mined. After an interruption its "
-               "transactions are looked through; where it is not among them, a person decides.",
+           .summary = "Makes the node transfer native currency from one of its accounts once. The "
+                      "node responds when the transaction is sent, not when it is mined. After an "
+                      "interruption, the node's transactions are searched; if the transfer is not "
+                      "found, the operator decides.",
            .options = with_connection(
                {{"from", Type::string, Required::yes, "address of the node's account"},
-                {"to", Type::string, Required::yes, "address of the receiver"},
+                {"to", Type::string, Required::yes, "recipient address"},
                 {"value", Type::data, Required::yes,
-                 "wei: a number, digits, \"0.5 ether\" or a bigint; the fee comes on top"},
-                {"chain_id", Type::data, Required::yes, "the EVM chain, 1 or \"1\""}}),
+                 "amount in wei, excluding the fee: a number, a decimal string, \"0.5 ether\" or a "
+                 "bigint"},
+                {"chain_id", Type::data, Required::yes, "EVM chain ID, such as 1 or \"1\""}}),
            .returns = {"table",
-                       "what the node has sent; value is a bigint in wei",
-                       {{"hash", "string?", "absent where the node does not say it"},
+                       "the transaction that the node sent; value is a bigint in wei",
+                       {{"hash", "string?", "nil if the node does not report it"},
                         {"nonce", "string?"},
                         {"from", "string"},
                         {"to", "string"},
