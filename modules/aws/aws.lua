@@ -1,4 +1,4 @@
---- Accounts of AWS, by the aws that is installed.
+--- Manages AWS resources through the installed AWS CLI.
 --- Program: aws --version (apt-get install awscli)
 --- Check login: aws sts get-caller-identity --profile={profile} (aws configure list-profiles; aws sso login)
 --- @class aws
@@ -11,28 +11,28 @@ local calls, keys = require 'runbook.aws.call', require 'runbook.aws.keys'
 local ask, refuse = command.ask, command.refuse
 
 --- @class aws.Options
---- @field profile? string of ~/.aws/config; what the environment says if absent
---- @field region? string "eu-central-1"; that of the profile if absent
---- @field id? string the account's 12 digits; those of the login if absent
---- @field endpoint? url who answers for all services instead of AWS
---- @field env? table variables added to the environment
---- @field timeout? duration of each command
+--- @field profile? string profile in ~/.aws/config; default: from the environment
+--- @field region? string region, such as "eu-central-1"; default: the profile's region
+--- @field id? string expected 12-digit account ID; default: the account of the credentials
+--- @field endpoint? url endpoint URL to use for all services instead of AWS
+--- @field env? table additional environment variables
+--- @field timeout? duration timeout for each command
 
 --- @class aws.Login
---- @field id string the account's 12 digits
---- @field region? string where calls go
---- @field arn string who is logged in
+--- @field id string 12-digit account ID
+--- @field region? string region that calls are sent to
+--- @field arn string ARN of the caller
 
---- Asks AWS who is logged in; aws.account records the account and the region as its target.
+--- Returns the caller's identity. aws.account records the account and the region as its target.
 --- Effect: read
---- Errors: RB0612 · RB0611 · RB1404 it is another account than `id`
+--- Errors: RB0612 · RB0611 · RB1404 the account does not match `id`
 --- @param options? aws.Options
 --- @return aws.Login
 function M.connect(options)
   local login = ask(options, { 'sts', 'get-caller-identity' })
   if options.id and options.id ~= login.Account then
-    refuse(('%s is logged in to the account %s, not to %s'):format(options.profile or 'aws', login.Account, options.id),
-      'correct profile =, or id =; aws configure list-profiles')
+    refuse(('%s is authenticated to account %s, not %s'):format(options.profile or 'aws', login.Account, options.id),
+      'correct the profile or id option; aws configure list-profiles')
   end
   local region = options.region
   if not region then -- "region  eu-central-1  config-file  ~/.aws/config"
@@ -44,16 +44,16 @@ end
 
 --- @class aws.call.Options: aws.Options
 --- @field [integer] string service, command and arguments: "ec2", "describe-images", "--owners", "self"
---- @field input? table parameters as the service names them, also secrets: { UserName = "ada" }
---- @field reads? boolean it only looks: may run again at any time
---- @field idempotent? boolean to run it again is the same as once, as with a client token
---- @field missing? string[] errors that only say that it is not there: { "NoSuchEntity" }; then there is no value
---- @field keep? any what of the value is a secret: { ["password of ada"] = "/Password" }
---- @field binary? "raw"|"base64" how binary parameters are written; default: raw for AWS CLI 1, base64 for AWS CLI 2
+--- @field input? table API parameters by their AWS names, which may contain secrets: { UserName = "ada" }
+--- @field reads? boolean the command is read-only, so it can be rerun at any time
+--- @field idempotent? boolean the command is safe to repeat, for example because it has a client token
+--- @field missing? string[] error codes that mean "not found" and give a result without a value: { "NoSuchEntity" }
+--- @field keep? any parts of the response to treat as secrets: { ["password of ada"] = "/Password" }
+--- @field binary? "raw"|"base64" encoding of binary parameters; default: raw for AWS CLI 1, base64 for AWS CLI 2
 
 --- @class aws.Output
---- @field value? any what AWS answers, decoded; nothing if it answers nothing
---- @field text string what the command prints
+--- @field value? any the decoded response; nil if the response is empty
+--- @field text string output of the command
 
 --- Runs any aws command. Credentials, passwords and keys in its response become secrets of the run.
 --- Effect: once
@@ -78,28 +78,28 @@ function M.probe.call(call)
     return outcome.cannot_tell(('%s ended with a server error and may have taken effect: %s (%s)'):format(
       call.intent.text, sentence, code))
   end
-  return outcome.cannot_tell(call.intent.text .. ' was sent, and its answer is lost')
+  return outcome.cannot_tell(call.intent.text .. ' was sent, but no response was received')
 end
 
 --- @class aws.key.Options: aws.Options
---- @field description? string of a key that is made
---- @field policy? any[] statements: each takes the place of the one of its Sid, and all others of the key stay
+--- @field description? string description for a newly created key
+--- @field policy? any[] policy statements; each replaces the statement with the same Sid, and all others are kept
 
 --- @class aws.Key
 --- @field id string
---- @field arn string
+--- @field arn string ARN of the caller
 
---- Makes sure that there is a key of KMS for an alias, once, and that its policy has some statements.
+--- Ensures that a KMS key exists for an alias, creating it at most once, and that its policy has the given statements.
 --- Effect: once
 --- Errors: RB0612 · RB0611 · RB1404 the key is not enabled
---- @param alias string "alias/shop"
+--- @param alias string key alias, such as "alias/shop"
 --- @param options? aws.key.Options
 --- @return aws.Key
 function M.key(alias, options)
   local there = ask(options, { 'kms', 'describe-key' }, { KeyId = alias }, 'NotFoundException')
   local known = there or keys.without_alias(options, alias)
   if not known and not alias:find '^alias/[%w/_-]+$' then -- KMS says so only after the key is made
-    handles.refuse('RB0306', ('aws.key: "%s" is no alias'):format(alias), 'aws.key "alias/shop"')
+    handles.refuse('RB0306', ('aws.key: "%s" is not a valid alias'):format(alias), 'aws.key "alias/shop"')
   end
   -- Made or not, it is one call for the journal: after a cut its record says which key it is.
   local call = known and { 'kms', 'describe-key', input = { KeyId = known.KeyMetadata.KeyId } }
@@ -138,7 +138,7 @@ function M.probe.key(call)
     key, is_hidden = keys.without_alias(intent.place, intent.alias)
   end
   if is_hidden and not command.is_refused(call) then
-    return outcome.cannot_tell 'there are keys without alias whose tags this login may not read: kms:ListResourceTags'
+    return outcome.cannot_tell 'cannot read the tags of keys without an alias: missing permission kms:ListResourceTags'
   end
   if key then
     return outcome.done { code = 0, stdout = json.encode(key), stderr = '' }
@@ -148,7 +148,7 @@ end
 
 --- @class aws.AccessKey
 --- @field id string
---- @field secret string a secret of the run
+--- @field secret string secret access key; a secret of the run
 
 local function access_keys(options, user)
   return ask(options, { 'iam', 'list-access-keys' }, { UserName = user }).AccessKeyMetadata
@@ -169,10 +169,10 @@ local function shown_keys(options, user)
   return table.concat(shown, '; ')
 end
 
---- Makes an access key for a user, once. One whose secret was lost, since the run was cut off, is deleted.
+--- Creates an access key for an IAM user once. A key whose secret was lost in an interruption is deleted and replaced.
 --- Effect: once
 --- Errors: RB0612 · RB0611
---- @param user string its name in IAM
+--- @param user string IAM user name
 --- @param options? aws.Options
 --- @return aws.AccessKey
 function M.access_key(user, options)
@@ -189,7 +189,7 @@ function M.access_key(user, options)
       },
     })
     if not is_made and made.detail and made.detail.error == 'LimitExceeded' then
-      refuse(('%s has as many access keys as AWS allows: %s'):format(user, shown_keys(options, user)),
+      refuse(('%s has reached the limit of access keys: %s'):format(user, shown_keys(options, user)),
         ('aws iam delete-access-key --user-name %s --access-key-id …; then runbook resume'):format(user))
     elseif not is_made then
       error(made, 0)
@@ -222,10 +222,10 @@ end
 --- @field name string
 --- @field region string
 
---- Makes sure that a bucket is there, belongs to this account, is in this region, and shows nothing to the public.
+--- Ensures that an S3 bucket exists, belongs to this account, is in this region, and blocks public access.
 --- Effect: idempotent
---- Errors: RB0612 · RB0611 · RB1404 it belongs to somebody else, or is in another region
---- @param name string "shop-logs"
+--- Errors: RB0612 · RB0611 · RB1404 the bucket belongs to another account or is in another region
+--- @param name string bucket name, such as "shop-logs"
 --- @param options? aws.Options
 --- @return aws.Bucket
 function M.bucket(name, options)
@@ -237,13 +237,13 @@ function M.bucket(name, options)
     is_new = ask(options, { 's3api', 'create-bucket', idempotent = true },
       { Bucket = name, CreateBucketConfiguration = place }, 'BucketAlreadyOwnedByYou', 'BucketAlreadyExists') ~= nil
     if not is_new and not buckets.is_there(options, owned) then -- somebody may have been faster
-      refuse(('AWS does not show the new bucket %s yet'):format(name), 'wait a minute; then runbook resume')
+      refuse(('the new bucket %s is not visible yet'):format(name), 'wait a minute; then runbook resume')
     end
   end
   local region = is_new and login.region or buckets.region(options, owned)
   if region ~= login.region then
     refuse(('the bucket %s is in %s, not in %s'):format(name, region, login.region),
-      'choose another name, or that region')
+      "choose another bucket name, or use the bucket's region")
   end
   buckets.close(options, owned, is_new)
   return { name = name, region = region }
@@ -251,7 +251,7 @@ end
 
 --- @class aws.Zone
 --- @field id string
---- @field name_servers string[] what the NS record in the parent zone has to say
+--- @field name_servers string[] name servers for the NS record in the parent zone
 
 --- The public zone of exactly this name.
 local function zone_of(options, domain)
@@ -262,19 +262,19 @@ local function zone_of(options, domain)
     end
   end
   if found[2] then
-    refuse(('there are %d zones %s: %s'):format(#found, domain, table.concat(found, ', ')),
-      'aws route53 delete-hosted-zone --id … removes the one that nobody uses')
+    refuse(('found %d hosted zones named %s: %s'):format(#found, domain, table.concat(found, ', ')),
+      'delete the unused zone: aws route53 delete-hosted-zone --id …')
   end
   return found[1]
 end
 
 --- @class aws.zone.Options: aws.Options
---- @field create? boolean false: it only looks, and there is no result if there is no such zone
+--- @field create? boolean if false, only look up the zone, and return nil if it does not exist
 
---- Makes sure that there is a public zone of Route 53 for a domain.
+--- Ensures that a public Route 53 hosted zone exists for a domain.
 --- Effect: idempotent
---- Errors: RB0612 · RB0611 · RB1404 there are several
---- @param domain string "shop.example.com"
+--- Errors: RB0612 · RB0611 · RB1404 several zones have this name
+--- @param domain string domain name, such as "shop.example.com"
 --- @param options? aws.zone.Options
 --- @return aws.Zone
 function M.zone(domain, options)
@@ -290,23 +290,23 @@ function M.zone(domain, options)
     id = made and made.HostedZone.Id:match '[^/]+$' or zone_of(options, domain)
   end
   if not id then
-    refuse(('AWS does not show the new zone %s yet'):format(domain), 'wait a minute; then runbook resume')
+    refuse(('the new hosted zone %s is not visible yet'):format(domain), 'wait a minute; then runbook resume')
   end
   local found = ask(options, { 'route53', 'get-hosted-zone' }, { Id = id })
   return { id = id, name_servers = found.DelegationSet.NameServers }
 end
 
 --- @class aws.copy_image.Options: aws.Options
---- @field from string the region where it is
---- @field name string of the copy; one that is there already is taken
+--- @field from string source region
+--- @field name string name of the copy; an existing image with this name is reused
 
 --- @class aws.Image
 --- @field id string
 
---- Copies an image to the region of the call, and waits until it can be used, however long that takes.
+--- Copies an AMI to the region of the call and waits, without a time limit, until the copy is available.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB1404 the copy has failed
---- @param image string "ami-0123456789abcdef0"
+--- @param image string ID of the source AMI, such as "ami-0123456789abcdef0"
 --- @param options aws.copy_image.Options
 --- @return aws.Image
 function M.copy_image(image, options)
@@ -323,27 +323,28 @@ function M.copy_image(image, options)
 end
 
 --- @class aws.AccountOptions: aws.Options
---- @field profile? string of ~/.aws/config; what the environment says if absent
---- @field account? string name of the handle and of its target; "account", then "account 2" …
+--- @field profile? string profile in ~/.aws/config; default: from the environment
+--- @field account? string name of the handle and its target; default: "account", then "account 2" …
 
---- An account and a region. Every function of the module is a method of it: `shop:bucket 'shop-logs'`. Its fields are
---- known in steps: only there AWS was surely asked. `env` is there at once, if the region is given.
+--- A handle for an account and a region. Every function of the module is available as a method: `shop:bucket
+--- 'shop-logs'`. Read its fields only inside steps, where AWS has been queried. `env` is available immediately if the
+--- region is specified.
 --- @class aws.Account
---- @field name string of the handle
---- @field id string the account's 12 digits
+--- @field name string name of the handle
+--- @field id string 12-digit account ID
 --- @field region string
---- @field arn string who is logged in
---- @field env table variables by which other programs act in this account, too: process.run { …, env = shop.env }
+--- @field arn string ARN of the caller
+--- @field env table environment variables that make other programs use this account: process.run { …, env = shop.env }
 local Account = handles.class(M, 'profile')
 
---- An account and a region: a target of the run. Another one on resume is refused. Handles are told apart by their
---- order, so make them outside steps.
+--- Creates a handle for an account and a region, and records them as a target of the run. A different account or region
+--- is rejected on resume. Handles are identified by creation order, so create them outside steps.
 --- ```lua
 --- local aws = require 'aws'
 --- local shop = aws.account { profile = 'shop', region = 'eu-central-1' }
 --- step('make the bucket', function() return shop:bucket 'shop-logs' end)
 --- ```
---- Errors: RB0612 nobody is logged in · RB1404 it is another account than `id` · RB1209 another target
+--- Errors: RB0612 no valid credentials · RB1404 the account does not match `id` · RB1209 the target has changed
 --- @param options? aws.AccountOptions
 --- @return aws.Account
 function M.account(options)

@@ -17,12 +17,12 @@ function buckets.is_there(options, owned)
   end
   for _, bucket in ipairs(ask(options, { 's3api', 'list-buckets' }).Buckets) do
     if bucket.Name == owned.Bucket then
-      refuse(('this login may not use the bucket %s of its own account'):format(owned.Bucket),
-        'it needs the right s3:ListBucket; then runbook resume')
+      refuse(('access denied to the bucket %s, which belongs to this account'):format(owned.Bucket),
+        'grant the IAM permission s3:ListBucket; then runbook resume')
     end
   end
-  refuse(('the bucket %s belongs to somebody else'):format(owned.Bucket),
-    'names of buckets are unique in the whole world: choose another one')
+  refuse(('the bucket %s belongs to another account'):format(owned.Bucket),
+    'bucket names are globally unique: choose another name')
 end
 
 -- Locations that are not the name of their region.
@@ -55,7 +55,8 @@ function buckets.close(options, owned, is_new)
     ask(options, { 's3api', 'put-public-access-block', idempotent = true },
       handles.over(owned, { PublicAccessBlockConfiguration = BLOCK }))
     if not is_closed(options, owned) then
-      refuse(('the bucket %s still lets the public in'):format(owned.Bucket), 'wait a minute; then runbook resume')
+      refuse(('public access to the bucket %s is not blocked yet'):format(owned.Bucket),
+        'wait a minute; then runbook resume')
     end
   end
 end

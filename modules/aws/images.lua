@@ -29,9 +29,9 @@ local function check_state(options, copy, original)
   local response = ask(options, { 'ec2', 'describe-images' }, { ImageIds = { copy } }, 'InvalidAMIID.Unavailable')
   local image = response and response.Images[1] or { State = 'deregistered or disabled' } -- these are not listed
   if image.State ~= 'pending' and image.State ~= 'transient' and image.State ~= 'available' then
-    local reason = (image.StateReason or {}).Message or 'it is ' .. image.State
+    local reason = (image.StateReason or {}).Message or 'its state is ' .. image.State
     command.refuse(('the copy %s of %s has failed: %s'):format(copy, original, reason),
-      'runbook resume copies it again')
+      'runbook resume starts a new copy')
   end
 end
 

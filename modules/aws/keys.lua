@@ -89,7 +89,8 @@ local function merged(there, wanted)
   local by_sid, statements, same = {}, {}, 0
   for _, statement in ipairs(wanted) do
     if not statement.Sid then
-      handles.refuse('RB0306', 'aws.key: a statement of its policy has no Sid', 'Sid = "…", by which it is found again')
+      handles.refuse('RB0306', 'aws.key: a policy statement has no Sid',
+        'add Sid = "…", which identifies the statement in later runs')
     end
     by_sid[statement.Sid] = statement
   end
@@ -127,10 +128,10 @@ local function put_policy(options, key, policy)
   elseif (problem.detail or {}).error == 'MalformedPolicyDocumentException' then
     local missing = missing_people(options, policy.Statement)
     if missing[1] then
-      command.refuse(('the policy of the key names %s: there is nobody of this name'):format(
+      command.refuse(('the key policy refers to principals that do not exist: %s'):format(
         table.concat(missing, ', ')), 'aws iam list-users; aws iam list-roles')
     end
-    problem.message = 'the policy of the key is not valid, or KMS has not heard yet of somebody who was just made'
+    problem.message = 'the key policy is invalid, or a newly created principal is not visible to KMS yet'
     problem.hint, problem.transient = 'wait a minute; then runbook resume', true
   end
   error(problem, 0)
