@@ -9,50 +9,54 @@ local QUIET = {
   LC_ALL = 'C.UTF-8',
 }
 
-local NO_WAY = 'is there a way to it (VPN)? git ls-remote URL asks there; then runbook resume'
-local NO_REPOSITORY = 'is its address right, and may this login see it? git ls-remote URL asks there'
+local NO_WAY = 'check the network or VPN with git ls-remote URL; then runbook resume'
+local NO_REPOSITORY = 'check the address and your access with git ls-remote URL'
 -- As handles.explained takes them; FOLDER is that of the repository, URL the remote's, LOCK and OWNED the paths
 -- that git names.
 local MEANINGS = {
   { 'dubious ownership', 'the repository belongs to another user',
     'run as its owner, or trust it: git config --global --add safe.directory OWNED; then runbook resume' },
-  { 'not a git repository', 'this folder is in no repository', 'name the right one: folder = "…"' },
-  { 'please tell me who you are', 'git does not know whose commit this is',
+  { 'not a git repository', 'the directory is not in a git repository',
+    'set the repository\'s directory: folder = "…"' },
+  { 'please tell me who you are', 'no author identity is configured',
     'git config --global user.name "…"; git config --global user.email "…"; then runbook resume' },
-  { 'hook declined', 'the remote refuses it: it is protected, or one of its hooks says no',
-    'see its words above; it may want a branch of its own and a review' },
-  { '(already exists)', 'the remote has another tag of this name', 'git ls-remote --tags; tags do not move' },
+  { 'hook declined', 'the remote rejected the push: the ref is protected, or a hook declined it',
+    "see the remote's message above; you may need to push to a separate branch for review" },
+  { '(already exists)', 'the tag already exists on the remote and points elsewhere',
+    'compare with git ls-remote --tags; a push does not move an existing tag' },
   { 'would clobber existing tag', 'a tag has moved on the remote', 'git -C FOLDER fetch --force --tags' },
-  { '[rejected]', 'the remote has what is not here', 'git -C FOLDER pull --rebase; then runbook resume' },
-  { 'does not match any', 'there is no such branch or tag here', 'git -C FOLDER branch; git -C FOLDER tag' },
-  { 'did not match any', 'there is no such branch, tag, commit or file',
+  { '[rejected]', 'the remote has commits that are missing locally',
+    'git -C FOLDER pull --rebase; then runbook resume' },
+  { 'does not match any', 'no such local branch or tag', 'git -C FOLDER branch; git -C FOLDER tag' },
+  { 'did not match any', 'no such branch, tag, commit or file',
     'git -C FOLDER status; git -C FOLDER branch --all' },
-  { 'remote branch', 'the remote has no such branch or tag', 'git ls-remote URL shows what it has' },
+  { 'remote branch', 'the remote has no such branch or tag', 'git ls-remote URL lists its refs' },
   { "couldn't find remote ref", 'the remote does not have a branch or tag that this clone fetches',
-    'git -C FOLDER config --get-all remote.origin.fetch lists them; git ls-remote URL shows what the remote has' },
+    'git -C FOLDER config --get-all remote.origin.fetch lists its refspecs; git ls-remote URL lists the remote refs' },
   { 'not our ref', 'the remote does not have this commit', 'git ls-remote URL shows its branches and tags' },
   { 'untracked working tree file', 'the update would overwrite untracked files',
-    'set them aside: git -C FOLDER stash -u; then runbook resume' },
-  { 'would be overwritten', 'files were changed here and there', 'git -C FOLDER stash; then runbook resume' },
-  { 'not possible to fast-forward', 'here are commits that the remote has not, and the other way round',
+    'stash them: git -C FOLDER stash -u; then runbook resume' },
+  { 'would be overwritten', 'local changes would be overwritten', 'git -C FOLDER stash; then runbook resume' },
+  { 'not possible to fast-forward', 'the local and remote branches have diverged',
     'git -C FOLDER pull --rebase; then runbook resume' },
-  { 'host key verification failed', "the host's key is not known", 'ssh to it once by hand, and compare the key' },
-  { 'authentication failed', 'the remote does not accept the login',
-    'take a new token; then runbook resume --may-change NAME, that of its secret' },
-  { 'could not read username', 'the remote wants a login', 'password = secret("token", { env = "GIT_TOKEN" })' },
-  { 'permission denied (publickey', 'the remote does not accept the ssh key', 'ssh-add -l lists the keys' },
-  { 'could not resolve host', 'the host of the remote is not found',
-    'correct its address; git ls-remote URL asks there; then runbook resume', true },
-  { 'failed to connect', 'the remote does not answer', NO_WAY, true },
-  { 'connection refused', 'the remote does not answer', NO_WAY, true },
-  { 'onnection timed out', 'the remote does not answer', NO_WAY, true },
-  { 'hung up unexpectedly', 'the connection to the remote broke', 'runbook resume', true },
-  { 'does not appear to be a git repo', 'there is no such remote, or no repository where it is',
-    'git -C FOLDER remote -v shows them, git -C FOLDER remote add NAME ADDRESS makes one' },
-  { "fatal: repository '", 'there is no such repository, or not for this login', NO_REPOSITORY },
-  { 'could not read from remote', 'there is no such repository, or not for this login', NO_REPOSITORY },
-  { 'index.lock', 'another git is at work in this repository, or died there',
-    'if none runs: rm LOCK; then runbook resume' },
+  { 'host key verification failed', 'host key verification failed',
+    'connect once manually with ssh, and verify the host key' },
+  { 'authentication failed', 'the remote rejected the credentials',
+    "use a new token; then runbook resume --may-change NAME (the name of the token's secret)" },
+  { 'could not read username', 'the remote requires credentials', 'password = secret("token", { env = "GIT_TOKEN" })' },
+  { 'permission denied (publickey', 'the remote rejected the ssh key', 'ssh-add -l lists the keys' },
+  { 'could not resolve host', "cannot resolve the remote's host name",
+    'correct the address and test it with git ls-remote URL; then runbook resume', true },
+  { 'failed to connect', 'the remote is unreachable', NO_WAY, true },
+  { 'connection refused', 'the remote is unreachable', NO_WAY, true },
+  { 'onnection timed out', 'the remote is unreachable', NO_WAY, true },
+  { 'hung up unexpectedly', 'the connection to the remote was lost', 'runbook resume', true },
+  { 'does not appear to be a git repo', 'no such remote, or no repository at its address',
+    'list remotes with git -C FOLDER remote -v, or add one with git -C FOLDER remote add NAME ADDRESS' },
+  { "fatal: repository '", 'the repository does not exist, or access is denied', NO_REPOSITORY },
+  { 'could not read from remote', 'the repository does not exist, or access is denied', NO_REPOSITORY },
+  { 'index.lock', 'another git process is running in this repository, or has crashed',
+    'if no git process is running: rm LOCK; then runbook resume' },
 }
 
 local UNUSABLE_REPOSITORY = { { 'dubious ownership' }, { 'not a git repository' } }
@@ -125,8 +129,8 @@ function client.run(options, call, url)
   if url and host then
     if shown:find 'rbsecret%-%x' then -- a script would be given its value
       error(explained({
-        code = 'RB0616', message = 'an argument of git holds the value of a secret',
-        hint = 'the options password and user are for secrets',
+        code = 'RB0616', message = 'a git argument contains a secret',
+        hint = 'pass credentials with the password and user options',
       }, options, call, url), 0)
     end
     given.env.GIT_USER = url:match '//([^/@:]+)[^/]*@' or options.user or 'git'

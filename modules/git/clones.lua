@@ -107,7 +107,7 @@ local function check_out_branch(clone, branch, previous_tip)
     change(clone, 'checkout', '--quiet', branch, '--')
   else
     reject(clone, ('%s has commits on %s that the remote does not have'):format(clone.options.folder, branch),
-      ('push them, or set them aside: git -C FOLDER branch --move %s; then runbook resume'):format(
+      ('push them, or rename the branch: git -C FOLDER branch --move %s; then runbook resume'):format(
         handles.shell_line { branch, unused_branch(clone, branch .. '-local') }))
   end
 end
@@ -127,7 +127,7 @@ local function check_out_commit(clone, ref)
   if not resolve(clone, ref .. '^{commit}') then
     if not ref:find '^%x+$' or #ref < 40 then
       reject(clone, ('the remote has no branch or tag %s, and the clone has no such commit'):format(ref),
-        ('git ls-remote %s shows what it has; a shallow clone needs the full id of a commit'):format(
+        ("git ls-remote %s lists the remote's refs; a shallow clone needs the full commit ID"):format(
           client.without_credentials(clone.url)))
     end
     fetch_one(clone, ref, true)
@@ -163,8 +163,8 @@ local function check_out(clone, previous_tip)
   if ref and kind == 'branch' then
     check_out_branch(clone, ref, previous_tip)
   elseif ref and came_from_remote(options, ref) then
-    reject(clone, ('the remote has no branch %s any more'):format(ref),
-      ('git ls-remote %s shows what it has: ref = "…" names one'):format(client.without_credentials(clone.url)))
+    reject(clone, ('the branch %s no longer exists on the remote'):format(ref),
+      ('git ls-remote %s lists the refs; select one with ref = "…"'):format(client.without_credentials(clone.url)))
   elseif options.ref and kind == 'tag' then
     check_out_detached(clone, 'refs/tags/' .. ref)
   elseif options.ref then
@@ -198,13 +198,13 @@ local function reject_local_changes(clone, submodule)
   local folder, file = clone.options.folder, local_changes.file(clone.options)
   if file then
     reject(clone, ('%s has uncommitted changes from before this run: %s'):format(folder, file),
-      'set them aside: git -C FOLDER stash; then runbook resume')
+      'stash them: git -C FOLDER stash; then runbook resume')
   elseif submodule then
-    reject(clone, ('the submodule %s of %s has changes or commits of its own'):format(submodule, folder),
+    reject(clone, ('the submodule %s of %s has local changes or commits'):format(submodule, folder),
       ('git -C %s status shows them: push or stash them; then runbook resume'):format(
         handles.shell_line { folder .. '/' .. submodule }))
   elseif local_changes.has_detached_commits(clone.options) then
-    reject(clone, ('%s has commits that are on no branch'):format(folder),
+    reject(clone, ('%s has commits that are not on any branch'):format(folder),
       ('keep them: git -C FOLDER branch %s; then runbook resume'):format(unused_branch(clone, 'saved')))
   end
 end
@@ -227,7 +227,7 @@ local function check_origin(clone)
       ('%s is a clone of %s, not of %s'):format(
         clone.options.folder, client.without_credentials(origin or 'nothing'), url),
       ('if it is the same repository: git -C FOLDER %s; then runbook resume\n'):format(command)
-        .. 'otherwise remove it, or name another folder')
+        .. 'otherwise remove the directory, or clone into a different one')
   elseif origin ~= clone.url then
     client.mask_configured_credentials(clone.options)
   end

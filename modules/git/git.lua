@@ -1,4 +1,4 @@
---- Repositories, by the git that is installed. It never asks: whoever could answer is not there.
+--- Clones, commits and pushes with the installed git. Never prompts for input.
 --- Program: git --version (apt-get install git)
 --- Check remote: git ls-remote -- {remote} HEAD (git ls-remote {remote})
 --- @class git
@@ -11,16 +11,16 @@ local joined = handles.joined
 local git, look = client.run, client.query
 
 --- @class git.Login
---- @field password? secret password or token for a remote that is reached by https
---- @field user? string whose password that is; many servers take any name with a token
---- @field env? table variables added to the environment
---- @field timeout? duration of each command
+--- @field password? secret password or token for an HTTPS remote
+--- @field user? string user name for password; many servers accept any name with a token
+--- @field env? table additional environment variables
+--- @field timeout? duration timeout for each command
 
 --- @class git.Options: git.Login
---- @field folder? path of the repository; the project's own if absent
+--- @field folder? path directory of the repository; default: the project root
 
 --- @class git.Commit
---- @field commit string its full name
+--- @field commit string full commit ID
 
 local function head(options)
   return { commit = client.head(options) }
@@ -31,21 +31,21 @@ local function refuse(message, hint)
 end
 
 --- @class git.clone.Options: git.Login
---- @field ref? string branch, tag or commit; the remote's own choice if absent
---- @field flags? string[] more words for git clone: { '--depth', '1' }
+--- @field ref? string branch, tag or commit; default: the remote's default branch
+--- @field flags? string[] extra arguments for git clone: { '--depth', '1' }
 
---- Makes a folder a clone of a repository, whole or not at all; one that is there is brought up to date. It is rejected
---- if it has commits or changed files from before this run: they are never discarded.
+--- Clones a repository atomically, or updates an existing clone. A clone with local commits or modified files from
+--- before this run is rejected; local changes are never discarded.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613 · RB0306 · RB0616
---- @param url url also user@host:path, or a folder
---- @param folder path where it will be
+--- @param url url repository URL, user@host:path, or a local directory
+--- @param folder path destination directory
 --- @param options? git.clone.Options
 --- @return git.Commit
 function M.clone(url, folder, options)
   local ref = options.ref
   if ref and ref:find '^-' then
-    refuse(('git.clone: "%s" is no branch, tag or commit'):format(ref))
+    refuse(('git.clone: "%s" is not a valid branch, tag or commit'):format(ref))
   end
   folder = folder:gsub('(.)/+$', '%1') -- as shells complete it: the attempt stands beside it, not in it
   if not url:find '^/' and not url:find ':' then -- a folder of the project: git notes down its whole path
@@ -56,7 +56,7 @@ function M.clone(url, folder, options)
     clones.update(there, url)
     return head(there)
   elseif fs.exists(folder) and #fs.list(folder) > 0 then
-    refuse(folder .. ' has files, and is no clone', 'remove it, or name another folder')
+    refuse(folder .. ' is not empty and is not a git clone', 'remove the directory, or clone into a different one')
   end
   local part = handles.over(options, { folder = ('%s.runbook-%s'):format(folder, uuid('git.clone'):sub(1, 8)) })
   fs.remove(part.folder, { recursive = true }) -- what an attempt that was cut off has left
@@ -73,12 +73,12 @@ local function marked_commit(options, mark, range)
 end
 
 --- @class git.commit.Options: git.Options
---- @field files? string[] what has changed in these files and folders, and what is staged already; all if absent
+--- @field files? string[] files and directories to stage, in addition to changes already staged; default: all
 
---- Commits what has changed. Where nothing has, the newest commit is the result.
+--- Commits the changes in the working tree. If there are none, returns the current commit.
 --- Effect: once
 --- Errors: RB0612 · RB0611 · RB0613 · RB0614
---- @param message string what the history says of it
+--- @param message string commit message
 --- @param options? git.commit.Options
 --- @return git.Commit
 function M.commit(message, options)
@@ -118,9 +118,9 @@ end
 
 --- @class git.push.Options: git.Options
 --- @field [integer] string branches, tags and refspecs ("HEAD:main"); default: the branch that is checked out
---- @field remote? string "origin" if absent
+--- @field remote? string remote to push to; default: "origin"
 
---- Pushes branches and tags. What has arrived is not pushed again, also if others have pushed since.
+--- Pushes branches and tags. Succeeds if the remote already has them, even if others have pushed since.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613
 --- @param options? git.push.Options
@@ -143,26 +143,26 @@ function M.push(options)
 end
 
 --- @class git.run.Options: git.Options
---- @field [integer] string the command and its arguments
---- @field reads? boolean it only looks: may run again at any time
---- @field idempotent? boolean to run it again is the same as once
---- @field check? boolean false: a status other than 0 is a result, not an error
---- @field decode? 'json'|'yaml'|'lines' what it prints; the result's value
---- @field stdin? string what it reads from standard input
---- @field keep? any name of a secret that holds all that it prints
+--- @field [integer] string git subcommand and its arguments
+--- @field reads? boolean the command is read-only, so it can be rerun at any time
+--- @field idempotent? boolean the command is safe to repeat
+--- @field check? boolean if false, a non-zero exit status is returned instead of raising an error
+--- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in value
+--- @field stdin? string data for standard input
+--- @field keep? any name of a secret in which to store the whole output
 
 --- @class git.Output
---- @field code integer its exit status
+--- @field code integer exit status
 --- @field stdout string
 --- @field stderr string
---- @field text string stdout without its last line end
---- @field value any what decode made of stdout
---- @field ms integer how long it took
+--- @field text string stdout without the trailing newline
+--- @field value any stdout parsed according to decode
+--- @field ms integer duration in milliseconds
 
 -- Commands that print the URLs of remotes as they are configured.
 local PRINTS_URLS = { config = true, ['ls-remote'] = true, remote = true, submodule = true }
 
---- Runs any other command of git.
+--- Runs any other git command.
 --- Effect: once
 --- Errors: RB0612 · RB0611 · RB0613 · RB0614
 --- @param options git.run.Options
