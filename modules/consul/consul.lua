@@ -1,28 +1,30 @@
---- Key-value pairs, health and tokens of Consul, by its HTTP API.
+--- Accesses Consul's KV store, cluster health and ACL tokens through the HTTP API.
 --- @class consul
 local M, handles = ...
 local crypto, http = require 'crypto', require 'http'
 
 --- @class consul.Access
---- @field token? secret by which Consul knows who asks
---- @field datacenter? string another one than the agent's
---- @field ca_file? path PEM file of those who may vouch for it, instead of the system's
---- @field timeout? duration for one answer, 30s if absent
+--- @field token? secret Consul ACL token
+--- @field datacenter? string datacenter to query; default: the agent's datacenter
+--- @field ca_file? path CA bundle (PEM) to use instead of the system trust store
+--- @field timeout? duration timeout for each request; default: 30s
 
 --- @class consul.Options: consul.Access
---- @field address? url of an agent: "https://consul.example"; every call says it, or its handle
+--- @field address? url agent URL, such as "https://consul.example"; required unless called on a handle
 
 -- As handles.meaning takes them: Consul's words, what they mean, what helps, detail.reason, and whether it may pass.
 local MEANINGS = {
-  { 'acl not found', 'the token has expired, or was deleted', 'give a new one; then runbook resume', 'token' },
-  { 'permission denied', 'the token lacks the right', 'see its policies: consul acl token read -self', 'right' },
-  { 'no cluster leader', 'it has no leader', 'are most of its servers up? then runbook resume', 'leader', true },
+  { 'acl not found', 'the token has expired or was deleted', 'provide a new token; then runbook resume', 'token' },
+  { 'permission denied', 'the token lacks the permission',
+    "check the token's policies: consul acl token read -self", 'right' },
+  { 'no cluster leader', 'the cluster has no leader',
+    'check that a quorum of servers is up; then runbook resume', 'leader', true },
 }
 
 --- Asks, and says in plain words why there is no answer; the error's detail.reason is "token", "right" or "leader".
 local function ask(options, method, path, call)
   if not options.address then
-    handles.refuse('RB0308', 'consul: its address is missing', 'consul.cluster { address = "…" }')
+    handles.refuse('RB0308', 'consul: address is missing', 'consul.cluster { address = "…" }')
   end
   local is_answered, answer = pcall(http.request, handles.over(call, {
     method = method, url = options.address:gsub('/+$', '') .. '/v1/' .. handles.api_path('consul', path),
@@ -47,8 +49,8 @@ local function whole(options, answer, path)
   local is_empty = value == nil or type(value) == 'table' and next(value) == nil
   if headers['x-consul-results-filtered-by-acls'] == 'true'
     or is_empty and not options.token and headers['x-consul-default-acl-policy'] == 'deny' then
-    local who = options.token and 'the token' or 'who has no token'
-    handles.refuse('RB0704', ('consul, %s: %s may not read all of it'):format(path, who), MEANINGS[2][3],
+    local who = options.token and 'the token' or 'the anonymous token'
+    handles.refuse('RB0704', ('consul, %s: %s is not allowed to read all results'):format(path, who), MEANINGS[2][3],
       { status = answer.status, reason = 'right' })
   end
   return answer
@@ -56,9 +58,9 @@ end
 
 --- @class consul.Connection
 --- @field datacenter string
---- @field cluster string its id; "" where Connect is off
+--- @field cluster string cluster ID; "" if Connect is disabled
 
---- Asks which cluster answers; consul.cluster records it as its target.
+--- Identifies the cluster; consul.cluster records it as its target.
 --- Effect: read
 --- Errors: RB0701 · RB0702 · RB0703 · RB0704
 --- @param options consul.Options
@@ -75,10 +77,10 @@ function M.connect(options)
 end
 
 --- @class consul.Health
---- @field leader string address of the leader; "" while there is none
---- @field peers string[] addresses of the servers that vote
+--- @field leader string address of the leader; "" if there is no leader
+--- @field peers string[] addresses of the voting servers
 
---- Asks who leads the cluster, and which servers vote. Needs no token.
+--- Returns the cluster's leader and voting servers. Requires no token.
 --- Effect: read
 --- Errors: RB0701 · RB0702 · RB0703 · RB0704
 --- @param options consul.Options
@@ -90,11 +92,11 @@ function M.health(options)
 end
 
 --- @class consul.get.Options: consul.Options
---- @field public? boolean the value is no secret: it is recorded as it is, and can be compared with text
+--- @field public? boolean the value is not a secret: it is recorded unmasked and can be compared with a string
 
 --- @class consul.Entry
---- @field value string a secret of the run, unless public was said
---- @field index integer of its last change, for check
+--- @field value string the value; a secret of the run unless public is set
+--- @field index integer ModifyIndex of the key, to pass as check to put
 
 --- The path of a key. People type a slash before it, as to `consul kv`, and Consul's keys begin with none. "/" alone
 --- stays, and is refused: it would be all keys, also for delete.
@@ -110,10 +112,10 @@ local function get(options, key)
   return found and { value = crypto.base64_decode(found.Value or ''), index = found.ModifyIndex } or nil
 end
 
---- Reads a key; nil if there is none.
+--- Reads a key. Returns nil if the key does not exist.
 --- Effect: read
---- Errors: RB0704 the token has expired, or lacks the right · RB0701 · RB0702 · RB0703
---- @param key string "web/config"
+--- Errors: RB0704 the token has expired or lacks the permission · RB0701 · RB0702 · RB0703
+--- @param key string key, such as "web/config"
 --- @param options consul.get.Options
 --- @return consul.Entry?
 function M.get(key, options)
@@ -121,13 +123,13 @@ function M.get(key, options)
 end
 
 --- @class consul.put.Options: consul.Options
---- @field check? integer the index that get gave, or 0 for "not there yet": refused if somebody has changed it since
+--- @field check? integer check-and-set: write only if the index still equals this one from get; 0: only if new
 
---- Writes a key. One that has the value already stays as it is.
+--- Writes a key. Skips the write if the key already has this value.
 --- Effect: idempotent
 --- Errors: RB0704 · RB0701 · RB0702 · RB0703
---- @param key string "web/config"
---- @param value string secrets too
+--- @param key string key, such as "web/config"
+--- @param value string value to write; may be a secret
 --- @param options consul.put.Options
 function M.put(key, value, options)
   local function look()
@@ -145,30 +147,31 @@ function M.put(key, value, options)
     return
   end
   error({
-    code = 'RB0704', message = ('consul: somebody else has changed %s'):format(key), transient = is_current,
-    hint = 'look at what is there; then runbook resume', detail = { reason = 'changed' },
+    code = 'RB0704', message = ('consul: %s was changed by another client'):format(key), transient = is_current,
+    hint = 'inspect the current value; then runbook resume', detail = { reason = 'changed' },
   }, 0)
 end
 
 --- @class consul.delete.Options: consul.Options
---- @field below? boolean also all keys that begin with this one
+--- @field below? boolean also delete all keys with this prefix
 
---- Deletes a key; one that is not there is fine.
+--- Deletes a key. Succeeds if the key does not exist.
 --- Effect: idempotent
 --- Errors: RB0306 the key is empty · RB0704 · RB0701 · RB0702 · RB0703
---- @param key string "web/config", or with below = true "web/"
+--- @param key string key, such as "web/config"; with below = true, a prefix such as "web/"
 --- @param options consul.delete.Options
 function M.delete(key, options)
   if key == '' then
-    handles.refuse('RB0306', 'consul.delete: the key is empty, and every key begins with that', 'name it: "web/"')
+    handles.refuse('RB0306', 'consul.delete: the key is empty, which as a prefix matches every key',
+      'specify a key or prefix, such as "web/"')
   end
   ask(options, 'DELETE', path_of(key), { query = options.below and { recurse = true }, idempotent = true })
 end
 
---- Lists the keys that begin with a text; their values stay where they are.
+--- Lists the keys with a given prefix, without reading their values.
 --- Effect: read
 --- Errors: RB0704 · RB0701 · RB0702 · RB0703
---- @param prefix string "web/"
+--- @param prefix string key prefix, such as "web/"
 --- @param options consul.Options
 --- @return string[]
 function M.list(prefix, options)
@@ -178,12 +181,12 @@ function M.list(prefix, options)
 end
 
 --- @class consul.Token
---- @field id string its accessor, by which others know it, and which is no secret
---- @field name string what it was made for
+--- @field id string accessor ID of the token, which is not a secret
+--- @field name string description of the token
 --- @field policies string[]
---- @field expires? string when it ends; nothing if never
+--- @field expires? string expiry time; nil if the token does not expire
 
---- Asks whose token it is, and until when.
+--- Looks up the current token: its accessor ID, description, policies and expiry time.
 --- Effect: read
 --- Errors: RB0704 · RB0701 · RB0702 · RB0703
 --- @param options consul.Options
@@ -198,22 +201,22 @@ function M.token(options)
 end
 
 --- @class consul.run.Options: consul.Options
---- @field query? table added to the path
---- @field json? any the body
+--- @field query? table query parameters
+--- @field json? any request body
 --- @field plain? string[] fields of the response that are not secret, by name or path: { "Name", "Addr" }
---- @field public? boolean the answer has no secrets: its texts are recorded as they are, and can be compared
---- @field reads? boolean it only looks: may be sent again at any time
---- @field idempotent? boolean to send it again is the same as once
+--- @field public? boolean the response contains no secrets: its strings are recorded unmasked and can be compared
+--- @field reads? boolean the request is read-only, so it can be resent at any time
+--- @field idempotent? boolean the request is safe to repeat
 
 --- @class consul.Answer
---- @field status integer 404 of a GET is no error
---- @field value any what the answer says; its texts are secrets of the run, unless public was said
+--- @field status integer HTTP status; 404 is not an error for GET
+--- @field value any the decoded response; its strings are secrets of the run unless public is set
 
---- Sends any other request to the API. GET looks; others act once unless idempotent or reads is said.
+--- Sends any other API request. GET is a read; other methods are sent at most once unless idempotent or reads is set.
 --- Effect: once
 --- Errors: RB0704 · RB0701 · RB0702 · RB0703 · RB0706
---- @param method string "GET", "PUT", "DELETE" …
---- @param path string "/v1/agent/members"
+--- @param method string HTTP method: "GET", "PUT", "DELETE" …
+--- @param path string API path, such as "/v1/agent/members"
 --- @param options consul.run.Options
 --- @return consul.Answer
 function M.run(method, path, options)
@@ -229,17 +232,17 @@ function M.run(method, path, options)
 end
 
 --- @class consul.ClusterOptions: consul.Access
---- @field address url of an agent: "https://consul.example"
---- @field consul? string name of the handle and of its target; "consul", then "consul 2" …
+--- @field address url agent URL, such as "https://consul.example"
+--- @field consul? string name of the handle and its target; default: "consul", then "consul 2" …
 
---- A cluster. Every function of the module is a method of it.
+--- A handle for a cluster. Every function of the module is available as a method.
 --- @class consul.Cluster
 --- @field name string
 local Cluster = handles.class(M, 'address')
 
---- A cluster: a target of the run. Another one on resume is refused. Handles are told apart by their order, so make
---- them outside steps.
---- Errors: RB1209 another target · RB0701 · RB0702 · RB0703 · RB0704
+--- Creates a handle for a Consul cluster and records it as a target of the run. A different cluster is rejected on
+--- resume. Handles are identified by creation order, so create them outside steps.
+--- Errors: RB1209 the target has changed · RB0701 · RB0702 · RB0703 · RB0704
 --- @param options consul.ClusterOptions
 --- @return consul.Cluster
 function M.cluster(options)

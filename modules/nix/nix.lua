@@ -1,4 +1,4 @@
---- Flakes, by the nix that is installed. A flake is what git tracks of its folder.
+--- Evaluates, builds and runs flakes with the installed nix. A flake includes only the files that git tracks.
 --- Program: nix --version (https://nixos.org/download)
 --- @class nix
 local M, handles = ...
@@ -7,19 +7,20 @@ local joined = handles.joined
 
 -- As handles.explained takes them.
 local MEANINGS = {
-  { 'cannot connect to socket', "nix's daemon does not answer", 'systemctl start nix-daemon', true },
-  { 'unable to download', 'a source or a result cannot be fetched', 'see its address above', true },
-  { 'could not find a flake.nix', 'there is no flake.nix', 'folder = "…" names the one that has it' },
-  { 'does not provide attribute', 'the flake has no such attribute', 'nix flake show, in its folder, lists them' },
+  { 'cannot connect to socket', 'cannot connect to the Nix daemon', 'systemctl start nix-daemon', true },
+  { 'unable to download', 'a download failed', 'check the URL in the output above', true },
+  { 'could not find a flake.nix', 'flake.nix not found', 'set folder = "…" to the directory that contains flake.nix' },
+  { 'does not provide attribute', 'the flake has no such attribute',
+    "run nix flake show in the flake's directory to list the attributes" },
 }
 
 --- @class nix.Options
---- @field folder? path that of the flake; the project's own if absent
---- @field flake? string another one, as nix names it: "github:input-output-hk/bitte"
---- @field program? string the nix that is run: "/opt/nix/bin/nix"; the one on PATH if absent
---- @field flags? string[] more words for nix: { "--impure" }
---- @field env? table variables added to the environment; a PATH in it says where nix is looked for
---- @field timeout? duration of each command
+--- @field folder? path directory of the flake; default: the project root
+--- @field flake? string flake reference to use instead, such as "github:input-output-hk/bitte"
+--- @field program? string nix executable, such as "/opt/nix/bin/nix"; default: nix on PATH
+--- @field flags? string[] extra arguments for nix: { "--impure" }
+--- @field env? table additional environment variables; a PATH given here is also used to find nix
+--- @field timeout? duration timeout for each command
 
 --- What nix misses because git does not track it: why, and the command that helps. Of a missing attribute nix names no
 --- file; it may be any that is not tracked.
@@ -40,8 +41,8 @@ local function untracked(options, said)
   if file then
     return ('git does not track %s, so nix does not see it'):format(file), handles.shell_line(joined(add, { file }))
   elseif missing and first('--', missing) then
-    return ('.gitignore leaves out %s, so nix does not see it'):format(missing),
-      'if everybody on this machine may read it: ' .. handles.shell_line(joined(add, { '--force', missing }))
+    return ('.gitignore excludes %s, so nix does not see it'):format(missing),
+      'if every user on this machine may read the file: ' .. handles.shell_line(joined(add, { '--force', missing }))
   end
 end
 
@@ -72,28 +73,28 @@ local function installable(options, attribute)
 end
 
 --- @class nix.eval.Options: nix.Options
---- @field apply? string a function in nix, of which the result is wanted: "builtins.attrNames"
+--- @field apply? string Nix function to apply to the value, such as "builtins.attrNames"
 
 --- Evaluates an attribute of a flake.
 --- Effect: read
 --- Errors: RB0612 · RB0611 · RB0613
---- @param attribute string "clusters.infra-production.name"
+--- @param attribute string attribute path, such as "clusters.infra-production.name"
 --- @param options? nix.eval.Options
---- @return any its value
+--- @return any value of the attribute
 function M.eval(attribute, options)
   return nix(options, 'eval', joined({ '--json', reads = true, decode = 'json' },
     options.apply and { '--apply', options.apply }, { installable(options, attribute) })).value
 end
 
 --- @class nix.build.Options: nix.Options
---- @field link? path a link to the result, which keeps it from nix's garbage collection
+--- @field link? path symlink to create to the result, which protects it from garbage collection
 
---- Builds an attribute of a flake. What is built already is there at once.
+--- Builds an attribute of a flake. Returns immediately if it is already built.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613
---- @param attribute string "nomadJobs.web"; "" for what `nix build` takes; "openssl^bin" for one of several outputs
+--- @param attribute string such as "nomadJobs.web"; "" for the default package; "openssl^bin" to select an output
 --- @param options? nix.build.Options
---- @return string path in the store
+--- @return string path in the Nix store
 function M.build(attribute, options)
   local built = nix(options, 'build', joined({ '--json', idempotent = true, decode = 'json' },
     options.link and { '--out-link', options.link } or { '--no-link' }, { installable(options, attribute) })).value
@@ -101,29 +102,29 @@ function M.build(attribute, options)
   local first, path = next(outputs)
   if not outputs.out and next(outputs, first) then
     handles.refuse('RB0306', ('nix build: %s has several outputs, and none is "out"'):format(attribute),
-      ('name one: "%s^%s"'):format(attribute, first))
+      ('select an output: "%s^%s"'):format(attribute, first))
   end
   return outputs.out or path
 end
 
 --- @class nix.run.Options: nix.Options
---- @field [integer] string the attribute, then the arguments of its program
---- @field reads? boolean it only looks: may run again at any time
---- @field idempotent? boolean to run it again is the same as once
---- @field check? boolean false: a status other than 0 is a result, not an error
---- @field decode? 'json'|'yaml'|'lines' what it prints; the result's value
---- @field stdin? string what it reads from standard input
---- @field keep? any name of a secret that holds all that it prints
+--- @field [integer] string the attribute, followed by the arguments for its program
+--- @field reads? boolean the command is read-only, so it can be rerun at any time
+--- @field idempotent? boolean the command is safe to repeat
+--- @field check? boolean if false, a non-zero exit status is returned instead of raising an error
+--- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in value
+--- @field stdin? string data for standard input
+--- @field keep? any name of a secret in which to store the whole output
 
 --- @class nix.Output
---- @field code integer its exit status
+--- @field code integer exit status
 --- @field stdout string
 --- @field stderr string
---- @field text string stdout without its last line end
---- @field value any what decode made of stdout
---- @field ms integer how long it took
+--- @field text string stdout without the trailing newline
+--- @field value any stdout parsed according to decode
+--- @field ms integer duration in milliseconds
 
---- Runs a program of a flake, in the flake's folder.
+--- Runs a program from a flake, in the flake's directory.
 --- Effect: once
 --- Errors: RB0612 · RB0611 · RB0613 · RB0614
 --- @param options nix.run.Options
@@ -147,11 +148,12 @@ env -0]]
 -- Those of a build, which have no meaning outside of it.
 local OF_BUILD = { NIX_BUILD_TOP = 1, TMP = 1, TMPDIR = 1, TEMP = 1, TEMPDIR = 1, OLDPWD = 1, shellHook = 1 }
 
---- Reads the variables that a flake's dev shell sets, PATH among them: `env = nix.shell()` gives them to any command.
+--- Returns the environment variables that a flake's dev shell sets, including PATH. Pass them to any command with `env
+--- = nix.shell()`.
 --- Effect: read
 --- Errors: RB0612 · RB0611 · RB0613
 --- @param options? nix.Options
---- @return table variables by name
+--- @return table variables keyed by name
 function M.shell(options)
   local script = nix(options, 'print-dev-env', { reads = true, quiet = true }).stdout
   local before, after, variables = {}, {}, {}
@@ -165,8 +167,8 @@ function M.shell(options)
     end
   end
   if not next(after) then
-    handles.refuse('RB0306', 'nix print-dev-env: the shellHook of the dev shell has ended it',
-      'it may neither exit nor exec another shell; or name another flake')
+    handles.refuse('RB0306', "nix print-dev-env: the dev shell's shellHook terminated the shell",
+      'remove exit or exec from the shellHook, or use another flake')
   end
   for name, value in pairs(after) do
     variables[name] = before[name] ~= value and not OF_BUILD[name] and value or nil

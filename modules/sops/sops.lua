@@ -1,4 +1,4 @@
---- Encrypted files, by the sops that is installed.
+--- Encrypts and decrypts files with the installed sops.
 --- Program: sops --version --disable-version-check (https://github.com/getsops/sops/releases)
 --- @class sops
 local M, handles = ...
@@ -7,20 +7,24 @@ local joined = handles.joined
 
 -- As handles.explained takes them.
 local MEANINGS = {
-  { 'failed to get the data key', 'none of the keys that may open {file} is here',
-    'its end lists them; age: env = { SOPS_AGE_KEY_FILE = "…" }, KMS: env = { AWS_PROFILE = "…" }' },
-  { 'could not decrypt value', '{file} was changed without sops', 'git log -p {file} shows by whom' },
-  { 'mac mismatch', '{file} was changed without sops', 'git log -p {file} shows by whom' },
-  { 'non-existent file', 'there is no {file}', 'relative paths begin at the root of the project' },
-  { 'metadata not found', '{file} is not encrypted', 'sops.encrypt writes it anew' },
-  { 'already being encrypted', 'what {file} shall have is encrypted already', 'fs.write writes it as it is' },
-  { 'expected json object start', 'a list cannot be all of {file}', 'give it a name: { items = … }' },
-  { 'with a top-level object', 'a list cannot be all of {file}', 'give it a name: { items = … }' },
-  { 'cannot unmarshal !!seq', 'a list cannot be all of {file}', 'give it a name: { items = … }' },
-  { 'no matching creation rules', 'no rule of .sops.yaml is for {file}', 'add one, or say kms = or age =' },
-  { 'no keys provided', 'it is not said who may open {file}', 'kms = "arn:aws:kms:…", age = "age1…", or a .sops.yaml' },
-  { 'not defined: -filename-override', 'this sops is too old for .sops.yaml', 'say kms = or age =; or take sops 3.9' },
-  { 'could not generate data key', 'the key does not encrypt', 'its ARN, and whether the login may use it, are above' },
+  { 'failed to get the data key', 'no key that can decrypt {file} is available',
+    'the end of the file lists its keys; age: env = { SOPS_AGE_KEY_FILE = "…" }, KMS: env = { AWS_PROFILE = "…" }' },
+  { 'could not decrypt value', '{file} was modified outside sops', 'git log -p {file} shows the changes' },
+  { 'mac mismatch', '{file} was modified outside sops', 'git log -p {file} shows the changes' },
+  { 'non-existent file', '{file} does not exist', 'relative paths are resolved from the project root' },
+  { 'metadata not found', '{file} is not encrypted', 'encrypt it with sops.encrypt' },
+  { 'already being encrypted', 'the data for {file} is already encrypted', 'write it unchanged with fs.write' },
+  { 'expected json object start', 'the top level of {file} cannot be a list', 'wrap it in a table: { items = … }' },
+  { 'with a top-level object', 'the top level of {file} cannot be a list', 'wrap it in a table: { items = … }' },
+  { 'cannot unmarshal !!seq', 'the top level of {file} cannot be a list', 'wrap it in a table: { items = … }' },
+  { 'no matching creation rules', 'no creation rule in .sops.yaml matches {file}',
+    'add a rule, or set the kms or age option' },
+  { 'no keys provided', 'no recipients are specified for {file}',
+    'set kms = "arn:aws:kms:…" or age = "age1…", or add a .sops.yaml' },
+  { 'not defined: -filename-override', 'this sops version is too old to use .sops.yaml',
+    'set the kms or age option, or upgrade to sops 3.9' },
+  { 'could not generate data key', 'cannot encrypt with the master key',
+    "check the key's ARN and your permission to use it; see the output above" },
 }
 
 -- By the ending of a file's name; sops treats all others as bytes.
@@ -37,10 +41,10 @@ local READERS = {
 }
 
 --- @class sops.Options
---- @field program? string the sops that is run: "/opt/sops"; the one on PATH if absent
---- @field env? table variables added to the environment: SOPS_AGE_KEY_FILE, AWS_PROFILE, PATH …
---- @field type? 'json'|'yaml'|'dotenv'|'ini'|'binary' of the plain text, where the file's ending does not say it
---- @field timeout? duration of each command
+--- @field program? string sops executable, such as "/opt/sops"; default: sops on PATH
+--- @field env? table additional environment variables, such as SOPS_AGE_KEY_FILE, AWS_PROFILE or PATH
+--- @field type? 'json'|'yaml'|'dotenv'|'ini'|'binary' format of the plaintext; default: from the file extension
+--- @field timeout? duration timeout for each command
 
 --- Runs sops in the words of process.run.
 local function sops(options, file, call)
@@ -135,16 +139,16 @@ local function holds_bytes(stored)
 end
 
 --- @class sops.decrypt.Options: sops.Options
---- @field key? any one value of the file: "encrypt", or { "acl", "tokens", "master" }
+--- @field key? any return only this value, by name or path: "encrypt", or { "acl", "tokens", "master" }
 --- @field plain? string[] fields that are not secret, by name or path: { "host", "database.port" }
 --- @field raw? boolean return the whole decrypted file as one secret, in its own format and with all its documents
 
---- Decrypts a file. Its strings are secrets of the run, except for plain fields; equal ones compare as equal.
+--- Decrypts a file. Its strings become secrets of the run, except in plain fields. Equal secrets compare equal.
 --- Effect: read
 --- Errors: RB0612 · RB0611 · RB0613 · RB0306 no such key, or several YAML documents
---- @param file path what sops has encrypted
+--- @param file path file encrypted by sops
 --- @param options? sops.decrypt.Options
---- @return any its values, or the one that key names; of type binary, or with raw, its bytes
+--- @return any values of the file, or only the value at key; the file's bytes for type binary or with raw
 function M.decrypt(file, options)
   if options.raw and (options.key ~= nil or options.plain) then
     handles.refuse('RB0306', 'sops.decrypt: raw returns the whole file, so it cannot be combined with key or plain',
@@ -184,13 +188,13 @@ end
 
 --- @class sops.encrypt.Options: sops.Options
 --- @field kms? any ARN of a KMS key, or a list of them
---- @field age? any public key of age, or a list; without kms and age the folder's .sops.yaml says who may decrypt
+--- @field age? any age public key, or a list of them; without kms and age, .sops.yaml determines the recipients
 
---- Writes an encrypted file: whole or not at all, and its plain text nowhere.
+--- Writes an encrypted file atomically. The plaintext is never written to disk.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613
---- @param file path what is written
---- @param data any a table, or the text of the file; secrets may stand in it
+--- @param file path file to write
+--- @param data any a table, or the file's contents as a string; may contain secrets
 --- @param options? sops.encrypt.Options
 --- @return string file
 function M.encrypt(file, data, options)

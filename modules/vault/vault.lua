@@ -1,23 +1,23 @@
---- Secrets, certificates and logins of Vault, by its HTTP API.
+--- Manages Vault secrets, certificates and authentication through the HTTP API.
 --- Program: vault version (https://developer.hashicorp.com/vault/install)
 --- @class vault
 local M, handles = ...
 local crypto, http, json, process = require 'crypto', require 'http', require 'json', require 'process'
 
 --- @class vault.Access
---- @field token? secret by which Vault knows who asks
---- @field namespace? string of Vault Enterprise
---- @field ca_file? path PEM file of those who may vouch for it, instead of the system's
---- @field timeout? duration for one answer, 30s if absent
+--- @field token? secret Vault token
+--- @field namespace? string Vault Enterprise namespace
+--- @field ca_file? path CA bundle (PEM) to use instead of the system trust store
+--- @field timeout? duration timeout for each request; default: 30s
 
 --- @class vault.Options: vault.Access
---- @field address? url "https://vault.example"; every call says it, or its handle
+--- @field address? url server URL, such as "https://vault.example"; required unless called on a handle
 
 --- One request, as http.request takes it.
 --- @param path string what people typed stays text in it
 local function request(options, method, path, call)
   if not options.address then
-    handles.refuse('RB0308', 'vault: its address is missing', 'vault.server { address = "…" }')
+    handles.refuse('RB0308', 'vault: address is missing', 'vault.server { address = "…" }')
   end
   return http.request(handles.over({
     method = method, url = options.address:gsub('/+$', '') .. '/v1/' .. handles.api_path('vault', path),
@@ -35,12 +35,12 @@ local MOUNTS = 'sys/internal/ui/mounts'
 --- @param operation? table { method, path } of the request for which the mount of the path was looked up
 local function refused(options, method, path, operation)
   if not options.token then
-    return 'it wants a token', 'token = secret("VAULT_TOKEN", { env = "VAULT_TOKEN" })', 'token'
+    return 'a Vault token is required', 'token = secret("VAULT_TOKEN", { env = "VAULT_TOKEN" })', 'token'
   end
   local own = request(options, 'GET', 'auth/token/lookup-self', { expect = { 200, 403 }, keep = { '/data/id' } })
   -- Only the policy "default" allows that lookup. Any valid token may list the mounts that it can use.
   if own.status == 403 and request(options, 'GET', MOUNTS, { expect = { 200, 403 } }).status == 403 then
-    return 'the token has expired, or was revoked', 'vault login gives a new one; then runbook resume', 'token'
+    return 'the token has expired or was revoked', 'get a new token with vault login; then runbook resume', 'token'
   end
   local token = own.status == 200 and own.value.data or {}
   local who = token.display_name and 'the token of ' .. token.display_name or 'the token'
@@ -53,11 +53,11 @@ local function refused(options, method, path, operation)
   local mount, name = operation.path:match '^([^/]*)/?(.*)'
   for _, policy in ipairs(token.policies or {}) do
     if policy == 'root' then
-      return 'no secrets engine is mounted there', 'check the path: vault secrets list shows the mounts', 'right'
+      return 'no secrets engine is mounted at this path', 'check the path: vault secrets list shows the mounts', 'right'
     end
   end
   local place = ('%s/%s/%s'):format(mount, operation.method == 'LIST' and 'metadata' or 'data', name)
-  return ('%s lacks the permission, or no secrets engine is mounted there'):format(who),
+  return ('%s lacks the permission, or no secrets engine is mounted at this path'):format(who),
     ('check the path with vault secrets list; for KV version 2 at %s/, one of its policies needs: %s'):format(
       mount, rule(place, operation.method)), 'right'
 end
@@ -79,7 +79,7 @@ local function ask(options, method, path, call, operation)
   if detail.status == 403 and not path:find '/login' then
     why, answer.hint, detail.reason = refused(options, method, path, operation)
   elseif detail.status == 503 and (why or ''):find 'sealed' then
-    why, answer.hint, detail.reason = 'it is sealed', 'vault operator unseal; then runbook resume', 'sealed'
+    why, answer.hint, detail.reason = 'the server is sealed', 'vault operator unseal; then runbook resume', 'sealed'
   end
   if operation then
     method, path = operation.method, operation.path
@@ -94,7 +94,7 @@ end
 
 --- @class vault.Health
 --- @field state string "active", "standby", "sealed", "not initialised", "disconnected" or "removed" (from the cluster)
---- @field leader string address of the active server; "" where nobody knows one, or there is but one server
+--- @field leader string address of the active server; "" if it is unknown or there is only one server
 --- @field version string
 
 local function health(options)
@@ -112,7 +112,7 @@ local function health(options)
   return found.standby and 'standby' or 'active', found
 end
 
---- Asks how the server is. Each state is an answer, not an error; no token is needed.
+--- Returns the state of the server. An unhealthy state is a result, not an error. Requires no token.
 --- Effect: read
 --- Errors: RB0701 · RB0702 · RB0703 · RB0704
 --- @param options vault.Options
@@ -127,12 +127,12 @@ function M.health(options)
 end
 
 --- @class vault.Connection
---- @field cluster string its id
+--- @field cluster string cluster ID
 --- @field name string
 
---- Asks which cluster answers; vault.server records it as its target. One that is sealed does not say.
+--- Identifies the cluster; vault.server records it as its target. Fails if the server is sealed.
 --- Effect: read
---- Errors: RB0701 · RB0702 · RB0703 · RB0704 it is sealed, or not initialised
+--- Errors: RB0701 · RB0702 · RB0703 · RB0704 the server is sealed or not initialized
 --- @param options vault.Options
 --- @return vault.Connection
 function M.connect(options)
@@ -140,7 +140,7 @@ function M.connect(options)
   if state == 'removed' then
     fail('vault: this server was removed from its cluster', 'use the address of another server', 'sealed')
   elseif found.sealed then
-    fail('vault: it is ' .. state, ('vault operator %s; then runbook resume'):format(
+    fail('vault: the server is ' .. state, ('vault operator %s; then runbook resume'):format(
       found.initialized and 'unseal' or 'init'), 'sealed')
   end
   return { cluster = found.cluster_id, name = found.cluster_name }
@@ -170,16 +170,16 @@ local function read(options, place, metadata)
 end
 
 --- @class vault.Secret
---- @field data table its strings are secrets of the run, except for plain fields; equal ones compare as equal
---- @field version integer for check; 0 where the engine keeps none
+--- @field data table the values; strings are secrets of the run, except in plain fields. Equal secrets compare equal
+--- @field version integer version to pass as check to put; 0 if the secrets engine is not versioned
 
 --- @class vault.get.Options: vault.Options
 --- @field plain? string[] fields that are not secret, by name or path: { "host", "database.port" }
 
---- Reads a secret of a key-value engine; nil if there is none, or it was deleted.
+--- Reads a secret from a KV secrets engine. Returns nil if the secret does not exist or was deleted.
 --- Effect: read
---- Errors: RB0704 the token has expired, or lacks the right · RB0701 · RB0702 · RB0703
---- @param path string as `vault kv get` takes it: "secret/web"
+--- Errors: RB0704 the token has expired or lacks the permission · RB0701 · RB0702 · RB0703
+--- @param path string path as for `vault kv get`, such as "secret/web"
 --- @param options vault.get.Options
 --- @return vault.Secret?
 function M.get(path, options)
@@ -203,7 +203,7 @@ end
 local function put_unread(options, path, place, metadata, data)
   if not metadata then
     if options.check then
-      fail(('vault: check needs the permission to read %s: its engine keeps no versions'):format(path),
+      fail(('vault: check requires permission to read %s: its secrets engine is not versioned'):format(path),
         ('remove check, or add to a policy: path "%s" { capabilities = ["read"] }'):format(place), 'right')
     end
     ask(options, 'PUT', place, { json = data, idempotent = true })
@@ -214,20 +214,20 @@ local function put_unread(options, path, place, metadata, data)
   })
   if answer.status == 400 then
     fail(('vault: %s was not written: %s'):format(path, table.concat(answer.value.errors, '; ')),
-      'the token may not read it, so an interrupted write of this run cannot be told from a foreign one: compare '
-        .. 'with vault kv get ' .. path, 'changed')
+      'the token cannot read the secret, so an interrupted write by this run looks like a write by another client: '
+        .. 'compare with vault kv get ' .. path, 'changed')
   end
   return answer.value.data.version
 end
 
 --- @class vault.put.Options: vault.get.Options
---- @field check? integer the version that get gave, or 0 for "not there yet": refused if somebody has changed it since
+--- @field check? integer check-and-set: write only if the version still equals this one from get; 0: only if new
 
---- Writes a secret, all of it. One that has these values already stays as it is, if the token may read it.
+--- Writes a secret, replacing all its fields. Skips the write if the token can read the secret and it is unchanged.
 --- Effect: idempotent
 --- Errors: RB0704 · RB0701 · RB0702 · RB0703
---- @param path string as `vault kv put` takes it: "secret/web"
---- @param data table { password = secret }
+--- @param path string path as for `vault kv put`, such as "secret/web"
+--- @param data table fields to write, such as { password = secret }
 --- @param options vault.put.Options
 --- @return integer version
 function M.put(path, data, options)
@@ -242,10 +242,10 @@ function M.put(path, data, options)
   if there and print_of(there) == print_of(data) then
     return version -- also where a session that was cut off has written it
   elseif options.check == 0 and there then -- an engine that keeps no versions has only this to say
-    fail(('vault: somebody has written %s already'):format(path), 'look at what is there', 'changed')
+    fail(('vault: %s already exists'):format(path), 'inspect the existing secret', 'changed')
   elseif options.check and options.check ~= version and (there or options.check ~= 0) then -- 0 also if it was deleted
-    fail(('vault: somebody has changed %s: it has version %d, not %d'):format(path, version, options.check),
-      'look at what is there; then runbook resume --rerun the step that read it', 'changed')
+    fail(('vault: %s was changed by another client: its version is %d, not %d'):format(path, version, options.check),
+      'inspect the secret; then runbook resume --rerun the step that read it', 'changed')
   elseif not metadata then
     ask(options, 'PUT', place, { json = data, idempotent = true })
     return version
@@ -262,22 +262,22 @@ function M.put(path, data, options)
     return version
   end
   fail(('vault: %s was not written: %s'):format(path, table.concat(answer.value.errors, '; ')),
-    'look at what is there; then runbook resume', 'changed', true)
+    'inspect the secret; then runbook resume', 'changed', true)
 end
 
---- Deletes the newest version of a secret; one that is not there is fine.
+--- Deletes the latest version of a secret. Succeeds if the secret does not exist.
 --- Effect: idempotent
 --- Errors: RB0704 · RB0701 · RB0702 · RB0703
---- @param path string "secret/web"
+--- @param path string path of the secret, such as "secret/web"
 --- @param options vault.Options
 function M.delete(path, options)
   ask(options, 'DELETE', (places(options, path, 'DELETE')), { idempotent = true })
 end
 
---- Lists the names below a path; those that end with "/" have others below them.
+--- Lists the keys under a path. A key that ends with "/" contains further keys.
 --- Effect: read
 --- Errors: RB0704 · RB0701 · RB0702 · RB0703
---- @param path string "secret/"
+--- @param path string path to list, such as "secret/"
 --- @param options vault.Options
 --- @return string[]
 function M.list(path, options)
@@ -287,13 +287,13 @@ function M.list(path, options)
 end
 
 --- @class vault.Token
---- @field id string its accessor, by which others know it, and which is no secret
---- @field name string whose it is
+--- @field id string token accessor, which is not a secret
+--- @field name string display name of the token
 --- @field policies string[]
---- @field expires? string when it ends; nothing if never
+--- @field expires? string expiry time; nil if the token does not expire
 --- @field renewable boolean
 
---- Asks whose token it is, and until when.
+--- Looks up the current token: its accessor, display name, policies and expiry time.
 --- Effect: read
 --- Errors: RB0704 · RB0701 · RB0702 · RB0703
 --- @param options vault.Options
@@ -307,16 +307,16 @@ function M.token(options)
 end
 
 --- @class vault.login.Options: vault.Options
---- @field path? string where the method is mounted: "github-employees"; its own name if absent
---- @field json? table what the method asks for: { token = secret }; of aws { role = "ada" }
---- @field program? string the vault that signs for aws; the one on PATH if absent
---- @field env? table variables for that program: AWS_PROFILE, PATH …
+--- @field path? string mount path of the auth method, such as "github-employees"; default: the method's name
+--- @field json? table login parameters of the auth method: { token = secret }, or for aws { role = "ada" }
+--- @field program? string vault executable for the aws method; default: vault on PATH
+--- @field env? table environment variables for that executable, such as AWS_PROFILE or PATH
 
---- Logs in; setup(function() … end) does so again in each session, since tokens end. For aws the program vault signs
---- with the AWS login of the environment; all others go by HTTP.
+--- Logs in and returns a Vault token. Tokens expire, so call it in setup(function() … end), which runs in every
+--- session. The aws method runs the vault CLI with the AWS credentials of the environment; all others use HTTP.
 --- Effect: read
 --- Errors: RB0704 · RB0612 · RB0611 · RB0701 · RB0702 · RB0703
---- @param method string "aws", "github", "approle", "userpass" …
+--- @param method string auth method: "aws", "github", "approle", "userpass" …
 --- @param options vault.login.Options
 --- @return string token a secret of the run
 function M.login(method, options)
@@ -339,7 +339,7 @@ function M.login(method, options)
   if not is_done then
     local why = table.concat((result.detail or {}).lines or {}, '\n'):match '%* ([^\n]+)'
     result.message = why and 'vault login aws: ' .. why or result.message
-    result.hint = why and 'aws sts get-caller-identity says as whom AWS knows you' or result.hint
+    result.hint = why and 'check your AWS identity with aws sts get-caller-identity' or result.hint
     error(result, 0)
   end
   return result.value.auth.client_token
@@ -352,21 +352,21 @@ local SECRETS = {
 }
 
 --- @class vault.run.Options: vault.get.Options
---- @field query? table added to the path
---- @field json? any the body
---- @field public? boolean the answer has no secrets: its texts are recorded as they are, and can be compared
---- @field reads? boolean it only looks: may be sent again at any time
---- @field idempotent? boolean to send it again is the same as once
+--- @field query? table query parameters
+--- @field json? any request body
+--- @field public? boolean the response contains no secrets: its strings are recorded unmasked and can be compared
+--- @field reads? boolean the request is read-only, so it can be resent at any time
+--- @field idempotent? boolean the request is safe to repeat
 
 --- @class vault.Answer
---- @field status integer 404 of what only looks is no error
---- @field value any what the answer says; texts of its data are secrets of the run, unless public was said
+--- @field status integer HTTP status; 404 is not an error for GET and LIST
+--- @field value any the decoded response; strings in its data are secrets of the run unless public is set
 
---- Sends any other request to the API. GET and LIST look; others act once unless idempotent or reads is said.
+--- Sends any other API request. GET and LIST are reads; other methods are non-idempotent by default.
 --- Effect: once
 --- Errors: RB0704 · RB0701 · RB0702 · RB0703 · RB0706
---- @param method string "GET", "LIST", "POST", "DELETE" …
---- @param path string "pki/intermediate/generate/internal", also with /v1/ before it
+--- @param method string HTTP method: "GET", "LIST", "POST", "DELETE" …
+--- @param path string API path, with or without /v1/, such as "pki/intermediate/generate/internal"
 --- @param options vault.run.Options
 --- @return vault.Answer
 function M.run(method, path, options)
@@ -379,17 +379,18 @@ function M.run(method, path, options)
 end
 
 --- @class vault.ServerOptions: vault.Access
---- @field address url "https://vault.example"
---- @field vault? string name of the handle and of its target; "vault", then "vault 2" …
+--- @field address url server URL, such as "https://vault.example"
+--- @field vault? string name of the handle and its target; default: "vault", then "vault 2" …
 
---- A server, or those behind one address. Every function of the module is a method of it.
+--- A handle for the server or cluster at one address. Every function of the module is available as a method.
 --- @class vault.Server
 --- @field name string
 local Server = handles.class(M, 'address')
 
---- A Vault: a target of the run. Another one on resume is refused. Handles are told apart by their order, so make them
---- outside steps, and when it is unsealed: vault.health { address = … } tells.
---- Errors: RB1209 another target · RB0701 · RB0702 · RB0703 · RB0704
+--- Creates a handle for a Vault cluster and records it as a target of the run. A different cluster is rejected on
+--- resume. Handles are identified by creation order, so create them outside steps. The server must be unsealed, which
+--- vault.health { address = … } reports.
+--- Errors: RB1209 the target has changed · RB0701 · RB0702 · RB0703 · RB0704
 --- @param options vault.ServerOptions
 --- @return vault.Server
 function M.server(options)
