@@ -66,8 +66,9 @@ void add_chosen(const Call& call, tool::Command& command) {
     return;
   }
   if (!call.has("kind") || !call.has("selector")) {
-    refuse(Code::option_missing, "kubectl delete: what is to be deleted is not said",
-           "object = \"deployment/web\", or kind = and selector =, or file =, text =, objects =");
+    refuse(Code::option_missing, "kubectl delete: no objects are specified",
+           "set object = \"deployment/web\", both kind and selector, or one of file, text and "
+           "objects");
   }
   refuse_option_like("kind", call.text("kind"));
   command.arguments.push_back(call.text("kind"));
@@ -104,46 +105,47 @@ Task<Json> remove(Call& call) {
 }
 
 Function apply_function() {
-  return {
-      .name = "apply",
-      .effect = Effect::idempotent,
-      .summary = "Applies manifests, creating or updating the objects they describe.",
-      .options = with_namespace(with_manifests(
-          {{"server_side", Type::boolean, Required::no,
-            "the cluster merges, and remembers who manages which field"},
-           {"force_conflicts", Type::boolean, Required::no,
-            "with server_side: take fields over that somebody else manages"},
-           {"field_manager", Type::string, Required::no,
-            "the name under which the cluster remembers it"},
-           {"dry_run", Type::boolean, Required::no, "the cluster checks it, and changes nothing"},
-           {"all_namespaces", Type::boolean, Required::no,
-            "each object goes where its manifest says; for kinds without, too"}})),
-      .returns = {"table[]", "",
-                  object_fields({{"outcome", "string",
-                                  "created, configured, unchanged or serverside-applied"}})},
-      .errors =
-          with_errors({Code::kubernetes_invalid, Code::kubernetes_conflict,
-                       Code::kubernetes_type_unknown, Code::kubernetes_terminating,
-                       Code::kubernetes_not_found, Code::file_not_found, Code::encoding_invalid}),
-      .run = apply};
+  return {.name = "apply",
+          .effect = Effect::idempotent,
+          .summary = "Applies manifests, creating or updating the objects they describe.",
+          .options = with_namespace(with_manifests(
+              {{"server_side", Type::boolean, Required::no,
+                "use server-side apply, which tracks the manager of each field"},
+               {"force_conflicts", Type::boolean, Required::no,
+                "with server_side: take ownership of fields that another field manager owns"},
+               {"field_manager", Type::string, Required::no, "name of the field manager"},
+               {"dry_run", Type::boolean, Required::no,
+                "validate on the server without changing anything"},
+               {"all_namespaces", Type::boolean, Required::no,
+                "use the namespace in each manifest; also for cluster-scoped kinds"}})),
+          .returns = {"table[]", "",
+                      object_fields({{"outcome", "string",
+                                      "created, configured, unchanged or serverside-applied"}})},
+          .errors = with_errors({Code::kubernetes_invalid, Code::kubernetes_conflict,
+                                 Code::kubernetes_type_unknown, Code::kubernetes_terminating,
+                                 Code::kubernetes_not_found, Code::file_not_found,
+                                 Code::encoding_invalid}),
+          .run = apply};
 }
 
 Function delete_function() {
   std::vector<Option> options = with_manifests(
       {{"object", Type::string, Required::no, "kind and name: \"deployment/web\""},
-       {"kind", Type::string, Required::no, "with selector: \"pods\""},
+       {"kind", Type::string, Required::no, "resource type, used with selector: \"pods\""},
        kSelectorOption,
-       with_fallback(
-           {"wait", Type::boolean, Required::no, "until they are gone, finalizers and all"}, true),
-       with_fallback({"timeout", Type::duration, Required::no, "for the wait"}, "10m"),
+       with_fallback({"wait", Type::boolean, Required::no,
+                      "wait until finalizers have run and the objects are deleted"},
+                     true),
+       with_fallback({"timeout", Type::duration, Required::no, "how long to wait for the deletion"},
+                     "10m"),
        kAllNamespacesOption});
   options.front().positional = false;
   options.at(5).positional = true;
   return {.name = "delete",
           .effect = Effect::idempotent,
-          .summary = "Deletes objects; those that are gone already are no failure.",
+          .summary = "Deletes objects. Objects that do not exist are ignored.",
           .options = with_namespace(std::move(options)),
-          .returns = {"table[]", "without those that were gone",
+          .returns = {"table[]", "the deleted objects, excluding any that did not exist",
                       object_fields({{"outcome", "string", "deleted"}})},
           .errors =
               with_errors({Code::kubernetes_not_ready, Code::kubernetes_type_unknown,

@@ -15,16 +15,16 @@ namespace {
 /// "deployment/web", or all of a kind that a selector chooses.
 std::vector<std::string> chosen(const Call& call) {
   if (call.has("object") == call.has("kind")) {
-    refuse(Code::option_missing, "which objects are meant is not said",
-           "object = \"deployment/web\", or kind = \"pods\" and selector = \"app=web\"");
+    refuse(Code::option_missing, "specify either object or kind",
+           "set object = \"deployment/web\", or kind = \"pods\" and selector = \"app=web\"");
   }
   if (call.has("object")) {
     return {object_of(call)};
   }
   refuse_option_like("kind", call.text("kind"));
   if (!call.has("selector")) {
-    refuse(Code::option_missing, "kind: which of them is not said",
-           "selector = \"app=web\" beside it");
+    refuse(Code::option_missing, "kind: a selector is required",
+           "add a selector, such as selector = \"app=web\"");
   }
   return {call.text("kind"), "--selector=" + call.text("selector")};
 }
@@ -40,8 +40,8 @@ std::string value_of(const std::string& key, const Json& value) {
   if (value.is_number_integer() || value == Json(true)) {
     return value.dump();
   }
-  refuse(Code::option_invalid, fmt::format("{}: the value is neither text nor a number", key),
-         "false removes the key");
+  refuse(Code::option_invalid, fmt::format("{}: the value must be a string or an integer", key),
+         "use false to remove the key");
 }
 
 /// "tier=front", or "tier-" for false.
@@ -53,7 +53,7 @@ std::vector<std::string> marks_of(const Call& call, const char* option) {
                                          : fmt::format("{}={}", key, value_of(key, value)));
   }
   if (marks.empty()) {
-    refuse(Code::option_missing, fmt::format("{}: there is none", option));
+    refuse(Code::option_missing, fmt::format("{}: the table is empty", option));
   }
   return marks;
 }
@@ -101,17 +101,18 @@ std::vector<Option> marking_options(const char* option, std::string_view help) {
   return with_namespace(
       {positional({"object", Type::string, Required::no, "kind and name: \"namespace/web\""}),
        positional({option, Type::table, Required::yes, help}),
-       {"kind", Type::string, Required::no, "instead of object: all that selector has"},
+       {"kind", Type::string, Required::no,
+        "instead of object: all objects of this kind that match selector"},
        kSelectorOption,
-       {"overwrite", Type::boolean, Required::no, "replace another value"},
+       {"overwrite", Type::boolean, Required::no, "overwrite an existing value"},
        kAllNamespacesOption});
 }
 
 Function label_function() {
   return {.name = "label",
           .effect = Effect::idempotent,
-          .summary = "Sets labels of objects.",
-          .options = marking_options("labels", "{ tier = \"front\" }; false removes one"),
+          .summary = "Sets labels on objects.",
+          .options = marking_options("labels", "{ tier = \"front\" }; false removes a label"),
           .returns = {"table[]", "",
                       object_fields({{"outcome", "string", "labeled, unlabeled or not labeled"}})},
           .errors = with_errors({Code::kubernetes_not_found, Code::kubernetes_conflict,
@@ -120,22 +121,24 @@ Function label_function() {
 }
 
 Function annotate_function() {
-  return {.name = "annotate",
-          .effect = Effect::idempotent,
-          .summary = "Sets annotations of objects.",
-          .options = marking_options("annotations", "{ owner = \"ops\" }; false removes one"),
-          .returns = {"table[]", "", object_fields({{"outcome", "string", "annotated"}})},
-          .errors = with_errors({Code::kubernetes_not_found, Code::kubernetes_conflict,
-                                 Code::kubernetes_invalid, Code::kubernetes_type_unknown}),
-          .run = annotate};
+  return {
+      .name = "annotate",
+      .effect = Effect::idempotent,
+      .summary = "Sets annotations on objects.",
+      .options = marking_options("annotations", "{ owner = \"ops\" }; false removes an annotation"),
+      .returns = {"table[]", "", object_fields({{"outcome", "string", "annotated"}})},
+      .errors = with_errors({Code::kubernetes_not_found, Code::kubernetes_conflict,
+                             Code::kubernetes_invalid, Code::kubernetes_type_unknown}),
+      .run = annotate};
 }
 
 Function scale_function() {
   return {.name = "scale",
           .effect = Effect::idempotent,
-          .summary = "Sets how many pods a workload has.",
+          .summary = "Sets the number of replicas of a workload.",
           .options = with_namespace(
-              {kObjectOption, positional({"replicas", Type::integer, Required::yes, "how many"})}),
+              {kObjectOption,
+               positional({"replicas", Type::integer, Required::yes, "number of replicas"})}),
           .returns = table_with(object_fields({{"outcome", "string", "scaled"}})),
           .errors = with_errors(
               {Code::kubernetes_not_found, Code::kubernetes_type_unknown, Code::tool_output}),

@@ -114,9 +114,9 @@ Task<Json> events(Call& call) {
 Function contexts_function() {
   return {.name = "contexts",
           .effect = Effect::read,
-          .summary = "Lists the contexts of the kubeconfig.",
+          .summary = "Lists the contexts in the kubeconfig.",
           .options = {kKubeconfigOption},
-          .returns = {"string[]", "their names"},
+          .returns = {"string[]", "the context names"},
           .errors = {Code::kubernetes_context, Code::tool_missing, Code::tool_failed},
           .run = contexts};
 }
@@ -124,9 +124,9 @@ Function contexts_function() {
 Function current_context_function() {
   return {.name = "current_context",
           .effect = Effect::read,
-          .summary = "Reads which context kubectl takes when none is said.",
+          .summary = "Returns the current context of the kubeconfig.",
           .options = {kKubeconfigOption},
-          .returns = {"string", "its name"},
+          .returns = {"string", "the context name"},
           .errors = {Code::kubernetes_context, Code::tool_missing, Code::tool_failed},
           .run = current_context};
 }
@@ -134,7 +134,7 @@ Function current_context_function() {
 Function version_function() {
   return {.name = "version",
           .effect = Effect::read,
-          .summary = "Reads the versions of kubectl and of the cluster.",
+          .summary = "Returns the client and server versions.",
           .options = with_cluster({}),
           .returns = table_with({{"client", "string", "such as 1.32.4"}, {"server", "string"}}),
           .errors = with_errors({}),
@@ -144,7 +144,7 @@ Function version_function() {
 Function whoami_function() {
   return {.name = "whoami",
           .effect = Effect::read,
-          .summary = "Asks the cluster as whom it knows its user.",
+          .summary = "Returns the name and groups of the authenticated user.",
           .options = with_cluster({}),
           .returns = table_with({{"name", "string"}, {"groups", "string[]"}}),
           .errors = with_errors({}),
@@ -155,7 +155,7 @@ Function can_i_function() {
   return {
       .name = "can_i",
       .effect = Effect::read,
-      .summary = "Asks the cluster whether its user may do something.",
+      .summary = "Checks whether the authenticated user has permission to perform an action.",
       .options = with_namespace({positional({"verb", Type::string, Required::yes,
                                              "get, list, create, update, patch, delete …"}),
                                  positional({"kind", Type::string, Required::yes,
@@ -167,24 +167,24 @@ Function can_i_function() {
 }
 
 Function events_function() {
-  return {
-      .name = "events",
-      .effect = Effect::read,
-      .summary = "Reads what has happened to the objects of a namespace, or to one of them.",
-      .options = with_namespace({positional({"object", Type::string, Required::no,
-                                             "only of this one: kind and name, \"pod/web-1\""}),
-                                 {"warnings", Type::boolean, Required::no, "only what went wrong"},
-                                 kAllNamespacesOption}),
-      .returns = {"table[]",
-                  "the oldest first",
-                  {{"time", "string"},
-                   {"type", "string", "Normal or Warning"},
-                   {"reason", "string"},
-                   {"object", "string", "such as \"Pod/web-1\""},
-                   {"message", "string"},
-                   {"count", "integer", "how often"}}},
-      .errors = with_errors({}),
-      .run = events};
+  return {.name = "events",
+          .effect = Effect::read,
+          .summary = "Lists the events of a namespace or of one object.",
+          .options = with_namespace(
+              {positional({"object", Type::string, Required::no,
+                           "only events of this object, such as \"pod/web-1\""}),
+               {"warnings", Type::boolean, Required::no, "only events of type Warning"},
+               kAllNamespacesOption}),
+          .returns = {"table[]",
+                      "oldest first",
+                      {{"time", "string"},
+                       {"type", "string", "Normal or Warning"},
+                       {"reason", "string"},
+                       {"object", "string", "such as \"Pod/web-1\""},
+                       {"message", "string"},
+                       {"count", "integer", "number of occurrences"}}},
+          .errors = with_errors({}),
+          .run = events};
 }
 
 }  // namespace
@@ -192,8 +192,8 @@ Function events_function() {
 Json chosen_cluster(const Call& call, const Json& config) {
   const std::string server = only_of(config, "clusters", "cluster").value("server", "");
   if (server.empty()) {
-    refuse(Code::kubernetes_context, "the context has no cluster with a server",
-           "kubectl config view shows what it has");
+    refuse(Code::kubernetes_context, "the context does not refer to a cluster with a server URL",
+           "check the kubeconfig: kubectl config view");
   }
   const Json context = only_of(config, "contexts", "context");
   return {{"context", config.value("current-context", call.text_or("context", ""))},
@@ -207,17 +207,17 @@ Function connect_function(std::string_view summary) {
           .summary = summary,
           .options = with_namespace({}),
           .returns = {"table",
-                      "the current context and the context's own namespace where none is given",
+                      "defaults to the current context and that context's namespace",
                       {{"context", "string"},
-                       {"server", "string", "its URL"},
+                       {"server", "string", "URL of the API server"},
                        {"namespace", "string"}}},
           .errors = {Code::kubernetes_context, Code::tool_missing, Code::tool_failed},
           .run = connect};
 }
 
 std::vector<Function> cluster_functions() {
-  return {connect_function("Reads from the kubeconfig which cluster a context means; "
-                           "kubectl.cluster records it as its target."),
+  return {connect_function("Looks up the cluster of a context in the kubeconfig. kubectl.cluster "
+                           "records the result as its target."),
           contexts_function(),
           current_context_function(),
           version_function(),

@@ -12,21 +12,21 @@ namespace runbook::kubectl {
 const Option kObjectOption =
     positional({"object", Type::string, Required::yes, "kind and name: \"deployment/web\""});
 const Option kAllNamespacesOption{"all_namespaces", Type::boolean, Required::no,
-                                  "of all namespaces, or of a kind that has none"};
+                                  "use all namespaces; also for cluster-scoped kinds"};
 const Option kSelectorOption{"selector", Type::string, Required::no,
                              "labels: \"app=web,tier!=cache\""};
 const Option kKubeconfigOption{
     "kubeconfig", Type::string, Required::no,
-    "another file than $KUBECONFIG and ~/.kube/config, relative to the project root"};
+    "kubeconfig file, relative to the project root; default: $KUBECONFIG or ~/.kube/config"};
 
 namespace {
 
 const Option kContextOption{"context", Type::string, Required::no,
-                            "a context of the kubeconfig; kubectl.cluster knows it"};
+                            "kubeconfig context; a cluster handle sets it for you"};
 const Option kRequestTimeoutOption = with_fallback(
-    {"request_timeout", Type::duration, Required::no, "for one answer of the cluster"}, "30s");
+    {"request_timeout", Type::duration, Required::no, "timeout for each API request"}, "30s");
 const Option kNamespaceOption{"namespace", Type::string, Required::no,
-                              "kubectl.cluster may know it"};
+                              "Kubernetes namespace; a cluster handle sets it for you"};
 
 std::string version_in(const std::string& out) {
   try {
@@ -43,8 +43,8 @@ void add_kubeconfig(Call& call, tool::Command& command) {
   }
   const std::string file = call.text("kubeconfig");
   if (!std::filesystem::exists(call.host().root / file)) {  // kubectl takes it for an empty one
-    refuse(Code::kubernetes_context, fmt::format("kubeconfig: there is no file {}", file),
-           "its path is relative to the project root; ~ is not known");
+    refuse(Code::kubernetes_context, fmt::format("kubeconfig: file {} does not exist", file),
+           "the path is relative to the project root; ~ is not expanded");
   }
   command.env.emplace_back("KUBECONFIG", file);
 }
@@ -52,9 +52,9 @@ void add_kubeconfig(Call& call, tool::Command& command) {
 void append_context(const Call& call, const Request& request, std::vector<std::string>& arguments) {
   if (!call.has("context")) {
     refuse(Code::option_missing,
-           fmt::format("kubectl {}: the recipe does not say of which cluster", request.name),
-           "local cluster = kubectl.cluster { namespace = \"…\" } and cluster:…, or context = "
-           "\"…\" (kubectl config get-contexts lists them)");
+           fmt::format("kubectl {}: the recipe does not specify a context", request.name),
+           "use local cluster = kubectl.cluster { namespace = \"…\" } and cluster:…, or set "
+           "context = \"…\" (kubectl config get-contexts lists the contexts)");
   }
   arguments.push_back(fmt::format("--context={}", call.text("context")));
 }
@@ -66,9 +66,9 @@ void append_namespace(const Call& call, const Request& request,
   }
   if (!call.has("namespace")) {
     refuse(Code::option_missing,
-           fmt::format("kubectl {}: the recipe does not say in which namespace", request.name),
-           "namespace = \"…\", here or in kubectl.cluster { }; all_namespaces = true for all, and "
-           "for kinds that have none");
+           fmt::format("kubectl {}: the recipe does not specify a namespace", request.name),
+           "set namespace = \"…\" here or in kubectl.cluster { }; for all namespaces or a "
+           "cluster-scoped kind, set all_namespaces = true");
   }
   arguments.push_back(fmt::format("--namespace={}", call.text("namespace")));
 }
@@ -88,11 +88,12 @@ const tool::Tool& program() {
                      {"config", "view", "--minify",
                       "--output=jsonpath={.contexts[0].name} at {.clusters[0].cluster.server}",
                       "--context={context}", "--kubeconfig={kubeconfig}"},
-                 .hint = "kubectl config get-contexts lists them; name one in the recipe"},
+                 .hint =
+                     "kubectl config get-contexts lists the contexts; specify one in the recipe"},
                 {.what = "cluster",
                  .arguments = {"get", "--raw=/readyz", "--request-timeout=5s",
                                "--context={context}", "--kubeconfig={kubeconfig}"},
-                 .hint = "see whether the cluster runs, and the network: kubectl cluster-info"},
+                 .hint = "check that the cluster is running and reachable: kubectl cluster-info"},
                 {.what = "login",
                  .arguments = {"auth", "whoami", "--request-timeout=5s",
                                "--output=jsonpath={.status.userInfo.username}",
@@ -150,8 +151,8 @@ std::string object_of(const Call& call) {
   refuse_option_like("object", object);
   const std::size_t slash = object.find('/');
   if (slash == 0 || slash == std::string::npos || slash + 1 == object.size()) {
-    refuse(Code::option_invalid, fmt::format("object: \"{}\" is not a kind and a name", object),
-           "such as \"deployment/web\"");
+    refuse(Code::option_invalid, fmt::format("object: \"{}\" is not in the form kind/name", object),
+           "for example, \"deployment/web\"");
   }
   return object;
 }
@@ -166,7 +167,8 @@ bool is_namespaced(const Call& call, std::string_view kind) {
 
 void refuse_option_like(std::string_view option, std::string_view word) {
   if (word.empty() || word.starts_with('-')) {
-    refuse(Code::option_invalid, fmt::format("{}: \"{}\" is empty or begins with -", option, word));
+    refuse(Code::option_invalid,
+           fmt::format("{}: \"{}\" is empty or starts with a dash", option, word));
   }
 }
 

@@ -17,7 +17,8 @@ std::string pod_of(const Call& call) {
   const std::string kind = kind_of(object);
   if (kind != "pod" && kind != "pods" && kind != "po") {
     refuse(Code::option_invalid, fmt::format("kubectl cp: {} is not a pod", object),
-           "object = \"pod/web-1\"; kubectl.list { \"pods\", selector = … } finds their names");
+           "use object = \"pod/web-1\"; kubectl.list { \"pods\", selector = … } returns the pod "
+           "names");
   }
   return object.substr(kind.size() + 1);
 }
@@ -28,7 +29,8 @@ std::string local_file(Call& call, const char* option) {
   refuse_option_like(option, file);
   if (file.find(':') != std::string::npos) {
     refuse(Code::option_invalid,
-           fmt::format("{}: kubectl cp cannot copy {}, whose name has a colon", option, file));
+           fmt::format("{}: kubectl cp cannot copy {} because its name contains a colon", option,
+                       file));
   }
   return file;
 }
@@ -47,7 +49,7 @@ Task<void> copy_between(Call& call, std::string from, std::string to) {
 Task<Json> upload(Call& call, std::string remote) {
   std::string local = local_file(call, "upload");
   if (!fs::exists(call.host().root / local)) {
-    refuse(Code::file_not_found, fmt::format("kubectl cp: {} is not there", local));
+    refuse(Code::file_not_found, fmt::format("kubectl cp: {} does not exist", local));
   }
   co_await copy_between(call, local, std::move(remote));
   co_return Json{{"uploaded", local}};
@@ -66,7 +68,8 @@ Task<Json> download(Call& call, std::string remote) {
   fs::remove_all(call.host().root / coming);
   co_await copy_between(call, remote, coming);
   if (!fs::exists(call.host().root / coming)) {
-    refuse(Code::file_not_found, fmt::format("kubectl cp: {} is not in the container", remote));
+    refuse(Code::file_not_found,
+           fmt::format("kubectl cp: {} does not exist in the container", remote));
   }
   fs::rename(call.host().root / coming, target);
   co_return Json{{"downloaded", local}};
@@ -75,7 +78,7 @@ Task<Json> download(Call& call, std::string remote) {
 Task<Json> copy(Call& call) {
   const bool uploads = call.has("upload");
   if (uploads == call.has("download")) {
-    refuse(Code::option_missing, "kubectl cp: one of upload and download says which way",
+    refuse(Code::option_missing, "kubectl cp: specify exactly one of upload and download",
            "kubectl.cp { \"pod/web-1\", path = \"/etc/web.conf\", upload = \"web.conf\" }");
   }
   std::string remote = fmt::format("{}:{}", pod_of(call), call.text("path"));
@@ -88,24 +91,25 @@ Task<Json> copy(Call& call) {
 }  // namespace
 
 Function cp_function() {
-  return {.name = "cp",
-          .effect = Effect::idempotent,
-          .summary =
-              "Copies a file or a folder into a container or out of it; the container needs tar.",
-          .options = with_namespace(
-              {positional({"object", Type::string, Required::yes, "\"pod/web-1\""}),
-               {"path", Type::string, Required::yes, "in the container"},
-               {"upload", Type::string, Required::no,
-                "the file or folder here that is copied there, relative to the project root"},
-               {"download", Type::path, Required::no, "or: where it is copied to"},
-               {"container", Type::string, Required::no, "default: the pod's first"},
-               with_fallback({"timeout", Type::duration, Required::no, "for all of it"}, "10m")}),
-          .returns = table_with({{"uploaded", "string?", "the path here, of an upload"},
-                                 {"downloaded", "string?", "the path here, of a download"}}),
-          .errors = with_errors({Code::file_not_found, Code::kubernetes_not_found,
-                                 Code::kubernetes_exec_failed, Code::process_timed_out,
-                                 Code::secret_in_arguments}),
-          .run = copy};
+  return {
+      .name = "cp",
+      .effect = Effect::idempotent,
+      .summary = "Copies a file or directory to or from a container. The container must have tar.",
+      .options = with_namespace(
+          {positional({"object", Type::string, Required::yes, "\"pod/web-1\""}),
+           {"path", Type::string, Required::yes, "path in the container"},
+           {"upload", Type::string, Required::no,
+            "local file or directory to copy to the container, relative to the project root"},
+           {"download", Type::path, Required::no, "instead of upload: local path to copy to"},
+           {"container", Type::string, Required::no, "default: the first container of the pod"},
+           with_fallback({"timeout", Type::duration, Required::no, "timeout for the whole copy"},
+                         "10m")}),
+      .returns = table_with({{"uploaded", "string?", "local path, after an upload"},
+                             {"downloaded", "string?", "local path, after a download"}}),
+      .errors = with_errors({Code::file_not_found, Code::kubernetes_not_found,
+                             Code::kubernetes_exec_failed, Code::process_timed_out,
+                             Code::secret_in_arguments}),
+      .run = copy};
 }
 
 }  // namespace runbook::kubectl

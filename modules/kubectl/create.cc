@@ -24,7 +24,7 @@ Json encoded(const Json& data) {
   Json result = Json::object();
   for (const auto& [key, value] : data.items()) {
     if (!value.is_string()) {
-      refuse(Code::option_invalid, fmt::format("data: the value of {} is not text", key));
+      refuse(Code::option_invalid, fmt::format("data: the value of {} is not a string", key));
     }
     result[key] = to_base64(value.get<std::string>());
   }
@@ -55,7 +55,7 @@ Task<Json> existing_namespace(Call& call) {
   const Json found = co_await read_json(call, std::move(command));
   if (found.is_object() && found.at("metadata").contains("deletionTimestamp")) {
     refuse(Code::kubernetes_terminating,
-           fmt::format("namespace {} is being deleted since {}", call.text("name"),
+           fmt::format("namespace {} has been terminating since {}", call.text("name"),
                        found.at("metadata").at("deletionTimestamp").get<std::string>()));
   }
   co_return found;
@@ -96,39 +96,39 @@ Task<Json> create_namespace(Call& call) {
   co_return result;
 }
 
-const Option kNameOption = positional({"name", Type::string, Required::yes, "its name"});
+const Option kNameOption = positional({"name", Type::string, Required::yes, "name of the object"});
 const Option kLabelsOption{"labels", Type::table, Required::no, "{ app = \"web\" }"};
 const Option kAnnotationsOption{"annotations", Type::table, Required::no, "{ owner = \"ops\" }"};
 
 Function create_secret_function() {
-  return {
-      .name = "create_secret",
-      .effect = Effect::idempotent,
-      .summary =
-          "Makes a Secret be as given, whether it is there already or not. Its values stand in no "
-          "command line, log or annotation.",
-      .options = with_namespace(
-          {kNameOption,
-           positional({"data", Type::table, Required::yes, "{ password = p.password }, as text"}),
-           with_fallback({"type", Type::string, Required::no, "such as kubernetes.io/tls"},
-                         "Opaque"),
-           kLabelsOption,
-           kAnnotationsOption,
-           {"force_conflicts", Type::boolean, Required::no,
-            "replace values that somebody else manages"}}),
-      .returns = table_with(object_fields({{"outcome", "string", "serverside-applied"}})),
-      .errors = with_errors({Code::kubernetes_invalid, Code::kubernetes_conflict,
-                             Code::kubernetes_terminating, Code::kubernetes_not_found,
-                             Code::tool_output}),
-      .run = create_secret};
+  return {.name = "create_secret",
+          .effect = Effect::idempotent,
+          .summary =
+              "Creates or updates a Secret. Its values never appear in a command line, log or "
+              "annotation.",
+          .options = with_namespace(
+              {kNameOption,
+               positional({"data", Type::table, Required::yes,
+                           "string values by key: { password = p.password }"}),
+               with_fallback({"type", Type::string, Required::no, "such as kubernetes.io/tls"},
+                             "Opaque"),
+               kLabelsOption,
+               kAnnotationsOption,
+               {"force_conflicts", Type::boolean, Required::no,
+                "overwrite values that another field manager owns"}}),
+          .returns = table_with(object_fields({{"outcome", "string", "serverside-applied"}})),
+          .errors = with_errors({Code::kubernetes_invalid, Code::kubernetes_conflict,
+                                 Code::kubernetes_terminating, Code::kubernetes_not_found,
+                                 Code::tool_output}),
+          .run = create_secret};
 }
 
 Function create_namespace_function() {
   return {.name = "create_namespace",
           .effect = Effect::idempotent,
           .summary =
-              "Makes sure that there is a namespace with these labels and annotations. One that is "
-              "being deleted is refused.",
+              "Ensures that a namespace exists with these labels and annotations. Fails if the "
+              "namespace is terminating.",
           .options = with_cluster({kNameOption, kLabelsOption, kAnnotationsOption}),
           .returns = table_with({{"kind", "string", "namespace"},
                                  {"name", "string"},

@@ -16,8 +16,8 @@ constexpr std::size_t kMostOfMessage = 600;
 using tool::Prospect;
 using tool::Row;
 
-constexpr std::string_view kNoAnswer = "the cluster did not answer";
-constexpr std::string_view kBusy = "the cluster could not do it now";
+constexpr std::string_view kNoAnswer = "the cluster did not respond";
+constexpr std::string_view kBusy = "the cluster is temporarily unable to handle the request";
 
 constexpr Row busy(std::string_view words) {
   return {words, Code::kubernetes_unreachable, kBusy, {}, Prospect::passes};
@@ -33,8 +33,8 @@ constexpr Row unsent(std::string_view words) {
 }
 
 constexpr Row starting(std::string_view words) {
-  return {words, Code::kubernetes_not_ready, "its container does not run yet",
-          "wait for it (kubectl.wait), or let the step try again: retry = 5", Prospect::passes};
+  return {words, Code::kubernetes_not_ready, "the container is not running yet",
+          "wait for the pod with kubectl.wait, or set retry = 5 on the step", Prospect::passes};
 }
 
 constexpr std::array kRows{
@@ -50,17 +50,17 @@ constexpr std::array kRows{
     Row{"must exist in order to minify", Code::kubernetes_context,
         "the kubeconfig has no current context", "kubectl config use-context NAME"},
     Row{"error loading config file", Code::kubernetes_context, "the kubeconfig cannot be read"},
-    Row{"invalid configuration", Code::kubernetes_context, "the kubeconfig is not valid"},
+    Row{"invalid configuration", Code::kubernetes_context, "the kubeconfig is invalid"},
     // Who asks
     Row{"getting credentials", Code::kubernetes_unauthorized,
-        "the login that the kubeconfig runs has failed"},
+        "the credential plugin in the kubeconfig failed"},
     Row{"You must be logged in to the server", Code::kubernetes_unauthorized,
-        "the cluster does not accept the login"},
-    Row{"Unauthorized", Code::kubernetes_unauthorized, "the cluster does not accept the login"},
+        "the cluster rejected the credentials"},
+    Row{"Unauthorized", Code::kubernetes_unauthorized, "the cluster rejected the credentials"},
     // A namespace that goes away
     Row{"because it is being terminated", Code::kubernetes_terminating,
         "the namespace is being deleted"},
-    Row{"object is being deleted", Code::kubernetes_terminating, "it is being deleted"},
+    Row{"object is being deleted", Code::kubernetes_terminating, "the object is being deleted"},
     // Right after an apply
     starting("is waiting to start"), starting("does not have a host assigned"),
     starting("container not found ("), starting("pod is not running. Current status=Pending"),
@@ -71,7 +71,7 @@ constexpr std::array kRows{
     lost("(ServerTimeout)", kBusy), lost("(InternalError)", kBusy),
     // The way there
     Row{"x509:", Code::kubernetes_unreachable, "the cluster's certificate is not trusted",
-        "correct certificate-authority of the cluster in the kubeconfig, or its address"},
+        "correct the cluster's certificate-authority or server address in the kubeconfig"},
     unsent("connection refused"), unsent("was refused"), unsent("no such host"),
     unsent("network is unreachable"), unsent("no route to host"), unsent("TLS handshake timeout"),
     lost("i/o timeout"), lost("deadline exceeded"), lost("Client.Timeout"),
@@ -81,59 +81,61 @@ constexpr std::array kRows{
     Row{"terminated with exit code", Code::kubernetes_exec_failed,
         "the command in the container failed"},
     Row{"doesn't have a resource type", Code::kubernetes_type_unknown,
-        "the cluster does not know this kind of object"},
+        "the cluster has no such resource type"},
     Row{"no matches for kind", Code::kubernetes_type_unknown,
-        "the cluster does not know this kind of object",
+        "the cluster has no such resource type",
         "apply the CustomResourceDefinition first, or correct apiVersion and kind"},
     Row{"timed out waiting for the condition",
         Code::kubernetes_not_ready,
-        "it did not happen in time",
+        "the wait timed out",
         {},
         Prospect::passes},
-    Row{"already exists", Code::kubernetes_exists, "it exists already"},
+    Row{"already exists", Code::kubernetes_exists, "the object already exists"},
     Row{"the object has been modified", Code::kubernetes_conflict,
-        "somebody else changed it meanwhile", "runbook resume tries again", Prospect::passes},
-    Row{"Apply failed with", Code::kubernetes_conflict, "somebody else manages the field",
-        "look at who: kubectl get … --show-managed-fields; then force_conflicts = true if it is "
-        "meant"},
-    Row{"already has a value", Code::kubernetes_conflict, "the key has another value",
-        "overwrite = true replaces it"},
+        "the object was modified concurrently", "try again: runbook resume", Prospect::passes},
+    Row{"Apply failed with", Code::kubernetes_conflict, "another field manager owns the field",
+        "find the owner: kubectl get … --show-managed-fields; to take ownership, set "
+        "force_conflicts = true"},
+    Row{"already has a value", Code::kubernetes_conflict, "the key already has a different value",
+        "set overwrite = true to replace the value"},
     Row{"(Conflict)",
         Code::kubernetes_conflict,
-        "somebody else changed it meanwhile",
+        "the object was modified concurrently",
         {},
         Prospect::passes},
     Row{"does not match the namespace", Code::kubernetes_invalid,
-        "a manifest names another namespace",
-        "cluster:in_namespace(\"…\"), or all_namespaces = true: each goes where it says"},
-    Row{"by name across all namespaces", Code::option_invalid, "it is in a namespace",
-        "name the namespace instead of all_namespaces = true"},
+        "a manifest specifies a different namespace",
+        "use cluster:in_namespace(\"…\"), or set all_namespaces = true to use the namespace in "
+        "each manifest"},
+    Row{"by name across all namespaces", Code::option_invalid, "the object is namespaced",
+        "specify the namespace instead of all_namespaces = true"},
     Row{"does not exist", Code::file_not_found, "a file is missing",
         "paths are relative to the project root"},
     Row{"metadata.annotations: Too long", Code::kubernetes_invalid,
-        "the manifest is too long for the copy that kubectl apply adds to its annotations",
-        "server_side = true adds no copy"},
+        "the manifest is too large for the last-applied-configuration annotation",
+        "set server_side = true, which does not write that annotation"},
     Row{"cannot unmarshal string into", Code::kubernetes_invalid,
-        "a field has text where the cluster wants a number, true or false",
-        "write the value without quotes; yaml.decode keeps 0400 and yes as text, and kubectl.apply "
-        "{ text = … } does not"},
-    Row{"is invalid", Code::kubernetes_invalid, "the cluster refuses a field"},
-    Row{"(Invalid)", Code::kubernetes_invalid, "the cluster refuses a field"},
-    Row{"(BadRequest)", Code::kubernetes_invalid, "the cluster cannot read it"},
-    Row{"error parsing", Code::kubernetes_invalid, "the manifest cannot be read"},
-    Row{"error validating", Code::kubernetes_invalid, "the manifest is not valid"},
-    Row{"cannot be handled as", Code::kubernetes_invalid, "the cluster cannot read it"},
-    Row{"no objects passed to", Code::kubernetes_invalid, "there is no manifest in it"},
-    Row{"unable to find specified revision", Code::kubernetes_not_found, "it has no such revision",
-        "kubectl rollout history lists them"},
-    Row{"no rollout history found", Code::kubernetes_not_found, "it has no earlier revision"},
+        "a field is a string, but the cluster expects a number or a boolean",
+        "write the value without quotes; yaml.decode keeps 0400 and yes as strings, but "
+        "kubectl.apply { text = … } does not"},
+    Row{"is invalid", Code::kubernetes_invalid, "the cluster rejected a field"},
+    Row{"(Invalid)", Code::kubernetes_invalid, "the cluster rejected a field"},
+    Row{"(BadRequest)", Code::kubernetes_invalid, "the cluster cannot parse the request"},
+    Row{"error parsing", Code::kubernetes_invalid, "the manifest cannot be parsed"},
+    Row{"error validating", Code::kubernetes_invalid, "the manifest is invalid"},
+    Row{"cannot be handled as", Code::kubernetes_invalid, "the cluster cannot parse the request"},
+    Row{"no objects passed to", Code::kubernetes_invalid, "the input contains no manifest"},
+    Row{"unable to find specified revision", Code::kubernetes_not_found,
+        "the revision does not exist", "kubectl rollout history lists the revisions"},
+    Row{"no rollout history found", Code::kubernetes_not_found, "there is no earlier revision"},
     // After all the others, whose words may stand in the same line
-    Row{"(Forbidden)", Code::kubernetes_forbidden, "the cluster does not allow it"},
-    Row{"is forbidden", Code::kubernetes_forbidden, "the cluster does not allow it"},
-    Row{"(NotFound)", Code::kubernetes_not_found, "the cluster does not have it"},
-    Row{"not found", Code::kubernetes_not_found, "the cluster does not have it"},
-    Row{"unknown flag", Code::tool_version, "this kubectl is too old or too new for it"},
-    Row{"unknown command", Code::tool_version, "this kubectl is too old or too new for it"}};
+    Row{"(Forbidden)", Code::kubernetes_forbidden, "permission denied"},
+    Row{"is forbidden", Code::kubernetes_forbidden, "permission denied"},
+    Row{"(NotFound)", Code::kubernetes_not_found, "not found in the cluster"},
+    Row{"not found", Code::kubernetes_not_found, "not found in the cluster"},
+    Row{"unknown flag", Code::tool_version, "this version of kubectl does not support the flag"},
+    Row{"unknown command", Code::tool_version,
+        "this version of kubectl does not support the command"}};
 
 /// "Error from server (NotFound): deployments.apps …" → "deployments.apps …".
 std::string_view without_prefix(std::string_view line) {
@@ -178,12 +180,13 @@ std::optional<Error> unchangeable(const tool::Failure& failure, std::string_view
   const std::string_view kind = line.substr(kThe.size(), name - kThe.size());
   const std::string_view called = line.substr(name + 2, end - name - 2);
   const std::string_view rest = line.substr(end + kInvalid.size());
-  return Error(Code::kubernetes_invalid,
-               fmt::format("{}: {} of the {} {} cannot be changed", failure.command,
-                           rest.substr(0, rest.find(": ")), kind, called),
-               fmt::format("delete it first: cluster:delete \"{}/{}\" in a step before this one",
-                           kind, called),
-               {{"exit", failure.exit}});
+  return Error(
+      Code::kubernetes_invalid,
+      fmt::format("{}: {} of the {} {} is immutable", failure.command,
+                  rest.substr(0, rest.find(": ")), kind, called),
+      fmt::format("delete the object first: call cluster:delete \"{}/{}\" in an earlier step", kind,
+                  called),
+      {{"exit", failure.exit}});
 }
 
 Error error_of(const Row& row, const tool::Failure& failure, const std::vector<std::string>& lines,

@@ -28,21 +28,21 @@ Task<Json> diff(Call& call) {
 }  // namespace
 
 Function diff_function() {
-  return {
-      .name = "diff",
-      .effect = Effect::read,
-      .summary = "Shows what applying manifests would change, without the values of secrets.",
-      .options = with_namespace(with_manifests(
-          {{"server_side", Type::boolean, Required::no, "as apply with server_side would"},
-           {"all_namespaces", Type::boolean, Required::no,
-            "each object goes where its manifest says; for kinds without, too"}})),
-      .returns =
-          table_with({{"changed", "boolean", "true: applying them would change something"},
-                      {"text", "string", "as diff -u prints it, the same for the same change"}}),
-      .errors =
-          with_errors({Code::kubernetes_invalid, Code::kubernetes_type_unknown,
-                       Code::kubernetes_not_found, Code::file_not_found, Code::encoding_invalid}),
-      .run = diff};
+  return {.name = "diff",
+          .effect = Effect::read,
+          .summary =
+              "Shows the changes that applying manifests would make, with secret values redacted.",
+          .options = with_namespace(with_manifests(
+              {{"server_side", Type::boolean, Required::no, "compare using server-side apply"},
+               {"all_namespaces", Type::boolean, Required::no,
+                "use the namespace in each manifest; also for cluster-scoped kinds"}})),
+          .returns = table_with(
+              {{"changed", "boolean", "true if applying the manifests would change anything"},
+               {"text", "string", "unified diff; identical changes produce identical text"}}),
+          .errors = with_errors({Code::kubernetes_invalid, Code::kubernetes_type_unknown,
+                                 Code::kubernetes_not_found, Code::file_not_found,
+                                 Code::encoding_invalid}),
+          .run = diff};
 }
 
 }  // namespace runbook::kubectl

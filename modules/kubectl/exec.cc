@@ -75,7 +75,7 @@ Error command_failed(const Call& call, const tool::Output& ran, std::vector<std:
         .with_effect(EffectDone::unknown);
   }
   Error error(Code::kubernetes_exec_failed,
-              fmt::format("kubectl exec: in {}, {} ended with exit status {}", call.text("object"),
+              fmt::format("kubectl exec: in {}, {} exited with status {}", call.text("object"),
                           shown, ran.exit),
               {}, std::move(detail));
   return error.with_effect(call.is_probed() ? EffectDone::unknown : EffectDone::none);
@@ -137,7 +137,7 @@ Task<Json> exec(Call& call) {
   if (ran.exit != 0 && call.flag("check")) {
     throw command_failed(call, ran, lines->lines());
   }
-  co_return tool::output_of(call, ran, "what the command in " + call.text("object") + " printed");
+  co_return tool::output_of(call, ran, "the output of the command in " + call.text("object"));
 }
 
 Task<Intent> prepare_exec(Call& call) {
@@ -149,8 +149,8 @@ Task<Intent> prepare_exec(Call& call) {
 
 Task<Outcome> probe_exec(Call& call) {
   co_return Outcome::cannot_tell(fmt::format(
-      "a command in {} leaves no trace that runbook knows of, and may still run there; "
-      "idempotent = true, or a probe of the step, settles it; on_unknown decides without asking",
+      "runbook cannot check whether the command in {} took effect, and it may still be running; to "
+      "resolve this automatically, set idempotent = true, or give the step a probe or on_unknown",
       call.text("object")));
 }
 
@@ -159,13 +159,14 @@ std::vector<Option> exec_options() {
       {{.name = "argv",
         .type = Type::strings,
         .required = Required::yes,
-        .help = "the command and its arguments, without a shell",
+        .help = "the command and its arguments; no shell is used",
         .rest = true},
-       {"object", Type::string, Required::yes, "\"pod/web-1\", or one pod of \"deployment/web\""},
-       {"container", Type::string, Required::no, "default: the pod's first"},
-       {"stdin", Type::bytes, Required::no, "what it reads; secrets too"},
+       {"object", Type::string, Required::yes,
+        "\"pod/web-1\", or \"deployment/web\" to use one of its pods"},
+       {"container", Type::string, Required::no, "default: the first container of the pod"},
+       {"stdin", Type::bytes, Required::no, "standard input of the command; may contain secrets"},
        {"timeout", Type::duration, Required::no,
-        "ends kubectl; what runs in the container may go on"},
+        "stops kubectl after this time; the command may keep running in the container"},
        kCheckOption,
        kDecodeOption,
        kReadsOption,
@@ -183,9 +184,9 @@ Function exec_function() {
       .effect = Effect::once,
       .effect_of = effect_by_options,
       .summary =
-          "Runs a command in a container and waits for it. Its lines go to the step's log. After "
-          "an interruption a person decides whether it runs again, unless `reads`, `idempotent` or "
-          "`as` settles it.",
+          "Runs a command in a container and waits for it to exit. Its output goes to the step's "
+          "log. After an interruption the operator decides whether it runs again, unless `reads`, "
+          "`idempotent` or `as` is set.",
       .options = exec_options(),
       .returns = table_with(
           tool::with_decoded_output({{"code", "integer", "exit status of the command"}})),

@@ -19,17 +19,18 @@ std::string named(const Json& object, const std::string& why) {
 std::string none_yet(const std::vector<std::string>& words) {
   const std::string& object = words.front();
   const std::size_t slash = object.find('/');
-  return slash == std::string::npos ? "there is none yet"
-                                    : fmt::format("there is no {} {} yet", object.substr(0, slash),
-                                                  object.substr(slash + 1));
+  return slash == std::string::npos
+             ? "no matching objects exist yet"
+             : fmt::format("{} {} does not exist yet", object.substr(0, slash),
+                           object.substr(slash + 1));
 }
 
 /// What keeps something that is being deleted from being gone.
 std::string why_still_there(const Json& object) {
   if (text_at(object, "/metadata/deletionTimestamp").empty()) {
-    return "nobody has deleted it";
+    return "its deletion has not been requested";
   }
-  std::string text = "it is being deleted";
+  std::string text = "deletion is in progress";
   for (const char* pointer : {"/metadata/finalizers", "/spec/finalizers"}) {
     for (const Json& finalizer : at_path(object, pointer)) {
       text += fmt::format("; finalizer {}", finalizer.get<std::string>());
@@ -68,8 +69,8 @@ GoalProgress GoalJudge::judge(Json objects) {
   if (all == 0) {
     together.progress.why = none_yet(goal_.words);
   } else if (all > 1 && there < all) {
-    together.progress.why =
-        fmt::format("{} of {} are; {}", there, all, named(together.missing, together.progress.why));
+    together.progress.why = fmt::format("{} of {} done; {}", there, all,
+                                        named(together.missing, together.progress.why));
   }
   return together;
 }

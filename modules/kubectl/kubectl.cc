@@ -30,7 +30,7 @@ std::span<const EmbeddedFile> kubectl_files();  // generated: kubectl.lua
 
 Module kubectl_module() {
   Module module{.name = "kubectl",
-                .summary = "Objects of a Kubernetes cluster, by kubectl.",
+                .summary = "Manages the objects of a Kubernetes cluster with kubectl.",
                 .lua = kubectl_files().front().text,
                 .tools = {kubectl::program().program}};
   for (const auto declare :

@@ -24,8 +24,8 @@ struct LineFound {
 /// The argument that says of which pods.
 std::string whose(const Call& call) {
   if (call.has("object") == call.has("selector")) {
-    refuse(Code::option_missing, "kubectl logs: of which pods is not said",
-           "object = \"deployment/web\", or selector = \"app=web\"");
+    refuse(Code::option_missing, "kubectl logs: specify either object or selector",
+           "set object = \"deployment/web\" or selector = \"app=web\"");
   }
   return call.has("object") ? object_of(call) : "--selector=" + call.text("selector");
 }
@@ -79,7 +79,7 @@ class Lines {
 
   Error missing(const std::string& how) const {
     Error error(Code::kubernetes_not_ready,
-                fmt::format("kubectl logs: no line held \"{}\" {}", until_, how), {},
+                fmt::format("kubectl logs: no line contained \"{}\" {}", until_, how), {},
                 {{"lines", result("").at("lines")}});
     return error.with_effect(EffectDone::none);
   }
@@ -128,7 +128,7 @@ Task<AttemptResult> follow_once(Call& call, Lines& lines,
 
 Task<Json> logs(Call& call) {
   if (call.has("until_line") && !call.flag("follow")) {
-    refuse(Code::option_missing, "kubectl logs: until_line needs follow = true");
+    refuse(Code::option_missing, "kubectl logs: until_line requires follow = true");
   }
   Lines lines(call.text_or("until_line", ""));
   if (!call.flag("follow")) {
@@ -141,7 +141,7 @@ Task<Json> logs(Call& call) {
   Json result = co_await once_started(call, whose(call), std::move(attempt));
   const std::string ended = result.at("ended");
   if (lines.has_end() && ended != "line") {
-    throw lines.missing(ended == "end" ? "until its containers ended"
+    throw lines.missing(ended == "end" ? "before the containers exited"
                                        : "within " + format_duration(timeout));
   }
   co_return result;
@@ -154,29 +154,33 @@ Function logs_function() {
       .name = "logs",
       .effect = Effect::read,
       .summary =
-          "Reads what containers printed, into the step's log too; or follows it until they end, a "
-          "line is there, or the time is over.",
+          "Reads container logs and copies them to the step's log. With follow, streams them until "
+          "the containers exit, a given line appears or the timeout expires.",
       .options = with_namespace(
-          {positional({"object", Type::string, Required::no,
-                       "\"pod/web-1\", or one pod of \"deployment/web\" or \"job/migrate\""}),
+          {positional(
+               {"object", Type::string, Required::no,
+                "\"pod/web-1\", or \"deployment/web\" or \"job/migrate\" to use one of its pods"}),
            kSelectorOption,
-           {"container", Type::string, Required::no, "default: the pod's first"},
-           {"all_containers", Type::boolean, Required::no, "of the pods"},
+           {"container", Type::string, Required::no, "default: the first container of the pod"},
+           {"all_containers", Type::boolean, Required::no,
+            "read the logs of all containers in the pods"},
            with_fallback({"tail", Type::integer, Required::no,
-                          "of each container, the last so many lines; -1: all"},
+                          "number of recent lines per container; -1 for all lines"},
                          200),
-           {"since", Type::duration, Required::no, "only what is newer"},
-           {"previous", Type::boolean, Required::no, "of the container before its last restart"},
-           {"timestamps", Type::boolean, Required::no, "a time before each line"},
-           {"follow", Type::boolean, Required::no, "goes on as they print"},
+           {"since", Type::duration, Required::no, "only lines newer than this duration"},
+           {"previous", Type::boolean, Required::no,
+            "read the logs of the container's previous instance"},
+           {"timestamps", Type::boolean, Required::no, "prefix each line with a timestamp"},
+           {"follow", Type::boolean, Required::no, "stream new lines as they are written"},
            {"until_line", Type::string, Required::no,
-            "with follow: text that the last line holds; an error if it never comes"},
+            "with follow: stop at the first line that contains this string; fail if no line does"},
            with_fallback(
                {"timeout", Type::duration, Required::no,
-                "with follow: how long, and how long until there is a container that runs"},
+                "with follow: how long to stream, and how long to wait for a running container"},
                "10m")}),
-      .returns = table_with({{"lines", "string[]", "the last 1000 at most"},
-                             {"ended", "string", "end (nothing more comes), line or timeout"}}),
+      .returns = table_with(
+          {{"lines", "string[]", "at most the last 1000 lines"},
+           {"ended", "string", "why reading stopped: end (of the log), line or timeout"}}),
       .errors = with_errors({Code::kubernetes_not_found, Code::kubernetes_not_ready,
                              Code::kubernetes_will_not_heal, Code::kubernetes_invalid}),
       .run = logs};

@@ -14,16 +14,16 @@ namespace fs = std::filesystem;
 
 constexpr std::array<const char*, 4> kSources{"file", "url", "text", "objects"};
 
-const Option kFileOption =
-    positional({"file", Type::string, Required::no,
-                "a manifest, or a folder of them, relative to the project root"});
-const Option kUrlOption{"url", Type::url, Required::no, "where a manifest is fetched"};
-const Option kTextOption{"text", Type::string, Required::no,
-                         "YAML or JSON, such as template.render and yaml.encode make it"};
+const Option kFileOption = positional({"file", Type::string, Required::no,
+                                       "manifest file or directory, relative to the project root"});
+const Option kUrlOption{"url", Type::url, Required::no, "URL of a manifest"};
+const Option kTextOption{
+    "text", Type::string, Required::no,
+    "manifests as YAML or JSON, for example from template.render or yaml.encode"};
 const Option kObjectsOption{"objects", Type::list, Required::no,
-                            "tables, each the manifest of an object"};
+                            "manifests as a list of tables, one per object"};
 const Option kRecursiveOption{"recursive", Type::boolean, Required::no,
-                              "of a folder: those below it, too"};
+                              "if file is a directory, include its subdirectories"};
 
 /// `path`, or what kubectl reads of a folder.
 std::vector<fs::path> files_at(const fs::path& path, bool is_recursive) {
@@ -75,15 +75,15 @@ bool has_manifests(const Call& call) {
   const auto given =
       std::ranges::count_if(kSources, [&](const char* name) { return call.has(name); });
   if (given > 1) {
-    refuse(Code::option_invalid, "file, url, text and objects exclude each other");
+    refuse(Code::option_invalid, "file, url, text and objects are mutually exclusive");
   }
   return given == 1;
 }
 
 Task<void> add_manifests(Call& call, tool::Command& command) {
   if (!has_manifests(call)) {
-    refuse(Code::option_missing, "there is no manifest",
-           "file = \"web.yaml\", url =, text = or objects = { { apiVersion = \"v1\", … } }");
+    refuse(Code::option_missing, "no manifest is specified",
+           "set file = \"web.yaml\", url, text, or objects = { { apiVersion = \"v1\", … } }");
   }
   if (call.has("file")) {
     std::function<void()> check = [&call] {

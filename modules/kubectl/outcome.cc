@@ -33,7 +33,7 @@ void add_line(const Call& call, std::string_view line, Json& list) {
 
 std::vector<Field> object_fields(std::vector<Field> more) {
   return joined({{"kind", "string", "such as \"deployment.apps\""},
-                 {"namespace", "string?", "nil of what is in none"},
+                 {"namespace", "string?", "nil for cluster-scoped objects"},
                  {"name", "string"}},
                 more);
 }
@@ -51,7 +51,7 @@ Json outcomes_of(const Call& call, std::string_view out) {
 Json outcome_of(const Call& call, std::string_view out) {
   Json list = outcomes_of(call, out);
   if (list.empty()) {
-    throw Error(Code::tool_output, "kubectl did not say what it did")
+    throw Error(Code::tool_output, "kubectl did not report a result")
         .with_effect(EffectDone::unknown);
   }
   return std::move(list.front());

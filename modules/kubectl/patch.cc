@@ -29,7 +29,8 @@ Json patch_of(const Call& call) {
   Json patch = given.is_string() ? parse_json(given.get<std::string>(), "patch") : given;
   if (patch.is_array() != (type_of(call.options()) == "json")) {
     refuse(
-        Code::option_invalid, "patch: a JSON patch is a list of operations, any other a table",
+        Code::option_invalid,
+        "patch: must be a list of operations for a JSON patch, and a table of fields otherwise",
         "type = \"json\" takes { { op = \"add\", path = \"/metadata/labels/a\", value = \"b\" } }");
   }
   return patch;
@@ -67,14 +68,15 @@ Task<Intent> prepare_patch(Call& call) {
   const Json object = co_await object_to_patch(call);
   if (object.is_null()) {
     refuse(Code::kubernetes_not_found,
-           fmt::format("kubectl patch: there is no {}", object_of(call)));
+           fmt::format("kubectl patch: {} does not exist", object_of(call)));
   }
   const std::string manager = "runbook-" + new_uuid().substr(0, 8);
-  co_return Intent{{{"resource_version", text_at(object, "/metadata/resourceVersion")},
-                    {"print", print_of(object)},
-                    {"manager", manager},
-                    {"text", fmt::format("patches {} as {}", object_of(call), manager)}},
-                   {}};
+  co_return Intent{
+      {{"resource_version", text_at(object, "/metadata/resourceVersion")},
+       {"print", print_of(object)},
+       {"manager", manager},
+       {"text", fmt::format("patch of {} as field manager {}", object_of(call), manager)}},
+      {}};
 }
 
 // The cluster refuses the first operation if the object is another by now.
@@ -127,7 +129,7 @@ Task<Outcome> probe_patch(Call& call) {
     co_return Outcome::not_done();
   }
   co_return Outcome::cannot_tell(fmt::format(
-      "{} was changed since, and not under the name of {}; the patch may have been overwritten",
+      "{} has changed and does not list field manager {}; the patch may have been overwritten",
       object_of(call), call.intent().at("manager").get<std::string>()));
 }
 
@@ -138,19 +140,24 @@ Function patch_function() {
       .name = "patch",
       .effect = Effect::idempotent,
       .effect_of = effect_of_patch,
-      .summary = "Changes fields of an object. A JSON patch is once, any other idempotent.",
+      .summary =
+          "Patches fields of an object. A JSON patch is non-idempotent (once); the other types are "
+          "idempotent.",
       .options = with_namespace(
           {kObjectOption,
-           positional({"patch", Type::data, Required::yes,
-                       "table of the fields, or JSON; with type = \"json\" a list of operations"}),
-           with_fallback({"type",
-                          Type::string,
-                          Required::no,
-                          "strategic: lists by key, and not for custom resources",
-                          {"strategic", "merge", "json"}},
-                         "strategic")}),
-      .returns = table_with(object_fields(
-          {{"outcome", "string", "patched"}, {"changed", "boolean", "false: it was so already"}})),
+           positional(
+               {"patch", Type::data, Required::yes,
+                "table of fields, or a JSON string; with type = \"json\", a list of operations"}),
+           with_fallback(
+               {"type",
+                Type::string,
+                Required::no,
+                "patch type; strategic merges lists by key and does not support custom resources",
+                {"strategic", "merge", "json"}},
+               "strategic")}),
+      .returns =
+          table_with(object_fields({{"outcome", "string", "patched"},
+                                    {"changed", "boolean", "false if the patch changed nothing"}})),
       .errors = with_errors({Code::kubernetes_not_found, Code::kubernetes_invalid,
                              Code::kubernetes_conflict, Code::kubernetes_type_unknown,
                              Code::json_invalid, Code::tool_output}),

@@ -107,7 +107,7 @@ std::string container_key(const Json& pod, const Json& status) {
 std::string PodProblem::sentence() const {
   std::string all = fmt::format("pod {}: {}", pod, text);
   if (!event.empty() && text.find(event.substr(event.find(": ") + 2)) == std::string::npos) {
-    all += "; its last event: " + event;
+    all += "; last event: " + event;
   }
   return all;
 }
@@ -143,7 +143,7 @@ PodProblem PodProblemFinder::of_pod(const Json& pod, const Json& events, Timesta
     }
   }
   if (problem.text.empty()) {
-    problem.text = fmt::format("is {}", text_at(pod, "/status/phase"));
+    problem.text = fmt::format("phase is {}", text_at(pod, "/status/phase"));
     for (const char* part : {"/status/reason", "/status/message"}) {
       const std::string word = one_line(text_at(pod, part), kMostOfWords);
       problem.text += word.empty() ? "" : ", " + word;
@@ -170,7 +170,7 @@ void PodProblemFinder::judge_container(const std::string& key, const Json& statu
     problem.text = with_message(fmt::format("container {}: {}", problem.container, reason),
                                 at_path(status, "/state/waiting"));
   } else if (!at_path(status, "/state/running").is_null()) {
-    problem.text = fmt::format("container {} runs, and is not ready{}", problem.container,
+    problem.text = fmt::format("container {} is running but not ready{}", problem.container,
                                restarts_text(problem.restarts - before, limits_.restarts));
   }
 }
@@ -185,7 +185,7 @@ void PodProblemFinder::judge_image(const std::string& key, const Json& status, T
   problem.will_not_heal = now >= problem.gives_up;
   const Json waiting = at_path(status, "/state/waiting");
   problem.text = with_message(
-      fmt::format("cannot pull image \"{}\" ({}, which may last {})", text_at(status, "/image"),
+      fmt::format("cannot pull image \"{}\" ({}, tolerated for {})", text_at(status, "/image"),
                   text_at(waiting, "/reason"), format_duration(limits_.image_pull)),
       waiting);
 }
@@ -212,13 +212,14 @@ void PodProblemFinder::judge_node(const Json& pod, const Json& events, Timestamp
   }
   if (is_room_made(pod, events)) {
     since_.erase(key);
-    problem.text = with_message("has no node yet, and a new one is coming", scheduled);
+    problem.text =
+        with_message("not scheduled yet, waiting for the cluster to scale up", scheduled);
     return;
   }
   const Timestamp since = since_.try_emplace(key, now).first->second;
   problem.gives_up = since + limits_.unschedulable.count();
   problem.will_not_heal = now >= problem.gives_up;
-  problem.text = with_message(fmt::format("has no node (Unschedulable, which may last {})",
+  problem.text = with_message(fmt::format("not scheduled (Unschedulable, tolerated for {})",
                                           format_duration(limits_.unschedulable)),
                               scheduled);
 }

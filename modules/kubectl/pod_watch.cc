@@ -55,7 +55,7 @@ Task<std::vector<PodProblem>> PodWatch::problems_of(Json object) {
 Task<std::string> PodWatch::sentence(PodProblem problem) {
   const std::string sentence = problem.sentence();
   const std::string line = co_await last_words(std::move(problem));
-  co_return line.empty() ? sentence : fmt::format("{}; its last line: {}", sentence, line);
+  co_return line.empty() ? sentence : fmt::format("{}; last log line: {}", sentence, line);
 }
 
 Task<std::string> PodWatch::last_words(PodProblem problem) {
@@ -80,16 +80,16 @@ Task<std::string> PodWatch::last_words(PodProblem problem) {
 
 void add_limits(std::vector<Option>& options) {
   options.push_back(with_fallback({"image_pull_limit", Type::duration, Required::no,
-                                   "how long an image may be one that cannot be pulled"},
+                                   "fail if an image cannot be pulled for this long"},
                                   "2m"));
   options.push_back(
       with_fallback({"restart_limit", Type::integer, Required::no,
-                     "how many restarts of a container that crashes, since the wait began"},
+                     "fail if a crashing container restarts this many times during the wait"},
                     5));
-  options.push_back(
-      with_fallback({"unschedulable_limit", Type::duration, Required::no,
-                     "how long a pod may have no node while the cluster does not grow for it"},
-                    "5m"));
+  options.push_back(with_fallback(
+      {"unschedulable_limit", Type::duration, Required::no,
+       "fail if a pod is unschedulable for this long and the cluster is not scaling up"},
+      "5m"));
 }
 
 }  // namespace runbook::kubectl

@@ -38,7 +38,7 @@ int local_port_of(Call& call) {
   if (port.is_number_integer() && port.get<int>() > 0 && port.get<int>() <= 65'535) {
     return port.get<int>();
   }
-  refuse(Code::option_invalid, "local_port is neither \"auto\" nor a port number");
+  refuse(Code::option_invalid, "local_port must be \"auto\" or a port number");
 }
 
 /// A number, or the name that the pod or service gives it.
@@ -47,7 +47,7 @@ std::string remote_port_of(const Call& call) {
   if (port.is_number_integer() || (port.is_string() && !port.get<std::string>().empty())) {
     return port.is_string() ? port.get<std::string>() : port.dump();
   }
-  refuse(Code::option_invalid, "port is neither a number nor the name of one");
+  refuse(Code::option_invalid, "port must be a port number or a port name");
 }
 
 ServiceSpec forward_spec(Call& call, int port) {
@@ -120,7 +120,7 @@ Error forward_failed(Call& call, const ServiceStatus& status, std::size_t begin)
   const auto limit = call.duration_or("timeout", kTimeout);
   Error error = status.exit ? diagnose({"kubectl port-forward", "", said, *status.exit})
                             : Error(Code::service_not_ready,
-                                    fmt::format("service {} did not forward within {}",
+                                    fmt::format("service {} did not start forwarding within {}",
                                                 name_of_service(call), format_duration(limit)));
   error.detail["lines"] = services_of_run(call).last_lines(name_of_service(call), kLinesInCard);
   return error.with_effect(EffectDone::none);
@@ -159,11 +159,12 @@ Task<Outcome> probe_forward(Call& call) {
   const std::string name = name_of_service(call);
   const ServiceStatus status = services_of_run(call).status(name);
   if (!status.running) {
-    co_return status.supervised ? Outcome::in_progress("its supervisor is about to start it")
-                                : Outcome::not_done();
+    co_return status.supervised
+        ? Outcome::in_progress("the supervisor is about to start the service")
+        : Outcome::not_done();
   }
   if (!is_forwarding(call, call.intent().at("log_begin").get<std::size_t>())) {
-    co_return Outcome::in_progress("kubectl does not forward yet");
+    co_return Outcome::in_progress("kubectl is not forwarding yet");
   }
   services_of_run(call).adopt(forward_spec(call, chosen_port_of(call)));
   co_return Outcome::done(forwarded(call));
@@ -173,19 +174,23 @@ std::vector<Option> forward_options() {
   return with_namespace(
       {positional({"object", Type::string, Required::yes,
                    "\"service/web\", \"deployment/web\", \"pod/web-1\""}),
-       {"port", Type::data, Required::yes, "of it: a number or a name"},
+       {"port", Type::data, Required::yes, "number or name of the remote port"},
        with_fallback({"local_port", Type::data, Required::no,
-                      "on 127.0.0.1: \"auto\" chooses a free one; or a number"},
+                      "port number on 127.0.0.1, or \"auto\" to choose a free port"},
                      "auto"),
        {"name", Type::string, Required::no,
-        "of the service, unique within the run; default: of the object, \"service-web\""},
+        "service name, unique within the run; default: derived from object, such as "
+        "\"service-web\""},
        with_fallback({"restart",
                       Type::string,
                       Required::no,
-                      "when it has ended, as it does when its pod ends; \"always\": at once, too",
+                      "when to restart kubectl, which exits if its pod terminates; \"always\": "
+                      "immediately and on resume",
                       {"never", "on-resume", "always"}},
                      "always"),
-       with_fallback({"timeout", Type::duration, Required::no, "until it forwards"}, "1m")});
+       with_fallback(
+           {"timeout", Type::duration, Required::no, "how long to wait for forwarding to start"},
+           "1m")});
 }
 
 }  // namespace
@@ -194,14 +199,14 @@ Function port_forward_function() {
   return {.name = "port_forward",
           .effect = Effect::once,
           .summary =
-              "Makes a port of a pod or service reachable on 127.0.0.1, as a service of the run, "
-              "and waits until it is; service.stop ends it.",
+              "Forwards a port on 127.0.0.1 to a pod or Service and waits until forwarding starts. "
+              "Runs as a background service of the run; stop it with service.stop.",
           .options = forward_options(),
-          .returns = table_with({{"name", "string", "of the service"},
+          .returns = table_with({{"name", "string", "name of the background service"},
                                  {"pid", "integer"},
-                                 {"port", "integer", "on this machine"},
+                                 {"port", "integer", "local port"},
                                  {"address", "string", "\"127.0.0.1:<port>\""},
-                                 {"log", "string", "the path of its log"}}),
+                                 {"log", "string", "path of the service's log"}}),
           .errors = with_errors({Code::service_running, Code::service_not_ready, Code::spawn_failed,
                                  Code::kubernetes_not_found, Code::kubernetes_not_ready,
                                  Code::kubernetes_will_not_heal, Code::kubernetes_invalid,

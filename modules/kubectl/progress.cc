@@ -49,7 +49,8 @@ std::string last_word(const Json& object, const Condition& wanted) {
   if (kind == "Pod" && is_ended && equal_but_for_case(wanted.type, "Ready") &&
       equal_but_for_case(wanted.status, "True")) {
     const std::string reason = text_at(object, "/status/reason");
-    return fmt::format("the pod has ended: it is {}{}", phase, reason.empty() ? "" : ", " + reason);
+    return fmt::format("the pod has terminated in phase {}{}", phase,
+                       reason.empty() ? "" : ", " + reason);
   }
   return "";
 }
@@ -72,7 +73,8 @@ std::string with_failure(std::string why, const Json& object) {
 Progress deployment_rollout(const Json& object) {
   const Json progressing = named_condition(object, "Progressing");
   if (text_at(progressing, "/reason") == "ProgressDeadlineExceeded") {
-    return {.is_over = true, .why = with_failure("it has exceeded its progress deadline", object)};
+    return {.is_over = true,
+            .why = with_failure("the rollout exceeded its progress deadline", object)};
   }
   const std::int64_t wanted = number_at(object, "/spec/replicas", 1);
   const std::int64_t updated = number_at(object, "/status/updatedReplicas");
@@ -83,7 +85,7 @@ Progress deployment_rollout(const Json& object) {
         with_failure(fmt::format("{} of {} new replicas are updated", updated, wanted), object));
   }
   if (all > updated) {
-    return not_yet(fmt::format("{} old replicas are still to end", all - updated));
+    return not_yet(fmt::format("{} old replicas are pending termination", all - updated));
   }
   if (available < updated) {
     return not_yet(fmt::format("{} of {} updated replicas are available", available, updated));
@@ -149,13 +151,13 @@ Progress condition_of(const Json& object, const Condition& wanted) {
   }
   const Json condition = named_condition(object, wanted.type);
   if (condition.is_null()) {
-    return not_yet(fmt::format("it has no condition {} yet", wanted.type));
+    return not_yet(fmt::format("condition {} is not reported yet", wanted.type));
   }
   const std::int64_t observed = number_at(
       condition, "/observedGeneration",
       number_at(object, "/status/observedGeneration", number_at(object, "/metadata/generation")));
   if (observed < number_at(object, "/metadata/generation")) {
-    return not_yet("its last change is not observed yet");
+    return not_yet("the controller has not observed the latest generation yet");
   }
   const std::string status = text_at(condition, "/status");
   if (equal_but_for_case(status, wanted.status)) {
@@ -174,16 +176,17 @@ Progress rollout_of(const Json& object) {
   const auto* const found =
       std::ranges::find(kRollouts, kind, &decltype(kRollouts)::value_type::first);
   if (found == kRollouts.end()) {
-    refuse(Code::option_invalid, fmt::format("a {} is not rolled out", kind),
-           "deployment/…, statefulset/… and daemonset/… are");
+    refuse(Code::option_invalid, fmt::format("a {} has no rollout", kind),
+           "use deployment/…, statefulset/… or daemonset/…");
   }
   const std::string strategy = text_at(object, "/spec/updateStrategy/type");
   if (strategy == "OnDelete") {
-    refuse(Code::option_invalid, "its update strategy is OnDelete: nothing rolls out by itself",
-           "delete its pods, then kubectl.wait for them");
+    refuse(Code::option_invalid,
+           "the update strategy is OnDelete, so there is no automatic rollout",
+           "delete the pods, then wait for their replacements with kubectl.wait");
   }
   return is_observed(object) ? found->second(object)
-                             : not_yet("its last change is not observed yet");
+                             : not_yet("the controller has not observed the latest generation yet");
 }
 
 }  // namespace runbook::kubectl

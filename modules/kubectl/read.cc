@@ -14,8 +14,8 @@ const Option kKeepValueOption{
     .name = "keep",
     .type = Type::data,
     .help =
-        "{ name = \"/data/password\" }: this value, of a Secret decoded, becomes the secret `name` "
-        "and stands in the result; in a list \"name *\" and \"/*/data/password\""};
+        "{ name = \"/data/password\" } stores that value (decoded, for a Secret) as the secret "
+        "`name` and leaves it in the result; for a list, use \"name *\" and \"/*/data/password\""};
 
 Json pointers_of(const Call& call) {
   if (!call.keeps()) {
@@ -23,7 +23,7 @@ Json pointers_of(const Call& call) {
   }
   const Json& keep = call.options().at("keep");
   if (!keep.is_object()) {
-    refuse(Code::option_invalid, "keep: which value of the object becomes a secret is not said",
+    refuse(Code::option_invalid, "keep: must be a table that maps secret names to JSON pointers",
            "keep = { password = \"/data/password\" }");
   }
   return keep;
@@ -38,7 +38,8 @@ Task<Json> get(Call& call) {
                         .is_namespaced = is_namespaced(call, kind_of(object))});
   const Json found = co_await read_json(call, std::move(command));
   if (found.is_null() && call.keeps()) {
-    refuse(Code::kubernetes_not_found, fmt::format("kubectl get: there is no {} to keep", object));
+    refuse(Code::kubernetes_not_found,
+           fmt::format("kubectl get: {} does not exist, so keep has no value to store", object));
   }
   co_return found.is_null() ? found : redacted_but(found, keep);
 }
@@ -61,8 +62,8 @@ Task<Json> list(Call& call) {
       call, {.name = "get", .words = std::move(words), .is_namespaced = is_namespaced(call, kind)});
   const Json found = co_await read_json(call, std::move(command));
   if (!found.is_object() || !found.contains("items")) {
-    refuse(Code::option_invalid, fmt::format("kind: \"{}\" is not a kind of objects", kind),
-           "kubectl.get has one of them");
+    refuse(Code::option_invalid, fmt::format("kind: \"{}\" is not a resource type", kind),
+           "use kubectl.get to read a single object");
   }
   co_return redacted_but(found.at("items"), keep);
 }
@@ -71,10 +72,10 @@ Function get_function() {
   return {.name = "get",
           .effect = Effect::read,
           .summary =
-              "Reads an object. Values of Secrets, and of ConfigMaps whose keys look like "
-              "credentials, are \"(redacted)\" unless keep makes them secrets of the run.",
+              "Reads an object. Secret values, and ConfigMap values whose keys look like "
+              "credentials, are \"(redacted)\" unless keep stores them as secrets of the run.",
           .options = with_namespace({kObjectOption, kKeepValueOption}),
-          .returns = {"table?", "the object as the cluster has it, nil if it has none"},
+          .returns = {"table?", "the live object, or nil if it does not exist"},
           .errors = with_errors(
               {Code::kubernetes_type_unknown, Code::kubernetes_not_found, Code::secret_missing}),
           .run = get};
@@ -83,7 +84,7 @@ Function get_function() {
 Function list_function() {
   return {.name = "list",
           .effect = Effect::read,
-          .summary = "Reads all objects of a kind, redacted as by get.",
+          .summary = "Lists the objects of a kind. Secret values are redacted, as in get.",
           .options = with_namespace(
               {positional({"kind", Type::string, Required::yes,
                            "\"pods\", or several: \"deployments,services\""}),
@@ -91,7 +92,7 @@ Function list_function() {
                {"field_selector", Type::string, Required::no, "fields: \"status.phase=Running\""},
                kAllNamespacesOption,
                kKeepValueOption}),
-          .returns = {"table[]", "the objects as the cluster has them"},
+          .returns = {"table[]", "the live objects"},
           .errors = with_errors(
               {Code::kubernetes_type_unknown, Code::kubernetes_invalid, Code::secret_missing}),
           .run = list};

@@ -60,7 +60,7 @@ void redact(Json& object) {
 std::string decoded(const std::string& value, const std::string& pointer) {
   std::string text = from_base64(value);
   if (!is_utf8(text)) {
-    refuse(Code::secret_missing, fmt::format("keep: what is at {} is not text", pointer));
+    refuse(Code::secret_missing, fmt::format("keep: the value at {} is not UTF-8 text", pointer));
   }
   return text;
 }

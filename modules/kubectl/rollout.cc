@@ -28,7 +28,7 @@ Task<Json> object_to_roll(Call& call, std::string_view primitive) {
   Json object = co_await object_now(call);
   if (object.is_null()) {
     refuse(Code::kubernetes_not_found,
-           fmt::format("kubectl {}: there is no {} in namespace {}", primitive, object_of(call),
+           fmt::format("kubectl {}: {} does not exist in namespace {}", primitive, object_of(call),
                        call.text("namespace")));
   }
   rollout_of(object);  // refuses what is not rolled out
@@ -138,9 +138,9 @@ Task<Outcome> probe_undo(Call& call) {
   if (object.is_null() || print == call.intent().at("from_print")) {
     co_return Outcome::not_done();
   }
-  co_return Outcome::cannot_tell(
-      fmt::format("{} is neither as it was nor as revision {}: somebody else has changed it",
-                  object_of(call), call.intent().at("to").dump()));
+  co_return Outcome::cannot_tell(fmt::format(
+      "{} matches neither its previous state nor revision {}: it was changed outside this call",
+      object_of(call), call.intent().at("to").dump()));
 }
 
 /// The same object of the same cluster, however long it is waited for an answer.
@@ -157,8 +157,8 @@ Function restart_function() {
       .name = "rollout_restart",
       .effect = Effect::once,
       .summary =
-          "Replaces all pods of a deployment, a stateful set or a daemon set by new ones; "
-          "rollout_status waits for them.",
+          "Restarts all pods of a Deployment, StatefulSet or DaemonSet. Use rollout_status to wait "
+          "for the new pods.",
       .options = with_namespace({kObjectOption}),
       .returns = table_with(object_fields({{"restarted_at", "string"}, {"generation", "integer"}})),
       .errors = with_errors({Code::kubernetes_not_found, Code::kubernetes_invalid}),
@@ -172,14 +172,14 @@ Function undo_function() {
   return {.name = "rollout_undo",
           .effect = Effect::once,
           .summary =
-              "Takes a deployment, a stateful set or a daemon set back to an earlier revision; "
-              "rollout_status waits for it.",
+              "Rolls a Deployment, StatefulSet or DaemonSet back to an earlier revision. Use "
+              "rollout_status to wait for the rollout.",
           .options = with_namespace(
               {kObjectOption,
                {"revision", Type::integer, Required::no,
-                "its number (kubectl rollout history lists them); default: the one before"}}),
-          .returns = table_with(object_fields({{"from", "integer", "number of a revision"},
-                                               {"to", "integer", "number of a revision"}})),
+                "revision number (see kubectl rollout history); default: the previous revision"}}),
+          .returns = table_with(object_fields({{"from", "integer", "revision before the rollback"},
+                                               {"to", "integer", "revision that was restored"}})),
           .errors = with_errors(
               {Code::kubernetes_not_found, Code::kubernetes_invalid, Code::tool_output}),
           .identity = rollout_identity,

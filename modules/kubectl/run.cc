@@ -20,7 +20,7 @@ Task<Json> run_other(Call& call) {
 
 Function run_function() {
   Function function = tool::run_function(with_namespace({}), with_errors({}));
-  function.summary = "Runs any other command of kubectl, on the same cluster.";
+  function.summary = "Runs any other kubectl command against the same cluster.";
   function.run = run_other;
   return function;
 }

@@ -21,8 +21,8 @@ Goal object_goal(const Call& call) {
     return {.aim = object, .kind = kind_of(object), .words = {object}};
   }
   if (!call.has("kind") || !call.has("selector")) {
-    refuse(Code::option_missing, "kubectl wait: what is waited for is not said",
-           "object = \"deployment/web\", or kind = \"pods\" and selector = \"app=web\"");
+    refuse(Code::option_missing, "kubectl wait: no objects are specified",
+           "set object = \"deployment/web\", or kind = \"pods\" and selector = \"app=web\"");
   }
   const std::string kind = call.text("kind");
   refuse_option_like("kind", kind);
@@ -46,7 +46,7 @@ std::string value_text_of(const Json& value) {
   if (value.is_number() || value.is_boolean()) {
     return value.dump();
   }
-  refuse(Code::option_invalid, "value: it is neither text, a number nor true or false");
+  refuse(Code::option_invalid, "value: must be a string, a number or a boolean");
 }
 
 /// What is there instead is said all the while, and what came is recorded.
@@ -61,8 +61,9 @@ void refuse_hidden_values(std::string kinds) {
     for (const char* hidden : {"secret", "secrets", "configmap", "configmaps", "cm"}) {
       if (bare == hidden) {
         refuse(Code::option_invalid,
-               fmt::format("kubectl wait: jsonpath would show the values of {}", kind),
-               "wait_until around kubectl.get, which redacts them and can keep one as a secret");
+               fmt::format("kubectl wait: jsonpath would expose the values of {}", kind),
+               "use wait_until with kubectl.get, which redacts the values and can keep one as a "
+               "secret");
       }
     }
   }
@@ -101,7 +102,8 @@ Task<Json> wait(Call& call) {
   const int ways = (call.has("condition") ? 1 : 0) + (call.has("jsonpath") ? 1 : 0) +
                    (call.flag("deleted") ? 1 : 0);
   if (ways != 1) {
-    refuse(Code::option_missing, "kubectl wait: one of condition, jsonpath and deleted = true",
+    refuse(Code::option_missing,
+           "kubectl wait: specify exactly one of condition, jsonpath and deleted = true",
            "condition = \"Available\"; jsonpath = \".status.phase\", value = \"Running\"");
   }
   Goal goal = goal_of(call);
@@ -110,7 +112,7 @@ Task<Json> wait(Call& call) {
   } else if (call.has("jsonpath")) {
     add_path(call, goal);
   } else {
-    goal.aim += " to be gone";
+    goal.aim += " to be deleted";
     goal.is_absence = true;
   }
   const Json objects = co_await wait_for(call, std::move(goal));
@@ -140,21 +142,23 @@ std::vector<Code> waiting_errors() {
 Function wait_function() {
   std::vector<Option> options = with_waiting(
       {positional({"object", Type::string, Required::no, "kind and name: \"deployment/web\""}),
-       {"kind", Type::string, Required::no, "with selector: \"pods\""},
+       {"kind", Type::string, Required::no, "resource type, used with selector: \"pods\""},
        kSelectorOption,
        {"condition", Type::string, Required::no, "\"Available\", \"Complete\", \"Ready=False\""},
        {"jsonpath", Type::string, Required::no, "\".status.readyReplicas\""},
-       {"value", Type::data, Required::no, "what the jsonpath must yield; default: anything"},
-       {"deleted", Type::boolean, Required::no, "until they are gone"},
+       {"value", Type::data, Required::no,
+        "expected value at jsonpath; default: any non-empty value"},
+       {"deleted", Type::boolean, Required::no, "wait until the objects are deleted"},
        kAllNamespacesOption});
   return {.name = "wait",
           .effect = Effect::read,
           .summary =
-              "Waits until objects have a condition, a value, or are gone, and says all the while "
-              "why they do not; gives up on pods that will not heal.",
+              "Waits until objects meet a condition, have a JSONPath value or are deleted, and "
+              "reports their progress. Fails early if a pod cannot recover.",
           .options = std::move(options),
-          .returns = {"table[]", "empty for deleted",
-                      object_fields({{"value", "string?", "of the jsonpath, if one was given"}})},
+          .returns = {"table[]", "empty with deleted = true",
+                      object_fields(
+                          {{"value", "string?", "the value at jsonpath, if that option is set"}})},
           .errors = waiting_errors(),
           .run = wait};
 }
@@ -164,8 +168,8 @@ Function rollout_status_function() {
       .name = "rollout_status",
       .effect = Effect::read,
       .summary =
-          "Waits until the newest pods of a deployment, a stateful set or a daemon set have "
-          "replaced all others, and says all the while why they have not.",
+          "Waits for the rollout of a Deployment, StatefulSet or DaemonSet to complete, and "
+          "reports its progress.",
       .options = with_waiting({kObjectOption}),
       .returns = table_with(object_fields({{"generation", "integer"}, {"replicas", "integer"}})),
       .errors = waiting_errors(),

@@ -158,7 +158,7 @@ class Wait {
       if (error.code != Code::kubernetes_forbidden) {
         throw;
       }
-      looked.together.progress.why += "; why cannot be seen: " + error.message;
+      looked.together.progress.why += "; cannot determine the cause: " + error.message;
     }
   }
 
@@ -211,7 +211,7 @@ class Wait {
                     fmt::format("waited {} for {}: {}", format_duration(timeout_), goal_.aim, why));
     if (!looked.problems.empty()) {
       error.hint = fmt::format(
-          "kubectl --context={} --namespace={} describe pod {}; mend it, then runbook resume",
+          "kubectl --context={} --namespace={} describe pod {}; fix the cause, then runbook resume",
           call_.text("context"), call_.text("namespace"), looked.problems.front().pod);
     }
     if (looked.problems.size() > 1) {
@@ -250,8 +250,9 @@ Task<Json> shown_waiting(Call& call, Task<Json> work) {
 }  // namespace
 
 std::vector<Option> with_waiting(std::vector<Option> own) {
-  own.push_back(with_fallback({"timeout", Type::duration, Required::no, "for all of it"}, "10m"));
-  own.push_back(with_fallback({"every", Type::duration, Required::no, "how often it looks"}, "2s"));
+  own.push_back(with_fallback(
+      {"timeout", Type::duration, Required::no, "timeout for the whole wait"}, "10m"));
+  own.push_back(with_fallback({"every", Type::duration, Required::no, "polling interval"}, "2s"));
   add_limits(own);
   return with_namespace(std::move(own));
 }
@@ -269,7 +270,7 @@ Task<Json> once_started(Call& call, std::string object,
             .kind = is_one ? kind_of(object) : "pods",
             .words = {object},
             .is_start = true,
-            .look = [](const Json&) { return Progress{.why = "it does not run yet"}; }};
+            .look = [](const Json&) { return Progress{.why = "not running yet"}; }};
   if (!is_one) {
     goal.words.insert(goal.words.begin(), "pods");
   }

@@ -5,4 +5,4 @@ local pod = step("find a pod", function()
 end)
 step("bring the settings", function()
   return cluster:cp { "pod/" .. pod, path = "web.yaml", upload = "web.yaml" }
-end)  -- of kubectl.cp
+end)  -- kubectl.cp
