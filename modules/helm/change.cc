@@ -53,7 +53,7 @@ Task<void> forget_stuck(Call& call) {
   const std::string selector = call.intent().value(kStuck, "");
   if (!selector.empty()) {
     call.log(Stream::out,
-             "deleting the record of an earlier attempt's unfinished revision: " + selector);
+             "deleting the record of an unfinished revision from an earlier attempt: " + selector);
     std::vector<std::string> words{"delete", "secrets", "--selector=" + selector};
     co_await ask_kubectl(call, std::move(words));
   }
@@ -93,8 +93,9 @@ Task<Error> with_hook(Call& call, Error error, Json record) {
   const std::string hook = error.code == Code::helm_hook ? failed_hook(record) : "";
   if (!hook.empty()) {
     const std::string problem = co_await problem_of(call, hook);
-    error.message += fmt::format("; it is {}{}{}", hook, problem.empty() ? "" : ": ", problem);
-    error.hint = fmt::format("{} logs {}; mend it, then runbook resume",
+    error.message +=
+        fmt::format("; the failed hook is {}{}{}", hook, problem.empty() ? "" : ": ", problem);
+    error.hint = fmt::format("{} logs {}; fix the cause, then runbook resume",
                              typed_kubectl(call, call.text("namespace")), hook);
   }
   co_return error;
@@ -108,8 +109,8 @@ void add_way_back(const Call& call, const Change& change, Error& error) {
   if (has_set && change.deployed != 0 && call.intent().at("label") == kUpgradeLabel &&
       kubectl::text_at(change.record, "/apply_method") != "ssa") {
     error.hint = fmt::format(
-        "{}. Before that: {} rollback {} {}, which takes away what this revision has set",
-        error.hint.empty() ? "mend it, then runbook resume" : error.hint,
+        "{}. Before you resume, revert the fields that this revision set: {} rollback {} {}",
+        error.hint.empty() ? "fix the cause, then runbook resume" : error.hint,
         typed_helm(call, call.text("namespace")), shell_word(call.text("release")),
         change.deployed);
   }
@@ -154,7 +155,7 @@ Task<Json> conclude(Call& call, std::optional<Error> error) {
     error = outcome.kind == Outcome::Kind::failed
                 ? Error::from_json(outcome.error)
                 : Error(Code::helm_failed,
-                        "helm ended well, but did not write down that the release is deployed")
+                        "helm exited successfully, but did not record the release as deployed")
                       .with_transient();
     if (outcome.kind == Outcome::Kind::cannot_tell) {  // its hooks have run, and may not run again
       throw error->with_effect(EffectDone::unknown);
@@ -279,10 +280,11 @@ Task<Outcome> probe_change(Call& call) {
   if (change.unready.empty()) {
     co_return std::move(change.outcome);
   }
-  const Error ended = Error(Code::kubernetes_not_ready,
-                            fmt::format("release {} is deployed, and the wait for {} was cut off",
-                                        call.text("release"), fmt::join(change.unready, ", ")))
-                          .with_effect(EffectDone::done);
+  const Error ended =
+      Error(Code::kubernetes_not_ready,
+            fmt::format("release {} is deployed, but the wait for {} was interrupted",
+                        call.text("release"), fmt::join(change.unready, ", ")))
+          .with_effect(EffectDone::done);
   Json intent = call.intents().back();
   intent[kCutOff] = true;
   co_await call.amend(std::move(intent));
@@ -305,19 +307,19 @@ Json change_identity(Call& call) {
 }
 
 void add_wait_options(std::vector<Option>& options) {
+  options.push_back(with_fallback({"wait",
+                                   Type::string,
+                                   Required::no,
+                                   "ready: wait for all resources; legacy: use helm 3's wait "
+                                   "strategy in helm 4; no: wait only for hooks",
+                                   {"ready", "legacy", "no"}},
+                                  "ready"));
   options.push_back(
-      with_fallback({"wait",
-                     Type::string,
-                     Required::no,
-                     "until all is ready; legacy: as helm 3 waits, in helm 4; no: for hooks alone",
-                     {"ready", "legacy", "no"}},
-                    "ready"));
-  options.push_back(
-      {"wait_for_jobs", Type::boolean, Required::no, "until the jobs of the chart are done, too"});
+      {"wait_for_jobs", Type::boolean, Required::no, "also wait for the chart's Jobs to complete"});
   options.push_back({"force_conflicts", Type::boolean, Required::no,
-                     "takes over fields that somebody else has set (helm 4)"});
+                     "take ownership of fields that another field manager owns (helm 4)"});
   options.push_back({"repeat_hooks", Type::boolean, Required::no,
-                     "hooks of the chart may run twice: after a cut nobody is asked"});
+                     "allow chart hooks to run again after an interruption, without asking"});
   options.push_back(kTimeoutOption);
   kubectl::add_limits(options);
 }

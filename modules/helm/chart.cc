@@ -125,9 +125,9 @@ void add_login(const Call& call, tool::Command& command) {
   const std::string user = kubectl::text_at(call.options().at("login"), "/username");
   const std::string password = kubectl::text_at(call.options().at("login"), "/password");
   if (!chart.starts_with(kRegistry) || user.empty() || password.empty()) {
-    refuse(Code::option_invalid, "login: it is for the registry of an oci:// chart",
-           "login = { username = \"…\", password = secret(…) }; an archive behind a password: "
-           "http.get, then chart = the file");
+    refuse(Code::option_invalid, "login: requires an oci:// chart, a username and a password",
+           "set login = { username = \"…\", password = secret(…) }; for a password-protected "
+           "archive, download it with http.get and pass the file as chart");
   }
   const std::size_t begin = kRegistry.size();
   const std::string host = chart.substr(begin, chart.find('/', begin) - begin);
@@ -145,10 +145,11 @@ void add_flags(const Call& call, std::vector<std::string>& words, bool is_fetchi
   const Json flags = call.options().value("flags", Json::object());
   for (const auto& [name, value] : flags.items()) {
     if (name.starts_with("set") || name.starts_with("kube") || is_among(kRefusedFlags, name)) {
-      refuse(Code::option_invalid,
-             fmt::format("flags: {} is not for here: an option says it, or it would show secrets",
-                         name),
-             "runbook explain helm.upgrade lists the options");
+      refuse(
+          Code::option_invalid,
+          fmt::format("flags: {} is not allowed: it has its own option, or it would expose secrets",
+                      name),
+          "runbook explain helm.upgrade lists the options");
     }
     if (is_among(kFetchFlags, name) == is_fetching) {
       words.push_back(flag_of(name, value));
@@ -161,21 +162,23 @@ void add_flags(const Call& call, std::vector<std::string>& words, bool is_fetchi
 std::vector<Option> with_chart(std::vector<Option> more) {
   return joined(
       {kReleaseOption,
-       positional({"chart", Type::string, Required::yes,
-                   "a folder, an archive, \"bitnami/nginx\" of a repository that helm knows, "
-                   "oci://…, or a URL"}),
+       positional(
+           {"chart", Type::string, Required::yes,
+            "directory, archive, chart reference such as \"bitnami/nginx\", oci://… or URL"}),
        {"version", Type::string, Required::no,
-        "of the chart; default: the newest, and the log says which"},
-       {"repository", Type::url, Required::no, "that has the chart, instead of its name"},
+        "chart version; default: the latest, which is logged"},
+       {"repository", Type::url, Required::no,
+        "URL of the chart repository, instead of a repository name in chart"},
        {"value_files", Type::strings, Required::no,
-        "files of values, relative to the project root; the last one wins"},
-       {"values", Type::table, Required::no, "over those of the files; secrets too"},
+        "values files, relative to the project root; the last one takes precedence"},
+       {"values", Type::table, Required::no,
+        "values that override value_files; may contain secrets"},
        {"reuse_values", Type::boolean, Required::no,
-        "over the values of the last revision; otherwise what the recipe says is all"},
+        "merge with the values of the last revision, which are otherwise discarded"},
        {"login", Type::table, Required::no,
-        "{ username =, password = } for the registry of an oci:// chart"},
+        "registry credentials for an oci:// chart: { username =, password = }"},
        {"flags", Type::table, Required::no,
-        "any other flag of helm upgrade: { [\"skip-schema-validation\"] = true }"}},
+        "other flags for helm upgrade: { [\"skip-schema-validation\"] = true }"}},
       more);
 }
 

@@ -14,7 +14,7 @@ const Option kReleaseOption =
     positional({"release", Type::string, Required::yes, "name of the release"});
 const Option kTimeoutOption =
     with_fallback({"timeout", Type::duration, Required::no,
-                   "for each thing that helm waits for: a hook, then the pods"},
+                   "timeout for each of helm's waits: every hook, then the pods"},
                   "10m");
 
 namespace {
@@ -42,10 +42,9 @@ const ToolProgram& program() {
       .checks = {{.what = "releases",
                   .arguments = {"list", "--short", "--output=json", "--kube-context={context}",
                                 "--kubeconfig={kubeconfig}", "--namespace={namespace}"},
-                  .hint = "no such context: kubectl config get-contexts "
-                          "lists them; no answer: kubectl cluster-info; "
-                          "no login: log in to the cluster again; "
-                          "forbidden: let needs name the namespace"}}};
+                  .hint = "unknown context: kubectl config get-contexts; no response: kubectl "
+                          "cluster-info; unauthorized: log in to the cluster again; forbidden: "
+                          "specify the namespace in needs"}}};
   return helm;
 }
 
@@ -75,9 +74,10 @@ tool::Command command_of(Call& call, std::string name, const std::vector<std::st
   for (const auto& [option, flag] :
        {std::pair{"context", "--kube-context="}, std::pair{"namespace", "--namespace="}}) {
     if (!call.has(option)) {
-      refuse(Code::option_missing, fmt::format("helm {}: the recipe names no {}", name, option),
-             fmt::format("local cluster = helm.cluster {{ namespace = \"…\" }} and cluster:…, or "
-                         "{} = \"…\"",
+      refuse(Code::option_missing,
+             fmt::format("helm {}: the recipe does not specify a {}", name, option),
+             fmt::format("use local cluster = helm.cluster {{ namespace = \"…\" }} and cluster:…, "
+                         "or set {} = \"…\"",
                          option));
     }
     command.arguments.push_back(flag + call.text(option));

@@ -20,7 +20,7 @@ constexpr const char* kKind = "customresourcedefinition";
 constexpr const char* kLabelled = "crd";  // the value of their labels
 
 Task<void> wait_until_known(Call& call, Json applied) {
-  kubectl::Goal goal{.aim = "the cluster to know the kinds of the chart",
+  kubectl::Goal goal{.aim = "the chart's CRDs to be established",
                      .kind = kKind,
                      .words = {},
                      .look = [](const Json& object) {
@@ -222,8 +222,7 @@ Task<std::vector<std::string>> crds_left(Call& call, std::vector<std::string> na
       left.push_back("CustomResourceDefinition/" + line.substr(line.find('/') + 1));
     }
   } catch (const Error& error) {  // who uninstalls a release need not be allowed to see them
-    call.log(Stream::err,
-             "whether its CustomResourceDefinitions are left is not known: " + error.message);
+    call.log(Stream::err, "cannot check for remaining CustomResourceDefinitions: " + error.message);
   }
   co_return left;
 }

@@ -20,87 +20,98 @@ constexpr std::string_view kNoAccess = "the kubeconfig has no such context";
 constexpr std::string_view kUpdate = "helm repo update; helm repo list shows the repositories";
 
 constexpr Row hook_failed(std::string_view words) {
-  return {words, Code::helm_hook, "a hook of the chart failed"};
+  return {words, Code::helm_hook, "a chart hook failed"};
 }
 constexpr Row conflict(std::string_view words) {
-  return {words, Code::kubernetes_conflict, "somebody else has set a field that the chart sets too",
-          "leave the field out of the chart's values, or force_conflicts = true takes it over"};
+  return {
+      words, Code::kubernetes_conflict, "another field manager owns a field that the chart sets",
+      "remove the field from the chart's values, or set force_conflicts = true to take ownership"};
 }
 constexpr Row not_ready(std::string_view words) {
-  return {
-      words, Code::kubernetes_not_ready, "not all of it was ready in time", {}, Prospect::passes};
+  return {words,
+          Code::kubernetes_not_ready,
+          "some resources were not ready before the timeout",
+          {},
+          Prospect::passes};
 }
 
 constexpr std::array kReasons{
     Row{"another operation (install/upgrade/rollback) is in progress", Code::helm_pending,
-        "somebody else is at work on the release, or was cut off", kHistory, Prospect::passes},
-    Row{"name that is still in use", Code::helm_pending, "somebody else is installing it", kHistory,
+        "another operation on the release is in progress or was interrupted", kHistory,
         Prospect::passes},
-    Row{"has no deployed releases", Code::helm_pending, "an uninstall of it was cut off",
-        "HELM uninstall RELEASE ends it; then runbook resume"},
+    Row{"name that is still in use", Code::helm_pending,
+        "another install of the release is in progress", kHistory, Prospect::passes},
+    Row{"has no deployed releases", Code::helm_pending,
+        "an uninstall of the release was interrupted",
+        "finish the uninstall: HELM uninstall RELEASE; then runbook resume"},
     // The kubeconfig
     Row{"\" does not exist", Code::kubernetes_context, kNoAccess},
     Row{"no context exists with the name", Code::kubernetes_context, kNoAccess},
     Row{"asked for the client to provide credentials", Code::kubernetes_unauthorized,
-        "the cluster does not accept the login"},
+        "the cluster rejected the credentials"},
     // The chart
     Row{"Error: path \"", Code::helm_chart, "there is no chart at this path",
-        "a path is relative to the project root"},
+        "paths are relative to the project root"},
     Row{"non-absolute URLs should be in form of repo_name/path_to_chart", Code::helm_chart,
-        "there is no folder of this name",
-        "a path is relative to the project root; a repository is named before the chart: "
-        "\"bitnami/nginx\""},
-    Row{"Chart.yaml file is missing", Code::helm_chart, "the folder has no chart"},
-    Row{"missing in charts/ directory", Code::helm_chart, "charts that it needs are not there",
+        "the chart directory does not exist",
+        "paths are relative to the project root; for a chart in a repository, use "
+        "repository/chart: \"bitnami/nginx\""},
+    Row{"Chart.yaml file is missing", Code::helm_chart, "the directory does not contain a chart"},
+    Row{"missing in charts/ directory", Code::helm_chart, "chart dependencies are missing",
         "helm dependency build CHART"},
-    Row{"no cached repo found", Code::helm_chart, "the list of the repository is not there",
-        kUpdate},
+    Row{"no cached repo found", Code::helm_chart, "the repository index is not cached", kUpdate},
     Row{"try 'helm repo update'", Code::helm_chart, "the repository has no such chart", kUpdate},
-    Row{"Error: repo ", Code::helm_chart, "there is neither such a folder nor such a repository",
-        "a path is relative to the project root; helm repo add NAME URL adds a repository, or "
-        "repository = \"URL\" and the chart without the repository's name"},
+    Row{"Error: repo ", Code::helm_chart, "no directory or repository has this name",
+        "paths are relative to the project root; add a repository with helm repo add NAME URL, or "
+        "set repository = \"URL\" and omit the repository name from chart"},
     Row{" not found in ", Code::helm_chart, "the repository has no such chart",
         "helm search repo CHART --versions"},
     Row{"is not a valid chart repository", Code::helm_chart,
-        "the repository does not answer as one does", "correct repository =, or look at the URL"},
-    Row{"/v2/", Code::helm_chart, "the registry does not give the chart",
-        "look at its address and version =; login = { username = …, password = … }, or helm "
-        "registry login HOST"},
-    Row{"failed to fetch ", Code::helm_chart, "the chart cannot be fetched", "look at its URL"},
-    Row{"chart requires kubeVersion", Code::helm_chart, "it is for other versions of Kubernetes",
-        "another version = of the chart"},
+        "the URL is not a valid chart repository",
+        "check the repository option or the repository's URL"},
+    Row{"/v2/", Code::helm_chart, "the chart cannot be pulled from the registry",
+        "check the chart's address and version; to authenticate, set login = { username = …, "
+        "password = … } or run helm registry login HOST"},
+    Row{"failed to fetch ", Code::helm_chart, "the chart cannot be fetched",
+        "check the chart's URL"},
+    Row{"chart requires kubeVersion", Code::helm_chart,
+        "the chart does not support this Kubernetes version",
+        "set version to a compatible chart version"},
     // The values
-    Row{"meet the specifications of the schema", Code::helm_values, "the chart refuses a value"},
-    Row{"execution error at (", Code::helm_values, "the chart refuses the values"},
-    Row{"nil pointer evaluating", Code::helm_values, "the chart needs a value that is not there"},
-    Row{" executing \"", Code::helm_values, "a template of the chart cannot take a value"},
-    Row{"failed to parse", Code::helm_values, "a file of values cannot be read"},
+    Row{"meet the specifications of the schema", Code::helm_values,
+        "a value does not match the chart's schema"},
+    Row{"execution error at (", Code::helm_values, "the chart rejected the values"},
+    Row{"nil pointer evaluating", Code::helm_values, "a value that the chart requires is missing"},
+    Row{" executing \"", Code::helm_values,
+        "a chart template cannot be rendered with these values"},
+    Row{"failed to parse", Code::helm_values, "a values file cannot be parsed"},
     Row{": no such file or directory", Code::helm_values, "a file is missing",
-        "its path is relative to the project root"},
+        "paths are relative to the project root"},
     // What is in the cluster
     Row{"release: not found", Code::helm_not_found, "there is no such release",
-        "HELM list --deployed --failed --pending --uninstalling --uninstalled shows the releases "
-        "of the namespace"},
+        "HELM list --deployed --failed --pending --uninstalling --uninstalled lists the releases "
+        "in the namespace"},
     Row{"release has no ", Code::helm_not_found, "there is no such revision", kHistory},
     hook_failed("hooks failed"), hook_failed("failed pre-"), hook_failed("failed post-"),
     conflict("conflict occurred while applying object"), conflict("Apply failed with"),
     Row{"failed to create: namespaces \"", Code::kubernetes_not_found, "there is no such namespace",
-        "create_namespace = true makes it"},
+        "set create_namespace = true to create the namespace"},
     Row{"field not declared in schema", Code::kubernetes_invalid,
-        "the chart is not made for server-side apply", "flags = { [\"server-side\"] = \"false\" }"},
+        "the chart is not compatible with server-side apply",
+        "flags = { [\"server-side\"] = \"false\" }"},
     Row{"failed to create typed patch object", Code::kubernetes_invalid,
-        "a value of the chart has another type than the cluster wants"},
+        "a field in the chart does not have the type that the cluster expects"},
     Row{"removed kubernetes api(s)", Code::helm_failed,
-        "the last revision names an API that the cluster has no more",
-        "the plug-in helm-mapkubeapis rewrites it"},
-    Row{"data: Too long", Code::helm_failed, "the release does not fit into a Secret, 1 MiB",
-        "take files out of the chart, or list them in its .helmignore"},
+        "the last revision uses an API that the cluster has removed",
+        "update the release record with the helm-mapkubeapis plugin"},
+    Row{"data: Too long", Code::helm_failed, "the release exceeds the 1 MiB size limit of a Secret",
+        "remove files from the chart, or add them to its .helmignore"},
     not_ready("context deadline exceeded"), not_ready("timed out waiting for the condition"),
     not_ready("not ready. status:"),
-    Row{"still exists. status:", Code::helm_failed, "objects of the release are left",
-        "see what holds them: KUBECTL get all, and their finalizers"},
-    Row{"unknown flag", Code::tool_version, "this helm has no such flag",
-        "helm version; correct flags =, or install another helm"}};
+    Row{"still exists. status:", Code::helm_failed, "objects of the release still exist",
+        "check the remaining objects and their finalizers: KUBECTL get all"},
+    Row{"unknown flag", Code::tool_version, "this version of helm does not support the flag",
+        "check helm version; correct the flags option, or install a different version of helm"}};
 
 /// What stands between the two; empty if one of them is missing.
 std::string_view between(std::string_view text, std::string_view begin, std::string_view end) {
@@ -158,9 +169,12 @@ std::optional<Row> owned(std::string_view reason, std::string& hint) {
   const std::size_t quote = object.rfind('"');
   const std::string_view kind = object.substr(0, quote - 1);
   hint = fmt::format(
-      "whose it is: KUBECTL get {}/{} --output=yaml; take_ownership = true takes it over",
+      "find its owner: KUBECTL get {}/{} --output=yaml; to adopt the object, set take_ownership = "
+      "true",
       kind.substr(kind.rfind(' ') + 1), object.substr(quote + 1));
-  return Row{{}, Code::helm_owned, "an object of the chart is there already, and is not its own"};
+  return Row{{},
+             Code::helm_owned,
+             "an object in the chart already exists and does not belong to the release"};
 }
 
 /// Of an object whose field cannot be changed, the way to make it anew.
@@ -176,14 +190,15 @@ std::optional<Row> unchangeable(std::string_view reason, std::string& hint) {
     name = object.substr(object.find('/') + 1);
     kind = between(reason, "Kind=", ": ");
   }
-  constexpr std::string_view kAgain = "Then runbook resume makes it anew";
+  constexpr std::string_view kAgain = "Then runbook resume recreates the object";
   if (kind == "PersistentVolumeClaim") {
-    hint = "leave the field as it was: to make the claim anew would lose its data";
+    hint =
+        "revert the change to the field: recreating the PersistentVolumeClaim would lose its data";
   } else if (!name.empty()) {
     hint = fmt::format("KUBECTL delete {}/{}{}. {}", kind, name,
                        kind == "StatefulSet" ? " --cascade=orphan" : "", kAgain);
   }
-  return Row{{}, Code::kubernetes_invalid, "a field cannot be changed"};
+  return Row{{}, Code::kubernetes_invalid, "a field is immutable"};
 }
 
 }  // namespace
@@ -205,7 +220,7 @@ Error diagnose(const tool::Failure& failure, const TypedCommands& typed) {
     if (error.code != Code::tool_failed) {
       return error;
     }
-    row = Row{{}, Code::helm_failed, "it could not finish"};
+    row = Row{{}, Code::helm_failed, "the operation failed"};
     hint = kHistory;
   }
   return tool::with_prospect(

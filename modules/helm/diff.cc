@@ -181,22 +181,22 @@ Function diff_function() {
       .name = "diff",
       .effect = Effect::read,
       .summary =
-          "Shows what an upgrade would change of what the last one made, without the values of "
-          "secrets. Changes made by hand are not in it (kubectl.diff has them), and a chart "
-          "that makes up passwords differs each time.",
-      .options =
-          kubectl::with_namespace(with_chart({{"crds", Type::boolean, Required::no,
-                                               "shows the changes to CustomResourceDefinitions "
-                                               "that upgrade makes with crds = true"}})),
+          "Shows the changes that an upgrade would make to the last revision, with secret values "
+          "redacted. Manual changes to live objects are not shown (use kubectl.diff). A chart that "
+          "generates random passwords always differs.",
+      .options = kubectl::with_namespace(with_chart(
+          {{"crds", Type::boolean, Required::no,
+            "show the changes to CustomResourceDefinitions that upgrade makes with crds = true"}})),
       .returns = table_with(
-          {{"changed", "boolean", "true: it would change something"},
+          {{"changed", "boolean", "true if the upgrade would change anything"},
            {"text", "string", "one line per field: ~ changed, + added, - removed, ! a warning"},
            {"outdated_crds", "string[]?",
             "CRDs of the chart that the upgrade would leave missing or different; nil if none was "
             "found"},
-           {"hooks", "string[]", "those that would run: \"pre-upgrade Job/migrate\""},
+           {"hooks", "string[]", "the hooks that would run, such as \"pre-upgrade Job/migrate\""},
            {"chart", "string", "such as \"web-1.2.0\""},
-           {"version", "string", "of the chart: give it to upgrade, which then takes the same"}}),
+           {"version", "string",
+            "chart version; pass it to upgrade to deploy the version that was compared"}}),
       .errors =
           with_errors({Code::helm_chart, Code::helm_values, Code::helm_pending, Code::helm_owned,
                        Code::kubernetes_invalid, Code::kubernetes_type_unknown, Code::tool_output,

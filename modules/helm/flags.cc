@@ -14,7 +14,8 @@ std::string flag_of(const std::string& name, const Json& value) {
     return fmt::format("--{}={}", name,
                        value.is_string() ? value.get<std::string>() : value.dump());
   }
-  refuse(Code::option_invalid, fmt::format("flags: {} is neither text, number nor boolean", name));
+  refuse(Code::option_invalid,
+         fmt::format("flags: {} must be a string, a number or a boolean", name));
 }
 
 std::string list_flag(const std::string& name, const std::string& value) {

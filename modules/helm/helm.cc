@@ -26,7 +26,7 @@ std::span<const EmbeddedFile> helm_files();  // generated: helm.lua
 Module helm_module() {
   return {
       .name = "helm",
-      .summary = "Releases of charts on a Kubernetes cluster, by helm 4 or 3.",
+      .summary = "Manages Helm releases on a Kubernetes cluster with helm 4 or 3.",
       .functions = {helm::upgrade_function(), helm::rollback_function(), helm::uninstall_function(),
                     helm::connect_function(), helm::status_function(), helm::history_function(),
                     helm::diff_function(), helm::run_function()},

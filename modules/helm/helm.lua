@@ -3,29 +3,29 @@
 local M, handles = ...
 
 --- @class helm.ClusterOptions
---- @field context? string a context of the kubeconfig; the current one if absent
---- @field namespace? string where the releases are; the context's own if absent
---- @field kubeconfig? string another file than $KUBECONFIG and ~/.kube/config
---- @field request_timeout? string for one answer of the cluster, 30s if absent
---- @field helm? string name of the handle and of its target; "helm", then "helm 2" …
+--- @field context? string kubeconfig context; default: the current context
+--- @field namespace? string namespace of the releases; default: the context's namespace
+--- @field kubeconfig? string kubeconfig file; default: $KUBECONFIG or ~/.kube/config
+--- @field request_timeout? string timeout for each API request; default: 30s
+--- @field helm? string name of the handle and its target; default: "helm", then "helm 2" …
 
---- A cluster and a namespace in it. Every primitive is a method of it that needs neither context nor
---- namespace: `cluster:upgrade { "web", "charts/web" }`, `cluster:rollback("web")`.
+--- A handle for a cluster and namespace. Every primitive is available as a method, with context and namespace
+--- already set: `cluster:upgrade { "web", "charts/web" }`, `cluster:rollback("web")`.
 --- @class helm.Cluster
 --- @field name string
 local Cluster = handles.class(M, 'context')
 
---- The same cluster, another namespace.
+--- Returns a handle for a different namespace in the same cluster.
 --- @param namespace string
 --- @return helm.Cluster
 function Cluster.in_namespace(cluster, namespace)
   return handles.with(cluster, { namespace = namespace })
 end
 
---- A cluster: a target of the run. Another server or namespace on resume is refused. What is absent
---- is what the kubeconfig says when the run, or its resumption, begins. Handles are told apart by
---- their order, so make them outside steps.
---- Errors: RB3108 no such context · RB1209 another target
+--- Returns a cluster handle and records the cluster as a target of the run. A resume against a different server or
+--- namespace is rejected. Omitted options are read from the kubeconfig at the start of each session. Handles are
+--- identified by creation order, so create them outside steps.
+--- Errors: RB3108 no such context · RB1209 the target has changed
 --- @param options? helm.ClusterOptions
 --- @return helm.Cluster
 function M.cluster(options)

@@ -32,12 +32,11 @@ void refuse_other_driver() {
   const char* driver = std::getenv("HELM_DRIVER");
   const std::string_view kept = driver == nullptr ? "" : driver;
   if (!kept.empty() && !kept.starts_with("secret")) {
-    refuse(
-        Code::helm_failed,
-        fmt::format("HELM_DRIVER is {}: runbook finds releases only in Secrets, where helm keeps "
-                    "them by default",
-                    kept),
-        "unset HELM_DRIVER, or use cluster:run { … } for this release");
+    refuse(Code::helm_failed,
+           fmt::format("HELM_DRIVER is {}: runbook supports only releases stored in Secrets, which "
+                       "is helm's default",
+                       kept),
+           "unset HELM_DRIVER, or use cluster:run { … } for this release");
   }
 }
 
@@ -122,20 +121,18 @@ std::optional<int> helm_at_work(const std::string& run, const std::string& relea
 }
 
 Error pending_error(const Call& call, Code code, const Revision& release) {
-  const char* undo = release.revision > 1 ? "rollback {} goes back to the revision before"
-                                          : "uninstall {} removes what it had made";
+  const char* undo = release.revision > 1 ? "rollback {} restores the previous revision"
+                                          : "uninstall {} removes the partial install";
   const std::string helm = fmt::format("{} {}", typed_helm(call, release.space),
                                        fmt::format(fmt::runtime(undo), shell_word(release.name)));
   return Error(
              code,
-             fmt::format(
-                 "helm release {} of namespace {} is {} (revision {}): whoever deploys it is still "
-                 "at work elsewhere, or was cut off",
-                 release.name, release.space, release.status, release.revision),
-             fmt::format(
-                 "somebody deploys: wait. Nobody does: {} delete secret {} forgets the revision "
-                 "that was cut off, or {}. Then runbook resume",
-                 typed_kubectl(call, release.space), release.secret(), helm),
+             fmt::format("helm release {} in namespace {} is {} (revision {}): another operation "
+                         "is in progress or was interrupted",
+                         release.name, release.space, release.status, release.revision),
+             fmt::format("if another operation is in progress, wait for it. Otherwise {} delete "
+                         "secret {} discards the interrupted revision, or {}. Then runbook resume",
+                         typed_kubectl(call, release.space), release.secret(), helm),
              {{"release", release.name},
               {"namespace", release.space},
               {"revision", release.revision},

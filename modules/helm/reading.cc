@@ -88,47 +88,51 @@ Task<Json> history(Call& call) {
 
 Function connect_function() {
   return kubectl::connect_function(
-      "Reads from the kubeconfig which cluster a context means; helm.cluster records it as its "
+      "Looks up the cluster of a context in the kubeconfig. helm.cluster records the result as its "
       "target.");
 }
 
 Function status_function() {
-  return {
-      .name = "status",
-      .effect = Effect::read,
-      .summary =
-          "Reads what helm wrote down of a release: nil if there is none. What is deployed is what "
-          "helm has done; kubectl.rollout_status tells whether its pods are well.",
-      .options = kubectl::with_namespace(
-          {kReleaseOption,
-           {"revision", Type::integer, Required::no, "default: the newest"},
-           {"manifest", Type::boolean, Required::no, "its objects too, without their secrets"}}),
-      .returns = {"table?",
-                  "",
-                  {{"release", "string"},
-                   {"namespace", "string"},
-                   {"revision", "integer"},
-                   {"status", "string", "deployed, failed, pending-upgrade, uninstalled …"},
-                   {"description", "string", "why"},
-                   {"chart", "string", "such as \"web-1.2.0\""},
-                   {"app_version", "string", "of what is in it"},
-                   {"updated", "string", "when"},
-                   {"notes", "string", "what the chart says to its users"},
-                   {"values", "table",
-                    "those that were given; \"(redacted)\" under the name of a secret, and for "
-                    "values of the chart's Secrets"},
-                   {"manifest", "table[]?", "one for each object"}}},
-      .errors = with_errors({Code::yaml_invalid}),
-      .run = status};
+  return {.name = "status",
+          .effect = Effect::read,
+          .summary =
+              "Returns helm's record of a release, or nil if the release does not exist. The "
+              "status deployed does not mean that the pods are healthy; check them with "
+              "kubectl.rollout_status.",
+          .options = kubectl::with_namespace(
+              {kReleaseOption,
+               {"revision", Type::integer, Required::no, "revision number; default: the latest"},
+               {"manifest", Type::boolean, Required::no,
+                "include the release's objects, with secret values redacted"}}),
+          .returns = {"table?",
+                      "",
+                      {{"release", "string"},
+                       {"namespace", "string"},
+                       {"revision", "integer"},
+                       {"status", "string", "deployed, failed, pending-upgrade, uninstalled …"},
+                       {"description", "string", "reason for the status"},
+                       {"chart", "string", "such as \"web-1.2.0\""},
+                       {"app_version", "string", "the chart's appVersion"},
+                       {"updated", "string", "time of the last update"},
+                       {"notes", "string", "the chart's rendered NOTES.txt"},
+                       {"values", "table",
+                        "user-supplied values; \"(redacted)\" if the key looks like a secret or "
+                        "the value is in one of the chart's Secrets"},
+                       {"manifest", "table[]?", "one table per object"}}},
+          .errors = with_errors({Code::yaml_invalid}),
+          .run = status};
 }
 
 Function history_function() {
   return {.name = "history",
           .effect = Effect::read,
-          .summary = "Lists the revisions of a release, the oldest first; none if there is none.",
+          .summary =
+              "Lists the revisions of a release, oldest first. The list is empty if the release "
+              "does not exist.",
           .options = kubectl::with_namespace(
-              {kReleaseOption,
-               with_fallback({"max", Type::integer, Required::no, "how many of the newest"}, 10)}),
+              {kReleaseOption, with_fallback({"max", Type::integer, Required::no,
+                                              "maximum number of recent revisions to return"},
+                                             10)}),
           .returns = {"table[]",
                       "",
                       {{"revision", "integer"},

@@ -100,7 +100,7 @@ std::string begun_hook(const Json& record, const char* moment) {
   for (const Json& hook : kubectl::at_path(record, "/hooks")) {
     const Timestamp begun = time_of(hook, "/last_run/started_at");
     if (begun > 0 && begun >= since) {  // Go's "no time" is in the year 1, before 0
-      return fmt::format("{}, begun at {}", hook_name(hook), format_timestamp(begun));
+      return fmt::format("{}, started at {}", hook_name(hook), format_timestamp(begun));
     }
   }
   return "";

@@ -42,7 +42,7 @@ Task<std::int64_t> target_of(Call& call, std::vector<Revision> history) {
     }
   }
   const std::string which =
-      wanted == 0 ? "earlier revision that was deployed" : fmt::format("revision {}", wanted);
+      wanted == 0 ? "previously deployed revision" : fmt::format("revision {}", wanted);
   refuse(Code::helm_not_found,
          fmt::format("helm rollback: {} has no {} in namespace {}", call.text("release"), which,
                      call.text("namespace")),
@@ -116,9 +116,10 @@ Task<Json> rollback(Call& call) {
 }
 
 std::vector<Option> rollback_options() {
-  std::vector<Option> options{kReleaseOption,
-                              {"revision", Type::integer, Required::no,
-                               "default: the newest below the current one that was deployed"}};
+  std::vector<Option> options{
+      kReleaseOption,
+      {"revision", Type::integer, Required::no,
+       "revision to restore; default: the most recent earlier revision that was deployed"}};
   add_wait_options(options);
   return kubectl::with_namespace(std::move(options));
 }
@@ -126,24 +127,23 @@ std::vector<Option> rollback_options() {
 }  // namespace
 
 Function rollback_function() {
-  return {
-      .name = "rollback",
-      .effect = Effect::once,
-      .summary =
-          "Takes a release back to an earlier revision, and waits until it is ready. Once begun, "
-          "helm brings it to its end whatever becomes of the run; a person decides where helm was "
-          "killed in a hook of the chart.",
-      .options = rollback_options(),
-      .returns =
-          table_with(revision_fields({{"from", "integer", "the revision before"},
-                                      {"to", "integer", "the one whose chart and values it has"}})),
-      .errors = with_errors({Code::helm_not_found, Code::helm_pending, Code::helm_hook,
-                             Code::kubernetes_not_ready, Code::kubernetes_will_not_heal,
-                             Code::kubernetes_conflict, Code::kubernetes_invalid}),
-      .identity = change_identity,
-      .run = rollback,
-      .prepare = prepare_rollback,
-      .probe = probe_change};
+  return {.name = "rollback",
+          .effect = Effect::once,
+          .summary =
+              "Rolls a release back to an earlier revision and waits until it is ready. Once "
+              "started, helm finishes the rollback even if the run stops. If helm is killed during "
+              "a chart hook, the operator decides how to continue.",
+          .options = rollback_options(),
+          .returns = table_with(revision_fields(
+              {{"from", "integer", "revision before the rollback"},
+               {"to", "integer", "revision whose chart and values were restored"}})),
+          .errors = with_errors({Code::helm_not_found, Code::helm_pending, Code::helm_hook,
+                                 Code::kubernetes_not_ready, Code::kubernetes_will_not_heal,
+                                 Code::kubernetes_conflict, Code::kubernetes_invalid}),
+          .identity = change_identity,
+          .run = rollback,
+          .prepare = prepare_rollback,
+          .probe = probe_change};
 }
 
 }  // namespace runbook::helm

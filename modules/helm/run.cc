@@ -21,7 +21,7 @@ Function run_function() {
   Function function = tool::run_function(
       kubectl::with_namespace({}),
       with_errors({Code::helm_chart, Code::helm_values, Code::helm_not_found, Code::helm_pending}));
-  function.summary = "Runs any other command of helm, on the same cluster and namespace.";
+  function.summary = "Runs any other helm command against the same cluster and namespace.";
   function.run = run_other;
   return function;
 }

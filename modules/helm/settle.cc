@@ -33,7 +33,7 @@ Outcome failed(const Call& call, const std::vector<Revision>& history, const Rev
   Error error =
       tool_of(call).diagnose({.command = "helm", .err = "Error: " + description, .exit = 1});
   if (newest.revision > own.revision) {
-    error.message += fmt::format("; since then revision {} is {}", newest.revision, newest.status);
+    error.message += fmt::format("; the newer revision {} is {}", newest.revision, newest.status);
   }
   return Outcome::failed(error.with_effect(EffectDone::none));
 }
@@ -57,14 +57,14 @@ Outcome settle(const Call& call, const std::vector<Revision>& history, const Jso
     return before == 0
                ? Outcome::not_done()
                : for_person(fmt::format(
-                     "the release had revision {} and is gone: somebody has uninstalled it since",
-                     before));
+                     "the release was at revision {} and has since been uninstalled", before));
   }
   const std::optional<Revision> own = own_revision(history, intent);
   const Revision& newest = history.back();
   if (!own) {
     return intent.at("label") == kRollbackLabel && newest.revision > before
-               ? for_person(fmt::format("it did not begin, and somebody has made revision {} since",
+               ? for_person(fmt::format("the rollback did not start, and another operation has "
+                                        "since created revision {}",
                                         newest.revision))
                : Outcome::not_done();
   }
@@ -80,12 +80,14 @@ Outcome settle(const Call& call, const std::vector<Revision>& history, const Jso
   const bool is_undone =
       own->status == "uninstalling" && before == 0 && call.flag("rollback_on_failure");
   if (own->status.starts_with("uninstall") && !is_undone) {
-    return for_person(fmt::format("its revision {} is {}: somebody has uninstalled the release",
-                                  own->revision, own->status));
+    return for_person(
+        fmt::format("this call's revision {} is {}: another operation has uninstalled the release",
+                    own->revision, own->status));
   }
   if (own->is_pending() && newest.revision > own->revision) {
-    return for_person(fmt::format("its revision {} is {}, and somebody has made revision {} since",
-                                  own->revision, own->status, newest.revision));
+    return for_person(fmt::format(
+        "this call's revision {} is {}, and another operation has since created revision {}",
+        own->revision, own->status, newest.revision));
   }
   return unless_hook_begun(call, record, "last_deployed");
 }
@@ -94,7 +96,7 @@ std::optional<Outcome> at_work(Call& call) {
   const std::string release = release_of(call);
   const std::optional<int> pid = helm_at_work(call.host().run_id, release);
   return pid ? std::optional(Outcome::in_progress(
-                   fmt::format("helm still works on {} (pid {})", release, *pid)))
+                   fmt::format("helm is still working on {} (pid {})", release, *pid)))
              : std::nullopt;
 }
 
@@ -108,14 +110,15 @@ Error settled(Error said, const Outcome& outcome) {
 }
 
 std::vector<Field> revision_fields(std::vector<Field> more) {
-  return joined({{"release", "string"},
-                 {"namespace", "string"},
-                 {"revision", "integer"},
-                 {"status", "string", "deployed, or superseded if somebody has gone on since"},
-                 {"chart", "string", "such as \"web-1.2.0\""},
-                 {"app_version", "string", "of what is in it"},
-                 {"newest", "integer?", "the newest revision, if somebody has gone on since"}},
-                more);
+  return joined(
+      {{"release", "string"},
+       {"namespace", "string"},
+       {"revision", "integer"},
+       {"status", "string", "deployed, or superseded if a newer revision was deployed"},
+       {"chart", "string", "such as \"web-1.2.0\""},
+       {"app_version", "string", "the chart's appVersion"},
+       {"newest", "integer?", "the latest revision, if another operation has created a newer one"}},
+      more);
 }
 
 Outcome for_person(std::string evidence) {
@@ -129,15 +132,15 @@ Outcome unless_hook_begun(const Call& call, const Json& record, const char* mome
     return Outcome::not_done();
   }
   if (record.is_null()) {
-    return for_person("helm was cut off, and its record cannot be read");
+    return for_person("helm was interrupted, and its release record cannot be read");
   }
   const std::string hook = begun_hook(record, moment);
   if (hook.empty()) {
     return Outcome::not_done();
   }
   return for_person(fmt::format(
-      "helm was cut off after it had begun a hook of the chart, {}, which would run again. See: {} "
-      "get {}; in later runs repeat_hooks = true lets them run again without asking",
+      "helm was interrupted after it started the chart hook {}, which would run again. See: {} get "
+      "{}; in future runs, set repeat_hooks = true to rerun hooks without asking",
       hook, typed_kubectl(call, call.text("namespace")), hook.substr(0, hook.find(','))));
 }
 

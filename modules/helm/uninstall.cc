@@ -77,8 +77,8 @@ Task<Outcome> outcome_of_uninstall(Call& call) {
     co_return Outcome::done(uninstalled(call, true));
   }
   if (old->revision != history.back().revision) {
-    co_return for_person(
-        fmt::format("somebody has made revision {} of the release since", history.back().revision));
+    co_return for_person(fmt::format(
+        "another operation has since created revision {} of the release", history.back().revision));
   }
   if (old->status == "uninstalled" && call.flag("keep_history")) {
     co_return Outcome::done(uninstalled(call, true));
@@ -225,33 +225,35 @@ Task<Outcome> probe_uninstall(Call& call) {
 }  // namespace
 
 Function uninstall_function() {
-  return {
-      .name = "uninstall",
-      .effect = Effect::once,
-      .summary =
-          "Uninstalls a release; one that is not there is uninstalled. Once begun, helm brings it "
-          "to its end whatever becomes of the run; a person decides where helm was killed in a "
-          "hook of the chart.",
-      .options = kubectl::with_namespace(
-          {kReleaseOption,
-           {"keep_history", Type::boolean, Required::no,
-            "keeps what helm wrote down, for a later rollback"},
-           with_fallback({"wait", Type::boolean, Required::no, "until its objects are gone"}, true),
-           {"repeat_hooks", Type::boolean, Required::no,
-            "hooks of the chart may run twice: after a cut nobody is asked"},
-           kTimeoutOption}),
-      .returns = table_with(
-          {{"release", "string"},
-           {"namespace", "string"},
-           {"was_there", "boolean"},
-           {"kept", "string[]?",
-            "what is left: what the chart wants kept, \"PersistentVolumeClaim/data\", and its "
-            "CustomResourceDefinitions; nil where it was not there, or was settled after a cut"}}),
-      .errors = with_errors({Code::helm_pending, Code::helm_hook, Code::kubernetes_not_ready}),
-      .identity = change_identity,
-      .run = uninstall,
-      .prepare = prepare_uninstall,
-      .probe = probe_uninstall};
+  return {.name = "uninstall",
+          .effect = Effect::once,
+          .summary =
+              "Uninstalls a release; succeeds if the release does not exist. Once started, helm "
+              "finishes the uninstall even if the run stops. If helm is killed during a chart "
+              "hook, the operator decides how to continue.",
+          .options = kubectl::with_namespace(
+              {kReleaseOption,
+               {"keep_history", Type::boolean, Required::no,
+                "keep the release history, to allow a later rollback"},
+               with_fallback({"wait", Type::boolean, Required::no,
+                              "wait until the release's objects are deleted"},
+                             true),
+               {"repeat_hooks", Type::boolean, Required::no,
+                "allow chart hooks to run again after an interruption, without asking"},
+               kTimeoutOption}),
+          .returns = table_with(
+              {{"release", "string"},
+               {"namespace", "string"},
+               {"was_there", "boolean"},
+               {"kept", "string[]?",
+                "remaining objects: those with the keep resource policy, such as "
+                "\"PersistentVolumeClaim/data\", and the chart's CustomResourceDefinitions; nil if "
+                "the release did not exist or the call was resolved after an interruption"}}),
+          .errors = with_errors({Code::helm_pending, Code::helm_hook, Code::kubernetes_not_ready}),
+          .identity = change_identity,
+          .run = uninstall,
+          .prepare = prepare_uninstall,
+          .probe = probe_uninstall};
 }
 
 }  // namespace runbook::helm

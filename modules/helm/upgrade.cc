@@ -101,14 +101,15 @@ Task<Json> upgrade(Call& call) {
 
 std::vector<Option> upgrade_options() {
   std::vector<Option> options = with_chart(
-      {{"create_namespace", Type::boolean, Required::no, "if it is not there"},
+      {{"create_namespace", Type::boolean, Required::no,
+        "create the namespace if it does not exist"},
        {.name = "crds",
         .type = Type::boolean,
-        .help = "first applies the CustomResourceDefinitions in crds/ of the chart and its enabled "
-                "subcharts; helm itself applies them only in an install"},
-       {"take_ownership", Type::boolean, Required::no, "takes over objects that are there already"},
+        .help = "first apply the CustomResourceDefinitions in crds/ of the chart and its enabled "
+                "subcharts; helm itself applies them only on install"},
+       {"take_ownership", Type::boolean, Required::no, "adopt objects that already exist"},
        {"rollback_on_failure", Type::boolean, Required::no,
-        "brings the last revision back, or uninstalls a first one, if this one fails"}});
+        "on failure, roll back to the previous revision, or uninstall after a first install"}});
   add_wait_options(options);
   return kubectl::with_namespace(std::move(options));
 }
@@ -116,28 +117,27 @@ std::vector<Option> upgrade_options() {
 }  // namespace
 
 Function upgrade_function() {
-  return {
-      .name = "upgrade",
-      .effect = Effect::once,
-      .summary =
-          "Installs a release, or upgrades it, and waits until it is ready, saying why it is not. "
-          "A cut-off one is settled by what helm wrote down of it; a person decides where a hook "
-          "of the chart had begun.",
-      .options = upgrade_options(),
-      .returns =
-          table_with(revision_fields({{"installed", "boolean", "true: none was deployed before"},
-                                      {"outdated_crds", "string[]?",
-                                       "CRDs of the chart that are missing from the cluster or "
-                                       "differ there; nil if none was found"}})),
-      .errors =
-          with_errors({Code::helm_chart, Code::helm_values, Code::helm_pending, Code::helm_owned,
-                       Code::helm_hook, Code::kubernetes_not_ready, Code::kubernetes_will_not_heal,
-                       Code::kubernetes_conflict, Code::kubernetes_invalid,
-                       Code::kubernetes_not_found, Code::secret_in_arguments}),
-      .identity = change_identity,
-      .run = upgrade,
-      .prepare = prepare_upgrade,
-      .probe = probe_change};
+  return {.name = "upgrade",
+          .effect = Effect::once,
+          .summary =
+              "Installs or upgrades a release, waits until it is ready, and reports its progress. "
+              "An interrupted call is resolved from helm's release records; if a chart hook had "
+              "started, the operator decides how to continue.",
+          .options = upgrade_options(),
+          .returns = table_with(
+              revision_fields({{"installed", "boolean", "true if no revision was deployed before"},
+                               {"outdated_crds", "string[]?",
+                                "CRDs of the chart that are missing from the cluster or "
+                                "differ there; nil if none was found"}})),
+          .errors = with_errors({Code::helm_chart, Code::helm_values, Code::helm_pending,
+                                 Code::helm_owned, Code::helm_hook, Code::kubernetes_not_ready,
+                                 Code::kubernetes_will_not_heal, Code::kubernetes_conflict,
+                                 Code::kubernetes_invalid, Code::kubernetes_not_found,
+                                 Code::secret_in_arguments}),
+          .identity = change_identity,
+          .run = upgrade,
+          .prepare = prepare_upgrade,
+          .probe = probe_change};
 }
 
 }  // namespace runbook::helm

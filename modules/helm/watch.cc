@@ -141,7 +141,8 @@ class ReleaseWatch {
  private:
   /// Who may upgrade a release need not be allowed to list pods.
   void say_unseen(const Error& error) {
-    call_.log(Stream::err, "what helm waits for cannot be seen: " + error.message);
+    call_.log(Stream::err,
+              "cannot monitor the resources that helm is waiting for: " + error.message);
   }
 
   Task<void> look() {
@@ -158,7 +159,7 @@ class ReleaseWatch {
     if (worst.why != unready_.why) {
       call_.waits(worst.why, worst.gives_up);
       if (!worst.why.empty()) {
-        call_.log(Stream::out, "waits for " + worst.why);
+        call_.log(Stream::out, "waiting for " + worst.why);
       }
     }
     // The last problem of a workload is kept for the error, because a rollback removes its pods.
@@ -175,7 +176,7 @@ class ReleaseWatch {
     std::vector<kubectl::PodProblem> problems = co_await pods_.problems_of(object);
     const bool is_job = is_unfinished_job(object);
     if (problems.empty()) {
-      const std::string why = is_job ? "it has not completed yet" : progress_of(object).why;
+      const std::string why = is_job ? "not completed yet" : progress_of(object).why;
       co_return Unready{.why = fmt::format("{}: {}", name, why), .is_job = is_job};
     }
     kubectl::PodProblem worst = std::move(problems.front());
@@ -207,7 +208,7 @@ Error with_reason(const Call& call, Error error, const std::string& name, const 
     return error;
   }
   if (!unready.pod.empty()) {
-    error.hint = fmt::format("{} describe pod {}; mend it, then runbook resume",
+    error.hint = fmt::format("{} describe pod {}; fix the cause, then runbook resume",
                              typed_kubectl(call, call.text("namespace")), unready.pod);
   }
   return error;
@@ -280,7 +281,7 @@ Task<void> wait_until_ready(Call& call, std::vector<std::string> workloads) {
   if (workloads.empty()) {
     co_return;
   }
-  kubectl::Goal goal{.aim = "what " + call.text("release") + " has deployed to be ready",
+  kubectl::Goal goal{.aim = "the workloads of release " + call.text("release") + " to be ready",
                      .kind = "deployments",
                      .words = std::move(workloads),
                      .look = progress_of};

@@ -3,4 +3,4 @@ local cluster = helm.cluster { context = "admin", namespace = "web" }
 local change = step("compare", function()
   return cluster:diff { "web", "charts/web", values = { image = "web:2" } }
 end)
-log(change.text)  -- or shown by a gate; then upgrade with version = change.version
+log(change.text)  -- or show it at a gate; then upgrade with version = change.version
