@@ -90,7 +90,8 @@ Task<Json> run_other(Call& call) {
   require_cluster(call);
   auto argv = call.options().at("argv").get<std::vector<std::string>>();
   if (argv.empty()) {
-    refuse(Code::option_missing, "devspace command: no command", "project:command { \"build\" }");
+    refuse(Code::option_missing, "devspace command: no command is specified",
+           "project:command { \"build\" }");
   }
   const tool::Tool devspace = project_tool(call);
   tool::Command command = project_command(call, std::move(argv));
@@ -98,25 +99,27 @@ Task<Json> run_other(Call& call) {
 }
 
 Result output() {
-  return {"table", "without what devspace said before it ran the program",
+  return {"table", "output of the program, without devspace's own startup messages",
           tool::with_output({{"code", "integer", "exit status of the program"}})};
 }
 
 Function run_function() {
-  return {.name = "run",
-          .effect = Effect::once,
-          .effect_of = effect_by_options,
-          .summary = "Runs a command of devspace.yaml.",
-          .options = project_options(
-              {positional({"command", Type::string, Required::yes, "its name under commands:"}),
-               {"args", Type::strings, Required::no, "its arguments: ${1}, ${2} … of the command"},
-               kReadsOption,
-               kIdempotentOption,
-               kCheckOption,
-               kKeepOption}),
-          .returns = output(),
-          .errors = project_errors({Code::process_signalled}),
-          .run = run_command};
+  return {
+      .name = "run",
+      .effect = Effect::once,
+      .effect_of = effect_by_options,
+      .summary = "Runs a command defined in devspace.yaml.",
+      .options = project_options({positional({"command", Type::string, Required::yes,
+                                              "name of an entry under commands: in devspace.yaml"}),
+                                  {"args", Type::strings, Required::no,
+                                   "arguments, available to the command as ${1}, ${2} …"},
+                                  kReadsOption,
+                                  kIdempotentOption,
+                                  kCheckOption,
+                                  kKeepOption}),
+      .returns = output(),
+      .errors = project_errors({Code::process_signalled}),
+      .run = run_command};
 }
 
 Function enter_function() {
@@ -130,12 +133,13 @@ Function enter_function() {
                 .required = Required::yes,
                 .help = "the program and its arguments",
                 .rest = true},
-               {"selector", Type::string, Required::no, "labels of the pod: \"app=web\""},
-               {"image", Type::string, Required::no, "or its image: \"nginx\", \"image(app)\""},
-               {"pod", Type::string, Required::no, "or its name"},
-               {"container", Type::string, Required::no, "of several of the pod"},
-               {"workdir", Type::string, Required::no, "working directory in it"},
-               {"wait", Type::boolean, Required::no, "until the pod runs"},
+               {"selector", Type::string, Required::no, "select the pod by labels: \"app=web\""},
+               {"image", Type::string, Required::no,
+                "select the pod by image: \"nginx\", \"image(app)\""},
+               {"pod", Type::string, Required::no, "select the pod by name"},
+               {"container", Type::string, Required::no, "container name, if the pod has several"},
+               {"workdir", Type::string, Required::no, "working directory in the container"},
+               {"wait", Type::boolean, Required::no, "wait until the pod is running"},
                kReadsOption,
                kIdempotentOption,
                kCheckOption,
@@ -152,7 +156,7 @@ Function other_function() {
   std::erase(errors, Code::secret_in_arguments);
   Function function = tool::run_function(project_options({}), std::move(errors));
   function.name = "command";
-  function.summary = "Runs any other command of devspace, on the same cluster and namespace.";
+  function.summary = "Runs any other devspace command against the same cluster and namespace.";
   function.run = run_other;
   return function;
 }

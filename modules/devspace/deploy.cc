@@ -70,7 +70,7 @@ std::vector<std::string> spaces_of(const std::string& space,
 }
 
 std::string working_words(const std::string& release, int pid) {
-  return fmt::format("helm upgrade of {} still runs (pid {})", release, pid);
+  return fmt::format("helm upgrade of {} is still running (pid {})", release, pid);
 }
 
 // helm refuses it, after devspace has built and pushed images.
@@ -210,9 +210,9 @@ Task<std::optional<Outcome>> judge_failed(Call& call, helm::Revision release) {
   const std::string kubectl = helm::typed_kubectl(call, release.space);
   co_return Outcome::failed(
       Error(Code::devspace_failed,
-            fmt::format("helm release {} of namespace {} failed (revision {}){}{}", release.name,
+            fmt::format("helm release {} in namespace {} failed (revision {}){}{}", release.name,
                         release.space, release.revision, why.empty() ? "" : ": ", why),
-            fmt::format("see: {} get pods; {} get events; then runbook resume deploys again",
+            fmt::format("see: {} get pods; {} get events; then runbook resume to deploy again",
                         kubectl, kubectl))
           .with_effect(EffectDone::none));
 }
@@ -268,40 +268,41 @@ Task<Outcome> probe_deploy(Call& call) {
 }
 
 std::vector<Option> deploy_options() {
-  return project_options(
-      {{"override_image_tag", Type::string, Required::no,
-        "for a pipeline with the flag --override-image-tag"},
-       {"clean", Type::boolean, Required::no, "for a pipeline with the flag --clean"},
-       {"flags", Type::table, Required::no,
-        "further flags, of devspace or of the pipeline: { [\"skip-build\"] = true }"},
-       {"pipeline", Type::string, Required::no,
-        "another pipeline than deploy (devspace run-pipeline)"}});
+  return project_options({{"override_image_tag", Type::string, Required::no,
+                           "value of --override-image-tag, for a pipeline that defines this flag"},
+                          {"clean", Type::boolean, Required::no,
+                           "pass --clean, for a pipeline that defines this flag"},
+                          {"flags", Type::table, Required::no,
+                           "other devspace or pipeline flags: { [\"skip-build\"] = true }"},
+                          {"pipeline", Type::string, Required::no,
+                           "pipeline to run instead of deploy (devspace run-pipeline)"}});
 }
 
 Result deployed() {
   return table_with(
       {{"namespace", "string"},
        {"deployments", "table<string, table>",
-        "by name, each { outcome, with, revision }: outcome is deployed, or skipped where "
-        "nothing had changed; with is helm or kubectl"},
-       {"ms", "integer?", "how long it took; nil if it was settled after a cut"}});
+        "{ outcome, with, revision } by deployment name: outcome is deployed, or skipped if "
+        "nothing changed; with is helm or kubectl"},
+       {"ms", "integer?",
+        "duration in milliseconds; nil if the call was resolved after an interruption"}});
 }
 
 }  // namespace
 
 std::vector<Function> deploy_functions() {
-  Function deploy{
-      .name = "deploy",
-      .effect = Effect::once,
-      .summary =
-          "Runs the project's deploy pipeline. A cut-off one is judged by the releases that helm "
-          "wrote down; one that is stuck half-way is refused with the ways on.",
-      .options = deploy_options(),
-      .returns = deployed(),
-      .errors = project_errors({Code::devspace_pending}),
-      .run = run_deploy,
-      .prepare = prepare_deploy,
-      .probe = probe_deploy};
+  Function deploy{.name = "deploy",
+                  .effect = Effect::once,
+                  .summary =
+                      "Runs the project's deploy pipeline. An interrupted deploy is resolved from "
+                      "helm's release records. If a release is stuck in a pending status, the call "
+                      "fails and shows the recovery commands.",
+                  .options = deploy_options(),
+                  .returns = deployed(),
+                  .errors = project_errors({Code::devspace_pending}),
+                  .run = run_deploy,
+                  .prepare = prepare_deploy,
+                  .probe = probe_deploy};
   return {std::move(deploy)};
 }
 

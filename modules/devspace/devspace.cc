@@ -21,7 +21,7 @@ std::span<const EmbeddedFile> devspace_files();  // generated: devspace.lua
 
 Module devspace_module() {
   Module module{.name = "devspace",
-                .summary = "Projects that devspace deploys to Kubernetes.",
+                .summary = "Deploys DevSpace projects to Kubernetes.",
                 .lua = devspace_files().front().text,
                 .tools = {devspace::program()}};
   for (const auto declare : {devspace::deploy_functions, devspace::purge_functions,

@@ -3,28 +3,28 @@
 local M, handles = ...
 
 --- @class devspace.ProjectOptions
---- @field cwd? string the folder of devspace.yaml; the project root if absent
---- @field config? string another file than devspace.yaml
---- @field context? string a context of the kubeconfig; the current one if absent
---- @field namespace? string where it is deployed; the context's own if absent
---- @field kubeconfig? string another file than $KUBECONFIG and ~/.kube/config
---- @field profiles? string[] profiles of devspace.yaml, in order
---- @field vars? table variables of devspace.yaml
---- @field env? table variables for devspace and what it runs, secrets too
---- @field timeout? string for one call
---- @field project? string name of the handle and of its target; "project", then "project 2" …
+--- @field cwd? string directory that contains devspace.yaml; default: the project root
+--- @field config? string configuration file; default: devspace.yaml
+--- @field context? string kubeconfig context; default: the current context
+--- @field namespace? string namespace to deploy to; default: the context's namespace
+--- @field kubeconfig? string kubeconfig file; default: $KUBECONFIG or ~/.kube/config
+--- @field profiles? string[] profiles to apply, in order
+--- @field vars? table values for the variables in devspace.yaml
+--- @field env? table environment variables for devspace and its child processes; may contain secrets
+--- @field timeout? string timeout for each call
+--- @field project? string name of the handle and its target; default: "project", then "project 2" …
 
---- A project and the cluster it is deployed to. Every primitive is a method of it that takes a table
---- of the options that the handle does not know: `project:deploy { override_image_tag = "v1.2.3" }`,
+--- A handle for a project and the cluster it is deployed to. Every primitive is available as a method that takes
+--- a table of the remaining options: `project:deploy { override_image_tag = "v1.2.3" }`,
 --- `project:run { "ttl", args = { "crib-a", "7d" } }`.
 --- @class devspace.Project
 --- @field name string
 local Project = handles.class(M, 'cwd')
 
---- A project: its cluster is a target of the run. Another server or namespace on resume is refused.
---- What is absent is what the kubeconfig says when the run, or its resumption, begins. Handles are
---- told apart by their order, so make them outside steps.
---- Errors: RB3108 no such context · RB1209 another target
+--- Returns a project handle and records its cluster as a target of the run. A resume against a different server or
+--- namespace is rejected. An omitted context or namespace is read from the kubeconfig at the start of each session.
+--- Handles are identified by creation order, so create them outside steps.
+--- Errors: RB3108 no such context · RB1209 the target has changed
 --- @param options? devspace.ProjectOptions
 --- @return devspace.Project
 function M.project(options)

@@ -50,45 +50,47 @@ std::optional<Reading> of_cluster(const tool::Failure& failure, const std::strin
                  error.transient ? Prospect::passes : Prospect::stays};
 }
 
-constexpr std::string_view kNoFlag = "the command or its pipeline has no such flag";
+constexpr std::string_view kNoFlag = "the command or its pipeline does not define this flag";
 constexpr std::string_view kFlags =
-    "see devspace COMMAND --help, and flags: of the pipeline in devspace.yaml";
+    "see devspace COMMAND --help, and the pipeline's flags: section in devspace.yaml";
 
 /// Words of devspace 6 itself, and of the helm in it. The message is ours; what devspace said
 /// stands behind it.
 constexpr std::array kOwnRows{
-    Row{"Cannot find a devspace.yaml", Code::devspace_config, "there is no devspace.yaml",
-        "cwd = \"the folder that has it\""},
-    Row{"Unrecognized config version", Code::devspace_config, "devspace.yaml is of another version",
-        "correct its first line, or install the devspace that reads it"},
+    Row{"Cannot find a devspace.yaml", Code::devspace_config, "devspace.yaml was not found",
+        "set cwd to the directory that contains devspace.yaml"},
+    Row{"Unrecognized config version", Code::devspace_config,
+        "the config version of devspace.yaml is not supported",
+        "correct the version in devspace.yaml, or install a devspace release that supports it"},
     Row{"couldn't find command", Code::devspace_unknown, "devspace.yaml has no such command",
-        "devspace list commands shows them"},
+        "devspace list commands shows the available commands"},
     Row{"couldn't find pipeline", Code::devspace_unknown, "devspace.yaml has no such pipeline",
-        "see pipelines: in devspace.yaml"},
+        "see the pipelines: section in devspace.yaml"},
     Row{"Couldn't find profile", Code::devspace_unknown, "devspace.yaml has no such profile",
-        "devspace list profiles shows them"},
+        "devspace list profiles shows the available profiles"},
     Row{"unknown command", Code::devspace_unknown, "devspace has no such command",
-        "devspace --help lists them; project:run { … } runs one of devspace.yaml"},
+        "devspace --help lists the built-in commands; for a command in devspace.yaml, use "
+        "project:run { … }"},
     Row{"unknown flag", Code::devspace_unknown, kNoFlag, kFlags},
     Row{"unknown shorthand flag", Code::devspace_unknown, kNoFlag, kFlags},
     Row{"couldn't find environment variable", Code::devspace_variable,
-        "a variable that devspace.yaml needs is not set", "env = { NAME = … }"},
+        "an environment variable that devspace.yaml requires is not set", "env = { NAME = … }"},
     Row{"cannot ask question", Code::devspace_variable,
-        "a variable that devspace.yaml needs is not set, and nobody can be asked",
+        "a variable that devspace.yaml requires is not set, and devspace cannot prompt for it",
         "vars = { NAME = … }"},
-    Row{"parse variables", Code::devspace_config, "devspace.yaml cannot be read",
-        "correct what the message names"},
+    Row{"parse variables", Code::devspace_config, "devspace.yaml cannot be parsed",
+        "correct the reported error in devspace.yaml"},
     Row{"there is another DevSpace session for the project", Code::devspace_failed,
-        "another devspace is at work on this project in the namespace",
-        "wait until it has ended, then runbook resume", Prospect::passes},
+        "another devspace session is using this project in the namespace",
+        "wait for that session to finish, then runbook resume", Prospect::passes},
     Row{"Error loading kube config", Code::kubernetes_context,
         "the kubeconfig has no such context"},
-    Row{"kube config is invalid", Code::kubernetes_context, "the kubeconfig is not valid"},
+    Row{"kube config is invalid", Code::kubernetes_context, "the kubeconfig is invalid"},
     Row{"asked for the client to provide credentials", Code::kubernetes_unauthorized,
-        "the cluster does not accept the login"},
+        "the cluster rejected the credentials"},
     Row{"Kubernetes cluster unreachable",
         Code::kubernetes_unreachable,
-        "the cluster did not answer",
+        "the cluster did not respond",
         {},
         Prospect::passes}};
 
@@ -118,14 +120,15 @@ Reading of_helm(const tool::Failure& failure, const FailedDeployment& failed,
   };
   if (has("another operation (install/upgrade/rollback) is in progress")) {
     return {Code::devspace_pending,
-            fmt::format("{}: a helm upgrade of it runs elsewhere, or was cut off", said),
+            fmt::format("{}: another helm upgrade of the release is in progress or was interrupted",
+                        said),
             fmt::format("see: {} get secrets -l owner=helm,status!=superseded --show-labels; then "
                         "runbook resume",
                         kubectl),
             Prospect::passes};
   }
   if (has("context deadline exceeded") || has("timed out waiting for the condition")) {
-    return {Code::devspace_failed, said + " (its pods were not ready in helm's time)",
+    return {Code::devspace_failed, said + " (its pods were not ready before helm's timeout)",
             fmt::format("see: {} get pods; {} get events; then runbook resume", kubectl, kubectl)};
   }
   if (failed.reason.starts_with("path ") && has("not found")) {
@@ -133,7 +136,8 @@ Reading of_helm(const tool::Failure& failure, const FailedDeployment& failed,
   }
   if (has("cannot unmarshal") || has("cannot be handled as a")) {
     return {Code::devspace_failed, said,
-            "a value has the wrong type, as one does whose variable is not set: devspace print"};
+            "a value has the wrong type, possibly because a variable is not set; check with "
+            "devspace print"};
   }
   return of_cluster_or_devspace(failure, failed.reason)
       .value_or(Reading{Code::devspace_failed, said});
@@ -158,9 +162,9 @@ Reading of_program(const tool::Failure& failure) {
   if (is_fatal(failure.err) && is_of_kubectl(said)) {
     cluster = of_cluster(failure, said);
   }
-  return cluster.value_or(Reading{Code::devspace_failed,
-                                  fmt::format("{} ended with exit status {}{}{}", failure.command,
-                                              failure.exit, said.empty() ? "" : ": ", said)});
+  return cluster.value_or(
+      Reading{Code::devspace_failed, fmt::format("{} exited with status {}{}{}", failure.command,
+                                                 failure.exit, said.empty() ? "" : ": ", said)});
 }
 
 Reading reading_of(const tool::Failure& failure, const TypedTarget& place) {
@@ -180,8 +184,8 @@ Reading reading_of(const tool::Failure& failure, const TypedTarget& place) {
   }
   return of_cluster(failure, fatal)
       .value_or(Reading{Code::devspace_failed,
-                        fmt::format("{} ended with exit status {}: {}", failure.command,
-                                    failure.exit, tool::without_middle(fatal, kMostOfWords))});
+                        fmt::format("{} exited with status {}: {}", failure.command, failure.exit,
+                                    tool::without_middle(fatal, kMostOfWords))});
 }
 
 Error error_of(Reading reading, const tool::Failure& failure) {

@@ -111,7 +111,7 @@ void add_row(Json& rows, const std::vector<std::string>& keys,
 }
 
 [[noreturn]] void not_understood(std::string_view command) {
-  refuse(Code::tool_output, fmt::format("devspace {} printed what is not understood", command));
+  refuse(Code::tool_output, fmt::format("cannot parse the output of devspace {}", command));
 }
 
 }  // namespace
@@ -217,7 +217,7 @@ Json printed_config(std::string_view out) {
   if (out.starts_with("Dependency Tree:")) {
     out = after(out, kRule);
   }
-  Json config = parse_yaml(out, "what devspace print printed");
+  Json config = parse_yaml(out, "the output of devspace print");
   if (!config.is_object()) {
     not_understood("print");
   }

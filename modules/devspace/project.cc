@@ -15,16 +15,17 @@ namespace {
 
 const std::vector<Option>& shared_options() {
   static const std::vector<Option> shared{
-      {"context", Type::string, Required::no, "context of the kubeconfig"},
-      {"namespace", Type::string, Required::no, "namespace of the cluster"},
+      {"context", Type::string, Required::no, "kubeconfig context"},
+      {"namespace", Type::string, Required::no, "Kubernetes namespace"},
       {"kubeconfig", Type::string, Required::no,
-       "another file than $KUBECONFIG and ~/.kube/config, relative to the project root"},
-      {"cwd", Type::path, Required::no, "the folder of devspace.yaml; default: the project root"},
-      {"config", Type::path, Required::no, "another file than devspace.yaml"},
-      {"profiles", Type::strings, Required::no, "profiles of devspace.yaml, in order"},
+       "kubeconfig file, relative to the project root; default: $KUBECONFIG or ~/.kube/config"},
+      {"cwd", Type::path, Required::no,
+       "directory that contains devspace.yaml; default: the project root"},
+      {"config", Type::path, Required::no, "configuration file; default: devspace.yaml"},
+      {"profiles", Type::strings, Required::no, "profiles to apply, in order"},
       {"vars", Type::table, Required::no,
-       "variables of devspace.yaml: a secret goes by the environment, so devspace.yaml may not "
-       "give it a fixed value"},
+       "values for the variables in devspace.yaml; a secret is passed as an environment variable, "
+       "so devspace.yaml must not give that variable a fixed value"},
       tool::kEnvOption,
       tool::kTimeoutOption};
   return shared;
@@ -58,7 +59,8 @@ std::string variable_value(const std::string& name, const Json& value) {
   if (value.is_number() || value.is_boolean()) {
     return value.dump();
   }
-  refuse(Code::option_invalid, fmt::format("vars: {} is neither text nor a number", name));
+  refuse(Code::option_invalid,
+         fmt::format("vars: {} must be a string, a number or a boolean", name));
 }
 
 void add_variables(const Call& call, tool::Command& command) {
@@ -117,8 +119,8 @@ void require_cluster(const Call& call) {
   for (const char* name : {"context", "namespace"}) {
     if (!call.has(name)) {
       refuse(Code::option_missing, fmt::format("{} is missing", name),
-             fmt::format("{} = \"…\", or once for all calls: devspace.project {{ context = \"…\", "
-                         "namespace = \"…\" }}",
+             fmt::format("set {} = \"…\", or set it for all calls: devspace.project {{ context = "
+                         "\"…\", namespace = \"…\" }}",
                          name));
     }
   }

@@ -172,10 +172,10 @@ Function purge_function() {
               "deployment. devspace first creates the namespace if it does not exist.",
           .options = project_options({}),
           .returns = table_with(
-              {{"purged", "string[]", "names of the deployments that were there"},
+              {{"purged", "string[]", "names of the deployments that were deleted"},
                {"skipped", "string[]?",
                 "names of the deployments that were kept because another project uses them"},
-               {"ms", "integer", "how long it took"}}),
+               {"ms", "integer", "duration in milliseconds"}}),
           .errors = project_errors({}),
           .run = run_purge};
 }
@@ -184,8 +184,8 @@ Function use_namespace_function() {
   return {.name = "use_namespace",
           .effect = Effect::idempotent,
           .summary =
-              "Writes a namespace into the kubeconfig as the default of the context: for everybody "
-              "and everything that uses this file, after the run too.",
+              "Sets the default namespace of the context in the kubeconfig. The change affects "
+              "every user of that file and persists after the run.",
           .options = project_options({}),
           .returns = table_with({{"context", "string"}, {"namespace", "string"}}),
           .errors = project_errors({}),

@@ -63,13 +63,13 @@ Task<Json> list_profiles(Call& call) {
 Task<Json> connect(Call& call) {
   std::vector<std::string> question{"config", "view", "--minify", "--output=json"};
   const tool::Output ran = co_await ask_kubectl(call, std::move(question));
-  co_return kubectl::chosen_cluster(call, parse_json(ran.out, "what kubectl config view printed"));
+  co_return kubectl::chosen_cluster(call, parse_json(ran.out, "the output of kubectl config view"));
 }
 
 Function connect_function() {
   Function function = kubectl::connect_function(
-      "Reads from the kubeconfig which cluster a context means; devspace.project records it as its "
-      "target.");
+      "Looks up the cluster of a context in the kubeconfig. devspace.project records the result as "
+      "its target.");
   function.options = project_options({});
   function.run = connect;
   return function;
@@ -78,9 +78,9 @@ Function connect_function() {
 Function list_vars_function() {
   return {.name = "list_vars",
           .effect = Effect::read,
-          .summary = "Reads the variables of devspace.yaml.",
+          .summary = "Returns the variables in devspace.yaml.",
           .options = project_options({}),
-          .returns = {"table", "values by name; \"(redacted)\" where the name is that of a secret"},
+          .returns = {"table", "values by name; \"(redacted)\" if the name looks like a secret"},
           .errors = project_errors({Code::tool_output}),
           .run = list_vars};
 }
@@ -88,7 +88,7 @@ Function list_vars_function() {
 Function list_profiles_function() {
   return {.name = "list_profiles",
           .effect = Effect::read,
-          .summary = "Reads the profiles of devspace.yaml.",
+          .summary = "Lists the profiles in devspace.yaml.",
           .options = project_options({}),
           .returns = {"table[]", "", {{"name", "string"}, {"description", "string"}}},
           .errors = project_errors({Code::tool_output}),
@@ -96,28 +96,30 @@ Function list_profiles_function() {
 }
 
 Function list_deployments_function() {
-  return {.name = "list_deployments",
-          .effect = Effect::read,
-          .summary = "Reads what the deployments of devspace.yaml have come to in the cluster.",
-          .options = project_options({}),
-          .returns = {"table[]",
-                      "",
-                      {{"name", "string"},
-                       {"type", "string"},
-                       {"deploy", "string"},
-                       {"status", "string",
-                        "\"Status:deployed\", \"Not deployed\" or \"N/A\" (not made by helm)"}}},
-          .errors = project_errors({Code::tool_output}),
-          .run = list_deployments};
+  return {
+      .name = "list_deployments",
+      .effect = Effect::read,
+      .summary = "Lists the deployments in devspace.yaml and their status in the cluster.",
+      .options = project_options({}),
+      .returns = {"table[]",
+                  "",
+                  {{"name", "string"},
+                   {"type", "string"},
+                   {"deploy", "string"},
+                   {"status", "string",
+                    "\"Status:deployed\", \"Not deployed\" or \"N/A\" (not a helm deployment)"}}},
+      .errors = project_errors({Code::tool_output}),
+      .run = list_deployments};
 }
 
 Function print_function() {
   return {.name = "print",
           .effect = Effect::read,
-          .summary = "Reads the configuration as devspace has it after profiles and variables.",
+          .summary = "Returns the configuration after profiles and variables are applied.",
           .options = project_options({}),
-          .returns = table_with({{"path", "string", "of the file"},
-                                 {"config", "table", "\"(redacted)\" under the name of a secret"}}),
+          .returns = table_with(
+              {{"path", "string", "path of the configuration file"},
+               {"config", "table", "values whose names look like secrets are \"(redacted)\""}}),
           .errors = project_errors({Code::tool_output, Code::yaml_invalid}),
           .run = print};
 }
