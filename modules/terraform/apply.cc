@@ -41,7 +41,8 @@ constexpr const char* kScript =
   const std::string call = plan.about.at("call");
   const std::string step = shell_word(call.substr(std::min(call.find(' ') + 1, call.size())));
   refuse(Code::option_invalid,
-         fmt::format("the plan {} was made for another directory, backend or workspace", plan.id()),
+         fmt::format("the plan {} was created for a different directory, backend or workspace",
+                     plan.id()),
          fmt::format("if the project was moved or copied, plan again: {}\n"
                      "that keeps earlier approvals; to review the new plan at its gate: {}\n"
                      "otherwise call apply on the workspace that made the plan",
@@ -56,7 +57,7 @@ SavedPlan get_plan(Call& call) {
     refuse(Code::terraform_plan_gone, fmt::format("this run has no saved plan {}", id));
   }
   if (plan->end() == "0") {
-    refuse(Code::terraform_plan_gone, fmt::format("the plan {} was applied already", id),
+    refuse(Code::terraform_plan_gone, fmt::format("the plan {} has already been applied", id),
            plan_again(*plan));
   }
   if (plan->about.at("workspace") != workspace_key(call)) {
@@ -119,13 +120,14 @@ Task<Intent> prepare_saved(Call& call) {
   const bool is_same = now == asked.about.at("before");
   if (!is_same && asked.end().empty()) {
     refuse(Code::terraform_stale,
-           fmt::format("somebody has changed the state since the plan of {}",
-                       asked.shown().at("at").get<std::string>()),
+           fmt::format(
+               "the saved plan is stale: the state has changed since the plan was created at {}",
+               asked.shown().at("at").get<std::string>()),
            plan_again(asked));
   }
   if (!is_whole(asked)) {
     refuse(Code::terraform_plan_gone,
-           fmt::format("the file of the saved plan {} is gone or was changed", asked.id()),
+           fmt::format("the file of the saved plan {} is missing or was modified", asked.id()),
            plan_again(asked));
   }
   if (is_same) {
@@ -166,12 +168,13 @@ Error partial(Call& call, const Progress& progress, const std::string& printed,
     write_file_atomically(file, printed);
   }
   if (std::filesystem::is_regular_file(file)) {
-    error.message += fmt::format("; the state, with its secrets, is in {}", file.string());
+    error.message +=
+        fmt::format("; the state, including its secrets, is saved in {}", file.string());
   }
   if (error.code == Code::tool_failed || error.code == Code::terraform_config) {
     error.code = Code::terraform_partial;
-    error.message = fmt::format("{} of {} changes were made; {}", progress.done(), progress.all(),
-                                error.message);
+    error.message = fmt::format("{} of {} changes were applied; {}", progress.done(),
+                                progress.all(), error.message);
     error.hint.clear();
   }
   return error;
@@ -316,23 +319,25 @@ Json apply_identity(Call& call) {
 
 Result applied() {
   return table_with(
-      {{"add", "integer", "as planned"},
+      {{"add", "integer", "number of resources added, according to the plan"},
        {"change", "integer"},
        {"destroy", "integer"},
-       {"plan", "string", "its id"},
+       {"plan", "string", "id of the applied plan"},
        {"failed_checks", "string[]?",
-        "check blocks that fail; nil if runbook was killed meanwhile"},
-       {"warnings", "string[]?", "terraform's other warnings; nil in the same case"},
-       {"left", "table?",
-        "a new plan, where an apply that was cut off has left changes that nobody approved"}});
+        "failed check blocks; nil if runbook was killed during the apply"},
+       {"warnings", "string[]?",
+        "other terraform warnings; nil if runbook was killed during the apply"},
+       {"left", "table?", "a new plan, if unapproved changes remain after an interrupted apply"}});
 }
 
-const Option kArgumentsOption{"args", Type::strings, Required::no,
-                              "without plan: \"-target=ADDRESS\" …"};
+const Option kArgumentsOption{
+    "args", Type::strings, Required::no,
+    "extra plan arguments, if no saved plan is given: \"-target=ADDRESS\" …"};
 
 Option may_lose(Required required) {
   return {"may_lose", Type::strings, required,
-          "addresses that may be deleted, replaced or forgotten; * stands for any text"};
+          "resource addresses that may be deleted, replaced or removed from the state; * is a "
+          "wildcard"};
 }
 
 std::vector<Code> apply_errors() {
@@ -347,14 +352,15 @@ Function apply_function() {
   return {.name = "apply",
           .effect = Effect::once,
           .summary =
-              "Applies exactly the plan that it is given; without one, makes one. After an "
-              "interruption it does the rest; if terraform itself was killed, a person decides "
-              "about what it was making and no state has.",
-          .options = with_variables({{"plan", Type::string, Required::no, "id of a saved plan"},
-                                     {"approved", Type::table, Required::no,
-                                      "who approved which plan, and when: infra:approve() adds it"},
-                                     may_lose(Required::no),
-                                     kArgumentsOption}),
+              "Applies a saved plan, or creates and applies a plan if none is given. After an "
+              "interruption, applies the remaining changes. If terraform itself was killed, the "
+              "operator must check for resources that were created but not recorded in the state.",
+          .options = with_variables(
+              {{"plan", Type::string, Required::no, "id of a saved plan"},
+               {"approved", Type::table, Required::no,
+                "the approval record (approver, plan and time), added by infra:approve()"},
+               may_lose(Required::no),
+               kArgumentsOption}),
           .returns = applied(),
           .errors = apply_errors(),
           .identity = apply_identity,
@@ -366,7 +372,7 @@ Function apply_function() {
 Function destroy_function() {
   return {.name = "destroy",
           .effect = Effect::once,
-          .summary = "Deletes all that the workspace has, if the recipe names it.",
+          .summary = "Destroys all resources in the workspace. Each one must match may_lose.",
           .options = with_variables({may_lose(Required::yes), kArgumentsOption}),
           .returns = applied(),
           .errors = apply_errors(),

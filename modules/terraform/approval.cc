@@ -37,19 +37,21 @@ void refuse_losses(const Call& call, const SavedPlan& plan, std::vector<std::str
   const Json approved = call.options().value("approved", Json::object());
   if (approved.value("plan", Json()) != plan.id()) {  // a gate of the recipe's own has no plan
     const std::string names = Json(lost).dump();      // in quotes as Lua has them
-    refuse(Code::terraform_unapproved,
-           fmt::format(
-               "the plan loses {}, and {}", losses_text(plan.shown(), lost),
-               approved.empty() ? "nobody approved that" : "what was approved is not this plan"),
-           fmt::format("let somebody see it: infra:apply(infra:approve(planned)); or name what may "
-                       "go: may_lose = {{ {} }}",
-                       names.substr(1, names.size() - 2)));
+    refuse(
+        Code::terraform_unapproved,
+        fmt::format(
+            "the plan has destructive changes to {}, and {}", losses_text(plan.shown(), lost),
+            approved.empty() ? "it has not been approved" : "the approval is for a different plan"),
+        fmt::format("request approval: infra:apply(infra:approve(planned)); or allow the changes: "
+                    "may_lose = {{ {} }}",
+                    names.substr(1, names.size() - 2)));
   }
   // Of a gate that was answered before the plan was made anew. Both as format_timestamp() writes.
   if (approved.value("at", "") < plan.shown().at("at").get<std::string>()) {
     refuse(Code::terraform_unapproved,
-           fmt::format("the approval by {} is older than the plan, which loses {}",
-                       approved.value("by", "somebody"), losses_text(plan.shown(), lost)),
+           fmt::format(
+               "the approval by {} is older than the plan, which has destructive changes to {}",
+               approved.value("by", "an unknown user"), losses_text(plan.shown(), lost)),
            plan_again(plan));
   }
 }

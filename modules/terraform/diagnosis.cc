@@ -20,28 +20,29 @@ constexpr std::size_t kParagraph = 700;
 
 constexpr Row unsaved(std::string_view words) {
   return {words, Code::terraform_state_unsaved,
-          "changes were made, but their state could not be stored"};
+          "changes were applied, but the state could not be saved"};
 }
 constexpr Row login(std::string_view words, std::string_view hint) {
-  return {words, Code::terraform_login, "the backend or a provider does not accept the login",
-          hint};
+  return {words, Code::terraform_login, "the backend or a provider rejected the credentials", hint};
 }
 constexpr std::string_view kHttpLogin =
-    "env = { TF_HTTP_USERNAME = …, TF_HTTP_PASSWORD = … } is its login; then runbook resume";
+    "set the credentials with env = { TF_HTTP_USERNAME = …, TF_HTTP_PASSWORD = … }; then runbook "
+    "resume";
 constexpr std::string_view kAwsLogin =
-    "aws sts get-caller-identity tries the login, aws sso login renews one; then runbook resume";
+    "check the credentials with aws sts get-caller-identity, or renew them with aws sso login; "
+    "then runbook resume";
 constexpr Row missing(std::string_view words) {
-  return {words, Code::terraform_provider, "a provider or module cannot be had",
-          "{terraform} providers shows who wants it; check the network or the mirror, then runbook "
-          "resume"};
+  return {words, Code::terraform_provider, "a provider or module is unavailable",
+          "{terraform} providers shows which module requires it; check the network or the mirror, "
+          "then runbook resume"};
 }
 constexpr Row unset(std::string_view words, std::string_view sentence) {
   return {words, Code::terraform_config, sentence,
           "correct vars = { NAME = … } in the recipe, then runbook resume"};
 }
 constexpr Row silent(std::string_view words) {
-  return {words, Code::tool_failed, "the backend or a provider does not answer",
-          "see whether it runs, and the network; then runbook resume", Prospect::passes};
+  return {words, Code::tool_failed, "the backend or a provider did not respond",
+          "check that it is running and reachable; then runbook resume", Prospect::passes};
 }
 constexpr Row other_workspace(std::string_view words) {
   return {words, Code::terraform_workspace, "the backend does not accept this workspace",
@@ -49,9 +50,9 @@ constexpr Row other_workspace(std::string_view words) {
 }
 constexpr Row moved(std::string_view words) {
   return {words, Code::terraform_backend,
-          "the backend in the .tf files is not the one that this folder was initialised with",
-          "{terraform} init -migrate-state takes the state along; init -reconfigure leaves it "
-          "where it is"};
+          "the backend configuration has changed since this directory was initialised",
+          "{terraform} init -migrate-state copies the state to the new backend; init -reconfigure "
+          "switches without copying it"};
 }
 
 // The first that is found counts: that a state is not stored must not be lost among other errors.
@@ -69,10 +70,10 @@ constexpr std::array kRows{
     moved("Backend configuration changed"),
     moved("configuration block has changed"),
     Row{"Saving a generated plan is currently not supported", Code::terraform_backend,
-        "the workspace runs its plans remotely and gives no saved plan",
+        "the workspace uses remote execution, which does not support saved plans",
         "set its execution mode to Local"},
     Row{"workspaces not supported", Code::terraform_workspace,
-        "this backend has one workspace only, without a name", "leave workspace out"},
+        "this backend does not support named workspaces", "remove the workspace option"},
     Row{"Currently selected workspace", Code::terraform_workspace, "there is no such workspace"},
     other_workspace("default workspace not supported"),
     other_workspace("conflicts with TF_WORKSPACE"),
@@ -80,12 +81,12 @@ constexpr std::array kRows{
     other_workspace("Invalid workspace selection"),
     Row{"Failed to read variables file", Code::terraform_config, "a variables file is unreadable",
         "correct the file, or var_files (paths are relative to cwd); then runbook resume"},
-    unset("No value for required variable", "a variable has no value"),
-    unset("Ephemeral variable must be set", "a variable that no plan keeps has no value"),
-    unset("Invalid value for input variable", "a variable has a value of another type"),
-    unset("Invalid value for variable", "the configuration refuses the value of a variable"),
-    Row{"No configuration files", Code::terraform_config, "the folder has no .tf files",
-        "cwd = \"the folder that has them\""},
+    unset("No value for required variable", "a required variable has no value"),
+    unset("Ephemeral variable must be set", "an ephemeral variable has no value"),
+    unset("Invalid value for input variable", "a variable has a value of the wrong type"),
+    unset("Invalid value for variable", "the value of a variable failed validation"),
+    Row{"No configuration files", Code::terraform_config, "the directory has no .tf files",
+        "set cwd to the directory that contains the .tf files"},
     missing("Failed to query available provider"),
     missing("Failed to install provider"),
     missing("Inconsistent dependency lock file"),
@@ -171,10 +172,12 @@ Error locked_error(const Lock& lock) {
   Error error(
       Code::terraform_locked,
       lock.who.empty()
-          ? fmt::format("somebody holds the lock {} of the state; this backend does not say who",
-                        lock.id)
+          ? fmt::format(
+                "the state is locked (lock ID {}); this backend does not report the lock holder",
+                lock.id)
           : fmt::format("the state is locked by {}{}{}", lock.who, since, action),
-      fmt::format("wait for them, then runbook resume; only if they are gone: {} force-unlock {}",
+      fmt::format("wait for the lock to be released, then runbook resume; only if the holder is no "
+                  "longer running: {} force-unlock {}",
                   kTyped, shell_word(lock.id)),
       {{"lock", lock.id}, {"who", lock.who}, {"since", lock.created}});
   return tool::with_prospect(std::move(error), Prospect::passes);

@@ -36,7 +36,7 @@ const char* doubt_of(const std::string& address, const std::string& action, cons
   if (!made.empty()) {
     return is_there && id == made ? nullptr : "";
   }
-  return is_new ? " (in the state, but perhaps not finished)" : "";
+  return is_new ? " (in the state, but possibly incomplete)" : "";
 }
 
 }  // namespace
@@ -90,9 +90,9 @@ std::string doubt_message(const std::vector<std::string>& resources,
                           const std::vector<std::string>& actions, const std::string& program) {
   if (actions.empty()) {
     return fmt::format(
-        "terraform was killed while it made {}. What of that exists and is not in the state has to "
-        "be imported ({} import ADDRESS ID), then runbook resume; or deleted, then runbook resume "
-        "--rerun STEP",
+        "terraform was killed while creating {}. If a resource exists but is not in the state, "
+        "either import it ({} import ADDRESS ID), then runbook resume; or delete it, then runbook "
+        "resume --rerun STEP",
         fmt::join(resources, ", "), program);
   }
   std::string message =

@@ -20,7 +20,7 @@ void explain_own_lock(Call& call, Error& error) {
                   .action{},
                   .created = error.detail.at("since")};
   if (is_left_by_this_run(call, lock)) {
-    error.message = "a terraform of this run was killed, and has left its lock on the state";
+    error.message = "a terraform process of this run was killed and did not release the state lock";
     error.hint =
         fmt::format("{} force-unlock -force {}, then runbook resume", kTyped, shell_word(lock.id));
   }

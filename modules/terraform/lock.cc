@@ -68,10 +68,10 @@ Task<Json> unlock(Call& call) {
   }
   if (!call.has("id") && !is_left_by_this_run(call, *lock)) {
     refuse(Code::terraform_locked,
-           fmt::format("the lock {} is held by {}: nothing shows that a killed terraform of this "
-                       "run has left it",
-                       lock->id, lock->who.empty() ? "somebody" : lock->who),
-           fmt::format("if they are gone: infra:unlock(\"{}\")", lock->id));
+           fmt::format("the state lock {} is held by {}, and there is no evidence that it belongs "
+                       "to a killed terraform process of this run",
+                       lock->id, lock->who.empty() ? "an unknown user" : lock->who),
+           fmt::format("if the holder is no longer running: infra:unlock(\"{}\")", lock->id));
   }
   // The backend "http" frees whatever lock there is, so the question comes first.
   tool::Command command = command_of(call, {"force-unlock", "-force", lock->id});
@@ -111,18 +111,21 @@ bool is_left_by_this_run(Call& call, const Lock& lock) {
 }
 
 Function unlock_function() {
-  return {
-      .name = "unlock",
-      .effect = Effect::idempotent,
-      .summary = "Frees the lock that a killed terraform of this run has left, or one by its id.",
-      .options = with_variables({positional(
-          {"id", Type::string, Required::no, "the lock; if another one is held now, it stays"})}),
-      .returns = table_with({{"freed", "boolean", "false: there was no such lock"},
-                             {"id", "string?"},
-                             {"who", "string?", "empty: the backend does not say"},
-                             {"since", "string?"}}),
-      .errors = with_errors({Code::terraform_locked}),
-      .run = unlock};
+  return {.name = "unlock",
+          .effect = Effect::idempotent,
+          .summary =
+              "Releases a state lock that a killed terraform process of this run left, or the lock "
+              "with the given ID.",
+          .options =
+              with_variables({positional({"id", Type::string, Required::no,
+                                          "lock ID; a lock with a different ID is not released"})}),
+          .returns = table_with(
+              {{"freed", "boolean", "false if there was no such lock"},
+               {"id", "string?"},
+               {"who", "string?", "lock holder; empty if the backend does not report it"},
+               {"since", "string?"}}),
+          .errors = with_errors({Code::terraform_locked}),
+          .run = unlock};
 }
 
 }  // namespace runbook::terraform

@@ -33,7 +33,7 @@ void require_state(Call& call, const Json& version, const PlanRequest& request) 
     refuse(Code::terraform_workspace,
            fmt::format("workspace {} has no state yet in {}", call.text("workspace"),
                        backend_of(call)),
-           "correct workspace or backend; if it is to be new: create = true");
+           "correct the workspace or backend option; to start a new state, set create = true");
   }
 }
 
@@ -48,8 +48,9 @@ void refuse_undeclared(const Call& call, const Json& shown) {
   }
   for (const auto& [name, value] : given.items()) {
     if (!declared.contains(name)) {
-      refuse(Code::terraform_config, fmt::format("vars: the configuration has no variable \"{}\"{}",
-                                                 name, did_you_mean_or_all(name, names)));
+      refuse(Code::terraform_config,
+             fmt::format("vars: the configuration does not declare a variable \"{}\"{}", name,
+                         did_you_mean_or_all(name, names)));
     }
   }
 }
@@ -139,28 +140,28 @@ Function plan_function() {
   return {
       .name = "plan",
       .effect = Effect::idempotent,
-      .summary = "Plans what would change, and saves it: apply does exactly that.",
-      .options =
-          with_variables({{"destroy", Type::boolean, Required::no, "plan to delete everything"},
-                          {"args", Type::strings, Required::no,
-                           "further ones: \"-target=ADDRESS\", \"-replace=ADDRESS\""}}),
+      .summary = "Creates and saves a plan, which apply then executes exactly.",
+      .options = with_variables({{"destroy", Type::boolean, Required::no, "create a destroy plan"},
+                                 {"args", Type::strings, Required::no,
+                                  "extra arguments: \"-target=ADDRESS\", \"-replace=ADDRESS\""}}),
       .returns = table_with(
-          {{"id", "string", "of the saved plan"},
-           {"at", "string", "when it was made"},
+          {{"id", "string", "id of the saved plan"},
+           {"at", "string", "creation time"},
            {"changes", "table[]",
             "each { address, action, reason, attributes, note }; action is create, update, "
             "replace, delete, forget, import or move"},
            {"outputs", "table[]", "each { name, action }: outputs that change"},
            {"actions", "table[]", "each { address, trigger }: provider actions that are invoked"},
            {"failed_checks", "string[]", "check blocks that fail, with their messages"},
-           {"warnings", "string[]", "terraform's other warnings"},
-           {"lost", "string[]", "what is deleted, replaced or forgotten"},
+           {"warnings", "string[]", "other terraform warnings"},
+           {"lost", "string[]",
+            "addresses of resources that are deleted, replaced or removed from the state"},
            {"drift", "string[]",
-            "what somebody has changed outside of terraform, which says it from 1.0.1 on"},
-           {"add", "integer", "how many are made; a replacement counts here …"},
+            "resources changed outside terraform; reported by terraform 1.0.1 and later"},
+           {"add", "integer", "number of resources to add, including replacements"},
            {"change", "integer"},
-           {"destroy", "integer", "… and here"},
-           {"empty", "boolean", "true: there is nothing to do"}}),
+           {"destroy", "integer", "number of resources to destroy, including replacements"},
+           {"empty", "boolean", "true if the plan has no changes"}}),
       .errors = with_errors({Code::terraform_locked, Code::terraform_state_unsaved}),
       .run = plan};
 }

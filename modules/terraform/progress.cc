@@ -13,9 +13,9 @@ struct Word {
   std::string_view doing;  ///< for people; empty: it is the end of it
 };
 constexpr std::array kWords{
-    Word{": Creating...", "making"},      Word{": Modifying...", "changing"},
-    Word{": Destroying...", "deleting"},  Word{": Creation complete", ""},
-    Word{": Modifications complete", ""}, Word{": Destruction complete", ""}};
+    Word{": Creating...", "creating"},     Word{": Modifying...", "modifying"},
+    Word{": Destroying...", "destroying"}, Word{": Creation complete", ""},
+    Word{": Modifications complete", ""},  Word{": Destruction complete", ""}};
 
 /// "Creation complete after 0s [id=i-1234]" → "i-1234"
 std::string id_in(std::string_view line) {

@@ -96,8 +96,8 @@ Function connect_function() {
   return {.name = "connect",
           .effect = Effect::read,
           .summary =
-              "Initialises the folder, and says which state it has; terraform.workspace records "
-              "that as its target.",
+              "Initialises the directory and returns its backend and workspace. "
+              "terraform.workspace records the result as its target.",
           .options = with_variables({}),
           .returns = table_with({{"program", "string"},
                                  {"backend", "string", "such as \"s3 states/infra.tfstate\""},
@@ -108,19 +108,19 @@ Function connect_function() {
 
 Function output_function() {
   Option keep = kKeepOption;
-  keep.help = "names of the secrets that sensitive outputs become";
+  keep.help = "names of the secrets that store the sensitive outputs";
   keep.fallback = Json{{"output *", "/secrets/*"}};
-  return {.name = "output",
-          .effect = Effect::read,
-          .summary = "Reads the outputs by name; what is sensitive is a secret of the run.",
-          .options = with_variables(
-              {keep,
-               {"plain", Type::strings, Required::no,
-                "fields of sensitive outputs that are not secret: \"user\", \"login.host\""}}),
-          .returns = {"table",
-                      "without sensitive values that cannot be masked, unless plain lists them"},
-          .errors = with_errors({}),
-          .run = output};
+  return {
+      .name = "output",
+      .effect = Effect::read,
+      .summary = "Returns the outputs by name. Sensitive values become secrets of the run.",
+      .options = with_variables(
+          {keep,
+           {"plain", Type::strings, Required::no,
+            "fields of sensitive outputs that are not secret: \"user\", \"login.host\""}}),
+      .returns = {"table", "omits sensitive values that cannot be masked, unless plain lists them"},
+      .errors = with_errors({}),
+      .run = output};
 }
 
 }  // namespace runbook::terraform

@@ -16,7 +16,8 @@ Task<Json> run_other(Call& call) {
   co_await make_ready(call);
   auto argv = call.options().at("argv").get<std::vector<std::string>>();
   if (argv.empty()) {
-    refuse(Code::option_missing, "terraform run: no command", "infra:run { \"import\", … }");
+    refuse(Code::option_missing, "terraform run: no command is specified",
+           "infra:run { \"import\", … }");
   }
   const Variables variables = co_await variables_for(call, argv);
   // Terraform 1.15.5 reports a bad variables file, continues with the defaults, and exits with 0.
@@ -41,7 +42,7 @@ Task<Json> run_other(Call& call) {
 
 Function run_function() {
   Function function = tool::run_function(with_variables({}), with_errors({Code::option_missing}));
-  function.summary = "Runs any other command of terraform, in the same workspace.";
+  function.summary = "Runs any other terraform command in the same workspace.";
   function.run = run_other;
   return function;
 }

@@ -22,14 +22,15 @@ namespace runbook {
 std::span<const EmbeddedFile> terraform_files();  // generated: terraform.lua
 
 Module terraform_module() {
-  return {.name = "terraform",
-          .summary = "Infrastructure by terraform or OpenTofu: planned, approved, applied.",
-          .functions = {terraform::plan_function(), terraform::apply_function(),
-                        terraform::destroy_function(), terraform::connect_function(),
-                        terraform::output_function(), terraform::unlock_function(),
-                        terraform::run_function()},
-          .lua = terraform_files().front().text,
-          .tools = {terraform::terraform().program, terraform::tofu().program}};
+  return {
+      .name = "terraform",
+      .summary = "Plans, approves and applies infrastructure changes with Terraform or OpenTofu.",
+      .functions = {terraform::plan_function(), terraform::apply_function(),
+                    terraform::destroy_function(), terraform::connect_function(),
+                    terraform::output_function(), terraform::unlock_function(),
+                    terraform::run_function()},
+      .lua = terraform_files().front().text,
+      .tools = {terraform::terraform().program, terraform::tofu().program}};
 }
 
 }  // namespace runbook

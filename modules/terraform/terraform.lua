@@ -3,19 +3,19 @@
 local M, handles = ...
 
 --- @class terraform.WorkspaceOptions
---- @field cwd? string the folder of the .tf files; the project root if absent
---- @field workspace? string "default" if absent
+--- @field cwd? string directory that contains the .tf files; default: the project root
+--- @field workspace? string workspace name; default: "default"
 --- @field program? string "terraform" or "tofu"
---- @field backend? table what the .tf files leave open of the backend; credentials go by env
---- @field create? boolean the workspace, or its state, may be new
---- @field vars? table variables of the configuration, secrets too
---- @field var_files? string[] relative to cwd
---- @field env? table variables for terraform and its providers, secrets too
---- @field timeout? string for one command
---- @field lock_timeout? string how long a lock that somebody holds is waited for, 1m if absent
---- @field infrastructure? string name of the handle and of its target; "infrastructure", then "infrastructure 2" …
+--- @field backend? table partial backend configuration; pass credentials in env
+--- @field create? boolean allow a workspace that does not exist or has no state yet
+--- @field vars? table input variables; may contain secrets
+--- @field var_files? string[] variables files, relative to cwd
+--- @field env? table environment variables for terraform and its providers; may contain secrets
+--- @field timeout? string timeout for each command
+--- @field lock_timeout? string how long to wait for the state lock; default: 1m
+--- @field infrastructure? string handle and target name; default: "infrastructure", then "infrastructure 2" …
 
---- The workspace of a configuration. Every primitive is a method of it: `infra:plan()`, `infra:output().address`.
+--- A handle for a workspace. Every primitive is available as a method: `infra:plan()`, `infra:output().address`.
 --- @class terraform.Workspace
 --- @field name string
 local Workspace = handles.class(M, 'workspace')
@@ -90,11 +90,11 @@ for _, name in ipairs { 'plan', 'apply', 'destroy' } do
   end
 end
 
---- Asks a person to approve a plan, showing its changes, failed checks and warnings. An empty plan needs no approval.
---- Errors: RB1218 denied · RB1219 nobody answered in time
---- @param planned table what plan has returned
+--- Opens an approval gate that shows a plan's changes, failed checks and warnings. An empty plan needs no approval.
+--- Errors: RB1218 denied · RB1219 not answered in time
+--- @param planned table the result of plan
 --- @param options? { by?: string|string[], expires?: string, text?: string, name?: string }
---- @return table planned with who approved it
+--- @return table planned the plan with its approval record
 function Workspace.approve(infra, planned, options)
   if planned.empty then
     return planned
@@ -111,9 +111,10 @@ end
 
 local apply = Workspace.apply
 
---- Applies a plan, exactly as it was made: `infra:apply(approved)`. Where an apply was cut off, the rest of it; what
---- the approved plan did not have is asked about first. Without a plan: `infra:apply { may_lose = { "aws_eip.*" } }`.
---- @param planned? table what plan or approve has returned, or options
+--- Applies a saved plan: `infra:apply(approved)`. After an interrupted apply, applies the remaining changes, and first
+--- requests approval for any that were not in the approved plan.
+--- Without a saved plan: `infra:apply { may_lose = { "aws_eip.*" } }`.
+--- @param planned? table the result of plan or approve, or a table of options
 --- @param options? table
 --- @return table { add, change, destroy, plan, failed_checks, warnings }
 function Workspace.apply(infra, planned, options)
@@ -130,7 +131,7 @@ end
 
 local output = M.output
 
---- The outputs by name: `infra:output().address`. What is sensitive is a secret of the run.
+--- Returns the outputs by name: `infra:output().address`. Sensitive values become secrets of the run.
 --- @param options? table
 --- @return table
 function M.output(options)
@@ -142,9 +143,10 @@ function M.output(options)
   return result.values
 end
 
---- A workspace: its state is a target of the run, and another one on resume is refused. Handles are told apart by their
---- order, so make them outside steps; after the step that writes the .tf files, if one does.
---- Errors: RB3503 no such workspace · RB3511 another backend · RB1209 another target
+--- Returns a workspace handle and records its state as a target of the run. A resume against a different state is
+--- rejected. Handles are identified by creation order, so create them outside steps. If a step writes the .tf files,
+--- create the handle after that step.
+--- Errors: RB3503 no such workspace · RB3511 the backend has changed · RB1209 the target has changed
 --- @param options? terraform.WorkspaceOptions
 --- @return terraform.Workspace
 function M.workspace(options)

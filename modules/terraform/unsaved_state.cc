@@ -22,10 +22,11 @@ Task<void> push_state(Call& call, fs::path file) {
     co_await run_with_variables(call, std::move(command));
   } catch (const Error& error) {
     refuse(Code::terraform_state_unsaved,
-           fmt::format("what an apply has made stands in {} and cannot be stored: {}",
-                       file.string(), error.message),
-           fmt::format("mend that, then runbook resume stores it, or {} state push {}", typed(call),
-                       shell_word(file.string())));
+           fmt::format(
+               "the state from an earlier apply is in {} and cannot be pushed to the backend: {}",
+               file.string(), error.message),
+           fmt::format("fix the cause, then push the state with runbook resume or {} state push {}",
+                       typed(call), shell_word(file.string())));
   }
   fs::remove(file);
 }
@@ -87,7 +88,8 @@ Task<void> store_unsaved_state(Call& call) {
   if (!is_whole_state(file)) {
     // What it had made stood in the printed one, or a person was asked for it (doubt.h).
     if (applied && (was_printed || applied->was_killed())) {
-      call.log(Stream::err, fmt::format("{} is half a state, and is put aside", file.string()));
+      call.log(Stream::err,
+               fmt::format("{} is an incomplete state file; moving it aside", file.string()));
       // It holds secrets, and goes with the run.
       const fs::path aside = applied->file().replace_filename("terraform-half-" + applied->id());
       fs::create_directories(aside.parent_path());
@@ -96,17 +98,18 @@ Task<void> store_unsaved_state(Call& call) {
       co_return;
     }
     refuse(Code::terraform_state_unsaved,
-           fmt::format("{} is half a state, which nobody can store", file.string()),
-           fmt::format("take what it names and what exists into the state ({} import ADDRESS ID), "
+           fmt::format("{} is an incomplete state file and cannot be pushed", file.string()),
+           fmt::format("import the resources that it lists and that exist ({} import ADDRESS ID), "
                        "delete the file, then runbook resume",
                        typed(call)));
   }
   if (!applied) {
-    refuse(Code::terraform_state_unsaved,
-           fmt::format("{} is a state that somebody's apply could not store", file.string()),
-           fmt::format(
-               "if it belongs to this workspace: {} state push errored.tfstate; then delete it",
-               typed(call)));
+    refuse(
+        Code::terraform_state_unsaved,
+        fmt::format("{} contains unsaved state from another apply", file.string()),
+        fmt::format(
+            "if it belongs to this workspace: {} state push errored.tfstate; then delete the file",
+            typed(call)));
   }
   co_await push_state(call, file);
 }

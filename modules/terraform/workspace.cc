@@ -78,9 +78,9 @@ Task<void> require_workspace(Call& call) {
   const std::vector<std::string> there = workspaces_in(ran.out);
   if (std::ranges::find(there, wanted) == there.end()) {
     refuse(Code::terraform_workspace,
-           fmt::format("there is no workspace \"{}\" in {}; there are {}{}", wanted,
+           fmt::format("workspace \"{}\" does not exist in {}; available workspaces: {}{}", wanted,
                        backend_of(call), fmt::join(there, ", "), did_you_mean(wanted, there)),
-           "correct workspace or backend; if it is to be new: create = true");
+           "correct the workspace or backend option; to create the workspace, set create = true");
   }
 }
 
@@ -121,7 +121,7 @@ Task<bool> init_in(Call& call, std::string workspace, bool tolerates_absence) {
   for (const auto& [key, value] : backend_options(call).items()) {
     if (value.is_structured()) {
       refuse(Code::option_invalid,
-             fmt::format("backend: {} is neither text, number nor boolean", key));
+             fmt::format("backend: {} must be a string, a number or a boolean", key));
     }
     const std::string text = value.is_string() ? value.get<std::string>() : value.dump();
     words.push_back(fmt::format("-backend-config={}={}", key, text));
@@ -138,8 +138,8 @@ Task<bool> init_in(Call& call, std::string workspace, bool tolerates_absence) {
   }
   if (!backend_options(call).empty() && !fs::exists(data_folder(call) / "terraform.tfstate")) {
     refuse(Code::terraform_backend,  // terraform only warns, and keeps the state in the folder
-           "the recipe gives settings of a backend, and the .tf files have none",
-           "write terraform { backend \"s3\" {} } there, or leave backend out");
+           "the recipe sets the backend option, but the .tf files have no backend block",
+           "add a block such as terraform { backend \"s3\" {} }, or remove the backend option");
   }
   co_return ran.exit == 0;
 }
@@ -157,12 +157,9 @@ const Option kBackendOption{
     .name = "backend",
     .type = Type::table,
     .help =
-        "what the .tf files leave open of the backend: { key = \"staging.tfstate\" }; credentials "
-        "go by env"};
-const Option kLockTimeoutOption =
-    with_fallback({"lock_timeout", Type::duration, Required::no,
-                   "how long a lock that somebody holds is waited for"},
-                  "1m");
+        "partial backend configuration: { key = \"staging.tfstate\" }; pass credentials in env"};
+const Option kLockTimeoutOption = with_fallback(
+    {"lock_timeout", Type::duration, Required::no, "how long to wait for the state lock"}, "1m");
 
 }  // namespace
 
@@ -189,13 +186,15 @@ tool::Tool tool_of(Call& call) {
 
 std::vector<Option> with_workspace(std::vector<Option> own) {
   const std::vector<Option> shared{
-      {"cwd", Type::path, Required::no, "the folder of the .tf files; default: the project root"},
-      with_fallback({"workspace", Type::string, Required::no, "its name"}, "default"),
+      {"cwd", Type::path, Required::no,
+       "directory that contains the .tf files; default: the project root"},
+      with_fallback({"workspace", Type::string, Required::no, "workspace name"}, "default"),
       with_fallback(
-          {"program", Type::string, Required::no, "which of the two", {"terraform", "tofu"}},
+          {"program", Type::string, Required::no, "program to run", {"terraform", "tofu"}},
           "terraform"),
       kBackendOption,
-      {"create", Type::boolean, Required::no, "the workspace, or its state, may be new"},
+      {"create", Type::boolean, Required::no,
+       "allow a workspace that does not exist or has no state yet"},
       tool::kEnvOption,
       tool::kTimeoutOption,
       kLockTimeoutOption};
@@ -209,8 +208,8 @@ std::vector<Option> with_workspace(std::vector<Option> own) {
 
 std::vector<Option> with_variables(std::vector<Option> own) {
   own.push_back({"vars", Type::table, Required::no,
-                 "variables of the configuration, secrets too; they beat all files"});
-  own.push_back({"var_files", Type::strings, Required::no, "files of variables"});
+                 "input variables, which override all variables files; may contain secrets"});
+  own.push_back({"var_files", Type::strings, Required::no, "variables files, relative to cwd"});
   return with_workspace(std::move(own));
 }
 
