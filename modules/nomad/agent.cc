@@ -45,8 +45,8 @@ std::string_view capability_for(std::string_view method, std::string_view path) 
 Error as_unreachable(Error error, bool is_read) {
   for (const char* alert : {"alert certificate required", "alert bad certificate"}) {
     if (error.message.find(alert) != std::string::npos) {
-      Error unknown(Code::nomad_login, "the cluster wants a certificate of whoever asks",
-                    "client_cert = and client_key = in nomad.cluster, then runbook resume");
+      Error unknown(Code::nomad_login, "the cluster requires a client certificate",
+                    "set client_cert and client_key in nomad.cluster, then runbook resume");
       return unknown.with_effect(EffectDone::none);
     }
   }
@@ -55,7 +55,7 @@ Error as_unreachable(Error error, bool is_read) {
     const bool is_transient = error.transient;
     const EffectDone effect = error.effect;
     error = Error(Code::nomad_unreachable, error.message,
-                  "is the address right, and is there a way to it (VPN)? then runbook resume",
+                  "check the address and the network connection (VPN), then runbook resume",
                   error.detail);
     error.with_transient(is_transient).with_effect(effect);
   }
@@ -67,8 +67,9 @@ Error as_unreachable(Error error, bool is_read) {
 Agent::Agent(Call& call)
     : call_(call), address_(call.text("address")), space_(call.text_or("namespace", "default")) {
   if (address_.find_first_of("?#") != std::string::npos) {
-    refuse(Code::option_invalid, "option \"address\" is the cluster's own, without ? and #",
-           "such as https://nomad.example:4646");
+    refuse(Code::option_invalid,
+           "option \"address\" must be the cluster's base URL, without ? or #",
+           "for example, https://nomad.example:4646");
   }
   while (address_.ends_with('/')) {
     address_.pop_back();
@@ -76,7 +77,7 @@ Agent::Agent(Call& call)
   const bool is_plain =
       call.has("token") && call.host().secrets != nullptr && !call.holds_secret(call.text("token"));
   if (is_plain) {
-    refuse(Code::option_invalid, "the token is no secret",
+    refuse(Code::option_invalid, "the token is not declared as a secret",
            "declare it: secret(\"nomad\", { env = \"NOMAD_TOKEN\" }), or param.secret");
   }
 }
@@ -120,7 +121,7 @@ Task<HttpResponse> Agent::ask(std::string method, std::string path, std::string 
   if (error.code == Code::nomad_login && call_.has("token") &&
       error.hint == code_info(error.code).hint) {  // it is not about Vault's or Consul's
     error.hint = fmt::format(
-        "take a new token (nomad login, or nomad acl token create), then runbook resume "
+        "get a new token (nomad login, or nomad acl token create), then runbook resume "
         "--may-change {}",
         shell_word(token_name()));
   }
@@ -141,8 +142,9 @@ std::string Agent::token_name() const {
 /// Nomad says the same of a token that has expired and of one that may not.
 Task<Error> Agent::who_may_not(std::string method, std::string path, Error error) {
   if (!call_.has("token")) {
-    Error none(Code::nomad_login, "the cluster wants a token, and the recipe gives none",
-               "token = secret(\"nomad\", { env = \"NOMAD_TOKEN\" }), then runbook resume");
+    Error none(Code::nomad_login,
+               "the cluster requires an ACL token, but the recipe does not set one",
+               "set token = secret(\"nomad\", { env = \"NOMAD_TOKEN\" }), then runbook resume");
     co_return none.with_effect(EffectDone::none);
   }
   const HttpResponse answer = co_await exchange("GET", "/v1/acl/token/self", "", kNoMore);
@@ -150,13 +152,13 @@ Task<Error> Agent::who_may_not(std::string method, std::string path, Error error
     // Nomad 1.6 returns an expired token; later versions reject it.
     const bool is_expired = answer.body.find("ACL token expired") != std::string::npos;
     const char* message =
-        is_expired ? "the token has expired" : "the cluster does not know the token";
+        is_expired ? "the token has expired" : "the cluster does not recognise the token";
     co_return Error(Code::nomad_login, message).with_effect(EffectDone::none);
   }
-  const Json token = parse_json(answer.body, "what Nomad says of the token");
+  const Json token = parse_json(answer.body, "Nomad's response to the token lookup");
   const std::string expires = text_in(token, "ExpirationTime");  // in UTC, as our own
   if (!expires.empty() && expires < format_timestamp(call_.host().loop.clock().now())) {
-    co_return Error(Code::nomad_login, "the token has expired at " + one_line(expires))
+    co_return Error(Code::nomad_login, "the token expired at " + one_line(expires))
         .with_effect(EffectDone::none);
   }
   std::vector<std::string> policies;
@@ -164,14 +166,15 @@ Task<Error> Agent::who_may_not(std::string method, std::string path, Error error
     policies.push_back(policy.is_string() ? policy.get<std::string>() : "?");
   }
   error.message = fmt::format(
-      "the token \"{}\" may not do that in namespace {}: it needs {}, and has the policies {}",
+      "permission denied for token \"{}\" in namespace {}: the request requires {}; the token's "
+      "policies: {}",
       one_line(text_in(token, "Name")), space_, capability_for(method, path),
       policies.empty() ? "none" : one_line(fmt::format("{}", fmt::join(policies, ", "))));
   co_return error;
 }
 
 Task<Json> Agent::get(std::string path) {
-  const std::string what = "Nomad's answer to GET " + path;
+  const std::string what = "Nomad's response to GET " + path;
   const HttpResponse response = co_await ask("GET", std::move(path), "", kNoMore);
   co_return parse_json(response.body, what);
 }
@@ -189,7 +192,7 @@ Task<std::optional<Json>> Agent::find(std::string path) {
 }
 
 Task<Json> Agent::send(std::string method, std::string path, Json body) {
-  const std::string what = fmt::format("Nomad's answer to {} {}", method, path);
+  const std::string what = fmt::format("Nomad's response to {} {}", method, path);
   std::string text = body.is_null() ? std::string() : dump_json(body);
   const HttpResponse response =
       co_await ask(std::move(method), std::move(path), std::move(text), kLongerForWrites);
@@ -227,15 +230,19 @@ std::string job_path(std::string_view id, std::string_view what) {
 std::vector<Option> with_agent(std::vector<Option> own) {
   return joined(
       std::move(own),
-      {{"address", Type::url, Required::yes, "of the cluster, such as https://nomad.example:4646"},
-       {"token", Type::secret, Required::no, "who asks, where the cluster has ACLs"},
-       {"region", Type::string, Required::no, "that of the address if absent"},
-       {"namespace", Type::string, Required::no, "default if absent, or what a job file says"},
+      {{"address", Type::url, Required::yes,
+        "URL of the cluster, such as https://nomad.example:4646"},
+       {"token", Type::secret, Required::no, "ACL token, if the cluster has ACLs enabled"},
+       {"region", Type::string, Required::no, "default: the region of the agent at address"},
+       {"namespace", Type::string, Required::no,
+        "default: the namespace in the job file, or \"default\""},
        {"ca_file", Type::path, Required::no,
-        "PEM file of those who may vouch for the cluster, instead of the system's"},
-       {"client_cert", Type::path, Required::no, "PEM, where the cluster asks for one"},
-       {"client_key", Type::path, Required::no, "PEM, that of client_cert"},
-       with_fallback({"request_timeout", Type::duration, Required::no, "for one answer"}, "30s")});
+        "CA bundle (PEM) to use instead of the system trust store"},
+       {"client_cert", Type::path, Required::no, "client certificate (PEM) for mutual TLS"},
+       {"client_key", Type::path, Required::no, "private key (PEM) for client_cert"},
+       with_fallback(
+           {"request_timeout", Type::duration, Required::no, "timeout for each API request"},
+           "30s")});
 }
 
 std::vector<Code> with_agent_errors(std::vector<Code> own) {

@@ -22,15 +22,16 @@ Outcome judge_missing(const Json& intent, Timestamp age) {
     return Outcome::not_done();
   }
   return Outcome::cannot_tell(
-      fmt::format("there is no job {} now: somebody has purged it, or Nomad has deleted it after "
-                  "its end; whether it was registered before that, nobody can tell",
+      fmt::format("job {} does not exist: it may have been purged or garbage collected, so it is "
+                  "unknown whether the call took effect",
                   text_in(intent, "id")));
 }
 
 std::string history_of(const Json& versions) {
   std::string text;
   for (const Json& job : versions) {
-    text += fmt::format("{}version {} of {}", text.empty() ? "" : ", ", number_in(job, "Version"),
+    text += fmt::format("{}version {} submitted at {}", text.empty() ? "" : ", ",
+                        number_in(job, "Version"),
                         format_timestamp(number_in(job, "SubmitTime") / 1'000'000));
   }
   return text;
@@ -68,7 +69,8 @@ Task<Outcome> find_made(Call& call, Agent& agent, Json intent) {
       !versions.empty() && number_in(versions.front(), "JobModifyIndex") != before;
   if (!is_changed) {
     const bool may_come = outcome.kind == Outcome::Kind::not_done && age >= 0 && age < kSettles;
-    co_return may_come ? Outcome::in_progress("the servers may still be at it") : outcome;
+    co_return may_come ? Outcome::in_progress("the servers may still be processing the request")
+                       : outcome;
   }
   for (const Json& job : versions) {
     if (number_in(job, "Version") != number) {
@@ -87,7 +89,7 @@ Task<Outcome> find_made(Call& call, Agent& agent, Json intent) {
     }
   }
   co_return Outcome::cannot_tell(
-      fmt::format("job {} was changed since, and Nomad does not say by whom: {}",
+      fmt::format("job {} has changed, and Nomad does not record who changed it: {}",
                   text_in(intent, "id"), history_of(versions)));
 }
 
@@ -98,13 +100,13 @@ Task<Json> settle(Call& call, Agent& agent, Error failure) {
     try {
       found = co_await find_made(call, agent, call.intent());
     } catch (const Error& error) {
-      failure.message += "; whether it was done all the same: " + error.message;
+      failure.message += "; cannot check whether the request took effect: " + error.message;
     }
     if (!found || found->kind == Outcome::Kind::cannot_tell) {
       throw failure;
     }
     if (found->kind == Outcome::Kind::done) {
-      call.log(Stream::err, failure.message + "; it was done all the same");
+      call.log(Stream::err, failure.message + "; the request took effect despite this error");
       co_return found->value;
     }
     if (found->kind == Outcome::Kind::not_done) {
@@ -190,7 +192,7 @@ Task<Json> carry_out(Call& call, Agent& agent, ChangeRequest request) {
   Json result = co_await follow(call, agent, std::move(version));
   result["changed"] = changed;
   if (!warnings.empty()) {
-    call.log(Stream::err, "Nomad warns: " + warnings);
+    call.log(Stream::err, "Nomad warning: " + warnings);
     result["warnings"] = warnings;
   }
   co_return result;
@@ -199,7 +201,7 @@ Task<Json> carry_out(Call& call, Agent& agent, ChangeRequest request) {
 Task<Outcome> leave_to_next_attempt(Call& call, Json intent) {
   const Error ended =
       Error(Code::nomad_timed_out,
-            fmt::format("runbook ended while it waited for job {}", text_in(intent, "id")))
+            fmt::format("runbook was interrupted while waiting for job {}", text_in(intent, "id")))
           .with_effect(EffectDone::done);
   intent["cut_off"] = true;
   co_await call.amend(std::move(intent));

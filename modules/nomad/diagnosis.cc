@@ -21,48 +21,51 @@ constexpr Row leaderless(std::string_view words, std::string_view sentence) {
   return {words, Code::nomad_unreachable, sentence, {}, Prospect::passes};
 }
 constexpr Row invalid(std::string_view words) {
-  return {words, Code::nomad_job_invalid, "the job is not valid"};
+  return {words, Code::nomad_job_invalid, "the job is invalid"};
 }
 
 constexpr std::array kRows{
-    leaderless("No cluster leader", "the servers have no leader now"),
-    leaderless("Not ready to serve consistent reads",
-               "the servers have a new leader, which is not ready yet"),
+    leaderless("No cluster leader", "the cluster has no leader"),
+    leaderless("Not ready to serve consistent reads", "the new cluster leader is not ready yet"),
     Row{"No path to region", Code::nomad_not_found, "there is no such region",
         "nomad server members shows the regions"},
-    Row{"ACL token not found", Code::nomad_login, "the token is not known"},
+    Row{"ACL token not found", Code::nomad_login, "the token is not recognised"},
     Row{"ACL token expired", Code::nomad_login, "the token has expired"},
-    Row{"token is invalid", Code::nomad_login, "the token is not valid"},
-    Row{"issing Vault token", Code::nomad_login, "the cluster wants a Vault token with this job",
-        "vault_token = secret(…), then runbook resume"},
-    Row{"Vault token", Code::nomad_login, "the Vault token does not do for this job",
-        "give a vault_token with the policies that the job names, then runbook resume"},
-    Row{"consul token denied", Code::nomad_login, "the Consul token does not do for this job",
-        "give a consul_token that may register the job's services, then runbook resume"},
-    Row{"dispatch, and scale are disabled", Code::nomad_refused, "the cluster takes no jobs now",
-        "nomad operator scheduler get-config shows it; then runbook resume"},
-    Row{"Permission denied", Code::nomad_forbidden, "the token may not do that"},
+    Row{"token is invalid", Code::nomad_login, "the token is invalid"},
+    Row{"issing Vault token", Code::nomad_login, "the cluster requires a Vault token for this job",
+        "set vault_token = secret(…), then runbook resume"},
+    Row{"Vault token", Code::nomad_login, "the Vault token was rejected for this job",
+        "set vault_token to a token with the policies that the job requests, then runbook resume"},
+    Row{"consul token denied", Code::nomad_login, "the Consul token was rejected for this job",
+        "set consul_token to a token with permission to register the job's services, then runbook "
+        "resume"},
+    Row{"dispatch, and scale are disabled", Code::nomad_refused,
+        "job registration is disabled in the cluster",
+        "check with nomad operator scheduler get-config; once registration is enabled, runbook "
+        "resume"},
+    Row{"Permission denied", Code::nomad_forbidden, "the token lacks the required permission"},
     Row{"filesystem function disabled", Code::nomad_job_invalid,
-        "the job file reads other files, which the API refuses"},
+        "the job file reads other files, which the API does not allow"},
     Row{"does not have an attribute named", Code::nomad_job_invalid,
-        "the job file uses what it does not declare"},
-    Row{"Unset variable", Code::nomad_job_invalid, "a variable of the job file has no value",
-        "variables = { NAME = … }, then runbook resume"},
-    Row{"Failed to parse job", Code::nomad_job_invalid, "the job file cannot be read"},
+        "the job file refers to an undeclared name"},
+    Row{"Unset variable", Code::nomad_job_invalid, "a variable in the job file has no value",
+        "set variables = { NAME = … }, then runbook resume"},
+    Row{"Failed to parse job", Code::nomad_job_invalid, "the job file cannot be parsed"},
     Row{"in nonexistent namespace", Code::nomad_not_found, "there is no such namespace",
-        "nomad namespace list shows them, nomad namespace apply NAME makes one"},
-    Row{"nforcing ", Code::nomad_changed, "somebody else has changed the job meanwhile"},
-    Row{"cannot update", Code::nomad_job_invalid, "a job cannot become one of another kind",
+        "list the namespaces with nomad namespace list, or create one with nomad namespace apply "
+        "NAME"},
+    Row{"nforcing ", Code::nomad_changed, "the job was modified concurrently"},
+    Row{"cannot update", Code::nomad_job_invalid, "the type of an existing job cannot be changed",
         "nomad job stop -purge ID, then runbook resume"},
     invalid("validation failed"),
     invalid("error occurred:"),
     invalid("errors occurred:"),
-    Row{"annot unmarshal", Code::nomad_job_invalid, "the job has a field of another type",
-        "durations are numbers of nanoseconds: 30 s is 30e9"},
+    Row{"annot unmarshal", Code::nomad_job_invalid, "a field of the job has the wrong type",
+        "durations are in nanoseconds: 30 s is 30e9"},
     Row{"unknown task name", Code::nomad_not_found, "the allocation has no such task"},
-    Row{"Unknown allocation", Code::nomad_not_found, "the allocation is gone, and its log with it"},
-    Row{"No path to node", Code::nomad_not_found, "the node of the allocation does not answer"},
-    Row{"not found", Code::nomad_not_found, "there is no such thing"},
+    Row{"Unknown allocation", Code::nomad_not_found, "the allocation and its logs no longer exist"},
+    Row{"No path to node", Code::nomad_not_found, "the allocation's node is unreachable"},
+    Row{"not found", Code::nomad_not_found, "the requested object does not exist"},
 };
 
 /// After these the request may have been carried out all the same.
@@ -73,19 +76,22 @@ constexpr std::array<std::string_view, 8> kUnclear{
 Error unexplained(int status, const std::string& body, const std::string& words) {
   if (is_transient_status(status)) {
     return tool::with_prospect(
-        Error(Code::nomad_unreachable, fmt::format("the answer is {}: {}", status, words)),
+        Error(Code::nomad_unreachable,
+              fmt::format("the server responded with HTTP {}: {}", status, words)),
         Prospect::unclear);
   }
   if (status == 404 && words.empty()) {
-    return Error(Code::nomad_refused, "the address has no such path: it is no Nomad, or too old",
-                 "correct address =, then runbook resume")
+    return Error(Code::nomad_refused,
+                 "API endpoint not found: the server is not Nomad, or its version is too old",
+                 "correct the address option, then runbook resume")
         .with_effect(EffectDone::none);
   }
   const bool is_unclear =
       status >= 500 && (body.starts_with('<') || std::ranges::any_of(kUnclear, [&](auto part) {
                           return words.find(part) != std::string::npos;
                         }));
-  Error error(Code::nomad_refused, fmt::format("Nomad refused it ({}): {}", status, words));
+  Error error(Code::nomad_refused,
+              fmt::format("Nomad rejected the request ({}): {}", status, words));
   return error.with_effect(is_unclear ? EffectDone::unknown : EffectDone::none);
 }
 

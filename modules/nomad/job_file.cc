@@ -24,7 +24,7 @@ std::string source_name(const Call& call) {
 std::string source_of(const Call& call) {
   const int given = int{call.has("file")} + int{call.has("text")} + int{call.has("job")};
   if (given != 1) {
-    refuse(Code::option_invalid, "give one of file, text and job",
+    refuse(Code::option_invalid, "specify exactly one of file, text and job",
            "cluster:run_job { \"web.nomad.hcl\", variables = { image = \"web:2\" } }");
   }
   if (call.has("job")) {
@@ -45,9 +45,9 @@ Json job_of_json(const Call& call, const std::string& source) {
   }
   if (text_in(job, "ID").empty() || !field(job, "TaskGroups").is_array()) {
     refuse(Code::nomad_job_invalid,
-           fmt::format("{} is no job of Nomad's API: it has no ID, or no list of TaskGroups",
+           fmt::format("{} is not a job in Nomad's API format: it lacks an ID or a TaskGroups list",
                        source_name(call)),
-           "nomad job run -output FILE prints one; HCL stands in a file or in text =");
+           "nomad job run -output FILE prints that format; pass HCL in the file or text option");
   }
   return job;
 }
@@ -84,7 +84,7 @@ Task<Json> job_of_program(Call& call, std::string source, std::string variables,
       throw;
     }
     refuse(Code::nomad_job_invalid, fmt::format("{} {}", source_name(call), why),
-           fmt::format("install the program nomad, which does ({}), then runbook resume",
+           fmt::format("install the nomad CLI to parse the job locally ({}), then runbook resume",
                        program().program.install));
   }
 }
@@ -103,8 +103,9 @@ Task<Json> job_of_hcl(Call& call, Agent& agent, std::string source, std::string 
   Json request = {{"JobHCL", source}, {"Canonicalize", false}};
   if (!variables.empty()) {
     if (!co_await takes_variables(call, agent)) {
-      co_return co_await job_of_program(call, std::move(source), std::move(variables),
-                                        "has variables, which the API takes from Nomad 1.6 on");
+      co_return co_await job_of_program(
+          call, std::move(source), std::move(variables),
+          "has variables, which the API supports only in Nomad 1.6 and later");
     }
     request["Variables"] = variables;
   }
@@ -172,8 +173,9 @@ void choose_namespace(const Call& call, Agent& agent, Json& job) {
   const std::string own = text_in(job, "Namespace");
   if (!own.empty() && call.has("namespace") && own != call.text("namespace")) {
     refuse(Code::nomad_job_invalid,
-           fmt::format("the job says namespace {}, and the recipe {}", own, call.text("namespace")),
-           "leave one of them out, then runbook resume");
+           fmt::format("the job specifies namespace {}, but the recipe specifies {}", own,
+                       call.text("namespace")),
+           "remove one of the two, then runbook resume");
   }
   if (!own.empty()) {
     agent.enter(own);
@@ -194,9 +196,10 @@ Task<void> check_region(const Call& call, Agent& agent, std::string own) {
   }
   if (is_another) {
     refuse(Code::nomad_job_invalid,
-           fmt::format("the job says region {}, and the recipe {}", own,
+           fmt::format("the job specifies region {}, but the recipe specifies {}", own,
                        call.text_or("region", "none")),
-           fmt::format("region = \"{}\" in nomad.cluster, or leave it out of the job", own));
+           fmt::format("set region = \"{}\" in nomad.cluster, or remove the region from the job",
+                       own));
   }
 }
 
@@ -208,7 +211,7 @@ Task<JobFile> read_job(Call& call, Agent& agent) {
   JobFile file;
   if (is_json(source)) {
     if (call.has("variables") || call.has("var_files")) {
-      refuse(Code::option_invalid, "variables are for HCL, and this job is JSON");
+      refuse(Code::option_invalid, "variables apply only to HCL, and this job is JSON");
     }
     file.job = job_of_json(call, source);
   } else {
@@ -219,7 +222,7 @@ Task<JobFile> read_job(Call& call, Agent& agent) {
   co_await check_region(call, agent, text_in(file.job, "Region"));
   file.id = text_in(file.job, "ID");
   if (file.id.empty()) {
-    refuse(Code::nomad_job_invalid, fmt::format("{} names no job", source_name(call)));
+    refuse(Code::nomad_job_invalid, fmt::format("{} does not define a job", source_name(call)));
   }
   add_submitter_tokens(call, file.job);
   if (call.flag("keep_counts")) {
@@ -233,22 +236,25 @@ std::vector<Option> with_job(std::vector<Option> own) {
   return joined(
       with_submitter_tokens(
           {positional({"file", Type::path, Required::no,
-                       "job file: HCL, or JSON as nomad job run -output prints it"}),
-           {"text", Type::string, Required::no, "instead of a file: what would stand in it"},
-           {"job", Type::table, Required::no, "instead of a file: a job as the API takes it"},
-           {"variables", Type::table, Required::no, "of the job file; secrets too"},
+                       "job file in HCL, or in the JSON format of nomad job run -output"}),
+           {"text", Type::string, Required::no,
+            "instead of file: the job specification as a string"},
+           {"job", Type::table, Required::no,
+            "instead of file: the job as a table in the API's format"},
+           {"variables", Type::table, Required::no,
+            "values for the job file's variables; may contain secrets"},
            {"var_files", Type::strings, Required::no,
             "variable files (HCL or JSON), relative to the project root; the last one wins, and "
             "`variables` overrides them"},
            {"keep_counts", Type::boolean, Required::no,
-            "true: groups that are there keep their count, which others may have set"}}),
+            "preserve the current counts of existing task groups"}}),
       own);
 }
 
 std::vector<Option> with_submitter_tokens(std::vector<Option> own) {
   for (const char* name : {"vault_token", "consul_token"}) {
-    own.push_back(
-        {name, Type::secret, Required::no, "where the cluster asks the submitter for one"});
+    own.push_back({name, Type::secret, Required::no,
+                   "token to submit with the job, if the cluster requires one"});
   }
   return own;
 }

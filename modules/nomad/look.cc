@@ -22,7 +22,7 @@ Task<Json> connect(Call& call) {
   Agent agent(call);
   const Json leader = co_await agent.get("/v1/status/leader");
   if (!leader.is_string() || leader == "") {
-    throw Error(Code::nomad_unreachable, "the servers have no leader now")
+    throw Error(Code::nomad_unreachable, "the cluster has no leader")
         .with_transient()
         .with_effect(EffectDone::none);
   }
@@ -30,7 +30,8 @@ Task<Json> connect(Call& call) {
       co_await agent.find("/v1/namespace/" + percent_encode(agent.space()));
   if (!space) {
     refuse(Code::nomad_not_found, fmt::format("there is no namespace {}", agent.space()),
-           "nomad namespace list shows them, nomad namespace apply NAME makes one");
+           "list the namespaces with nomad namespace list, or create one with nomad namespace "
+           "apply NAME");
   }
   Json result = {{"address", call.text("address")}, {"namespace", agent.space()}};
   if (call.has("region")) {
@@ -82,7 +83,8 @@ Json kept_pointers(const Call& call) {
   for (const auto& [name, pointer] : keep.items()) {
     const std::string text = pointer.is_string() ? pointer.get<std::string>() : "";
     if (!keep.is_object() || !text.starts_with("/spec/")) {
-      refuse(Code::option_invalid, "keep: which text of the specification is meant is not said",
+      refuse(Code::option_invalid,
+             "keep: must map secret names to JSON pointers that start with /spec/",
              "keep = { password = \"/spec/TaskGroups/0/Tasks/0/Env/DB_PASSWORD\" }");
     }
     pointers[name] = text.substr(5);
@@ -124,7 +126,7 @@ Task<Json> allocation_to_read(Call& call, Agent& agent) {
     co_return co_await agent.get(std::move(path));
   }
   if (!call.has("id")) {
-    refuse(Code::option_missing, "give the id of a job, or allocation =");
+    refuse(Code::option_missing, "specify a job id or the allocation option");
   }
   const std::string id = call.text("id");
   const Json allocations = co_await agent.get(job_path(id, "/allocations"));
@@ -141,7 +143,7 @@ Task<Json> allocation_to_read(Call& call, Agent& agent) {
   }
   if (chosen.is_null()) {
     refuse(Code::nomad_not_found,
-           fmt::format("nothing of job {} has run in namespace {}", id, agent.space()),
+           fmt::format("job {} has no allocation that has run in namespace {}", id, agent.space()),
            agent.command("job status", id));
   }
   co_return chosen;
@@ -160,7 +162,7 @@ std::string task_to_read(const Call& call, const Json& allocation) {
            tasks.empty() ? "the allocation has not started a task"
                          : fmt::format("the allocation has {} tasks: {}", tasks.size(),
                                        fmt::join(tasks, ", ")),
-           "task = the one to read");
+           "set the task option to select a task");
   }
   return tasks.front();
 }
@@ -189,8 +191,8 @@ Function connect_function() {
   return {.name = "connect",
           .effect = Effect::read,
           .summary =
-              "Asks whether the cluster answers and has the namespace; nomad.cluster records it as "
-              "its target.",
+              "Checks that the cluster responds and the namespace exists. nomad.cluster records "
+              "the result as its target.",
           .options = with_agent({}),
           .returns =
               table_with({{"address", "string"}, {"namespace", "string"}, {"region", "string?"}}),
@@ -203,50 +205,53 @@ Function job_function() {
       .name = "job",
       .effect = Effect::read,
       .summary =
-          "Reads a job: how it is, its allocations, and its specification. What looks like a "
-          "secret there is \"(redacted)\" unless keep makes it one of the run.",
-      .options =
-          with_agent({positional({"id", Type::string, Required::yes, "of the job"}),
-                      {"version", Type::integer, Required::no, "its number; the current if absent"},
-                      {.name = "keep",
-                       .type = Type::data,
-                       .help = "{ password = \"/spec/TaskGroups/0/Tasks/0/Env/DB_PASSWORD\" }: "
-                               "this text stands in the result, as the secret `password`"}}),
+          "Returns a job's status, allocations and specification. Values that look like secrets "
+          "are \"(redacted)\" unless keep stores them as secrets of the run.",
+      .options = with_agent(
+          {positional({"id", Type::string, Required::yes, "job ID"}),
+           {"version", Type::integer, Required::no, "job version; default: the current version"},
+           {.name = "keep",
+            .type = Type::data,
+            .help = "{ password = \"/spec/TaskGroups/0/Tasks/0/Env/DB_PASSWORD\" } stores that "
+                    "string as the secret `password` and leaves it in the result"}}),
       .returns = {"table?",
                   "nil if there is no such job or version",
                   {{"id", "string"},
                    {"type", "string", "service, batch, system or sysbatch"},
                    {"status", "string", "pending, running or dead"},
-                   {"stopped", "boolean", "somebody has stopped it"},
+                   {"stopped", "boolean", "true if the job was stopped"},
                    {"version", "integer"},
-                   {"index", "integer", "Nomad's JobModifyIndex, which names this version alone"},
-                   {"stable", "boolean", "it was healthy"},
-                   {"groups", "table<string, table>", "count, running, failed and queued of each"},
-                   {"allocations", "table[]", "id, name, node, status, version, and why it fails"},
-                   {"spec", "table", "as the API has it"}}},
+                   {"index", "integer",
+                    "Nomad's JobModifyIndex, which uniquely identifies this version"},
+                   {"stable", "boolean", "true if Nomad marked this version as stable"},
+                   {"groups", "table<string, table>",
+                    "count, running, failed and queued for each task group"},
+                   {"allocations", "table[]",
+                    "id, name, node, status, version, and the failure reason (why)"},
+                   {"spec", "table", "the job specification in the API's format"}}},
       .errors = with_agent_errors({Code::secret_missing}),
       .run = job};
 }
 
 Function logs_function() {
-  return {
-      .name = "logs",
-      .effect = Effect::read,
-      .summary = "Reads the last lines that a task printed.",
-      .options = with_agent(
-          {positional({"id", Type::string, Required::no,
-                       "of a job: its newest allocation, a failed one first"}),
-           {"allocation", Type::string, Required::no, "instead of a job: the id of one allocation"},
-           {"task", Type::string, Required::no, "needed where there are several"},
-           with_fallback({"lines", Type::integer, Required::no, "how many"}, 100)}),
-      .returns = table_with({{"stdout", "string"},
-                             {"stderr", "string"},
-                             {"text", "string", "stdout without its last line end"},
-                             {"allocation", "string"},
-                             {"task", "string"},
-                             {"node", "string"}}),
-      .errors = with_agent_errors({Code::option_missing}),
-      .run = logs};
+  return {.name = "logs",
+          .effect = Effect::read,
+          .summary = "Returns the last lines of a task's logs.",
+          .options = with_agent(
+              {positional({"id", Type::string, Required::no,
+                           "job ID; reads the job's newest allocation, preferring a failed one"}),
+               {"allocation", Type::string, Required::no, "instead of id: an allocation ID"},
+               {"task", Type::string, Required::no,
+                "task name; required if the allocation has several tasks"},
+               with_fallback({"lines", Type::integer, Required::no, "number of lines"}, 100)}),
+          .returns = table_with({{"stdout", "string"},
+                                 {"stderr", "string"},
+                                 {"text", "string", "stdout without its trailing newline"},
+                                 {"allocation", "string"},
+                                 {"task", "string"},
+                                 {"node", "string"}}),
+          .errors = with_agent_errors({Code::option_missing}),
+          .run = logs};
 }
 
 }  // namespace runbook::nomad

@@ -3,27 +3,27 @@
 local M, handles = ...
 
 --- @class nomad.ClusterOptions
---- @field address string of the cluster, such as https://nomad.example:4646
---- @field token? string where the cluster has ACLs, a secret
---- @field vault_token? string where the cluster asks the submitter of a job for one, a secret
---- @field consul_token? string where the cluster asks the submitter of a job for one, a secret
---- @field region? string that of the address if absent
---- @field namespace? string default if absent, or what a job file says
---- @field ca_file? string PEM file of those who may vouch for the cluster
---- @field client_cert? string PEM, where the cluster asks for one
---- @field client_key? string PEM, that of client_cert
---- @field request_timeout? string for one answer, 30s if absent
---- @field cluster? string name of the handle and of its target; "cluster", then "cluster 2" …
+--- @field address string URL of the cluster, such as https://nomad.example:4646
+--- @field token? string ACL token (a secret), if the cluster has ACLs enabled
+--- @field vault_token? string Vault token (a secret) to submit with jobs, if the cluster requires one
+--- @field consul_token? string Consul token (a secret) to submit with jobs, if the cluster requires one
+--- @field region? string default: the region of the agent at address
+--- @field namespace? string default: the namespace in the job file, or "default"
+--- @field ca_file? string CA bundle (PEM) to use instead of the system trust store
+--- @field client_cert? string client certificate (PEM) for mutual TLS
+--- @field client_key? string private key (PEM) for client_cert
+--- @field request_timeout? string timeout for each API request; default: 30s
+--- @field cluster? string name of the handle and its target; default: "cluster", then "cluster 2" …
 
---- A Nomad cluster and a namespace in it. Its methods have the names of the primitives, and take what these take:
+--- A handle for a Nomad cluster and namespace. Every primitive is available as a method with the same options:
 --- `cluster:run_job 'web.nomad.hcl'`, `cluster:logs('web')`.
 --- @class nomad.Cluster
 --- @field name string
 local Cluster = handles.class(M, 'address')
 
---- A cluster: a target of the run. Another address or namespace on resume is refused. Handles are told apart by their
---- order, so make them outside steps.
---- Errors: RB3601 no answer · RB3604 no such namespace · RB1209 another target
+--- Returns a cluster handle and records the cluster as a target of the run. A resume against a different address or
+--- namespace is rejected. Handles are identified by creation order, so create them outside steps.
+--- Errors: RB3601 no response · RB3604 no such namespace · RB1209 the target has changed
 --- @param options nomad.ClusterOptions
 --- @return nomad.Cluster
 function M.cluster(options)

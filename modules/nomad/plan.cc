@@ -57,8 +57,9 @@ Task<std::vector<std::string>> unlisted_differences(Agent& agent, const JobFile&
   }
   for (const Json& group : field(listed, "TaskGroups")) {
     if (text_in(group, "Type") == "Edited" && differences(group).empty()) {
-      lines.push_back(fmt::format("~ group {}: changed; showing how needs the capability read-job",
-                                  one_line(text_in(group, "Name"))));
+      lines.push_back(
+          fmt::format("~ group {}: changed; the details require the read-job capability",
+                      one_line(text_in(group, "Name"))));
     }
   }
   co_return lines;
@@ -119,17 +120,17 @@ Task<Plan> plan_of(Agent& agent, const JobFile& file) {
 Function plan_function() {
   return {.name = "plan",
           .effect = Effect::read,
-          .summary = "What the cluster would do with a job: nothing is changed.",
+          .summary = "Shows the changes that registering a job would make (a dry run).",
           .options = with_job(with_agent({})),
           .returns = table_with(
               {{"id", "string"},
-               {"index", "integer", "run_job takes it as check_index"},
+               {"index", "integer", "job modify index; pass it to run_job as check_index"},
                {"changed", "boolean"},
-               {"text", "string", "the differences, a line each, without secrets"},
-               {"groups", "table<string, table>", "what becomes of the allocations of each"},
-               {"unplaceable", "string?", "why no node takes it"},
+               {"text", "string", "the diff, one line per change, with secrets redacted"},
+               {"groups", "table<string, table>", "planned allocation changes for each task group"},
+               {"unplaceable", "string?", "the reason, if allocations cannot be placed"},
                {"warnings", "string?"},
-               {"next_launch", "string?", "of a periodic job"}}),
+               {"next_launch", "string?", "next launch time of a periodic job"}}),
           .errors = with_agent_errors({Code::nomad_job_invalid, Code::file_not_found}),
           .run = plan};
 }

@@ -13,7 +13,7 @@ Error diagnose_program(const tool::Failure& failure) {
   const std::size_t at = failure.err.find("stdin:");  // file and line; it says first what it is at
   return tool::with_prospect(
       Error(Code::nomad_job_invalid,
-            fmt::format("the job file cannot be read: {}",
+            fmt::format("the job file cannot be parsed: {}",
                         words_of(failure.err.substr(at == std::string::npos ? 0 : at)))),
       tool::Prospect::stays);
 }
@@ -28,7 +28,7 @@ const tool::Tool& program() {
                   .install = "https://developer.hashicorp.com/nomad/install",
                   .checks = {{.what = "leader",
                               .arguments = {"operator", "api", "/v1/status/leader"},
-                              .hint = "set NOMAD_ADDR, and NOMAD_TOKEN where there are ACLs"}}},
+                              .hint = "set NOMAD_ADDR, and NOMAD_TOKEN if ACLs are enabled"}}},
       .diagnose = diagnose_program,
       // Values of variables, and tokens that it would write into the job.
       .unset = tool::inherited({"NOMAD_", "CONSUL_", "VAULT_"})};

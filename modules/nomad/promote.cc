@@ -54,9 +54,8 @@ bool are_promoted(const Json& groups) {
 /// Refuses what Nomad would refuse in other words, or promote too early.
 void require_healthy(const Call& call, const Json& groups) {
   if (groups.empty()) {
-    refuse(Code::nomad_refused,
-           fmt::format("job {} has no canaries that could be promoted", call.text("id")),
-           "they come from update { canary = 1 } in the job file");
+    refuse(Code::nomad_refused, fmt::format("job {} has no canaries to promote", call.text("id")),
+           "to deploy canaries, set update { canary = 1 } in the job file");
   }
   for (const auto& [name, group] : groups.items()) {
     const std::int64_t healthy = number_in(group, "HealthyAllocs");
@@ -64,7 +63,7 @@ void require_healthy(const Call& call, const Json& groups) {
     if (!flag_in(group, "Promoted") && healthy < canaries) {
       refuse(Code::nomad_refused,
              fmt::format("{} of {} canaries of group {} are healthy", healthy, canaries, name),
-             "run_job waits for them: promote after it");
+             "call promote after run_job, which waits until the canaries are healthy");
     }
   }
 }
@@ -80,7 +79,7 @@ Task<Json> begin_promote(Call& call, Agent& agent) {
   intent["sends"] = !are_promoted(groups);
   if (flag_in(intent, "sends") && text_in(deployment, "Status") != "running") {
     refuse(Code::nomad_refused,
-           fmt::format("the deployment of job {} is {}, and cannot be promoted any more",
+           fmt::format("the deployment of job {} is {} and can no longer be promoted",
                        call.text("id"), text_in(deployment, "Status")),
            agent.command("deployment status", text_in(deployment, "ID")));
   }
@@ -127,11 +126,14 @@ Task<Outcome> probe_promote(Call& call) {
 Function promote_function() {
   return {.name = "promote",
           .effect = Effect::once,
-          .summary = "Lets healthy canaries take over, once, and waits until all of the job runs.",
+          .summary =
+              "Promotes the healthy canaries of a deployment, at most once, and waits for the "
+              "deployment to complete.",
           .options = with_rollout(
-              {positional({"id", Type::string, Required::yes, "of the job"}),
-               {"deployment", Type::string, Required::no, "its id; the job's latest if absent"},
-               {"groups", Type::strings, Required::no, "these alone; all if absent"}}),
+              {positional({"id", Type::string, Required::yes, "job ID"}),
+               {"deployment", Type::string, Required::no,
+                "deployment ID; default: the job's latest deployment"},
+               {"groups", Type::strings, Required::no, "task groups to promote; default: all"}}),
           .returns = table_with(rollout_fields()),
           .errors = rollout_errors(),
           .identity = change_identity,

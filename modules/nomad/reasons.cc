@@ -29,7 +29,7 @@ std::string asked_for(const Json& failed, std::string_view dimension) {
   for (const Json& task : field(failed, "ResourcesExhausted")) {
     sum += number_in(task, is_memory ? "MemoryMB" : "CPU");
   }
-  return sum == 0 ? "" : fmt::format(" ({} {} asked)", sum, is_memory ? "MB" : "MHz");
+  return sum == 0 ? "" : fmt::format(" ({} {} requested)", sum, is_memory ? "MB" : "MHz");
 }
 
 std::string unplaced_group(const std::string& group, const Json& failed) {
@@ -41,31 +41,31 @@ std::string unplaced_group(const std::string& group, const Json& failed) {
     }
   };
   const auto left_out = [](const std::string& what, const std::string& count) {
-    return fmt::format("{} left out by {}", count, what);
+    return fmt::format("{} filtered by {}", count, what);
   };
   add("ConstraintFiltered", left_out);
   add("ClassFiltered", left_out);
   add("DimensionExhausted", [&](const std::string& what, const std::string& count) {
-    return fmt::format("{} with too little {}{}", count, what, asked_for(failed, what));
+    return fmt::format("{} with insufficient {}{}", count, what, asked_for(failed, what));
   });
   for (const Json& quota : field(failed, "QuotaExhausted")) {
-    reasons.push_back("the quota is used up: " + one_line(quota.dump()));
+    reasons.push_back("quota exhausted: " + one_line(quota.dump()));
   }
   if (nodes == 0) {
     for (const auto& [center, count] : field(failed, "NodesAvailable").items()) {
       if (count == 0) {
-        reasons.push_back("none in datacenter " + one_line(center));
+        reasons.push_back("no nodes in datacenter " + one_line(center));
       }
     }
   }
   if (nodes == 0 && reasons.empty()) {
-    reasons.emplace_back("none is ready in the datacenters and the node pool that the job names");
+    reasons.emplace_back("no nodes are ready in the job's datacenters and node pool");
   }
   const std::int64_t more = number_in(failed, "CoalescedFailures");
-  return fmt::format("group {} fits on {}{}{}{}", one_line(group),
-                     nodes == 0 ? "no node" : fmt::format("none of {} nodes", nodes),
+  return fmt::format("group {} cannot be placed on {}{}{}{}", one_line(group),
+                     nodes == 0 ? "any node" : fmt::format("any of {} nodes", nodes),
                      reasons.empty() ? "" : ": ", fmt::join(reasons, ", "),
-                     more == 0 ? "" : fmt::format(" (and {} more like it)", more));
+                     more == 0 ? "" : fmt::format(" (and {} more allocations)", more));
 }
 
 /// What a task says of itself that explains a failure, the most telling first.
@@ -84,7 +84,7 @@ std::string told_by(const Json& state) {
     }
     best = rank;
     told = text_in(field(event, "Details"), "oom_killed") == "true"
-               ? "was killed for want of memory"
+               ? "killed: out of memory"
                : text_in(event, "DisplayMessage");
   }
   return one_line(told, kBytesOfLine);
@@ -196,7 +196,7 @@ Task<std::vector<std::string>> last_lines(Call& call, Agent& agent, TaskProblem 
       last.add(line);
     }
   } catch (const Error& error) {
-    last.add("its log cannot be read: " + error.message);
+    last.add("cannot read the task's log: " + error.message);
   }
   co_return last.lines();
 }

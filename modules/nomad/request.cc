@@ -26,7 +26,7 @@ Effect effect_of_method(const Json& options) {
 
 std::string with_query(const Call& call, std::string path) {
   if (!path.starts_with("/v1/")) {
-    refuse(Code::option_invalid, "path begins with /v1/", "such as /v1/nodes");
+    refuse(Code::option_invalid, "path must start with /v1/", "for example, /v1/nodes");
   }
   const Json none = Json::object();
   const Json& query = call.has("query") ? call.options().at("query") : none;
@@ -60,13 +60,13 @@ Function run_function() {
           .effect = Effect::once,
           .effect_of = effect_of_method,
           .summary =
-              "Sends any other request to the API, with the token and the namespace of the "
-              "cluster. GET looks; others act once unless idempotent or reads is said.",
+              "Sends any other API request with the cluster's token and namespace. GET is a read; "
+              "other methods are non-idempotent (once) unless idempotent or reads is set.",
           .options = with_agent(
               {positional({"method", Type::string, Required::yes, "GET, PUT, POST or DELETE"}),
                positional({"path", Type::string, Required::yes, "such as /v1/job/import/dispatch"}),
-               {"query", Type::table, Required::no, "added to the path"},
-               {"json", Type::data, Required::no, "the body"},
+               {"query", Type::table, Required::no, "query parameters"},
+               {"json", Type::data, Required::no, "request body, encoded as JSON"},
                kReadsOption,
                kIdempotentOption,
                kAsOption,
@@ -74,7 +74,7 @@ Function run_function() {
                kKeepOption}),
           .returns = table_with({{"status", "integer"},
                                  {"body", "string"},
-                                 {"value", "any", "the decoded body, nil where it is no JSON"}}),
+                                 {"value", "any", "the decoded body; nil if it is not JSON"}}),
           .errors = with_agent_errors(
               {Code::nomad_job_invalid, Code::nomad_changed, Code::secret_missing}),
           .run = run_request};

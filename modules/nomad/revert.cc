@@ -21,10 +21,10 @@ const Json& wanted_version(const Call& call, const Agent& agent, const Json& ver
     if (is_named ? number_in(job, "Version") == call.integer_or("version", 0) : is_before) {
       if (flag_in(job, "Stop")) {
         refuse(Code::nomad_refused,
-               fmt::format("version {} of job {} is one in which it was stopped: to bring it back "
-                           "would stop the job",
-                           number_in(job, "Version"), id),
-               "version = that before it, or stop_job");
+               fmt::format(
+                   "version {} of job {} is a stopped version: reverting to it would stop the job",
+                   number_in(job, "Version"), id),
+               "set version to an earlier version, or use stop_job");
       }
       return job;
     }
@@ -32,9 +32,9 @@ const Json& wanted_version(const Call& call, const Agent& agent, const Json& ver
   refuse(
       Code::nomad_not_found,
       versions.empty() ? fmt::format("there is no job {} in namespace {}", id, agent.space())
-      : is_named       ? fmt::format("job {} has no version {}: Nomad keeps six", id,
+      : is_named       ? fmt::format("job {} has no version {}: Nomad keeps only six versions", id,
                                      call.integer_or("version", 0))
-                       : fmt::format("job {} has no stable version before this one", id),
+                       : fmt::format("job {} has no earlier stable version", id),
       agent.command(versions.empty() ? "job status" : "job history", versions.empty() ? "" : id));
 }
 
@@ -43,7 +43,7 @@ Task<Json> begin_revert(Call& call, Agent& agent) {
   const Json versions = co_await versions_of(agent, id);
   const Json& wanted = wanted_version(call, agent, versions);
   Json intent = intent_for(call, agent, id, versions,
-                           fmt::format("bring version {} back of", number_in(wanted, "Version")));
+                           fmt::format("revert to version {} of", number_in(wanted, "Version")));
   intent["to"] = number_in(wanted, "Version");
   intent["digest"] = digest_of(wanted);
   intent["sends"] = digest_of(versions.front()) != digest_of(wanted);
@@ -70,11 +70,12 @@ Task<Json> revert(Call& call) {
 Function revert_function() {
   return {.name = "revert",
           .effect = Effect::once,
-          .summary = "Brings an earlier version of a job back, once, and waits until it runs.",
+          .summary =
+              "Reverts a job to an earlier version, at most once, and waits until it is running.",
           .options = with_rollout(with_submitter_tokens(
-              {positional({"id", Type::string, Required::yes, "of the job"}),
+              {positional({"id", Type::string, Required::yes, "job ID"}),
                {"version", Type::integer, Required::no,
-                "its number; absent: the newest stable one before the current"}})),
+                "version to revert to; default: the most recent earlier stable version"}})),
           .returns = table_with(rollout_fields()),
           .errors = rollout_errors(),
           .identity = change_identity,

@@ -126,7 +126,7 @@ class Rollout {
   }
 
   void tell(const Verdict& verdict) {
-    std::string why = verdict.why.empty() ? "it runs, and is watched for a while" : verdict.why;
+    std::string why = verdict.why.empty() ? "running; monitoring for restarts" : verdict.why;
     const std::vector<TaskProblem> problems = problems_of(allocations_of(version_, now_));
     why += problems.empty() ? unstarted_text(allocations_of(version_, now_))
                             : "; " + problems.front().sentence;
@@ -156,22 +156,23 @@ class Rollout {
 
   Task<Error> failure(const Verdict& verdict) {
     const std::string which = fmt::format("version {} of job {}", version_.number, version_.id);
-    Error error(verdict.code, fmt::format("{} does not run: {}", which, verdict.why));
+    Error error(verdict.code, fmt::format("{} is not running: {}", which, verdict.why));
     if (verdict.kind == Verdict::Kind::waits || verdict.kind == Verdict::Kind::done) {
       const bool is_unplaced = !verdict.unplaced.empty();
       error = Error(
           is_unplaced ? Code::nomad_unplaceable : Code::nomad_timed_out,
           fmt::format(
-              "{} is registered, and not ready after {}: {}", which,
+              "{} is registered, but not ready after {}: {}", which,
               format_duration(std::chrono::duration_cast<milliseconds>(clock_.steady() - begun_)),
               verdict.why));
-      error.hint = is_unplaced ? fmt::format("make room, then runbook resume; or take it back: {}",
-                                             agent_.command("job stop", version_.id))
-                               : "runbook resume waits on";
+      error.hint = is_unplaced
+                       ? fmt::format("add capacity, then runbook resume; or stop the job: {}",
+                                     agent_.command("job stop", version_.id))
+                       : "to keep waiting: runbook resume";
     }
     if (verdict.code == Code::nomad_changed) {
       error.hint = agent_.command("job history -p", version_.id) +
-                   " shows who; runbook resume registers this one again";
+                   " shows the changes; runbook resume registers this job again";
     }
     // A node says a moment later than the deployment what has become of its tasks.
     std::vector<TaskProblem> problems = problems_explaining(verdict);
@@ -188,8 +189,8 @@ class Rollout {
           "; {}{}", worst.sentence,
           problems.size() == 1 ? "" : fmt::format(" (and {} more)", problems.size() - 1));
       const std::string check = co_await failing_check(agent_, worst.allocation);
-      error.message += check.empty() ? "" : "; its health check fails: " + check;
-      error.hint = fmt::format("{} shows more; mend the cause, then runbook resume",
+      error.message += check.empty() ? "" : "; failing health check: " + check;
+      error.hint = fmt::format("{} shows details; fix the cause, then runbook resume",
                                agent_.command("alloc status", worst.allocation));
       const std::vector<std::string> lines = co_await last_lines(call_, agent_, worst);
       error.detail["lines"] = lines;
@@ -257,25 +258,28 @@ Task<Json> follow(Call& call, Agent& agent, JobVersion version) {
 std::vector<Option> with_rollout(std::vector<Option> own) {
   return with_agent(joined(
       std::move(own),
-      {with_fallback({"wait", Type::boolean, Required::no, "false: only until Nomad has taken it"},
-                     true),
+      {with_fallback(
+           {"wait", Type::boolean, Required::no,
+            "wait for the job to run; false returns as soon as Nomad accepts the request"},
+           true),
        {"watch", Type::duration, Required::no,
-        "so long it has to run without a restart before it counts"},
-       with_fallback({"timeout", Type::duration, Required::no,
-                      "for it to run; mostly Nomad gives up earlier by itself"},
-                     "1h")}));
+        "how long the job must run without a restart to count as healthy"},
+       with_fallback(
+           {"timeout", Type::duration, Required::no,
+            "how long to wait for the job to run; Nomad's own deadlines usually expire first"},
+           "1h")}));
 }
 
 std::vector<Field> rollout_fields() {
   return {{"id", "string"},
           {"namespace", "string"},
           {"version", "integer"},
-          {"index", "integer", "Nomad's JobModifyIndex, which names this version alone"},
-          {"changed", "boolean", "false: it was so already, and nothing was sent"},
+          {"index", "integer", "Nomad's JobModifyIndex, which uniquely identifies this version"},
+          {"changed", "boolean", "false if the job was already up to date and no change was sent"},
           {"status", "string", "healthy, complete, registered or needs_promotion"},
           {"deployment", "string?"},
           {"warnings", "string?"},
-          {"next_launch", "string?", "of a periodic job"}};
+          {"next_launch", "string?", "next launch time of a periodic job"}};
 }
 
 std::vector<Code> rollout_errors() {

@@ -29,9 +29,9 @@ void check_index(const Call& call, const Agent& agent, const JobFile& file, std:
       own, [&](const Json& intent) { return now != 0 && number_in(intent, "index") == now; });
   if (approved != now && !is_own) {
     refuse(Code::nomad_changed,
-           fmt::format("somebody else has changed job {}: its index is {}, and {} was approved",
+           fmt::format("job {} was modified after the plan: its index is {}, but {} was approved",
                        file.id, now, approved),
-           agent.command("job history -p", file.id) + " shows what; then plan again");
+           agent.command("job history -p", file.id) + " shows the changes; then plan again");
   }
 }
 
@@ -61,11 +61,13 @@ ChangeRequest another_try(const Json& job, Json& intent) {
   const Json& groups = field(job, "TaskGroups");
   const std::string type = text_in(job, "Type");
   if (type != "batch" && (type != "service" || !std::ranges::all_of(groups, is_rescheduled))) {
-    refuse(Code::nomad_failed,
-           fmt::format("job {} has failed, and Nomad does not start the same job again{}",
-                       text_in(job, "ID"),
-                       type == "service" ? ": a group of it says reschedule { attempts = 0 }" : ""),
-           "change a task in the job file, say meta { try = \"2\" }, then runbook resume");
+    refuse(
+        Code::nomad_failed,
+        fmt::format("job {} has failed, and Nomad does not restart an unchanged job{}",
+                    text_in(job, "ID"),
+                    type == "service" ? ": one of its groups has reschedule { attempts = 0 }" : ""),
+        "change a task in the job file, for example with meta { try = \"2\" }, then runbook "
+        "resume");
   }
   intent["sends"] = true;
   intent["digest"] = digest_of(job);
@@ -101,18 +103,19 @@ Task<Json> begin_run_job(Call& call, Agent& agent) {
       break;
     }
     if (looks == kMostLooks) {
-      throw Error(Code::nomad_changed,
-                  fmt::format("job {} was changed each time it was looked at", file.id))
+      throw Error(
+          Code::nomad_changed,
+          fmt::format("job {} was modified concurrently each time runbook planned it", file.id))
           .with_transient()
           .with_effect(EffectDone::none);
     }
   }
   check_index(call, agent, file, plan.index);
   if (!plan.unplaced.empty() && !call.has("wait_for_nodes")) {
-    refuse(
-        Code::nomad_unplaceable, fmt::format("no node can take job {}: {}", file.id, plan.unplaced),
-        "make room (nomad node status shows the nodes), or wait_for_nodes = \"10m\" if some are on "
-        "their way; then runbook resume");
+    refuse(Code::nomad_unplaceable,
+           fmt::format("job {} cannot be placed: {}", file.id, plan.unplaced),
+           "add capacity (nomad node status lists the nodes), or set wait_for_nodes = \"10m\" if "
+           "new nodes are starting; then runbook resume");
   }
   Json intent = intent_for(call, agent, file.id, versions, "run");
   intent["type"] = file.job.value("Type", Json("service"));
@@ -137,8 +140,8 @@ Task<Json> run_job(Call& call) {
     result["next_launch"] = next;
   }
   if (result.at("status") == "complete" && result.at("changed") == false) {
-    call.log(Stream::err, fmt::format("job {} is the same as the one that has ended well, and was "
-                                      "not run again: stop_job before it would run it anew",
+    call.log(Stream::err, fmt::format("job {} is unchanged and has already completed, so it was "
+                                      "not run again; call stop_job first to rerun it",
                                       text_in(result, "id")));
   }
   co_return result;
@@ -151,15 +154,15 @@ Function run_job_function() {
       .name = "run_job",
       .effect = Effect::once,
       .summary =
-          "Registers a job, once, and waits until it runs (service, system), has ended well "
-          "(batch) or is registered (periodic, parameterized). A job that has failed is tried "
-          "again, also if it is the same.",
-      .options = with_job(with_rollout({{"check_index", Type::integer, Required::no,
-                                         "index of a plan that somebody has approved: refused if "
-                                         "others have changed the job since"},
-                                        {"wait_for_nodes", Type::duration, Required::no,
-                                         "so long it waits for a node that fits; absent: a job "
-                                         "that fits nowhere is refused before anything changes"}})),
+          "Registers a job, at most once, and waits until it is running (service, system), "
+          "complete (batch) or registered (periodic, parameterized). A failed job is retried even "
+          "if it is unchanged.",
+      .options = with_job(with_rollout(
+          {{"check_index", Type::integer, Required::no,
+            "index from an approved plan; the call fails if the job was modified after that plan"},
+           {"wait_for_nodes", Type::duration, Required::no,
+            "how long to wait for a suitable node; by default, a job that cannot be placed is "
+            "rejected before anything changes"}})),
       .returns = table_with(rollout_fields()),
       .errors = joined(rollout_errors(), {Code::nomad_job_invalid, Code::file_not_found}),
       .identity = job_identity,

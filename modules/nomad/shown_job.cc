@@ -106,7 +106,7 @@ Json shown_job(const Json& job, const Json& keep) {
     const Json::json_pointer at(pointer.get<std::string>());
     if (!job.contains(at) || !job.at(at).is_string()) {
       refuse(Code::secret_missing,
-             fmt::format("keep: the job has no text at {} for \"{}\"", pointer.dump(), name));
+             fmt::format("keep: the job has no string at {} for \"{}\"", pointer.dump(), name));
     }
     shown[at] = job.at(at);
   }

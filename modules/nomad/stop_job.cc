@@ -55,7 +55,7 @@ Task<void> until_ended(Call& call, Agent& agent, std::string id, std::int64_t in
       const std::string status = text_in(allocation, "ClientStatus");
       if (number_in(allocation, "CreateIndex") < index &&
           (status == "running" || status == "pending")) {
-        running = fmt::format("{} on {} still runs", one_line(text_in(allocation, "Name")),
+        running = fmt::format("{} on {} is still running", one_line(text_in(allocation, "Name")),
                               one_line(text_in(allocation, "NodeName")));
       }
     }
@@ -64,8 +64,8 @@ Task<void> until_ended(Call& call, Agent& agent, std::string id, std::int64_t in
       co_return;
     }
     if (clock.steady() >= deadline) {
-      Error late(Code::nomad_timed_out, fmt::format("job {} is stopped, and after {} {}", id,
-                                                    format_duration(timeout), running));
+      Error late(Code::nomad_timed_out, fmt::format("job {} is stopped, but after {} allocation {}",
+                                                    id, format_duration(timeout), running));
       throw late.with_effect(EffectDone::done);
     }
     call.waits(running, gives_up);
@@ -131,25 +131,24 @@ Task<Outcome> probe_stop(Call& call) {
 }  // namespace
 
 Function stop_job_function() {
-  return {
-      .name = "stop_job",
-      .effect = Effect::once,
-      .summary = "Stops a job, once, and waits until nothing of it runs.",
-      .options = with_agent(
-          {positional({"id", Type::string, Required::yes, "of the job"}),
-           {"purge", Type::boolean, Required::no,
-            "true: the cluster forgets it, with its versions"},
-           {"children", Type::boolean, Required::no,
-            "true: also what a periodic or parameterized job has started"},
-           with_fallback({"timeout", Type::duration, Required::no, "for its tasks to end"},
-                         "10m")}),
-      .returns = table_with({{"stopped", "boolean", "false: it did not run"},
-                             {"children", "string[]", "jobs that it has started, and that go on"}}),
-      .errors = with_agent_errors({Code::nomad_timed_out}),
-      .identity = change_identity,
-      .run = stop,
-      .prepare = prepare_change<begin_stop>,
-      .probe = probe_stop};
+  return {.name = "stop_job",
+          .effect = Effect::once,
+          .summary = "Stops a job, at most once, and waits until all its allocations have stopped.",
+          .options = with_agent({positional({"id", Type::string, Required::yes, "job ID"}),
+                                 {"purge", Type::boolean, Required::no,
+                                  "also remove the job and its version history from the cluster"},
+                                 {"children", Type::boolean, Required::no,
+                                  "also stop the child jobs of a periodic or parameterized job"},
+                                 with_fallback({"timeout", Type::duration, Required::no,
+                                                "how long to wait for the tasks to stop"},
+                                               "10m")}),
+          .returns = table_with({{"stopped", "boolean", "false if the job was not running"},
+                                 {"children", "string[]", "child jobs that are still running"}}),
+          .errors = with_agent_errors({Code::nomad_timed_out}),
+          .identity = change_identity,
+          .run = stop,
+          .prepare = prepare_change<begin_stop>,
+          .probe = probe_stop};
 }
 
 }  // namespace runbook::nomad

@@ -68,7 +68,8 @@ void check_declared(const Assignments& assignments, std::string_view source,
   }
   for (const auto& [name, assignment] : assignments) {
     if (!declared.contains(name)) {
-      refuse(Code::nomad_job_invalid, fmt::format("{} declares no variable {}", source_name, name),
+      refuse(Code::nomad_job_invalid,
+             fmt::format("{} does not declare a variable {}", source_name, name),
              "correct its name in " + assignment.origin);
     }
   }

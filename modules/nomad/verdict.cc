@@ -154,8 +154,8 @@ Verdict judge_restored_system_job(const JobVersion& version, const JobSnapshot& 
   if (is_scheduled && kind != Verdict::Kind::waits) {
     verdict.kind = Verdict::Kind::failed;
     verdict.code = Code::nomad_reverted;
-    verdict.why +=
-        kind == Verdict::Kind::done ? "; that one runs again" : "; that one failed as well";
+    verdict.why += kind == Verdict::Kind::done ? "; that version is running again"
+                                               : "; that version also failed";
     verdict.reverted = restored.index;
   }
   return verdict;
@@ -174,9 +174,9 @@ Verdict judge_failed(const JobVersion& version, const JobSnapshot& now, Verdict 
     if (index > version.index && (waits || has_ended(status))) {
       verdict.kind = Verdict::Kind::failed;
       verdict.code = Code::nomad_reverted;
-      verdict.why += status == "successful" ? "; that one runs again"
-                     : waits                ? "; that one waits for its promotion"
-                                            : "; that one failed as well";
+      verdict.why += status == "successful" ? "; that version is running again"
+                     : waits                ? "; that version is waiting for promotion"
+                                            : "; that version also failed";
       verdict.reverted = index;
       return verdict;
     }
@@ -192,7 +192,7 @@ Verdict judge_deployment(const JobVersion& version, const Json& deployment,
   if (missing > 0) {  // what had failed before it counts as placed
     verdict.kind = Verdict::Kind::failed;
     verdict.why =
-        fmt::format("its deployment is successful, and {} allocations do not run", missing);
+        fmt::format("its deployment succeeded, but {} allocations are not running", missing);
     verdict.must_last = true;
     return verdict;
   }
@@ -225,7 +225,7 @@ Verdict judge_batch(const std::vector<Json>& allocations) {
     if (status == "complete" && text_in(allocation, "DesiredStatus") == "stop") {
       return {.kind = Verdict::Kind::failed,
               .code = Code::nomad_changed,
-              .why = "it was stopped before its end"};
+              .why = "it was stopped before it completed"};
     }
     complete += status == "complete" ? 1U : 0U;
   }
@@ -251,13 +251,13 @@ Verdict judge_alone(const JobVersion& version, const Json& job, const JobSnapsho
     }
     return {.kind = Verdict::Kind::failed,
             .code = Code::nomad_changed,
-            .why = fmt::format("version {} has taken its place",
+            .why = fmt::format("it was superseded by version {}",
                                number_in(now.versions.front(), "Version"))};
   }
   if (is_batch && allocations.empty()) {
     return {.kind = Verdict::Kind::failed,
             .code = Code::nomad_not_found,
-            .why = "Nomad has forgotten how it ended"};
+            .why = "Nomad no longer has a record of its outcome"};
   }
   Verdict verdict = is_batch ? judge_batch(allocations) : judge_running(allocations);
   const std::int64_t missing = type == "service" ? count_missing(version, now) : 0;
@@ -310,10 +310,10 @@ Verdict judge(const JobVersion& version, const JobSnapshot& now) {
   }
   const Json& job = one_at(now.versions, "JobModifyIndex", version.index);
   if (job.is_null()) {
-    return {
-        .kind = Verdict::Kind::failed,
-        .code = now.versions.empty() ? Code::nomad_not_found : Code::nomad_changed,
-        .why = now.versions.empty() ? "the job is gone" : "newer versions have taken its place"};
+    return {.kind = Verdict::Kind::failed,
+            .code = now.versions.empty() ? Code::nomad_not_found : Code::nomad_changed,
+            .why = now.versions.empty() ? "the job no longer exists"
+                                        : "it was superseded by newer versions"};
   }
   return judge_alone(version, job, now);
 }
