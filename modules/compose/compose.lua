@@ -1,4 +1,4 @@
---- Projects of Docker Compose, by the plug-in of the docker that is installed.
+--- Manages Docker Compose projects with the docker compose plugin.
 --- Program: docker compose version (apt-get install docker-compose-plugin; https://docs.docker.com/compose/install/)
 --- Check daemon: docker -c={context} version --format {{.Server.Version}} (systemctl start docker; docker context ls)
 --- @class compose
@@ -8,16 +8,16 @@ local client, containers = require 'runbook.docker.client', require 'runbook.doc
 local joined, refuse = handles.joined, handles.refuse
 
 --- @class compose.Shared
---- @field folder? path where its files are; the project's own if absent
---- @field files? string[] the files in it, later ones over earlier ones; compose.yaml if absent
---- @field profiles? string[] of services that are not always there
---- @field env? table variables that the files name; their values stand in no command line
---- @field context? string of docker, as `docker context ls` shows them; the current one if absent
---- @field logins? table for registries: { ["ghcr.io"] = { user = "ada", password = token } }
---- @field timeout? duration of each command, and of the wait
+--- @field folder? path Compose project directory; default: the root of the runbook project
+--- @field files? string[] Compose files, relative to folder; later files override earlier ones; default: compose.yaml
+--- @field profiles? string[] Compose profiles to enable
+--- @field env? table environment variables for the Compose files; the values never appear in a command line
+--- @field context? string Docker context (see `docker context ls`); default: the current context
+--- @field logins? table registry credentials: { ["ghcr.io"] = { user = "ada", password = token } }
+--- @field timeout? duration timeout for each command, and for the wait until the services are healthy
 
 --- @class compose.Options: compose.Shared
---- @field project? string its name; every call says it, or its handle
+--- @field project? string project name; required unless a project handle sets it
 
 -- What compose says where a service is to blame that another one waits for.
 local ILL = { { 'dependency failed to start' }, { "didn't complete successfully" } }
@@ -48,7 +48,7 @@ end
 --- The containers of the project. Those of one of this name in another folder are not ours: refused.
 local function containers_of(options)
   if not options.project then
-    refuse('RB0308', 'the project is not named', 'local shop = compose.project "shop"')
+    refuse('RB0308', 'no project name is specified', 'local shop = compose.project "shop"')
   end
   options.folder = options.folder or process.run({ 'pwd', reads = true, quiet = true }).text
   options.folder = options.folder:gsub('(.)/+$', '%1') -- as compose notes it down
@@ -57,8 +57,10 @@ local function containers_of(options)
   for _, one in ipairs(list) do
     local folder = one.labels['com.docker.compose.project.working_dir']
     if not is_same_directory(folder, options.folder) then
-      refuse('RB0905', ('there is a project %s already, of %s'):format(options.project, folder),
-        ('give this one another name, or end that one: docker compose -p %s down'):format(options.project))
+      refuse('RB0905', ('a project named %s already exists in a different directory, '
+        .. '%s'):format(options.project, folder),
+        ('use a different project name, or remove the existing project: docker compose -p %s '
+          .. 'down'):format(options.project))
     end
   end
   return list
@@ -104,18 +106,19 @@ local function check_project(options, names)
   local absolute = directory:find '^/' and directory or options.folder .. '/' .. directory
   local missed = missed_path(options, absolute, names)
   if missed then
-    refuse('RB0306', ('compose would not use %s: without folder =, paths start at %s'):format(missed, options.folder),
-      ('set folder = "%s" and name the files relative to it; folder = "." keeps the root of the project'):format(
+    refuse('RB0306', ('compose would not use %s: without the folder option, paths are relative to '
+      .. '%s'):format(missed, options.folder),
+      ('set folder = "%s" and make files relative to it, or set folder = "." to keep the project root'):format(
         directory))
   end
 end
 
 --- @class compose.Service
 --- @field service string
---- @field container string its name
+--- @field container string container name
 --- @field state string "running", "exited", …
---- @field health? string "healthy", "unhealthy", "starting"; nothing without a health check
---- @field exit? integer the status that it has ended with
+--- @field health? string "healthy", "unhealthy", "starting"; nil without a health check
+--- @field exit? integer exit status, if the container has exited
 
 local function status(options)
   local services = {}
@@ -132,7 +135,7 @@ local function status(options)
   return services
 end
 
---- What has become of each service.
+--- Returns the state, health and exit status of each service.
 --- Effect: read
 --- Errors: RB0612 · RB0611 · RB0905
 --- @param options compose.Options
@@ -142,10 +145,10 @@ function M.status(options)
 end
 
 --- @class compose.up.Options: compose.Options
---- @field services? string[] these, and those that they need; all if absent
---- @field build? boolean builds their images first
---- @field orphans? boolean removes containers of services that the files no longer have
---- @field flags? string[] more words for docker compose up
+--- @field services? string[] services to start, with their dependencies; default: all
+--- @field build? boolean build the images first
+--- @field orphans? boolean remove the containers of services that the Compose files no longer define
+--- @field flags? string[] extra arguments for docker compose up
 
 --- The set of services that `up` must leave healthy: the named ones and their required dependencies, or all.
 local function wanted_services(options)
@@ -174,8 +177,8 @@ local function wanted_services(options)
   return wanted
 end
 
---- Brings the project to what its files say, and waits until each service is healthy, runs, or has ended with 0.
---- A service that has ended, such as a migration, runs again at each call.
+--- Creates or updates the project's containers and waits until each service is healthy, running, or has exited with 0.
+--- A service that has exited, such as a migration, runs again on every call.
 --- Effect: idempotent
 --- Errors: RB0901 · RB0612 · RB0611 · RB0613 · RB0905 · RB0306
 --- @param options compose.up.Options
@@ -200,10 +203,10 @@ function M.up(options)
 end
 
 --- @class compose.down.Options: compose.Options
---- @field volumes? boolean also the volumes, with all that is in them
---- @field orphans? boolean removes containers of services that the files no longer have
+--- @field volumes? boolean also remove the volumes and their data
+--- @field orphans? boolean remove the containers of services that the Compose files no longer define
 
---- Ends the project, and removes its containers and networks, including those of other profiles.
+--- Stops the project and removes its containers and networks, including those of other profiles.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613 · RB0905
 --- @param options compose.down.Options
@@ -219,24 +222,24 @@ end
 
 --- @class compose.run.Options: compose.Options
 --- @field [integer] string the command and its arguments
---- @field reads? boolean it only looks: may run again at any time
---- @field idempotent? boolean to run it again is the same as once
---- @field check? boolean false: a status other than 0 is a result, not an error
---- @field decode? 'json'|'yaml'|'lines' what it prints; the result's value
---- @field stdin? string what it reads from standard input
---- @field keep? any name of a secret that holds all that it prints
+--- @field reads? boolean the command is read-only, so it can be repeated at any time
+--- @field idempotent? boolean the command is safe to repeat
+--- @field check? boolean false returns a non-zero exit status as a result instead of an error
+--- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it as value
+--- @field stdin? string standard input of the command
+--- @field keep? any name of a secret in which to store the command's output
 
 --- @class compose.Output
---- @field code integer its exit status
+--- @field code integer exit status
 --- @field stdout string
 --- @field stderr string
---- @field text string stdout without its last line end
---- @field value any what decode made of stdout
---- @field ms integer how long it took
+--- @field text string stdout without its trailing newline
+--- @field value any stdout, parsed as specified by decode
+--- @field ms integer duration in milliseconds
 
 local STARTS_CONTAINERS = { create = true, run = true, scale = true, up = true }
 
---- Runs any other command of compose.
+--- Runs any other docker compose command.
 --- Effect: once
 --- Errors: RB0612 · RB0611 · RB0613 · RB0614 · RB0905 · RB0306
 --- @param options compose.run.Options
@@ -255,17 +258,18 @@ function M.run(options)
 end
 
 --- @class compose.ProjectOptions: compose.Shared
---- @field project? string its name, which may stand first without this word
+--- @field project? string project name; can also be given as the first positional value
 --- @field [integer] string
 
---- A project. Every function of the module is a method of it.
+--- A handle for a Compose project. Every function of the module is available as a method.
 --- @class compose.Project
 --- @field name string
 local Project = handles.class(M, 'project')
 
---- A project, and the Docker daemon that it is on: a target of the run. Another one on resume is refused.
---- Errors: RB1209 another target
---- @param options string|compose.ProjectOptions its name, or a table that begins with it
+--- Returns a project handle and records its Docker daemon as a target of the run. A resume against a different daemon
+--- is rejected.
+--- Errors: RB1209 the target has changed
+--- @param options string|compose.ProjectOptions the project name, or a table whose first value is the name
 --- @return compose.Project
 function M.project(options)
   local known = type(options) == 'table' and handles.over(options) or { options }

@@ -3,54 +3,64 @@ local client, handles = ...
 local fs, json, process = require 'fs', require 'json', require 'process'
 local joined = handles.joined
 
-local NO_PLUGIN = 'docker has no such command, or its plug-in is not installed'
+local NO_PLUGIN = 'docker has no such command, or its plugin is not installed'
 local INSTALL_COMPOSE = 'apt-get install docker-compose-plugin; https://docs.docker.com/compose/install/'
 local INSTALL_PLUGIN = 'docker --help lists the commands; for compose: ' .. INSTALL_COMPOSE
 
 -- As handles.explained takes them.
 client.MEANINGS = {
-  { 'cannot connect to the docker daemon', 'no Docker daemon answers', 'systemctl start docker; docker context ls',
-    true },
-  { 'failed to connect to the docker api', 'no Docker daemon answers', 'systemctl start docker; docker context ls',
-    true },
-  { 'embedded struct field info', 'no Docker daemon answers', 'systemctl start docker; docker context ls', true },
-  { 'permission denied while trying to connect', 'this user may not speak to the Docker daemon',
-    'sudo usermod -aG docker $USER; then log in anew' },
+  { 'cannot connect to the docker daemon', 'the Docker daemon is not reachable',
+    'systemctl start docker; docker context ls', true },
+  { 'failed to connect to the docker api', 'the Docker daemon is not reachable',
+    'systemctl start docker; docker context ls', true },
+  { 'embedded struct field info', 'the Docker daemon is not reachable',
+    'systemctl start docker; docker context ls', true },
+  { 'permission denied while trying to connect', 'this user has no permission to access the Docker daemon',
+    'sudo usermod -aG docker $USER; then log in again' },
   { 'is not a docker command', NO_PLUGIN, INSTALL_PLUGIN },
   { 'docker: unknown command', NO_PLUGIN, INSTALL_PLUGIN },
-  { 'port is already allocated', 'something else has the port', 'docker ps shows whose it is' },
-  { 'address already in use', 'something else has the port', 'ss -ltnp shows whose it is' },
-  { 'unauthorized', 'the registry does not accept the login', 'logins = { ["ghcr.io"] = { user = …, password = … } }' },
-  { 'no basic auth', 'the registry wants a login', 'logins = { ["ghcr.io"] = { user = …, password = … } }' },
-  { 'access denied', 'there is no such image, or not for this login', 'docker image ls; logins = … for a private one' },
-  { 'manifest unknown', 'the registry has no such tag of this image', 'docker image ls shows what is here' },
-  { 'no such image', 'there is no such image', 'docker image ls shows what is here' },
-  { 'unable to find image', 'there is no such image here, and the registry cannot be asked',
-    'docker image ls shows what is here: is its name right?' },
-  { 'is already in use by container', 'another container has this name', 'docker.remove takes it away' },
-  { 'client version', 'client and daemon do not understand each other', 'docker version; install the newer one' },
-  { '/v2/": ', 'the image is not here, and its registry does not answer', 'docker image ls shows what is here', true },
+  { 'port is already allocated', 'the port is already in use', 'docker ps shows which container uses the port' },
+  { 'address already in use', 'the port is already in use', 'ss -ltnp shows which process uses the port' },
+  { 'unauthorized', 'the registry rejected the credentials', 'logins = { ["ghcr.io"] = { user = …, password = … } }' },
+  { 'no basic auth', 'the registry requires credentials', 'logins = { ["ghcr.io"] = { user = …, password = … } }' },
+  { 'access denied', 'the image does not exist, or access to it is denied',
+    'docker image ls; for a private image, set logins = …' },
+  { 'manifest unknown', 'the registry has no such tag for this image', 'docker image ls lists the local images' },
+  { 'no such image', 'there is no such image', 'docker image ls lists the local images' },
+  { 'unable to find image', 'the image was not found locally and cannot be pulled',
+    'check the image name; docker image ls lists the local images' },
+  { 'is already in use by container', 'the container name is already in use',
+    'remove the existing container with docker.remove' },
+  { 'client version', 'the client and daemon API versions are incompatible',
+    'check docker version, and upgrade the older of the two' },
+  { '/v2/": ', 'the image was not found locally, and its registry is not reachable',
+    'docker image ls lists the local images', true },
   { 'daemon: network', 'there is no such network', 'docker network ls; docker.command { "network", "create", … }' },
-  { 'no such container', 'there is no such container', 'docker ps --all shows them' },
+  { 'no such container', 'there is no such container', 'docker ps --all lists the containers' },
   { 'unable to resolve docker endpoint', 'there is no such context', 'docker context ls' },
-  { 'executable file not found', 'the image has no such program', 'the command stands behind the image: is it right?' },
-  { 'dockerfile: no such file', 'there is no Dockerfile in this folder', 'file = "…" names another' },
-  { 'unable to prepare context: path', 'there is no such folder', 'a relative path begins at the root of the project' },
-  { 'no configuration file provided', 'there is no compose.yaml in this folder', 'folder = or files = says where' },
-  { 'compose.yaml: ', 'the file is not valid', 'correct what its words name' },
-  { 'buildx component is missing', 'secrets of a build need BuildKit, and its plug-in is not installed',
+  { 'executable file not found', 'the executable was not found in the image',
+    'check the command, which follows the image name' },
+  { 'dockerfile: no such file', 'there is no Dockerfile in this directory',
+    'set file = "…" to use a different Dockerfile' },
+  { 'unable to prepare context: path', 'the build context directory does not exist',
+    'paths are relative to the project root' },
+  { 'no configuration file provided', 'there is no compose.yaml in this directory', 'set the folder or files option' },
+  { 'compose.yaml: ', 'the Compose file is invalid', 'correct the reported error in the Compose file' },
+  { 'buildx component is missing', 'build secrets require BuildKit, and the buildx plugin is not installed',
     'apt-get install docker-buildx-plugin; https://docs.docker.com/build/install-buildx/' },
-  { 'no space left on device', 'the disk of the daemon is full', 'docker system df shows what takes it' },
+  { 'no space left on device', 'the Docker daemon has run out of disk space', 'docker system df shows the disk usage' },
 }
 
 -- The same for compose. Said by a build or by a container, such words would mean something else.
 local MEANINGS_OF_COMPOSE = joined({}, client.MEANINGS, {
-  { 'unknown flag: --project-name', 'the compose plug-in is not installed', INSTALL_COMPOSE },
+  { 'unknown flag: --project-name', 'the compose plugin is not installed', INSTALL_COMPOSE },
   -- docker 20.10 prints its whole usage text after that message, so only the end of the text is among the last lines.
-  { "run 'docker command --help'", 'the compose plug-in is not installed', INSTALL_COMPOSE },
-  { 'no such service', 'the files have no such service', 'docker compose config --services lists them' },
-  { 'is missing a value', 'a variable that the files want has no value', 'env = { NAME = … }; its words name it' },
-  { 'services.', 'the file is not valid', 'correct what its words name' },
+  { "run 'docker command --help'", 'the compose plugin is not installed', INSTALL_COMPOSE },
+  { 'no such service', 'the Compose files do not define this service',
+    'docker compose config --services lists the services' },
+  { 'is missing a value', 'a variable that the Compose files require has no value',
+    'set the reported variable with env = { NAME = … }' },
+  { 'services.', 'the Compose file is invalid', 'correct the reported error in the Compose file' },
 })
 
 -- Gives docker the variables of a container as a file, for some would mean something to docker itself. It has one a

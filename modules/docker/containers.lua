@@ -107,11 +107,11 @@ function containers.ailment(one, may_end)
   if may_end and state.Status == 'exited' and state.ExitCode == 0 then
     return nil
   elseif state.Status == 'exited' or state.Status == 'restarting' then
-    return ('%s with status %d%s'):format(state.Status == 'exited' and 'has ended' or 'ends again and again',
-      state.ExitCode, state.OOMKilled and ': it wanted more memory than it may have' or '')
+    return ('%s with status %d%s'):format(state.Status == 'exited' and 'exited' or 'keeps exiting',
+      state.ExitCode, state.OOMKilled and ': it ran out of memory' or '')
   elseif health.Status == 'unhealthy' or health.Status == 'starting' then
-    local said = health.Log and #health.Log > 0 and health.Log[#health.Log].Output or 'nothing'
-    return ('is %s; its health check says: %s'):format(health.Status, (said:gsub('%s+$', '')))
+    local said = health.Log and #health.Log > 0 and health.Log[#health.Log].Output or 'none'
+    return ('is %s; health check output: %s'):format(health.Status, (said:gsub('%s+$', '')))
   elseif state.Status == 'running' then
     return nil
   end

@@ -1,4 +1,4 @@
---- Containers and images, by the docker that is installed.
+--- Manages containers and images with the docker CLI.
 --- Program: docker --version (apt-get install docker.io; https://docs.docker.com/engine/install/)
 --- Check daemon: docker -c={context} version --format {{.Server.Version}} (systemctl start docker; docker context ls)
 --- @class docker
@@ -10,18 +10,18 @@ local flags, recovery = require 'runbook.docker.flags', require 'runbook.docker.
 local joined, refuse = handles.joined, handles.refuse
 
 --- @class docker.Options
---- @field context? string of docker, as `docker context ls` shows them; the current one if absent
---- @field logins? table for registries: { ["ghcr.io"] = { user = "ada", password = token } }
---- @field timeout? duration of each command
+--- @field context? string Docker context (see `docker context ls`); default: the current context
+--- @field logins? table registry credentials: { ["ghcr.io"] = { user = "ada", password = token } }
+--- @field timeout? duration timeout for each command
 
 --- @class docker.Words: docker.Options
 --- @field [integer] string the image, then the command and its arguments
---- @field name? string of the container
---- @field env? table its variables; their values stand in no command line
+--- @field name? string container name
+--- @field env? table environment variables of the container; the values never appear in a command line
 --- @field ports? string[] { "127.0.0.1:8080:80" }
 --- @field volumes? string[] { "data:/var/lib/data", "/srv/site:/site:ro" }
---- @field network? string that it is in: "shop"
---- @field flags? string[] more words for docker run: { "--init", "--memory", "1g" }
+--- @field network? string network to connect the container to: "shop"
+--- @field flags? string[] extra arguments for docker run: { "--init", "--memory", "1g" }
 
 local FLAGS = {
   name = '--name', network = '--network', ports = '--publish', restart = '--restart', volumes = '--volume',
@@ -30,8 +30,9 @@ local FLAGS = {
 --- What stands behind `docker run`, and the variables that docker needs for it.
 local function words_of(options)
   if not options[1] or options[1]:find '^%-' then
-    refuse('RB0308', options[1] and ('docker: "%s" is no image'):format(options[1]) or 'docker: no image',
-      'the image stands first: { "alpine:3", "ls", flags = { "--init" } }')
+    refuse('RB0308',
+      options[1] and ('docker: "%s" is not an image name'):format(options[1]) or 'docker: no image is specified',
+      'put the image first: { "alpine:3", "ls", flags = { "--init" } }')
   end
   local words, env, count = {}, {}, 0
   for option, flag in pairs(FLAGS) do
@@ -47,22 +48,22 @@ local function words_of(options)
 end
 
 --- @class docker.run.Options: docker.Words
---- @field stdin? string what the command reads from standard input
---- @field reads? boolean it only looks: may run again at any time
---- @field idempotent? boolean to run it again is the same as once
---- @field check? boolean false: a status other than 0 is a result, not an error
+--- @field stdin? string standard input of the command
+--- @field reads? boolean the command is read-only, so it can be repeated at any time
+--- @field idempotent? boolean the command is safe to repeat
+--- @field check? boolean false returns a non-zero exit status as a result instead of an error
 
 --- @class docker.Output
---- @field code integer its exit status
+--- @field code integer exit status
 --- @field stdout string
 --- @field stderr string
---- @field text string stdout without its last line end
---- @field value any what decode made of stdout
+--- @field text string stdout without its trailing newline
+--- @field value any stdout, parsed as specified by decode
 
 -- With these nothing would be left to tell what became of the command.
 local NOT_ONCE = { ['--rm'] = true, ['--detach'] = true, ['-d'] = true }
 
---- Runs a command in a container of its own, waits for its end, and removes the container.
+--- Runs a command in a new container, waits for it to exit, and removes the container.
 --- Effect: once
 --- Errors: RB0612 · RB0611 · RB0613 · RB0614
 --- @param options docker.run.Options
@@ -86,8 +87,8 @@ function M.run(options)
   end
   for _, flag in ipairs(options.flags or {}) do
     if NOT_ONCE[flag] then
-      refuse('RB0306', ('docker.run removes the container itself, at its end: not with %s'):format(flag),
-        'leave it out; docker.up is for a container that stays')
+      refuse('RB0306', ('docker.run does not accept %s: it waits for the container and then removes it'):format(flag),
+        'remove the flag; for a long-running container, use docker.up')
     end
   end
   local id = uuid()
@@ -115,24 +116,24 @@ function M.probe.run(call)
 end
 
 --- @class docker.up.Options: docker.Words
---- @field restart? string what the daemon does when it ends: "always", "on-failure:3"; nothing if absent
---- @field replace? boolean one of this name that was made otherwise, or from another image, gives way
---- @field pull? boolean asks the registry for a newer image first
+--- @field restart? string restart policy, such as "always" or "on-failure:3"; default: no restart
+--- @field replace? boolean replace an existing container of this name that has different options or a different image
+--- @field pull? boolean pull the image first
 
 --- @class docker.Container
 --- @field id string
 --- @field name string
---- @field image string its id
+--- @field image string image ID
 
---- Brings up a container that stays, and waits until it is healthy. One that was made with the same options, env files
---- and image stays as it is.
+--- Starts a long-running container and waits until it is healthy. An existing container with the same options, env
+--- files and image is reused.
 --- Effect: idempotent
 --- Errors: RB0901 · RB0612 · RB0611 · RB0613 · RB0306
 --- @param options docker.up.Options
 --- @return docker.Container
 function M.up(options)
   if not options.name then
-    refuse('RB0308', 'docker.up: the name is missing', 'it is known by it: name = "web"')
+    refuse('RB0308', 'docker.up: the name is missing', 'set the container name: name = "web"')
   end
   local words, env = words_of(options)
   local made_of = json.encode { words, {} }
@@ -156,8 +157,8 @@ function M.up(options)
     if there and is_same(there) then
       return client.run(options, { 'start', there.id, idempotent = true })
     elseif there and not options.replace then
-      refuse('RB0905', ('there is a container %s already, made otherwise or from another image'):format(there.name),
-        'replace = true puts this one in its place')
+      refuse('RB0905', ('container %s already exists with different options or a different image'):format(there.name),
+        'set replace = true to replace the container')
     end
     containers.remove(options, there and { there.id } or {})
     return client.run(options, joined({
@@ -170,18 +171,18 @@ function M.up(options)
 end
 
 --- @class docker.build.Options: docker.Options
---- @field tag string name of the image: "site:1.4"
---- @field file? path the Dockerfile, if it is another
---- @field args? table build arguments; whoever has the image can read them
---- @field secrets? table for the build alone: { npm = token }; RUN --mount=type=secret,id=npm reads /run/secrets/npm
---- @field flags? string[] more words for docker build: { "--target", "release" }
+--- @field tag string image name and tag: "site:1.4"
+--- @field file? path path of the Dockerfile; default: Dockerfile in the build context
+--- @field args? table build arguments; they can be read from the image, so do not use them for secrets
+--- @field secrets? table build secrets: { npm = token }; RUN --mount=type=secret,id=npm reads /run/secrets/npm
+--- @field flags? string[] extra arguments for docker build: { "--target", "release" }
 
 --- Builds an image.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613
---- @param folder path with the Dockerfile
+--- @param folder path build context directory
 --- @param options docker.build.Options
---- @return string its id
+--- @return string id the image ID
 function M.build(folder, options)
   local words, env = { 'build', '--tag', options.tag, idempotent = true }, {}
   for name, value in pairs(options.args or {}) do
@@ -208,9 +209,9 @@ function M.build(folder, options)
 end
 
 --- @class docker.remove.Options: docker.Options
---- @field [integer] string names of containers
+--- @field [integer] string container names
 
---- Ends containers, with time to save what they have, and removes them. One that is not there is fine; volumes stay.
+--- Stops containers gracefully and removes them. Containers that do not exist are ignored, and volumes are kept.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613
 --- @param options docker.remove.Options
@@ -222,15 +223,15 @@ end
 
 --- @class docker.command.Options: docker.Options
 --- @field [integer] string the command and its arguments
---- @field env? table variables of docker itself
---- @field reads? boolean it only looks: may run again at any time
---- @field idempotent? boolean to run it again is the same as once
---- @field check? boolean false: a status other than 0 is a result, not an error
---- @field decode? 'json'|'yaml'|'lines' what it prints; the result's value
---- @field stdin? string what it reads from standard input
---- @field keep? any name of a secret that holds all that it prints
+--- @field env? table environment variables for the docker CLI
+--- @field reads? boolean the command is read-only, so it can be repeated at any time
+--- @field idempotent? boolean the command is safe to repeat
+--- @field check? boolean false returns a non-zero exit status as a result instead of an error
+--- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it as value
+--- @field stdin? string standard input of the command
+--- @field keep? any name of a secret in which to store the command's output
 
---- Runs any other command of docker.
+--- Runs any other docker command.
 --- Effect: once
 --- Errors: RB0612 · RB0611 · RB0613 · RB0614
 --- @param options docker.command.Options
@@ -244,15 +245,16 @@ function M.command(options)
 end
 
 --- @class docker.EngineOptions: docker.Options
---- @field engine? string name of the handle and of its target; "engine", then "engine 2" …
+--- @field engine? string name of the handle and its target; default: "engine", then "engine 2" …
 
---- A Docker daemon. Every function of the module is a method of it.
+--- A handle for a Docker daemon. Every function of the module is available as a method.
 --- @class docker.Engine
 --- @field name string
 local Engine = handles.class(M, 'context')
 
---- A Docker daemon: a target of the run. Another one on resume is refused.
---- Errors: RB1209 another target
+--- Returns a handle for a Docker daemon and records the daemon as a target of the run. A resume against a different
+--- daemon is rejected.
+--- Errors: RB1209 the target has changed
 --- @param options? docker.EngineOptions
 --- @return docker.Engine
 function M.engine(options)

@@ -27,7 +27,7 @@ local LOST_WITH_DAEMON = 255
 --- @param seen string
 --- @return table outcome
 local function unknown(seen)
-  return outcome.cannot_tell(seen .. '; on_unknown = "rerun" or "fail" in the step decides this without asking')
+  return outcome.cannot_tell(seen .. '; to decide this automatically, set on_unknown = "rerun" or "fail" on the step')
 end
 
 --- A step may retry the call with the same arguments, and docker rejects an id file that exists.
@@ -111,7 +111,7 @@ local function of_exited(call, container)
   remove_cidfile(call)
   return outcome.failed {
     code = 'RB0612', message = ('the command in %s %s'):format(intent.image, containers.ailment(container)),
-    hint = lines and 'see its last lines' or 'runbook logs shows what it printed before the interruption',
+    hint = lines and 'see the last lines of its output' or 'runbook logs shows its output before the interruption',
     detail = { exit = code, lines = lines },
   }
 end
@@ -122,7 +122,7 @@ end
 function recovery.probe(call)
   local intent = call.intent
   if containers.daemon(intent) ~= intent.daemon then
-    return outcome.cannot_tell 'it began on another Docker daemon than the one that answers now'
+    return outcome.cannot_tell 'the container was started on a different Docker daemon than the current one'
   end
   local container = containers.inspect(intent, containers.find(intent, 'label=runbook.call=' .. intent.id))[1]
   if not container then
