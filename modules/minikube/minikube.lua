@@ -1,4 +1,4 @@
---- Clusters of this machine, by the minikube that is installed.
+--- Manages local Kubernetes clusters with minikube.
 --- Program: minikube version --short (https://minikube.sigs.k8s.io/docs/start)
 --- @class minikube
 local M, handles = ...
@@ -8,22 +8,24 @@ local joined = handles.joined
 -- As handles.explained takes them. What is not here is told in minikube's own sentence.
 local MEANINGS = {
   { 'due to provider_docker_not_found', 'docker is not installed', 'apt-get install docker.io; or driver = "…"' },
-  { 'newgrp', 'this user may not use docker', 'sudo usermod -aG docker $USER; log in again; runbook resume' },
-  { 'due to provider_docker_', 'docker does not answer', 'systemctl start docker; docker version' },
-  { 'due to drv_docker_not_running', 'docker does not answer', 'systemctl start docker; docker version' },
-  { 'due to drv_as_root', 'as root it does not use this driver', 'run it as a user of the group docker' },
-  { 'due to drv_not_detected', 'nothing is here that could run a cluster', 'install docker; minikube start --help' },
-  { 'due to guest_image_load', 'there is no such image, neither here nor in its registry',
+  { 'newgrp', 'this user has no permission to use '
+    .. 'docker', 'sudo usermod -aG docker $USER; log in again; runbook resume' },
+  { 'due to provider_docker_', 'docker is not responding', 'systemctl start docker; docker version' },
+  { 'due to drv_docker_not_running', 'docker is not responding', 'systemctl start docker; docker version' },
+  { 'due to drv_as_root', 'this driver cannot be used as root', 'run as a non-root user in the docker group' },
+  { 'due to drv_not_detected', 'no usable driver was found', 'install docker; minikube start --help' },
+  { 'due to guest_image_load', 'the image was not found locally or in its registry',
     'docker image ls; docker pull' },
-  { 'due to inet_', 'what it needs cannot be fetched', 'does this machine reach the internet?', true },
+  { 'due to inet_', 'a required download failed', "check this machine's internet connection", true },
   { 'host is not running: state=', 'the cluster is stopped', 'minikube start; then runbook resume' },
   { 'control plane node must be running', 'the cluster is stopped', 'minikube start; then runbook resume' },
-  { '" not found. run "minikube profile list"', 'there is no such cluster', 'minikube profile list shows them' },
+  { '" not found. run "minikube profile list"', 'there is no such cluster', 'minikube profile list shows the '
+    .. 'clusters' },
 }
 
 --- @class minikube.Options
---- @field profile? string name of the cluster; "minikube" if absent
---- @field timeout? duration of each command
+--- @field profile? string cluster name; default: "minikube"
+--- @field timeout? duration timeout for each command
 
 --- Runs minikube in the words of process.run.
 local function minikube(options, call)
@@ -61,22 +63,22 @@ local function is_running(options)
 end
 
 --- @class minikube.start.Options: minikube.Options
---- @field cpus? integer how many processors it may use
+--- @field cpus? integer number of CPUs
 --- @field memory? string "4g"
 --- @field disk? string "64g"
---- @field driver? string docker, kvm2 …; minikube chooses if absent
---- @field kubernetes? string its version: "v1.33.1"
+--- @field driver? string docker, kvm2 …; default: chosen by minikube
+--- @field kubernetes? string Kubernetes version: "v1.33.1"
 --- @field addons? string[] { "ingress" }
---- @field flags? string[] more words for minikube start
+--- @field flags? string[] extra arguments for minikube start
 
 --- @class minikube.Cluster
---- @field context string of the kubeconfig, for kubectl.cluster
+--- @field context string kubeconfig context, for kubectl.cluster
 
 local SIZES = { { 'cpus', 'cpus' }, { 'memory', 'memory' }, { 'disk', 'disk-size' }, { 'driver', 'driver' },
   { 'kubernetes', 'kubernetes-version' } }
 
---- Starts a cluster, and makes it if it is not there. One that runs stays as it is, and one that was stopped keeps the
---- size that it was made with.
+--- Starts a cluster, creating it if it does not exist. A running cluster is not restarted, and a stopped cluster keeps
+--- the size it was created with.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613
 --- @param options? minikube.start.Options
@@ -113,10 +115,10 @@ local function missing_of(names, options)
   return missing
 end
 
---- Brings images into a cluster: those of this machine's docker, others from their registry. One that is there already
---- stays.
+--- Loads images into a cluster from the local Docker daemon, or otherwise from their registry. Images that are already
+--- in the cluster are skipped.
 --- Effect: idempotent
---- Errors: RB0612 · RB0611 · RB0613 · RB1404 an image has not arrived
+--- Errors: RB0612 · RB0611 · RB0613 · RB1404 an image was not loaded
 --- @param names string[] { "shop/api:1.4" }
 --- @param options? minikube.Options
 function M.images(names, options)
@@ -127,24 +129,25 @@ function M.images(names, options)
   -- It ends with 0 also where the cluster is stopped, or could not take the image.
   for _, name in ipairs(missing[1] and missing_of(missing, options) or {}) do
     if not name:find '@' and not name:find '%.t[ag][rz]' then -- a digest or an archive is never listed so
-      handles.refuse('RB1404', ('minikube image load: %s has not arrived in the cluster'):format(name),
-        'minikube status: does it run? minikube ssh df: has it room? then runbook resume')
+      handles.refuse('RB1404', ('minikube image load: %s was not loaded into the cluster'):format(name),
+        'check that the cluster is running (minikube status) and has disk space (minikube ssh df), then runbook resume')
     end
   end
 end
 
 --- @class minikube.mount.Options: minikube.Options
---- @field to string where the cluster's machine sees it: "/tmp/site"
---- @field name? string of the service; "minikube-mount" if absent
+--- @field to string mount point on the cluster's node: "/tmp/site"
+--- @field name? string name of the background service; default: "minikube-mount"
 
 --- @class minikube.Mount
---- @field name string of the service
---- @field log string the path of its log
+--- @field name string name of the background service
+--- @field log string path of the service's log
 
---- Shows a folder to the cluster's machine, as a service of the run, and waits until it is seen; service.stop ends it.
+--- Mounts a local directory on the cluster's node and waits until it is mounted. The mount runs as a background service
+--- of the run; stop it with service.stop.
 --- Effect: idempotent
 --- Errors: RB0901 · RB0903 · RB0905 · RB0611
---- @param folder path what is shown
+--- @param folder path local directory to mount
 --- @param options minikube.mount.Options
 --- @return minikube.Mount
 function M.mount(folder, options)
@@ -156,7 +159,7 @@ function M.mount(folder, options)
   return { name = started.name, log = started.log }
 end
 
---- Deletes a cluster with all that is in it. One that is not there is fine.
+--- Deletes a cluster and all its data. Succeeds if the cluster does not exist.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613
 --- @param options? minikube.Options
@@ -166,20 +169,20 @@ end
 
 --- @class minikube.run.Options: minikube.Options
 --- @field [integer] string the command and its arguments
---- @field reads? boolean it only looks: may run again at any time
---- @field idempotent? boolean to run it again is the same as once
---- @field check? boolean false: a status other than 0 is a result, not an error
---- @field decode? 'json'|'yaml'|'lines' what it prints; the result's value
---- @field stdin? string what it reads from standard input
+--- @field reads? boolean the command is read-only, so it can be repeated at any time
+--- @field idempotent? boolean the command is safe to repeat
+--- @field check? boolean false returns a non-zero exit status as a result instead of an error
+--- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it as value
+--- @field stdin? string standard input of the command
 
 --- @class minikube.Output
---- @field code integer its exit status
+--- @field code integer exit status
 --- @field stdout string
 --- @field stderr string
---- @field text string stdout without its last line end
---- @field value any what decode made of stdout
+--- @field text string stdout without its trailing newline
+--- @field value any stdout, parsed as specified by decode
 
---- Runs any other command of minikube.
+--- Runs any other minikube command.
 --- Effect: once
 --- Errors: RB0612 · RB0611 · RB0613 · RB0614
 --- @param options minikube.run.Options
