@@ -27,8 +27,8 @@ std::vector<std::string> split_lines(std::string_view text) {
 Json decoded(const Call& call, const Output& ran, const std::string& what) {
   const std::string format = call.text_or("decode", "");
   if (ran.truncated && (call.keeps() || !format.empty())) {
-    throw Error(Code::tool_output, fmt::format("{} is more than can be read", what),
-                "let the command print less");
+    throw Error(Code::tool_output, fmt::format("{} is too large to read", what),
+                "reduce the command's output");
   }
   if (format.empty() || ran.exit != 0) {
     return nullptr;
@@ -39,20 +39,21 @@ Json decoded(const Call& call, const Output& ran, const std::string& what) {
 }  // namespace
 
 Function run_function(std::vector<Option> target, std::vector<Code> errors) {
-  std::vector<Option> options = {{.name = "argv",
-                                  .type = Type::strings,
-                                  .required = Required::yes,
-                                  .help = "its arguments, without the program",
-                                  .rest = true},
-                                 {"stdin", Type::bytes, Required::no, "what it reads; secrets too"},
-                                 kTimeoutOption,
-                                 kCheckOption,
-                                 kDecodeOption,
-                                 kReadsOption,
-                                 kIdempotentOption,
-                                 kAsOption,
-                                 kIntentOption,
-                                 kKeepOption};
+  std::vector<Option> options = {
+      {.name = "argv",
+       .type = Type::strings,
+       .required = Required::yes,
+       .help = "command-line arguments, without the program name",
+       .rest = true},
+      {"stdin", Type::bytes, Required::no, "standard input; may contain secrets"},
+      kTimeoutOption,
+      kCheckOption,
+      kDecodeOption,
+      kReadsOption,
+      kIdempotentOption,
+      kAsOption,
+      kIntentOption,
+      kKeepOption};
   for (Option& option : target) {
     if (std::ranges::find(options, option.name, &Option::name) == options.end()) {
       options.push_back(std::move(option));
@@ -62,7 +63,7 @@ Function run_function(std::vector<Option> target, std::vector<Code> errors) {
           .effect = Effect::once,
           .effect_of = effect_by_options,
           .options = std::move(options),
-          .returns = table_with(with_decoded_output({{"code", "integer", "its exit status"}})),
+          .returns = table_with(with_decoded_output({{"code", "integer", "the exit status"}})),
           .errors = joined(std::move(errors), {Code::process_timed_out, Code::process_signalled,
                                                Code::secret_in_arguments, Code::tool_output,
                                                Code::json_invalid, Code::yaml_invalid})};
@@ -120,8 +121,8 @@ Json output_of(const Call& call, const Output& ran, const std::string& what) {
 }
 
 std::vector<Field> with_decoded_output(std::vector<Field> own) {
-  own.push_back({"value", "any", "what decode made of stdout"});
-  own.push_back({"truncated", "boolean?", "true: it printed more"});
+  own.push_back({"value", "any", "stdout, parsed as specified by decode"});
+  own.push_back({"truncated", "boolean?", "true if the output was truncated"});
   return with_output(std::move(own));
 }
 

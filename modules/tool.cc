@@ -22,10 +22,11 @@ const Option kTimeoutOption{
     .name = "timeout",
     .type = Type::duration,
     .help =
-        "after it the whole group is ended: SIGINT, 10s, SIGTERM, 10s, SIGKILL; a tool that would "
-        "drop its work gets SIGINT alone, and SIGKILL 10m later"};
-const Option kEnvOption{"env", Type::table, Required::no,
-                        "variables for the tool, secrets too; false removes one"};
+        "time limit, after which the process group gets SIGINT, SIGTERM and SIGKILL, 10s apart; a "
+        "tool that needs time to save its work gets one SIGINT, and SIGKILL 10m later"};
+const Option kEnvOption{
+    "env", Type::table, Required::no,
+    "environment variables for the tool; may contain secrets; false unsets a variable"};
 const Option kCwdOption{"cwd", Type::path, Required::no,
                         "working directory; default: the project root"};
 
@@ -81,7 +82,7 @@ void judge(Call& call, const Tool& tool, const Command& command, const ProcessRe
   if (result.signal) {
     const char* signal = sigabbrev_np(*result.signal);
     throw Error(Code::process_signalled,
-                fmt::format("{} was ended by SIG{}", name, signal == nullptr ? "?" : signal));
+                fmt::format("{} was killed by SIG{}", name, signal == nullptr ? "?" : signal));
   }
   const int exit = result.exit.value_or(-1);
   if (std::ranges::find(command.accepted, exit) == command.accepted.end()) {
@@ -157,18 +158,17 @@ void refuse_secrets(const Call& call, std::string_view command,
                     const std::vector<std::string>& arguments) {
   for (const std::string& argument : arguments) {
     if (call.holds_secret(argument)) {
-      refuse(Code::secret_in_arguments,
-             fmt::format("an argument of {} holds the value of a secret", command),
-             "pass it as a variable (env = { NAME = … }), in a file or on stdin");
+      refuse(Code::secret_in_arguments, fmt::format("an argument of {} contains a secret", command),
+             "pass it in an environment variable (env = { NAME = … }), in a file or on stdin");
     }
   }
 }
 
 std::vector<Field> with_output(std::vector<Field> own) {
-  return joined(std::move(own), {{"stdout", "string", "the first MiB"},
-                                 {"stderr", "string", "the first MiB"},
-                                 {"text", "string", "stdout without its last line end"},
-                                 {"ms", "integer", "how long it took"}});
+  return joined(std::move(own), {{"stdout", "string", "standard output, up to 1 MiB"},
+                                 {"stderr", "string", "standard error, up to 1 MiB"},
+                                 {"text", "string", "stdout without its trailing newline"},
+                                 {"ms", "integer", "duration in milliseconds"}});
 }
 
 void set_environment(const Tool& tool, const Command& command, ProcessSpec& spec) {
@@ -208,7 +208,7 @@ void add_environment(Call& call, Command& command) {
       command.env.emplace_back(name, value.dump());
     } else {
       refuse(Code::option_invalid,
-             fmt::format("env: {} is neither text nor a number; false removes it", name));
+             fmt::format("env: {} must be a string, a number, or false to unset it", name));
     }
   }
 }
@@ -258,7 +258,7 @@ Json parse_printed(const std::string& out, const std::string& what) {
 
 Json json_in(const Output& ran, const std::string& name) {
   try {
-    return parse_printed(ran.out, fmt::format("what {} printed", name));
+    return parse_printed(ran.out, fmt::format("the output of {}", name));
   } catch (const Error& error) {
     throw Error(Code::tool_output, error.message).with_effect(EffectDone::unknown);
   }
@@ -331,7 +331,7 @@ std::string last_line(const std::string& text) {
 Error unclassified(const Failure& failure) {
   const std::string said = last_line(failure.err.empty() ? failure.out : failure.err);
   return with_prospect(Error(Code::tool_failed,
-                             fmt::format("{} ended with exit status {}{}{}", failure.command,
+                             fmt::format("{} exited with status {}{}{}", failure.command,
                                          failure.exit, said.empty() ? "" : ": ", said),
                              {}, Json{{"command", failure.command}, {"exit", failure.exit}}),
                        Prospect::stays);

@@ -25,7 +25,7 @@ constexpr std::string_view kDecimal = "0123456789";
 constexpr std::string_view kHexadecimal = "0123456789abcdefABCDEF";
 
 [[noreturn]] void refuse_text(std::string_view text, std::string_view why) {
-  refuse(Code::bigint_invalid, fmt::format("{:?} is no whole number{}", text.substr(0, 100), why));
+  refuse(Code::bigint_invalid, fmt::format("{:?} is not an integer{}", text.substr(0, 100), why));
 }
 
 bool consists_of(std::string_view text, std::string_view characters) {
@@ -37,7 +37,7 @@ Wide read_digits(std::string_view prefix, std::string_view digits) {
   digits.remove_prefix(std::min(digits.find_first_not_of('0'), digits.size() - 1));
   if (digits.size() > kMostDigits) {
     refuse(Code::bigint_arithmetic,
-           fmt::format("a number of {} digits is beyond 256 bits", digits.size()));
+           fmt::format("a number with {} digits does not fit in 256 bits", digits.size()));
   }
   return Wide(fmt::format("{}{}", prefix, digits));
 }
@@ -45,7 +45,7 @@ Wide read_digits(std::string_view prefix, std::string_view digits) {
 Wide power_of_ten(unsigned exponent) {
   if (exponent >= kMostDigits) {
     refuse(Code::bigint_invalid,
-           fmt::format("{} decimals are more than a number of 256 bits has", exponent));
+           fmt::format("{} decimals do not fit in a 256-bit number", exponent));
   }
   return boost::multiprecision::pow(Wide(10), exponent);
 }
@@ -66,8 +66,8 @@ struct Bigint::Exact {
     if (magnitude > 0 && msb(magnitude) >= kBits - (negative ? 1 : 0) &&
         !(negative && magnitude == Wide(1) << (kBits - 1))) {
       refuse(Code::bigint_arithmetic,
-             negative ? "the result is below -2^255, the least of int256"
-                      : "the result is above 2^256 - 1, the largest of uint256");
+             negative ? "the result is below -2^255, the minimum of int256"
+                      : "the result is above 2^256 - 1, the maximum of uint256");
     }
     Bigint value;
     boost::multiprecision::export_bits(magnitude, value.limbs_.begin(), 64, false);
@@ -114,7 +114,7 @@ Bigint Bigint::parse(std::string_view text, unsigned decimals) {
   if (!consists_of(whole, kDecimal) || (point < digits.size() && !consists_of(part, kDecimal))) {
     refuse_text(text, text.find_first_of("eE") != std::string_view::npos &&
                               consists_of(digits, "0123456789.eE+-")
-                          ? ": write all its digits, or a unit as in \"1 ether\""
+                          ? ": write out all digits, or use a unit as in \"1 ether\""
                           : "");
   }
   part = part.substr(0, part.find_last_not_of('0') + 1);
@@ -175,8 +175,8 @@ Bigint::Word Bigint::word() const {
 double Bigint::number() const {
   if (*this > Bigint(kLargestWhole) || *this < Bigint(-kLargestWhole)) {
     refuse(Code::bigint_arithmetic,
-           fmt::format("{} is beyond 2^53, where numbers are no longer exact", text()),
-           "compute with the bigint itself, or show it: tostring(x), x:format(\"ether\")");
+           fmt::format("{} is beyond 2^53, where Lua numbers lose precision", text()),
+           "compute with the bigint directly, or format it: tostring(x), x:format(\"ether\")");
   }
   return static_cast<double>(Exact::wide(*this).convert_to<std::int64_t>());
 }
@@ -207,7 +207,7 @@ Bigint operator%(const Bigint& a, const Bigint& b) {
 
 Bigint Bigint::power(const Bigint& exponent) const {
   if (exponent.is_negative()) {
-    refuse(Code::bigint_arithmetic, "a negative exponent has no whole result");
+    refuse(Code::bigint_arithmetic, "a negative exponent does not give an integer result");
   }
   Bigint result = 1;
   Bigint factor = *this;
@@ -240,7 +240,7 @@ unsigned unit_decimals(std::string_view unit) {
     return 0;
   }
   refuse(Code::bigint_invalid,
-         fmt::format("\"{}\" is no unit: they are wei, gwei and ether", unit.substr(0, 40)));
+         fmt::format("unknown unit \"{}\": use wei, gwei or ether", unit.substr(0, 40)));
 }
 
 }  // namespace runbook

@@ -130,7 +130,7 @@ std::string format_timestamp(Timestamp time) {
 Timestamp parse_timestamp(std::string_view text) {
   const auto time = read_timestamp(text);
   if (!time) {
-    refuse(Code::time_invalid, fmt::format("\"{}\" is not a time", text));
+    refuse(Code::time_invalid, fmt::format("\"{}\" is not a valid timestamp", text));
   }
   return *time;
 }

@@ -96,7 +96,7 @@ class Rows {
         const std::size_t end =
             std::min(text_.find_first_of(std::string{separator_, '\n'}, at_), text_.size());
         if (!trimmed(text_.substr(at_ + 1, end - at_ - 1)).empty()) {
-          refuse_row(what_, line_, "there is text behind a closed quote");
+          refuse_row(what_, line_, "unexpected text after a closing quote");
         }
         at_ = end;
         return value;
@@ -120,10 +120,10 @@ void check_names(const Row& names, std::string_view what) {
     if (name->empty()) {
       refuse_row(what, names.line,
                  fmt::format("column {} has no name", name - names.cells.begin() + 1),
-                 "the first row names the columns: remove what stands above it");
+                 "the first row must contain the column names: remove any lines above it");
     }
     if (std::find(names.cells.begin(), name, *name) != name) {
-      refuse_row(what, names.line, fmt::format("two columns are called {}", *name));
+      refuse_row(what, names.line, fmt::format("two columns are named {}", *name));
     }
   }
 }
@@ -141,10 +141,10 @@ Json parse_csv(std::string_view text, std::string_view what, char separator) {
   Json table = Json::array();
   for (Row row = rows.next(); !row.cells.empty(); row = rows.next()) {
     if (row.cells.size() > names.cells.size()) {
-      refuse_row(
-          what, row.line,
-          fmt::format("{} cells, and {} columns have a name", row.cells.size(), names.cells.size()),
-          "the first row names all columns; a cell with a separator in it stands in quotes");
+      refuse_row(what, row.line,
+                 fmt::format("the row has {} cells, but the header has {} columns",
+                             row.cells.size(), names.cells.size()),
+                 "the first row must name all columns; quote any cell that contains the separator");
     }
     Json& entry = table.emplace_back(Json::object());
     for (std::size_t i = 0; i < names.cells.size(); ++i) {

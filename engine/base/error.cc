@@ -108,7 +108,7 @@ void refuse(Code code, std::string message, std::string hint, Json detail) {
 }
 
 void check_failed(const char* condition, const char* file, int line) {
-  throw Error(Code::internal, fmt::format("{}:{}: this does not hold: {}", file, line, condition));
+  throw Error(Code::internal, fmt::format("{}:{}: assertion failed: {}", file, line, condition));
 }
 
 }  // namespace runbook

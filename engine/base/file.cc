@@ -314,7 +314,7 @@ void make_private_directory(const fs::path& path) {
   }
   // Another process may make it at the same time; what is there must then be a folder.
   if (::mkdir(path.c_str(), 0700) != 0 && !(errno == EEXIST && fs::is_directory(path, absent))) {
-    fail(Code::file_unwritable, path, "making the folder", errno);
+    fail(Code::file_unwritable, path, "creating the directory", errno);
   }
 }
 

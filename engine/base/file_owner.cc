@@ -19,7 +19,7 @@ void inherit_owner(int replacement, const std::filesystem::path& path) {
   // EINVAL: the id has no mapping in this user namespace. ENOTSUP: the file system has no owners.
   if (errno != EPERM && errno != EINVAL && errno != ENOTSUP && errno != ENOSYS) {
     const std::string reason = std::generic_category().message(errno);
-    refuse(Code::file_unwritable, "keeping the owner of " + path.string() + ": " + reason);
+    refuse(Code::file_unwritable, "preserving the owner of " + path.string() + ": " + reason);
   }
 }
 

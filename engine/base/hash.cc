@@ -72,7 +72,7 @@ int digit_value(char c) {
 }
 
 [[noreturn]] void refuse_encoding(std::string_view encoding, std::string_view reason) {
-  refuse(Code::encoding_invalid, fmt::format("the text is not {}: {}", encoding, reason));
+  refuse(Code::encoding_invalid, fmt::format("the string is not valid {}: {}", encoding, reason));
 }
 
 }  // namespace
@@ -121,7 +121,7 @@ std::string from_hex(std::string_view text) {
   for (std::size_t i = 0; i < text.size(); ++i) {
     const int value = digit_value(text[i]);
     if (value < 0) {
-      refuse_encoding("hexadecimal", fmt::format("character {} is no digit", i + 1));
+      refuse_encoding("hexadecimal", fmt::format("character {} is not a hex digit", i + 1));
     }
     bytes[i / 2] = static_cast<char>(bytes[i / 2] * 16 + value);
   }
@@ -145,7 +145,7 @@ std::string from_base64(std::string_view text) {
     }
   }
   if (text.size() % 4 == 1) {
-    refuse_encoding("base64", "its length is impossible");
+    refuse_encoding("base64", "its length is invalid");
   }
   std::string bytes;
   bytes.reserve(text.size() / 4 * 3 + 2);
@@ -154,7 +154,7 @@ std::string from_base64(std::string_view text) {
   for (std::size_t i = 0; i < text.size(); ++i) {
     const auto value = base64_value(text[i]);
     if (!value) {
-      refuse_encoding("base64", fmt::format("character {} is not of its alphabet", i + 1));
+      refuse_encoding("base64", fmt::format("character {} is not in the base64 alphabet", i + 1));
     }
     bits = (bits << 6U | *value) & 0xFFFU;
     count += 6;
@@ -164,7 +164,7 @@ std::string from_base64(std::string_view text) {
     }
   }
   if ((bits & ((1U << count) - 1U)) != 0) {
-    refuse_encoding("base64", "its last character holds bits of a missing byte");
+    refuse_encoding("base64", "its last character has non-zero trailing bits");
   }
   return bytes;
 }

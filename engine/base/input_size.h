@@ -15,7 +15,7 @@ inline void check_input_size(std::string_view text, std::string_view name, Code 
   if (text.size() > kLargestInput) {
     const std::string reason = "larger than " + std::to_string(kLargestInput >> 20) + " MiB";
     refuse(code, std::string(name) + ": " + reason,
-           "split the text, or process it with a program that streams it", {{"reason", reason}});
+           "split the input, or process it with a program that streams it", {{"reason", reason}});
   }
 }
 

@@ -35,25 +35,26 @@ std::string_view foreign_form(std::string_view text, std::size_t offset) {
   const char found = offset < text.size() ? text[offset] : '\0';
   const std::string_view before = trimmed(text.substr(0, std::min(offset, text.size())));
   if (trimmed(text).empty()) {
-    return "it is empty";
+    return "the input is empty";
   }
   if (before.ends_with(',') && (found == '}' || found == ']')) {
-    return found == '}' ? "JSON takes no comma before }" : "JSON takes no comma before ]";
+    return found == '}' ? "JSON does not allow a comma before }"
+                        : "JSON does not allow a comma before ]";
   }
   if (found == '/' || found == '#') {
-    return "JSON takes no comments";
+    return "JSON does not allow comments";
   }
   if (found == '\'') {
-    return "JSON takes double quotes only";
+    return "JSON strings must use double quotes";
   }
   const std::string_view rest = text.substr(std::min(offset, text.size()));
   if (rest.starts_with("“") || rest.starts_with("”")) {
-    return "a curly quote stands there; type a straight one";
+    return "found a curly quote; use a straight quote";
   }
   const bool is_word = (found >= 'a' && found <= 'z') || (found >= 'A' && found <= 'Z');
   const bool is_inside = !before.empty() && before.find_last_of("{[:,") == before.size() - 1;
   return is_word && is_inside
-             ? "JSON's own words are true, false and null; other text stands in double quotes"
+             ? "strings must be in double quotes; only true, false and null are unquoted"
              : "";
 }
 
@@ -147,7 +148,7 @@ class Builder {
   }
   bool open(Json value) {
     if (open_.size() == kDeepest) {
-      refuse(deepest_bracket(), fmt::format("nested deeper than {}", kDeepest));
+      refuse(deepest_bracket(), fmt::format("nested deeper than {} levels", kDeepest));
       return false;
     }
     open_.push_back(&place(std::move(value)));

@@ -30,7 +30,7 @@ void check_segment(std::string_view name) {
     refuse_name(name, "is not valid UTF-8");
   }
   if (has_control_character(name)) {
-    refuse_name(name, "holds a control character");
+    refuse_name(name, "contains a control character");
   }
   if (name.front() == ' ' || name.back() == ' ') {
     refuse_name(name, "begins or ends with a space");
@@ -40,7 +40,7 @@ void check_segment(std::string_view name) {
 void check_length(std::string_view segment) {
   if (segment.size() > kLongestSegment) {
     refuse_name(segment,
-                fmt::format("is {} bytes long; {} are allowed", segment.size(), kLongestSegment));
+                fmt::format("is {} bytes long; the limit is {}", segment.size(), kLongestSegment));
   }
 }
 
@@ -50,7 +50,7 @@ std::string name_segment(std::string_view name) {
   check_segment(name);
   check_length(name);
   if (name.find('/') != std::string_view::npos) {
-    refuse_name(name, "holds a slash, which separates the names of nested steps");
+    refuse_name(name, "contains a slash, which separates the names of nested steps");
   }
   return std::string(name);
 }

@@ -236,7 +236,8 @@ std::string SecretVault::reveal(std::string_view text) const {
     if (!secret) {
       refuse(Code::secret_missing,
              name == names_.end()
-                 ? fmt::format("{} is the placeholder of no secret of this run", placeholder)
+                 ? fmt::format("the placeholder {} does not belong to any secret of this run",
+                               placeholder)
                  : fmt::format("the secret {} has no value", name->second));
     }
     result += text.substr(written, at - written);

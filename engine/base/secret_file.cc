@@ -32,7 +32,7 @@ Json encode_secrets(const SecretValues& values) {
 
 void decode_secrets(const Json& secrets, const std::string& path, SecretValues& values) {
   if (!secrets.is_object()) {
-    throw Error(Code::store_unreadable, fmt::format("{} is not a file of secrets", path));
+    throw Error(Code::store_unreadable, fmt::format("{} is not a valid secrets file", path));
   }
   for (const auto& [name, value] : secrets.items()) {
     values[name] = from_base64(value.is_string() ? value.get<std::string>() : "");

@@ -222,7 +222,8 @@ void add_textual(std::set<std::string>& forms, std::string_view value) {
 void refuse_short_secret(std::string_view name, std::string_view value) {
   if (value.size() < kShortestSecret) {
     refuse(Code::secret_too_short,
-           fmt::format("the secret {} has {} bytes, too few to be masked", name, value.size()));
+           fmt::format("the secret {} has {} bytes, which is too short to be masked", name,
+                       value.size()));
   }
 }
 

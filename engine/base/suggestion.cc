@@ -86,7 +86,7 @@ std::string did_you_mean_or_all(std::string_view word,
   const std::string meant = did_you_mean(word, candidates);
   return !meant.empty() || candidates.empty()
              ? meant
-             : fmt::format("; there are {}", fmt::join(candidates, ", "));
+             : fmt::format("; available: {}", fmt::join(candidates, ", "));
 }
 
 }  // namespace runbook

@@ -59,14 +59,14 @@ std::string unmarked(std::string bytes) {
 /// Where the text cannot be read, and why; empty if it can.
 std::string problem_of(std::string_view text) {
   if (text.find('\0') != std::string_view::npos) {
-    return "it has zero bytes: it is UTF-16 without a byte-order mark, or no text; save it as "
+    return "contains NUL bytes, so it is binary or UTF-16 without a byte-order mark; save it as "
            "UTF-8";
   }
   const std::size_t wrong = invalid_utf8(text);
   if (wrong == std::string_view::npos) {
     return {};
   }
-  return fmt::format("line {} is not UTF-8; save it as UTF-8",
+  return fmt::format("line {} is not UTF-8; save the file as UTF-8",
                      std::ranges::count(text.substr(0, wrong), '\n') + 1);
 }
 
@@ -110,13 +110,13 @@ std::string_view left_from_page(std::string_view text, std::size_t line) {
   }
   text = text.substr(0, text.find('\n'));
   if (trimmed(text).starts_with("```")) {
-    return "``` is the frame of a page, and no part of the data";
+    return "``` is a Markdown code fence, not part of the data";
   }
   const std::size_t blank = text.find("\xC2\xA0");
   const bool is_in_quotes = std::ranges::count(text.substr(0, blank), '"') % 2 != 0;
   return blank == std::string_view::npos || is_in_quotes
              ? ""
-             : "a no-break blank stands there; type an ordinary one";
+             : "found a non-breaking space; use a regular space";
 }
 
 std::string without_line_end(std::string value) {

@@ -52,7 +52,7 @@ std::string_view quote_problem(std::string_view text, std::size_t begin) {
   const bool may_follow =
       next == text.size() || std::string_view("\n,]}:#").find(text[next]) != std::string_view::npos;
   const bool has_lines = text.substr(begin, end - begin).find('\n') != std::string_view::npos;
-  return may_follow || !has_lines ? "" : "a quote is not closed, or text follows its end";
+  return may_follow || !has_lines ? "" : "a quote is not closed, or text follows the closing quote";
 }
 
 }  // namespace runbook

@@ -51,7 +51,8 @@ void check_indentation(std::string_view text, std::string_view what, std::size_t
     const std::string_view rest = text.substr(begin);
     const std::size_t indent = std::min(rest.find_first_not_of(' '), rest.size());
     if (line + 1 >= near && rest.substr(indent).starts_with('\t')) {
-      refuse_at(what, line, indent + 1, "a tab indents this line; YAML takes blanks only");
+      refuse_at(what, line, indent + 1,
+                "this line is indented with a tab; YAML allows only spaces");
     }
     begin = text.find('\n', begin);
     begin = begin == std::string_view::npos ? text.size() : begin + 1;
@@ -65,11 +66,12 @@ void check_bytes(std::string_view text, std::string_view what) {
   std::size_t column = 1;
   for (std::size_t i = 0; i < text.size(); ++i, ++column) {
     if (i == broken) {
-      refuse_at(what, line, column, "these bytes are not UTF-8; save it as UTF-8");
+      refuse_at(what, line, column, "these bytes are not UTF-8; save the file as UTF-8");
     }
     const auto byte = static_cast<unsigned char>(text[i]);
     if ((byte < 0x20 && byte != '\t' && byte != '\n' && byte != '\r') || byte == 0x7F) {
-      refuse_at(what, line, column, "a control character; write it as an escape in double quotes");
+      refuse_at(what, line, column,
+                "found a control character; write it as an escape sequence in double quotes");
     }
     if (byte == '\n') {
       ++line;
@@ -119,18 +121,18 @@ class Reader final : public YAML::EventHandler {
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     const auto found = anchors_.find(anchor);
     if (found == anchors_.end()) {
-      refuse(mark, "an alias inside what it stands for");
+      refuse(mark, "an alias refers to a node that contains it");
     }
     expanded_ += found->second.size;
     if (expanded_.nodes > kMostExpandedNodes || expanded_.bytes > kMostExpandedBytes) {
-      refuse(mark, "its aliases expand to more than a million nodes or 64 MiB");
+      refuse(mark, "aliases expand to more than a million nodes or 64 MiB");
     }
     if (!wants_key()) {
       add(mark, found->second.value, found->second.size, 0);
       return;
     }
     if (!found->second.value.is_string()) {
-      refuse(mark, "an alias of something other than a string as a key");
+      refuse(mark, "an alias used as a key must refer to a string");
     }
     set_key(mark, found->second.value.get<std::string>());
   }
@@ -139,13 +141,14 @@ class Reader final : public YAML::EventHandler {
                 const std::string& text) override {
     last_quoted_ = tag == "?" ? std::nullopt : std::optional(mark);
     if (wants_key() && tag == "?" && text == "<<") {
-      refuse(mark, "merge keys (<<) are not part of YAML 1.2; write the fields out");
+      refuse(mark, "merge keys (<<) are not part of YAML 1.2; write out the fields");
     }
     if (wants_key() && tag == "?" && text.starts_with("\xC2\xA0")) {
-      refuse(mark, "a no-break blank indents this line; YAML takes ordinary blanks only");
+      refuse(mark,
+             "this line is indented with a non-breaking space; YAML allows only regular spaces");
     }
     if (wants_key() && tag == "?" && text.find(":\xC2\xA0") != std::string::npos) {
-      refuse(mark, "a no-break blank stands behind the colon; type an ordinary one");
+      refuse(mark, "found a non-breaking space after the colon; use a regular space");
     }
     Json value = scalar(mark, tag, text);
     if (wants_key()) {
@@ -222,10 +225,10 @@ class Reader final : public YAML::EventHandler {
 
   void open(const YAML::Mark& mark, Json value, YAML::anchor_t anchor) {
     if (wants_key()) {
-      refuse(mark, "a list or map as a key");
+      refuse(mark, "a list or map cannot be used as a key");
     }
     if (open_.size() == kDeepest) {
-      refuse(mark, fmt::format("nested deeper than {}", kDeepest));
+      refuse(mark, fmt::format("nested deeper than {} levels", kDeepest));
     }
     open_.push_back({std::move(value), mark, anchor, {1, 0}, std::nullopt});
   }
@@ -251,7 +254,7 @@ class Reader final : public YAML::EventHandler {
       return;
     }
     if (!parent.key) {
-      refuse(mark, "a value without a key");
+      refuse(mark, "a value has no key");
     }
     parent.value[*parent.key] = std::move(value);
     parent.key.reset();
@@ -274,7 +277,7 @@ class Reader final : public YAML::EventHandler {
                   (tag == fmt::format("{}bool", kCoreTag) && value->is_boolean()) ||
                   (tag == fmt::format("{}null", kCoreTag) && value->is_null()));
     if (!fits) {
-      refuse(mark, fmt::format("the tag {} is unknown here or does not fit its value", tag),
+      refuse(mark, fmt::format("the tag {} is not supported or does not match its value", tag),
              Quotes::text);
     }
     return *value;
@@ -282,7 +285,7 @@ class Reader final : public YAML::EventHandler {
 
   void check_tag(const YAML::Mark& mark, const std::string& tag, std::string_view kind) const {
     if (!tag.empty() && tag != "?" && tag != "!" && tag != fmt::format("{}{}", kCoreTag, kind)) {
-      refuse(mark, fmt::format("the tag {} is unknown here", tag), Quotes::text);
+      refuse(mark, fmt::format("the tag {} is not supported", tag), Quotes::text);
     }
   }
 
@@ -350,8 +353,8 @@ Json parse_yaml(std::string_view text, std::string_view what) {
   std::vector<Json> documents = parse_yaml_documents(text, what);
   if (documents.size() > 1) {
     refuse(Code::yaml_invalid,
-           fmt::format("{}: {} documents where one is expected", what, documents.size()),
-           "yaml.decode_all reads several documents");
+           fmt::format("{}: found {} documents, but expected one", what, documents.size()),
+           "use yaml.decode_all to read multiple documents");
   }
   return documents.empty() ? Json(nullptr) : std::move(documents.front());
 }

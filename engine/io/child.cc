@@ -85,9 +85,10 @@ void Child::launch(LaunchPlan plan, std::string command, const std::function<voi
   if (spec_.interactive) {
     terminal_.emplace();
     if (terminal_->is_present() && !terminal_->is_ours()) {
-      refuse(Code::spawn_failed,
-             fmt::format("{} needs the terminal, but runbook runs in the background", program),
-             "bring it to the foreground (fg), then runbook resume");
+      refuse(
+          Code::spawn_failed,
+          fmt::format("{} needs the terminal, but runbook is running in the background", program),
+          "bring it to the foreground (fg), then runbook resume");
     }
     plan.terminal = terminal_->descriptor();
   } else {
@@ -225,9 +226,9 @@ void Child::await_exit() {
           return;
         }
         if (ended < 0) {
-          self->failure_ = std::make_exception_ptr(
-              Error(Code::internal, fmt::format("somebody else has taken the exit status of {}",
-                                                self->spec_.argv.front())));
+          self->failure_ = std::make_exception_ptr(Error(
+              Code::internal, fmt::format("the exit status of {} was already collected elsewhere",
+                                          self->spec_.argv.front())));
         }
         self->on_exit(status);
       });

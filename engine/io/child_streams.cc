@@ -15,7 +15,7 @@ namespace runbook {
 Pipe make_pipe(const std::string& program) {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) {
-    throw_spawn_failed(program, "no pipe", errno);
+    throw_spawn_failed(program, "cannot create a pipe", errno);
   }
   Pipe pipe{FileDescriptor(ends[0]), FileDescriptor(ends[1])};
   const std::string path = fmt::format("/proc/self/fd/{}", ends[1]);
@@ -29,12 +29,12 @@ Pipe make_pipe(const std::string& program) {
 FileDescriptor make_input(const std::string& program, std::string_view input) {
   FileDescriptor file(memfd_create("input", MFD_CLOEXEC));
   if (!file.valid()) {
-    throw_spawn_failed(program, "no memory file for its input", errno);
+    throw_spawn_failed(program, "cannot create a memory file for its input", errno);
   }
   while (!input.empty()) {
     const ssize_t count = write(file.get(), input.data(), input.size());
     if (count < 0 && errno != EINTR) {
-      throw_spawn_failed(program, "no memory for its input", errno);
+      throw_spawn_failed(program, "not enough memory for its input", errno);
     }
     input.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
   }

@@ -22,7 +22,7 @@ template <typename Function>
 void find(void* library, const char* name, Function& function) {
   void* symbol = dlsym(library, name);
   if (symbol == nullptr) {
-    unavailable(std::string(kLibrary) + " has no " + name);
+    unavailable(std::string(kLibrary) + " lacks the symbol " + name);
   }
   function = reinterpret_cast<Function>(symbol);
 }
@@ -59,10 +59,10 @@ CurlApi open_api() {
   find(library, "curl_url_get", api.url_get);
   const curl_version_info_data* version = api.version_info(CURLVERSION_NOW);
   if (version->version_num < kOldest) {
-    unavailable(std::string("version 7.85 or newer, not ") + version->version);
+    unavailable(std::string("version 7.85 or newer is required, found ") + version->version);
   }
   if (api.global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
-    unavailable("it could not be initialised");
+    unavailable("the library could not be initialized");
   }
   return api;
 }

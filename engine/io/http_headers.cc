@@ -24,7 +24,7 @@ std::string header_text(const std::string& name, const Json& value) {
     return value.dump();
   }
   refuse(Code::option_invalid,
-         fmt::format("option \"headers\": {} must be text, a number or a list of them", name));
+         fmt::format("option \"headers\": {} must be a string, a number or a list of them", name));
 }
 
 void add_named(HttpHeaders& headers, const Json& named) {
@@ -54,7 +54,7 @@ std::string basic(const Json& pair) {
   const std::string user = text("user");
   const std::string password = text("password");
   if (pair.size() != 2) {
-    refuse(Code::option_invalid, "option \"basic\" has nothing but user and password");
+    refuse(Code::option_invalid, "option \"basic\" accepts only user and password");
   }
   if (user.find(':') != std::string::npos) {
     refuse(Code::option_invalid, "option \"basic\": a user name cannot contain a colon");
@@ -81,14 +81,15 @@ HttpHeaders read_http_headers(const Json& options) {
   const bool has_basic = is_given(options, "basic");
   const bool has_bearer = is_given(options, "bearer");
   if (int{has_basic} + int{has_bearer} + int{has_header(headers, "authorization")} > 1) {
-    refuse(Code::option_invalid, "give one of \"basic\", \"bearer\" and the header Authorization");
+    refuse(Code::option_invalid,
+           "use only one of \"basic\", \"bearer\" and the Authorization header");
   }
   if (has_basic) {
     headers.emplace_back("Authorization", basic(options.at("basic")));
   }
   if (has_bearer) {
     if (!options.at("bearer").is_string()) {
-      refuse(Code::option_invalid, "option \"bearer\" must be text");
+      refuse(Code::option_invalid, "option \"bearer\" must be a string");
     }
     headers.emplace_back("Authorization", "Bearer " + options.at("bearer").get<std::string>());
   }

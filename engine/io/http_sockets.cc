@@ -48,8 +48,9 @@ int action_of(std::uint32_t events) {
 
 HttpSockets::HttpSockets() : epoll_(epoll_create1(EPOLL_CLOEXEC)) {
   if (!epoll_.valid()) {
-    Error error(Code::http_unavailable, std::string("no epoll descriptor: ") + std::strerror(errno),
-                "close what holds too many files open (ulimit -n)");
+    Error error(Code::http_unavailable,
+                std::string("cannot create an epoll descriptor: ") + std::strerror(errno),
+                "close some open files, or raise the limit (ulimit -n)");
     throw error.with_effect(EffectDone::none);
   }
 }

@@ -28,7 +28,7 @@ bool is_token(std::string_view text) {
 
 void check_header(std::string_view name, std::string_view value) {
   if (!is_token(name)) {
-    refuse(Code::option_invalid, "a request header has a name that no header can have");
+    refuse(Code::option_invalid, "a request header has an invalid name");
   }
   if (value.find_first_of(std::string_view("\r\n\0", 3)) != std::string_view::npos) {
     refuse(Code::option_invalid,
@@ -149,7 +149,7 @@ void HttpTransfer::set_method(const HttpRequest& request) {
                         request.method == "PUT" || request.method == "PATCH";
   if (request.method != told_.method || has_body != told_.has_body) {
     if (!is_token(request.method)) {
-      refuse(Code::option_invalid, "the request method is not a word");
+      refuse(Code::option_invalid, "the request method is not a valid HTTP token");
     }
     const bool is_head = request.method == "HEAD";
     set(CURLOPT_HTTPGET, 1L);  // undoes what was set before
@@ -319,18 +319,18 @@ Code HttpTransfer::code_of_failure() const {
 
 std::string HttpTransfer::reason_of_failure(const HttpRequest& request) const {
   if (too_large_) {
-    return fmt::format("the answer is larger than {} bytes", request.max_bytes);
+    return fmt::format("the response is larger than {} bytes", request.max_bytes);
   }
   if (resend_refused_) {
-    return "the server closed the kept connection before it answered; the request may have been "
-           "received, so it was not sent again";
+    return "the server closed the keep-alive connection before responding; the request may have "
+           "been received, so it was not sent again";
   }
   if (result == CURLE_OPERATION_TIMEDOUT) {
     return attempts_ == 0
                ? "no connection within " +
                      format_duration(std::min(
                          std::max(request.connect_timeout, std::chrono::milliseconds(1)), timeout_))
-               : "no complete answer within " + format_duration(timeout_);
+               : "no complete response within " + format_duration(timeout_);
   }
   const std::string_view text = trimmed(&error_text_[0]);
   return text.empty() ? api_.easy_strerror(result) : std::string(text);

@@ -69,7 +69,7 @@ HttpOrigin parse_origin(std::string_view url) {
   // Programs disagree about which of several '@' ends the user-info, so about whom to call.
   if (parts.user.find('@') != std::string_view::npos ||
       parts.password.find('@') != std::string_view::npos) {
-    refuse_url("its user-info contains an @ (write it as %40)");
+    refuse_url("its user name or password contains an @ (write it as %40)");
   }
   if (origin.host.starts_with('[')) {
     if (!origin.host.ends_with(']')) {
@@ -77,10 +77,10 @@ HttpOrigin parse_origin(std::string_view url) {
     }
     origin.host = origin.host.substr(1, origin.host.size() - 2);
   } else if (!std::all_of(origin.host.begin(), origin.host.end(), is_host_byte)) {
-    refuse_url("its host name contains a character that no host name has");
+    refuse_url("its host name contains an invalid character");
   }
   if (origin.host.empty()) {
-    refuse_url("it names no host");
+    refuse_url("it has no host name");
   }
   origin.port = parse_port(parts.port, origin.is_tls() ? 443 : 80);
   return origin;

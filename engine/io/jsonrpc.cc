@@ -78,7 +78,7 @@ struct Context {
 
 Error invalid_answer(const Context& context, const std::string& why, std::string hint = {}) {
   Error error(Code::jsonrpc_invalid,
-              fmt::format("{}: the answer of {} {}", context.method, context.where(), why),
+              fmt::format("{}: the response from {} {}", context.method, context.where(), why),
               std::move(hint));
   error.detail = {{"method", context.method}, {"url", context.where()}, {"status", context.status}};
   // A request that the server did not accept was not carried out, whatever it says of it.
@@ -88,9 +88,9 @@ Error invalid_answer(const Context& context, const std::string& why, std::string
 
 [[noreturn]] void throw_status(const Context& context, const HttpResponse& response) {
   Error error(Code::http_status,
-              fmt::format("{}: {} answered {}{}", context.method, context.where(), response.status,
-                          said_in(response.body)),
-              "check the address and what it asks for, then runbook resume");
+              fmt::format("{}: {} returned status {}{}", context.method, context.where(),
+                          response.status, said_in(response.body)),
+              "check the URL and any credentials it requires, then runbook resume");
   error.detail = {{"method", context.method},
                   {"url", context.where()},
                   {"status", response.status},
@@ -142,7 +142,7 @@ Json error_of(const Json& answer) {
 Json parse_body(const Context& context, const HttpResponse& response) {
   const auto check_depth = [&](int depth, Json::parse_event_t, const Json&) {
     if (depth > kDeepest) {
-      throw invalid_answer(context, fmt::format("is nested deeper than {}", kDeepest));
+      throw invalid_answer(context, fmt::format("is nested deeper than {} levels", kDeepest));
     }
     return true;
   };
@@ -156,8 +156,8 @@ Json parse_body(const Context& context, const HttpResponse& response) {
       throw invalid_answer(context, "is JSON but not JSON-RPC");
     }
     if (response.body.starts_with('{') || response.body.starts_with('[')) {
-      throw invalid_answer(context, "ends in its middle",
-                           "something between here and the node dropped it: try again")
+      throw invalid_answer(context, "is truncated",
+                           "the connection to the node was dropped; try again")
           .with_transient();
     }
     throw invalid_answer(context, "is not JSON");
@@ -194,11 +194,11 @@ std::vector<JsonRpcAnswer> take_answers(const Context& context, Json body, std::
     const Json id = is_answer(answer) ? id_of(answer) : Json();
     if (!id.is_number_integer() || id < first_id ||
         id >= first_id + static_cast<std::int64_t>(count)) {
-      throw invalid_answer(context, "holds one with an id that was not asked for");
+      throw invalid_answer(context, "contains an entry with an unexpected id");
     }
     auto& place = found[static_cast<std::size_t>(id.get<std::int64_t>() - first_id)];
     if (place) {
-      throw invalid_answer(context, "holds two with the same id");
+      throw invalid_answer(context, "contains two entries with the same id");
     }
     Json error = error_of(answer);
     if (!error.is_null()) {
@@ -209,7 +209,8 @@ std::vector<JsonRpcAnswer> take_answers(const Context& context, Json body, std::
   std::vector<JsonRpcAnswer> answers;
   for (auto& place : found) {
     if (!place) {
-      throw invalid_answer(context, fmt::format("lacks {} of {}", count - body.size(), count));
+      throw invalid_answer(context,
+                           fmt::format("is missing {} of {} entries", count - body.size(), count));
     }
     answers.push_back(std::move(*place));
   }

@@ -170,19 +170,19 @@ LaunchResult launch(const LaunchPlan& plan) {
 const char* stage_text(LaunchStage stage) {
   switch (stage) {
     case LaunchStage::clone:
-      return "the system refused another process";
+      return "the system could not create another process";
     case LaunchStage::session:
-      return "no session could be made for it";
+      return "cannot create a session for it";
     case LaunchStage::report:
-      return "the reaper is gone, nobody would end it after a crash";
+      return "the reaper process has exited, so nothing would stop the command after a crash";
     case LaunchStage::terminal:
-      return "the terminal could not be handed over";
+      return "cannot give it the terminal";
     case LaunchStage::streams:
-      return "its streams could not be set up";
+      return "cannot set up its standard streams";
     case LaunchStage::directory:
-      return "its working directory cannot be entered";
+      return "cannot enter its working directory";
     case LaunchStage::parent:
-      return "it cannot be made to end with its supervisor";
+      return "cannot set it to exit with its supervisor";
     case LaunchStage::execute:
       return "it cannot be executed";
   }

@@ -33,12 +33,12 @@ void check_spec(const ProcessSpec& spec) {
   const auto has_nul = [](const std::string& text) { return text.find('\0') != std::string::npos; };
   for (std::size_t i = 0; i < spec.argv.size(); ++i) {
     if (has_nul(spec.argv[i])) {
-      refuse_program(program, fmt::format("argument {} holds a zero byte", i));
+      refuse_program(program, fmt::format("argument {} contains a NUL byte", i));
     }
   }
   for (const auto& [name, value] : spec.env) {
     if (name.empty() || name.find('=') != std::string::npos || has_nul(name) || has_nul(value)) {
-      refuse_program(program, fmt::format("\"{}\" cannot be an environment variable", name));
+      refuse_program(program, fmt::format("\"{}\" is not a valid environment variable", name));
     }
   }
 }

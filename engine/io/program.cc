@@ -53,12 +53,12 @@ std::string beginning_of(const std::filesystem::path& path) {
   const std::string interpreter(line.substr(0, line.find_first_of(" \t\r")));
   if (beginning.substr(0, beginning.find('\n')).ends_with('\r')) {
     refuse_start(program,
-                 fmt::format("its first line names \"{}\\r\": the script has Windows line ends",
+                 fmt::format("its #! line names \"{}\\r\": the script has Windows line endings",
                              interpreter),
                  "sed -i 's/\\r$//' " + shell_word(path.string()), number);
   }
-  refuse_start(program, fmt::format("its first line names {}, which is not there", interpreter),
-               "install that program, or correct the line", number);
+  refuse_start(program, fmt::format("its #! line names {}, which does not exist", interpreter),
+               "install that interpreter, or fix the #! line", number);
 }
 
 /// Returns where the system's own words are all that can be said.
@@ -72,18 +72,20 @@ void refuse_file(const std::string& program, const std::filesystem::path& path, 
   }
   if (number == ENOENT || (number == ENOEXEC && is_binary)) {
     refuse_start(program,
-                 number == ENOENT ? "what loads it is missing: it was built for another system"
-                                  : "it was built for another processor",
-                 "install the one for this machine: uname -sm says which", number);
+                 number == ENOENT
+                     ? "its dynamic loader is missing: it was built for a different system"
+                     : "it was built for a different CPU architecture",
+                 "install the build for this machine (see uname -sm)", number);
   }
   if (number == ENOEXEC) {
-    refuse_start(program, "it is no program, and has no first line like #!/bin/sh",
-                 "add that line, or name the program that reads it first", number);
+    refuse_start(program, "it is not a binary, and does not start with a line like #!/bin/sh",
+                 "add a #! line, or run it with its interpreter", number);
   }
   std::error_code ignored;  // then the system's words are shown
   const std::filesystem::file_status status = std::filesystem::status(path, ignored);
   if (number == EACCES && std::filesystem::is_directory(status)) {
-    refuse_start(program, "it is a folder", "name the program in it", number);
+    refuse_start(program, "it is a directory", "use the path of the program inside that directory",
+                 number);
   }
   constexpr auto kExecutable = std::filesystem::perms(0111);
   if (number == EACCES && std::filesystem::is_regular_file(status) &&
@@ -168,10 +170,11 @@ std::string locate_program(const std::string& program, std::string_view path_var
     return found->string();
   }
   const bool is_line = program.find(' ') != std::string::npos;
-  refuse(Code::program_not_found,
-         fmt::format("there is no program \"{}\" on PATH ({})", program, path_variable),
-         is_line ? "the program and each argument are words of their own: { \"ls\", \"-la\" }" : "",
-         Json{{"program", program}, {"path", path_variable}});
+  refuse(
+      Code::program_not_found,
+      fmt::format("program \"{}\" not found on PATH ({})", program, path_variable),
+      is_line ? "pass the program and each argument as separate strings: { \"ls\", \"-la\" }" : "",
+      Json{{"program", program}, {"path", path_variable}});
 }
 
 std::string program_name(const std::string& program) {
@@ -210,8 +213,8 @@ std::string time_of_day(std::chrono::milliseconds from_now) {
   const std::filesystem::path path = (cwd / plan.executable).lexically_normal();
   std::error_code ignored;  // what cannot be looked at counts as absent
   if (launched.stage == LaunchStage::directory && launched.error == ENOENT) {
-    refuse_start(program, fmt::format("there is no folder {} to start it in", cwd.string()),
-                 "make it in a step before this one, or correct cwd =", launched.error);
+    refuse_start(program, fmt::format("the working directory {} does not exist", cwd.string()),
+                 "create it in an earlier step, or fix the cwd option", launched.error);
   }
   if (launched.stage == LaunchStage::directory) {
     throw_spawn_failed(program, fmt::format("the working directory {}", cwd.string()),
@@ -219,7 +222,7 @@ std::string time_of_day(std::chrono::milliseconds from_now) {
   }
   if (launched.stage == LaunchStage::execute) {
     if (launched.error == ENOENT && !std::filesystem::exists(path, ignored)) {
-      refuse(Code::program_not_found, fmt::format("there is no program {}", path.string()), {},
+      refuse(Code::program_not_found, fmt::format("program {} not found", path.string()), {},
              Json{{"program", program}});
     }
     refuse_file(program, path, launched.error);

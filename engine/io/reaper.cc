@@ -25,7 +25,7 @@ using std::chrono::milliseconds;
 namespace {
 
 [[noreturn]] void fail(const std::string& why) {
-  refuse(Code::spawn_failed, "cannot start the reaper: " + why);
+  refuse(Code::spawn_failed, "cannot start the reaper process: " + why);
 }
 
 std::string read_line(int fd) {
@@ -62,7 +62,7 @@ void send_secret(int socket, const std::string& name, const std::string& value) 
   if (!file.valid() ||
       write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
       !send_message(socket, {.kind = ReaperMessage::Kind::secret}, file.get())) {
-    fail("it cannot be told what to mask");
+    fail("cannot send it the secrets to mask");
   }
 }
 
@@ -141,7 +141,7 @@ FileDescriptor Reaper::start() const {
   answer.theirs.reset();
   const std::string line = read_line(answer.ours.get());
   if (line != "ready\n") {
-    fail(line.empty() ? "it ended at once" : line.substr(0, line.size() - 1));
+    fail(line.empty() ? "it exited immediately" : line.substr(0, line.size() - 1));
   }
   for (const auto& [name, value] : secrets_) {
     send_secret(news.ours.get(), name, value);

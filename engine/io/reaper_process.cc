@@ -83,7 +83,7 @@ bool ReaperProcess::begin(const std::string& lock_path) {
 }
 
 void ReaperProcess::record() {
-  record_.write(fmt::format("watches the processes of run {}: pid {}", run_id_, getpid()),
+  record_.write(fmt::format("watching the processes of run {}: pid {}", run_id_, getpid()),
                 commands_);
 }
 

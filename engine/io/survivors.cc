@@ -329,7 +329,7 @@ void Survivors::signal(std::size_t index, StopLevel level) {
 }
 
 std::string Survivors::description(std::string_view whose) const {
-  std::string text = fmt::format("ends processes of {}: pids ", whose);
+  std::string text = fmt::format("stopping processes of {}: pids ", whose);
   std::string_view separator;
   std::set<std::size_t> patient;
   for (const Survivor& survivor : found_) {

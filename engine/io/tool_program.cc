@@ -32,9 +32,9 @@ Task<InstalledTool> find_tool(Processes& processes, const ToolProgram& tool,
   }
   if (result.exit != 0 || installed.version.empty()) {
     refuse(Code::tool_version,
-           fmt::format("{} does not say its version: {}", path->string(),
+           fmt::format("{} did not report its version: {}", path->string(),
                        one_line(result.err.empty() ? result.out : result.err)),
-           fmt::format("see what `{} {}` prints", tool.name,
+           fmt::format("check the output of `{} {}`", tool.name,
                        tool.version_arguments.empty() ? "" : tool.version_arguments.front()),
            {{"exit", result.exit.value_or(-1)}});
   }
@@ -46,8 +46,9 @@ void require_version(const ToolProgram& tool, const InstalledTool& installed,
   const auto wanted = VersionRange::parse(range);
   if (wanted && !wanted->contains(installed.version)) {
     refuse(Code::tool_version,
-           fmt::format("{} is {}, and {} is needed", installed.path, installed.version, range),
-           fmt::format("install a version that fits: {}", tool.install));
+           fmt::format("{} is version {}, but {} is required", installed.path, installed.version,
+                       range),
+           fmt::format("install a matching version: {}", tool.install));
   }
 }
 

@@ -122,7 +122,7 @@ struct Reading {
   void into(Number& value) const {
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
     if (error != std::errc() || end != text.data() + text.size()) {
-      wrong_type(stored, field, "a whole number of its range");
+      wrong_type(stored, field, "an integer in the valid range");
     }
   }
   void into(Json& value) const { value = parse_field(stored, field, text); }

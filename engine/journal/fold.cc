@@ -52,7 +52,7 @@ class Fold {
 
   void operator()(event::SessionEnded& session) {
     if (!state_.session_open) {
-      contradicts("a session ends that did not start");
+      contradicts("the session never started");
     }
     note_session_end(state_, session.error);
     state_.session_open = false;
@@ -102,7 +102,7 @@ class Fold {
   void operator()(event::StepFinished& finished) {
     StepState& step = begun_step();
     if (has_result(step.state)) {
-      contradicts("a step ends that has ended already");
+      contradicts("the step has already ended");
     }
     finish(step, finished.state, std::move(finished.value));
     step.marked = false;
@@ -125,7 +125,7 @@ class Fold {
     step.state = State::waiting;
     step.waiting_for = SharedText("the next attempt");
     if (__builtin_add_overflow(event_.time, retrying.delay_ms, &step.waiting_until)) {
-      contradicts("the delay has no end");
+      contradicts("the delay is out of range");
     }
     step.value = RawJson::of(retrying.error);
   }
@@ -203,7 +203,7 @@ class Fold {
     }
     CallState& call = state_.calls[entry->second];
     if (call.end != CallState::End::open && !call.said_done) {
-      contradicts(fmt::format("call {} has ended by itself", marked.call));
+      contradicts(fmt::format("call {} already has a recorded outcome", marked.call));
     }
     call.said_done = marked.done;
     call.result = std::move(marked.result);
@@ -244,7 +244,7 @@ class Fold {
   void operator()(event::AnswerRecorded& answer) {
     const auto question = state_.questions.find(event_.step);
     if (question == state_.questions.end()) {
-      contradicts("nothing was asked");
+      contradicts("no question was asked");
     }
     note_progress(state_, event_.step, Progress::recorded);
     question->second.answer = std::move(answer);
@@ -354,7 +354,7 @@ class Fold {
       contradicts(fmt::format("call {} never began", sequence));
     }
     if (state_.calls[entry->second].end != CallState::End::open) {
-      contradicts(fmt::format("call {} has ended already", sequence));
+      contradicts(fmt::format("call {} has already ended", sequence));
     }
     return entry->second;
   }

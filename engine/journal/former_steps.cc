@@ -97,14 +97,12 @@ Error looks_former(std::string_view path, std::string_view old, std::string why)
     old = parent_path(old);
   }
   const std::string name = shell_word(path);
-  Error error(
-      Code::step_renamed, std::move(why),
-      fmt::format(
-          "the same step:  runbook resume --same {2}   (or renamed_from = \"{0}\" in the "
-          "options of \"{1}\")\n"
-          "a new one:      runbook resume --new {2}   (--accept-new: all that look like this)",
-          old, path, name),
-      Json{{"step", path}, {"renamed_from", old}});
+  Error error(Code::step_renamed, std::move(why),
+              fmt::format("the same step:  runbook resume --same {2}   (or renamed_from = \"{0}\" "
+                          "in the options of \"{1}\")\na new step:     runbook resume --new {2}   "
+                          "(or --accept-new for all such steps)",
+                          old, path, name),
+              Json{{"step", path}, {"renamed_from", old}});
   error.path = step;
   error.effect = EffectDone::none;
   return error;

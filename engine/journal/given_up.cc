@@ -63,7 +63,9 @@ class GivenUp {
 }  // namespace
 
 Json not_done_error() {
-  return Error(Code::outcome_unknown, "it did not happen").with_effect(EffectDone::none).to_json();
+  return Error(Code::outcome_unknown, "the call did not take effect")
+      .with_effect(EffectDone::none)
+      .to_json();
 }
 
 bool gives_up_calls(const Payload& payload) {

@@ -22,7 +22,7 @@ namespace {
   Error error(Code::journal_corrupt, fmt::format("run {}, event {}: {}", run, sequence, what), {},
               Json{{"run", run}, {"sequence", sequence}});
   error.hint += fmt::format(
-      "\nor, if the run is unfinished, give it up and keep the rest of the store: runbook cancel "
+      "\nor, if the run is unfinished, abandon it and keep the rest of the store: runbook cancel "
       "{} --force",
       run);
   throw error;
@@ -121,7 +121,7 @@ constexpr Sequence kLongJournal = 4'000;  // reading shorter ones takes less tha
 bool follow_chain(LoadedRun& loaded, const RunRow& row, const StoredEvent& event, bool driving) {
   if (loaded.head == row.head) {
     if (driving) {
-      damaged(row.id, event.sequence, "it follows the run's last event");
+      damaged(row.id, event.sequence, "it comes after the run's last event");
     }
     return false;
   }
@@ -130,7 +130,7 @@ bool follow_chain(LoadedRun& loaded, const RunRow& row, const StoredEvent& event
   }
   loaded.head_hash = chain(loaded.head_hash, event);
   if (link_of(loaded.head_hash) != event.link) {
-    damaged(row.id, event.sequence, "its content is not what was written");
+    damaged(row.id, event.sequence, "its content does not match its hash");
   }
   loaded.head = event.sequence;
   return true;
@@ -187,7 +187,7 @@ LoadedRun load_run(Store& store, std::string_view run, bool driving) {
     damaged(run, loaded.head + 1, fmt::format("it is missing; the last event was {}", row->head));
   }
   if (loaded.head_hash != row->head_hash) {
-    damaged(run, loaded.head, "the chain does not end in the hash of the run's row");
+    damaged(run, loaded.head, "the hash chain does not match the run's recorded head hash");
   }
   return loaded;
 }

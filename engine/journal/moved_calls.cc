@@ -119,8 +119,8 @@ Error looks_moved(std::string_view step, const CallState& call) {
           "\"{}\" is about to make a call that \"{}\" {} before the recipe was edited: {} {}", step,
           call.step, call.end == CallState::End::ok ? "made" : "may have made", call.primitive,
           arguments_text(call)),
-      fmt::format("the call was moved:  runbook resume --same {0}\n"
-                  "it is another call:  runbook resume --new {0}",
+      fmt::format("the call was moved:  runbook resume --same {0}\na different call:    runbook "
+                  "resume --new {0}",
                   shell_word(step)),
       Json{{"step", step}, {"renamed_from", call.step}, {"moved_call", true}});
   error.effect = EffectDone::none;

@@ -66,11 +66,10 @@ const StepState* find_old_name(const RunState& state, const SessionView& view,
 }
 
 Refuse refuse_rename(const StepState& old, const StepRequest& request) {
-  return Refuse{looks_former(
-      request.path, old.path,
-      fmt::format("step \"{}\" is new, and the finished step \"{}\", which the recipe no longer "
-                  "asks for, had the same body",
-                  request.path, old.path))};
+  return Refuse{looks_former(request.path, old.path,
+                             fmt::format("step \"{}\" is new, but has the same body as the "
+                                         "finished step \"{}\", which is no longer in the recipe",
+                                         request.path, old.path))};
 }
 
 /// The old names that `renamed_from` may mean: one in the same scope, or a whole path.
@@ -119,8 +118,8 @@ std::optional<Error> wrong_old_name(const RunState& state, const SessionView& vi
   const std::string_view near = closest_match(request.renamed_from, left);
   const std::string old(near.empty() ? left.front() : near);
   return looks_former(request.path, old,
-                      fmt::format("renamed_from = \"{}\" of \"{}\" names no step of this run, and "
-                                  "\"{}\" is finished and no longer asked for",
+                      fmt::format("renamed_from = \"{}\" in \"{}\" matches no step of this run, "
+                                  "and the finished step \"{}\" is no longer in the recipe",
                                   request.renamed_from, request.path, old));
 }
 
@@ -144,7 +143,7 @@ Action first_action(const RunState& state, const SessionView& view, const StepRe
 // --- unknown outcomes --------------------------------------------------------------------------
 
 Refuse refuse_unknown(const StepState& step) {
-  std::string evidence = fmt::format("nobody can tell whether \"{}\" was done", step.path);
+  std::string evidence = fmt::format("the outcome of \"{}\" is unknown", step.path);
   if (!step.value.empty()) {
     evidence = Error::from_json(step.value.parse()).message;
   }
@@ -245,11 +244,11 @@ CallAction next_call_action(const RunState& state, const CallRequest& request,
   if (unclaimed == nullptr || is_new_call(state, request.step)) {
     return Act{};
   }
-  return Stuck{fmt::format(
-      "{} calls {} with other arguments than the call that attempt {} {}; whether this one is "
-      "to happen as well, nobody can tell",
-      request.step, request.primitive, unclaimed->attempt,
-      unclaimed->end == CallState::End::ok ? "finished" : "began")};
+  return Stuck{
+      fmt::format("{} calls {} with different arguments than the call that attempt {} {}; an "
+                  "operator must decide whether to make this call as well",
+                  request.step, request.primitive, unclaimed->attempt,
+                  unclaimed->end == CallState::End::ok ? "finished" : "began")};
 }
 
 }  // namespace runbook

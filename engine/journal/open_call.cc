@@ -30,7 +30,7 @@ std::string open_call_text(const CallState& call) {
 }
 
 std::string left_out_text(const CallState& call) {
-  return fmt::format("What the step does behind {} is left out.", call.primitive);
+  return fmt::format("The rest of the step after {} is skipped.", call.primitive);
 }
 
 std::string open_payments_text(const RunState& state) {

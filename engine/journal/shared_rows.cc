@@ -46,12 +46,11 @@ void StateCheck::check(Store& store, const StateEntry& entry) {
     return;
   }
   const auto recorded = puts.newest.find(entry.key);
-  refuse(
-      Code::journal_corrupt,
-      fmt::format("the project's state is damaged: \"{}\" is {}, but the journal of run {} has {}",
-                  one_line(entry.key), one_line(entry.value), one_line(entry.run),
-                  recorded == puts.newest.end() ? "no such key" : one_line(recorded->second)),
-      "write the correct value again with state.put, or restore state.db from a backup");
+  refuse(Code::journal_corrupt,
+         fmt::format("the project state is corrupt: \"{}\" is {}, but the journal of run {} has {}",
+                     one_line(entry.key), one_line(entry.value), one_line(entry.run),
+                     recorded == puts.newest.end() ? "no such key" : one_line(recorded->second)),
+         "write the correct value again with state.put, or restore state.db from a backup");
 }
 
 std::vector<std::string> damaged_rows(Store& store, const std::string& run, const RunState& state) {
@@ -60,7 +59,7 @@ std::vector<std::string> damaged_rows(Store& store, const std::string& run, cons
     const std::vector<StateEntry> history = store.state_history(put.first);
     if (std::ranges::find(history, run, &StateEntry::run) == history.end()) {
       damaged.push_back(
-          fmt::format("the value that run {} wrote for \"{}\" is missing from the project's state",
+          fmt::format("the value that run {} wrote for \"{}\" is missing from the project state",
                       run, put.first));
     }
   }

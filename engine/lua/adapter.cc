@@ -108,7 +108,7 @@ int Adapter::Impl::end_body(lua_State* L) {
   auto* impl = static_cast<Impl*>(lua_touserdata(L, lua_upvalueindex(1)));
   const auto* told = static_cast<const ToldCall*>(lua_touserdata(L, lua_upvalueindex(2)));
   return impl->scheduler.at_once(L, [&](lua_State* state) {
-    impl->effects.end_body(*told, to_json(state, 1, fmt::format("what {} returned", told->name)));
+    impl->effects.end_body(*told, to_json(state, 1, fmt::format("the result of {}", told->name)));
     return 0;
   });
 }

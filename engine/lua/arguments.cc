@@ -23,7 +23,7 @@ const Option* find_option(const Function& function, std::string_view name) {
 
 /// The hint of all that is wrong with what a function was given.
 std::string options_of(const std::string& name) {
-  return fmt::format("runbook explain {} shows its options", name);
+  return fmt::format("list the options with runbook explain {}", name);
 }
 
 /// process.run "ls -la": it takes a list.
@@ -174,7 +174,7 @@ void place_positional(const std::string& name, const Function& function, const J
   if (next < positional.size()) {
     refuse_line(name, function, positional);
     refuse(Code::option_invalid,
-           fmt::format("{} takes {} arguments by position, not {}", name, next, positional.size()),
+           fmt::format("{} takes {} positional arguments, not {}", name, next, positional.size()),
            options_of(name));
   }
 }

@@ -176,7 +176,8 @@ int masked_format(lua_State* L) {
     }
     ++argument;
     if (format[i] == 'p') {
-      return luaL_error(L, "string.format has no %%p here: addresses differ in every run");
+      return luaL_error(
+          L, "string.format does not support %%p, because addresses differ in every run");
     }
     if (format[i] == 's' && argument <= count && lua_type(L, argument) != LUA_TSTRING) {
       push_text_of(L, argument);

@@ -32,12 +32,12 @@ static_assert(sizeof(Bigint) == 40 && std::is_trivially_copyable_v<Bigint>);
 
 std::int64_t whole_number(double number) {
   if (std::trunc(number) != number) {
-    refuse_bigint(fmt::format("{} is no whole number", number),
+    refuse_bigint(fmt::format("{} is not an integer", number),
                   "write a fraction as a string with its unit: bigint(\"0.5 ether\")");
   }
   if (std::fabs(number) > kLargestWhole) {
-    refuse_bigint(fmt::format("{} is beyond 2^53, where numbers are no longer exact", number),
-                  "write all its digits as a string, or with a unit: bigint(\"1 ether\")");
+    refuse_bigint(fmt::format("{} is beyond 2^53, where Lua numbers lose precision", number),
+                  "write out all digits as a string, or use a unit: bigint(\"1 ether\")");
   }
   return static_cast<std::int64_t>(number);
 }
@@ -52,7 +52,7 @@ Bigint operand(lua_State* L, int index) {
   const std::optional<Bigint> value = to_bigint(L, index);
   if (!value) {
     refuse_bigint(
-        fmt::format("a bigint cannot be computed or compared with {}", kind_of(L, index)));
+        fmt::format("a bigint cannot be combined or compared with {}", kind_of(L, index)));
   }
   return *value;
 }
@@ -146,7 +146,7 @@ int concatenate(lua_State* L) {
       push_digits(L, value->text());
       lua_replace(L, index);
     } else if (lua_isstring(L, index) == 0) {
-      refuse_bigint(fmt::format("a bigint cannot be joined with {}", kind_of(L, index)));
+      refuse_bigint(fmt::format("a bigint cannot be concatenated with {}", kind_of(L, index)));
     }
   }
   lua_concat(L, 2);

@@ -29,8 +29,7 @@ std::pair<std::vector<std::string>, std::string> command_in(const std::string& o
                                                             const std::string& line) {
   const std::size_t bracket = line.rfind(" (");
   if (bracket == std::string::npos || !line.ends_with(")")) {
-    refuse_comment(of,
-                   fmt::format("\"{}\" lacks what to do without it, in brackets at its end", line));
+    refuse_comment(of, fmt::format("\"{}\" must end with a hint in parentheses", line));
   }
   std::istringstream words(line.substr(0, bracket));
   return {{std::istream_iterator<std::string>(words), {}},
@@ -40,7 +39,7 @@ std::pair<std::vector<std::string>, std::string> command_in(const std::string& o
 ToolProgram program_in(const std::string& module, const std::string& line) {
   auto [words, install] = command_in(module, line);
   if (words.empty()) {
-    refuse_comment(module, "\"Program:\" names none");
+    refuse_comment(module, "\"Program:\" does not name a program");
   }
   ToolProgram program{.name = kept(words.front()), .install = kept(std::move(install))};
   program.version_arguments.assign(words.begin() + 1, words.end());
@@ -57,7 +56,9 @@ void add_check(const std::string& module, const std::string& line,
   const auto tool = std::ranges::find(tools, program, &ToolProgram::name);
   if (tool == tools.end()) {
     refuse_comment(
-        module, fmt::format("\"Check {}\" runs a program that no line \"Program:\" names", line));
+        module,
+        fmt::format("\"Check {}\" runs a program that is not declared in a \"Program:\" line",
+                    line));
   }
   tool->checks.push_back(
       {kept(line.substr(0, colon)), {words.begin() + 1, words.end()}, kept(std::move(hint))});
@@ -90,7 +91,7 @@ Option option_of(const std::string& function, const Annotation& said) {
                 .help = kept(said.help)};
   if (said.type.starts_with("fun(") || said.type == "function") {
     refuse_comment(function,
-                   fmt::format("\"{}\" is a function, which no run can record", said.name));
+                   fmt::format("\"{}\" is a function, which cannot be recorded", said.name));
   }
   option.one_of = words_of(said.type);
   const auto type = kTypes.find(said.type);
@@ -176,7 +177,7 @@ class Declarations {
           std::ranges::find(module.functions, std::string_view(probe), &Function::name);
       if (probed == module.functions.end() || probed->effect != Effect::once) {
         throw Error(Code::module_invalid,
-                    fmt::format("{}.probe.{}: there is no function of this name that is once",
+                    fmt::format("{}.probe.{}: no function with this name has \"Effect: once\"",
                                 name_, probe),
                     {}, {{"line", line}})
             .with_effect(EffectDone::none);
@@ -204,7 +205,7 @@ class Declarations {
       }
     }
     refuse_comment(function,
-                   fmt::format("\"Effect: {}\" is none of pure, read, idempotent and once", word));
+                   fmt::format("\"Effect: {}\" must be pure, read, idempotent or once", word));
   }
 
   /// The fields of a class, then of what it extends: a class that extends itself ends there.

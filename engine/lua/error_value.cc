@@ -65,7 +65,7 @@ int error_concat(lua_State* L) {
       push_description(L, index);
       lua_replace(L, index);
     } else if (lua_isstring(L, index) == 0) {
-      return luaL_error(L, "attempt to join an error and %s", kind_of(L, index).data());
+      return luaL_error(L, "attempt to concatenate an error and %s", kind_of(L, index).data());
     }
   }
   lua_settop(L, 2);

@@ -51,7 +51,7 @@ std::string hide_marked(const SecretVault& vault, std::string text) {
     const std::size_t end =
         middle == std::string::npos ? middle : text.find(kMark, middle + kMark.size());
     if (end == std::string::npos) {
-      refuse(Code::secret_missing, "a secret was cut in two");
+      refuse(Code::secret_missing, "a secret's placeholder was truncated");
     }
     const std::size_t value = middle + kMark.size();
     const std::string placeholder = placeholder_of(vault, text.substr(secret, middle - secret),

@@ -95,7 +95,7 @@ void check_keep(const Json& keep) {
   }
   for (const auto& [name, pointer] : keep.items()) {
     if (!is_pointer(pointer) && !is_field_rule(pointer)) {
-      refuse(Code::option_invalid, fmt::format("keep: {} is no JSON pointer", pointer.dump()),
+      refuse(Code::option_invalid, fmt::format("keep: {} is not a JSON pointer", pointer.dump()),
              "keep = { token = \"/data/token\" }");
     }
   }
@@ -121,7 +121,7 @@ std::vector<KeptSecret> kept_secrets(const Json& keep, const Json& result) {
       if (place.value == nullptr || !place.value->is_string()) {
         throw Error(
             Code::secret_missing,
-            fmt::format("keep: the result has no text at {} for \"{}\"", pointer.dump(), name));
+            fmt::format("keep: the result has no string at {} for \"{}\"", pointer.dump(), name));
       }
       kept.push_back({place.name, place.value->get<std::string>()});
     }

@@ -18,17 +18,17 @@ void refuse_secret(const SecretVault& vault, const std::string& key, const Json&
     return;
   }
   refuse(Code::value_not_data,
-         fmt::format("{}: a secret belongs to its run and cannot be kept in the project's state",
+         fmt::format("{}: a secret belongs to its run and cannot be saved in the project state",
                      vault.conceal(key)),
-         "keep where it is found (a path, a name) instead");
+         "save the secret's location (a path or a name) instead");
 }
 
 /// State that an older runbook wrote may refer to secrets: never to those of this run.
 void refuse_reference(const SecretVault& vault, const std::string& key, const Json& value) {
   if (vault.from_references(value) != value) {
     refuse(Code::secret_missing,
-           fmt::format("the project's state {} refers to a secret of the run that wrote it", key),
-           "put it anew, without the secret: where it is found (a path, a name)");
+           fmt::format("the project state key {} refers to a secret of the run that wrote it", key),
+           "save it again with the secret's location (a path or a name) instead of the secret");
   }
 }
 

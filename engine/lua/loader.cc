@@ -95,8 +95,8 @@ struct Loader::Natives {
 
   static int refuse_cycle(lua_State* L) {
     refuse(Code::module_not_found,
-           located(L, fmt::format("modules require each other in a circle: {}", name_argument(L))),
-           "move what both need into a third module");
+           located(L, fmt::format("circular require between modules: {}", name_argument(L))),
+           "move the shared code into a third module");
   }
 };
 
@@ -139,7 +139,7 @@ Loader::~Loader() = default;
 void Loader::push_recipe(lua_State* L) {
   const std::optional<std::string> source = host_.source(recipe_);
   if (!source) {
-    refuse(Code::recipe_not_found, fmt::format("there is no file {}", recipe_));
+    refuse(Code::recipe_not_found, fmt::format("file {} not found", recipe_));
   }
   state_.compile(L, *source, "@" + recipe_);
   report(recipe_, *source);  // what does not compile is no source of the run
@@ -187,8 +187,8 @@ std::optional<Loader::Library> Loader::find_library(std::string_view name) const
 int Loader::push_module(lua_State* L, const std::string& name) {
   if (!is_module_name(name)) {
     refuse(Code::module_not_found,
-           located(L, fmt::format("\"{}\" is no name of a module: letters, digits, _ and -, with "
-                                  "dots between folders",
+           located(L, fmt::format("\"{}\" is not a valid module name: use letters, digits, _ and "
+                                  "-, with dots between directories",
                                   name)));
   }
   if (name == "data") {
@@ -304,8 +304,8 @@ int Loader::refuse_module(lua_State* L, const std::string& name) {
   refuse(Code::module_not_found,
          located(L, fmt::format("there is no module \"{}\"{}", name,
                                 suggestion.empty() ? " and no file " + file : suggestion)),
-         "a module is a built-in, part of the standard library, or lib/NAME.lua beside the "
-         "recipe or in a folder above it");
+         "require loads built-in modules, the standard library, and lib/NAME.lua next to the "
+         "recipe or in a parent directory");
 }
 
 std::optional<std::string_view> stdlib_source(std::string_view name) {

@@ -11,7 +11,7 @@ std::string_view type_name(Type type) {
     case Type::bytes:
       return "a string";
     case Type::integer:
-      return "a whole number";
+      return "an integer";
     case Type::number:
       return "a number";
     case Type::boolean:

@@ -69,25 +69,31 @@ struct Option {
 inline const Option kKeepOption{.name = "keep",
                                 .type = Type::data,
                                 .help =
-                                    "name of a secret that holds all of stdout (or the body), or { "
-                                    "name = \"/json/pointer into value\" }"};
+                                    "store stdout (or the body) as a secret with this name, or "
+                                    "select fields with { name = \"/json/pointer into value\" }"};
 
 /// With these two the recipe says what a command of its own does to the world.
 inline const Option kReadsOption{
-    .name = "reads", .type = Type::boolean, .help = "it only looks: may run again at any time"};
+    .name = "reads",
+    .type = Type::boolean,
+    .help = "true: the call is read-only and can be repeated at any time"};
 inline const Option kIdempotentOption{
-    .name = "idempotent", .type = Type::boolean, .help = "to run it again is the same as once"};
+    .name = "idempotent",
+    .type = Type::boolean,
+    .help = "true: repeating the call has the same effect as making it once"};
 /// Returns what these two say, `reads` first; without them, `once`. Fits Function::effect_of.
 Effect effect_by_options(const Json& options);
 
-inline const Option kCheckOption{.name = "check",
-                                 .type = Type::boolean,
-                                 .help = "false: a status other than 0 is a result, not an error",
-                                 .fallback = true};
-inline const Option kDecodeOption{.name = "decode",
-                                  .type = Type::string,
-                                  .help = "what stdout is; the result's value",
-                                  .one_of = {"json", "yaml", "lines"}};
+inline const Option kCheckOption{
+    .name = "check",
+    .type = Type::boolean,
+    .help = "false: return a non-zero exit status as a result instead of raising an error",
+    .fallback = true};
+inline const Option kDecodeOption{
+    .name = "decode",
+    .type = Type::string,
+    .help = "parse stdout in this format into the result's value field",
+    .one_of = {"json", "yaml", "lines"}};
 
 /// With these two a module that is written in Lua settles a once call of its own. The adapter does
 /// the work.
@@ -95,14 +101,14 @@ inline const Option kAsOption{
     .name = "as",
     .type = Type::string,
     .help =
-        "\"git.push\": what the call is in the journal; if it is cut off, probe.push(call) of "
-        "the module git finds out whether it happened"};
+        "the call's name in the journal, such as \"git.push\"; after an interruption, "
+        "probe.push(call) in the git module checks whether it took effect"};
 inline const Option kIntentOption{
     .name = "intent",
     .type = Type::table,
     .help =
-        "what that probe has to know, recorded before the call begins; its text is shown, and its "
-        "identity, if it has one, makes it this very call in place of all arguments"};
+        "data for the probe, recorded before the call starts; its text field is shown to the "
+        "operator, and its optional identity field identifies the call in place of the arguments"};
 
 /// What modules keep from one call to the next: one object of each type, made when a call first
 /// asks for it, and gone with the session. Loop thread only.

@@ -68,7 +68,7 @@ Task<Json> ModuleProbes::ask(Scope& scope, std::string name, Json call, bool is_
     return 3;
   };
   Scheduler::Take take = [&found](lua_State* L, int /*count*/) {
-    found = to_json(L, -1, "what the probe returned");
+    found = to_json(L, -1, "the result of the probe");
   };
   co_await scheduler_.run(probe_, scope, std::move(arguments), std::move(take));
   co_return found;

@@ -49,8 +49,8 @@ Key key_at(lua_State* L, int index) {
         return {3, 0, {}, 0};
       }
       refuse(Code::lua_error,
-             located(L, fmt::format("a table that has {} as a key cannot be walked: such keys have "
-                                    "no order that is the same in every run",
+             located(L, fmt::format("cannot iterate over a table that has {} as a key: such keys "
+                                    "have no stable order across runs",
                                     kind_of(L, index))));
   }
 }

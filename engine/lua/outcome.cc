@@ -14,7 +14,7 @@ Error problem_of(const Json& found) {
     return Error::from_json(problem);
   }
   return Error(Code::recipe_failed,
-               problem.is_string() ? problem.get<std::string>() : "the probe found it failed");
+               problem.is_string() ? problem.get<std::string>() : "the probe reported a failure");
 }
 
 }  // namespace

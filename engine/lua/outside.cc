@@ -44,7 +44,7 @@ void rethrow_from_outside(LiveCall& call) {
     throw;
   } catch (const Json::exception& error) {
     throw Error(Code::tool_output,
-                fmt::format("an answer has not the form that it must have: {}", error.what()));
+                fmt::format("a response has an unexpected format: {}", error.what()));
   }
 }
 

@@ -23,9 +23,9 @@ bool is_inside(const std::filesystem::path& path, const std::filesystem::path& f
 
 [[noreturn]] void refuse_access(const std::string& name, std::string_view kind,
                                 const std::string& what) {
-  refuse(Code::permission_refused, fmt::format("{} wants {} access to \"{}\"", name, kind, what),
-         fmt::format("add it to recipe{{ allow = {{ {} = {{ … }} }} }} if it is meant to be there",
-                     kind));
+  refuse(
+      Code::permission_refused, fmt::format("{} needs {} access to \"{}\"", name, kind, what),
+      fmt::format("if this is intended, add it to recipe{{ allow = {{ {} = {{ … }} }} }}", kind));
 }
 
 }  // namespace
@@ -65,10 +65,10 @@ void check_changed_files(const std::string& name, const Function& function, cons
         !is_inside(value->get<std::string>(), host.root) &&
         !is_inside(value->get<std::string>(), host.run_folder)) {
       refuse(Code::permission_refused,
-             fmt::format("{} would change {}, which is no file of the test", name,
+             fmt::format("{} would change {}, which is outside the test's directory", name,
                          value->get<std::string>()),
-             "a tested run has a folder of its own; give the recipe a path in it, or a "
-             "parameter for the path");
+             "a run under test has its own directory; use a path inside it, or make the path a "
+             "recipe parameter");
     }
   }
 }

@@ -26,18 +26,18 @@ void refuse_options_of_bodies(const StepSpec& spec, const Json& options) {
   for (const char* name :
        {"retry", "timeout", "idempotent", "reads", "on_unknown", "inputs", "probe", "undo"}) {
     if (options.contains(name)) {
-      refuse_question(spec,
-                      fmt::format("{} means nothing for a question{}", name,
-                                  std::string_view(name) == "timeout" ? "; it has expires =" : ""));
+      refuse_question(
+          spec, fmt::format("{} does not apply to a question{}", name,
+                            std::string_view(name) == "timeout" ? "; use expires instead" : ""));
     }
   }
   if (spec.options.probe || spec.options.undo) {
-    refuse_question(spec, "probe and undo mean nothing for a question");
+    refuse_question(spec, "probe and undo do not apply to a question");
   }
 }
 
 std::vector<std::string> read_by(const StepSpec& spec, const Json& by) {
-  const std::string problem = "by must be a user's name, \"@group\", or a list of them";
+  const std::string problem = "by must be a user name, \"@group\", or a list of them";
   std::vector<std::string> names;
   for (const Json& name : by.is_array() ? by : Json::array({by})) {
     if (!name.is_string() || name.get_ref<const std::string&>().empty() || name == "@") {
@@ -87,11 +87,11 @@ int global_question(Globals& globals, lua_State* L) {
   if (!lua_isnoneornil(L, 3)) {
     question.fields = to_json(L, 3, spec.segment);
     if (!question.fields.is_object() || question.fields.empty()) {
-      refuse_question(spec, "what is asked for is a table of fields: { region = param.string {} }");
+      refuse_question(spec, "the fields must be a table such as { region = param.string {} }");
     }
     globals.hooks.check_fields(question.fields);
   } else if (spec.kind == Kind::ask) {
-    refuse_question(spec, "it asks for nothing: name at least one field");
+    refuse_question(spec, "at least one field is required");
   }
   return globals.scheduler.await(
       L,

@@ -187,15 +187,15 @@ std::string supply_advice(const Session& session, const std::string& name) {
   const std::string source = declaration_field(session.state(), name, "source");
   const bool is_rotated = session_value(session.vault, name).has_value();
   if (!is_rotated && source.starts_with(kEnvSource)) {
-    return fmt::format("set {} to the value that the secret \"{}\" had then",
+    return fmt::format("set {} to the value that the secret \"{}\" had at that time",
                        source.substr(kEnvSource.size()), name);
   }
   if (!is_rotated && source.starts_with(kFileSource)) {
-    return fmt::format("restore the value that the secret \"{}\" had then in the file {}", name,
-                       source.substr(kFileSource.size()));
+    return fmt::format("restore the value that the secret \"{}\" had at that time in the file {}",
+                       name, source.substr(kFileSource.size()));
   }
   return fmt::format(
-      "set an environment variable of any name to the value that the secret \"{}\" had then", name);
+      "set any environment variable to the value that the secret \"{}\" had at that time", name);
 }
 
 }  // namespace

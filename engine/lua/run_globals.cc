@@ -51,7 +51,7 @@ Task<std::string> lock_name(Globals& globals, const RecipeTable& table, Scope& s
   }
   if (globals.session.vault.mentions(name.get<std::string>())) {
     throw Error(Code::recipe_header_invalid,
-                "recipe{ lock } holds a secret, which no other run can compare");
+                "recipe{ lock } contains a secret, so other runs cannot compare it");
   }
   co_return name.get<std::string>();
 }
@@ -272,7 +272,7 @@ int global_fail(Globals& /*globals*/, lua_State* L) {
 int global_skip(Globals& globals, lua_State* L) {
   const std::string reason = text_argument(L, 1, "skip: the reason");
   if (!globals.scheduler.scope().in_step()) {
-    refuse(Code::wrong_place, "skip is for the body of a step");
+    refuse(Code::wrong_place, "skip can only be called inside a step");
   }
   return globals.scheduler.await(L, [reason](Scope&) -> Task<Scheduler::Push> {
     throw Skipped(reason);
@@ -283,7 +283,8 @@ int global_skip(Globals& globals, lua_State* L) {
 int global_at_end(Globals& globals, lua_State* L) {
   require_function(L, 1, "finally");
   if (globals.scheduler.scope().in_step()) {
-    refuse(Code::wrong_place, "finally belongs to the top level of the recipe, not into a step");
+    refuse(Code::wrong_place,
+           "finally must be called at the top level of the recipe, not inside a step");
   }
   globals.finally.push_back(globals.ref(L, 1));
   return globals.scheduler.at_once(L, [](lua_State*) { return 0; });
@@ -292,7 +293,8 @@ int global_at_end(Globals& globals, lua_State* L) {
 int global_at_failure(Globals& globals, lua_State* L) {
   require_function(L, 1, "on_fail");
   if (globals.scheduler.scope().in_step()) {
-    refuse(Code::wrong_place, "on_fail belongs to the top level of the recipe, not into a step");
+    refuse(Code::wrong_place,
+           "on_fail must be called at the top level of the recipe, not inside a step");
   }
   globals.on_fail.push_back(globals.ref(L, 1));
   return globals.scheduler.at_once(L, [](lua_State*) { return 0; });

@@ -36,22 +36,22 @@ constexpr std::array kTableFunctions = {"concat", "insert", "maxn", "remove", "s
 
 // What people look for and do not find, and where it is instead.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 19> kAbsent = {{
-    {"null", "nothing is nil; the null of JSON is require \"data\".null"},
-    {"io", "files are in require \"fs\""},
+    {"null", "use nil; for JSON null, use require \"data\".null"},
+    {"io", "use require \"fs\" to access files"},
     {"os", "use now(), env(\"NAME\"), or require \"process\" and \"fs\""},
-    {"debug", "errors carry their traceback: runbook logs"},
-    {"ffi", "recipes have no foreign functions"},
+    {"debug", "errors include a traceback: see runbook logs"},
+    {"ffi", "recipes cannot call foreign functions"},
     {"jit", "recipes run without the JIT, so that they can be stopped"},
-    {"package", "require finds modules, the standard library, and lib/NAME.lua beside the recipe"},
+    {"package", "require loads modules, the standard library, and lib/NAME.lua next to the recipe"},
     {"module", "write local M = {} … return M"},
     {"dofile", "put shared code into lib/NAME.lua and require \"NAME\""},
     {"loadfile", "put shared code into lib/NAME.lua and require \"NAME\""},
     {"loadstring", "use load(text)"},
-    {"getfenv", "functions have no environments here"},
-    {"setfenv", "functions have no environments here"},
+    {"getfenv", "function environments are not supported"},
+    {"setfenv", "function environments are not supported"},
     {"newproxy", "use a table with a metatable"},
-    {"collectgarbage", "memory is looked after; the limit is in recipe{ limits }"},
-    {"gcinfo", "memory is looked after; the limit is in recipe{ limits }"},
+    {"collectgarbage", "memory is managed automatically; set the limit in recipe{ limits }"},
+    {"gcinfo", "memory is managed automatically; set the limit in recipe{ limits }"},
     {"utf8", "recipes are Lua 5.1: runbook explain lua"},
     {"_G", "recipes have no global variables"},
     {"arg", "parameters come from recipe{ params }"},
@@ -74,7 +74,7 @@ void copy_fields(lua_State* L, int from, int to, const char* const* names, std::
 
 int refuse_random(lua_State* L) {
   refuse(Code::unknown_global,
-         located(L, "math.random is not here: a resumed run would draw other numbers"),
+         located(L, "math.random is not available: a resumed run would get different numbers"),
          "use random(), whose value is recorded");
 }
 
@@ -97,7 +97,7 @@ int refuse_read(lua_State* L) {
   const std::string name = lua_type(L, 2) == LUA_TSTRING ? lua_tostring(L, 2) : "?";
   for (const auto& [absent, instead] : kAbsent) {
     if (name == absent) {
-      refuse(Code::unknown_global, located(L, fmt::format("recipes have no {}", name)),
+      refuse(Code::unknown_global, located(L, fmt::format("{} is not available in recipes", name)),
              std::string(instead));
     }
   }
@@ -105,18 +105,19 @@ int refuse_read(lua_State* L) {
   lua_pushvalue(L, 2);
   lua_rawget(L, -2);
   if (lua_toboolean(L, -1) != 0) {
-    refuse(Code::unknown_global, located(L, fmt::format("there is no variable \"{}\"", name)),
+    refuse(Code::unknown_global, located(L, fmt::format("undefined variable \"{}\"", name)),
            fmt::format("local {0} = require \"{0}\"", name));
   }
-  refuse(Code::unknown_global, located(L, fmt::format("there is no variable \"{}\"{}", name,
+  refuse(Code::unknown_global, located(L, fmt::format("undefined variable \"{}\"{}", name,
                                                       did_you_mean(name, global_names(L)))));
 }
 
 int refuse_write(lua_State* L) {
   const std::string name = lua_type(L, 2) == LUA_TSTRING ? lua_tostring(L, 2) : "?";
-  refuse(Code::global_write,
-         located(L, fmt::format("\"{}\" is assigned, but no local of this name is in reach", name)),
-         fmt::format("write: local {} = …", name));
+  refuse(
+      Code::global_write,
+      located(L, fmt::format("assignment to \"{}\", which is not a local variable in scope", name)),
+      fmt::format("write: local {} = …", name));
 }
 
 /// Makes the table on top, read-only, the global `name`.

@@ -55,8 +55,8 @@ int Scheduler::await(lua_State* L, Operation operation) {
   if (lua_isyieldable(L) == 0) {
     return at_once(L, [](lua_State*) -> int {
       refuse(Code::cannot_wait_here,
-             "the recipe waits inside a C function (a comparator of table.sort, a callback of "
-             "string.gsub)");
+             "the recipe cannot wait inside a C function (such as a table.sort comparator or a "
+             "string.gsub callback)");
     });
   }
   pending_ = std::move(operation);

@@ -71,7 +71,7 @@ State::State(Limits limits, Hooks hooks)
       sources_(std::make_unique<SourceIndex>()) {
   L_ = lua_newstate(&State::allocate, this);
   if (L_ == nullptr) {
-    throw Error(Code::out_of_memory, "there is no memory for Lua");
+    throw Error(Code::out_of_memory, "not enough memory to start Lua");
   }
   luaJIT_setmode(L_, 0, LUAJIT_MODE_ENGINE | LUAJIT_MODE_OFF);
   for (int slot = 1; slot <= kRegistrySlots; ++slot) {
@@ -204,8 +204,8 @@ Error State::failure(lua_State* thread) {
 
 Error State::failure(lua_State* thread, int status) {
   if (watchdog_->fired()) {
-    std::string message = fmt::format("computed for more than {} without waiting (limits.lua_time)",
-                                      format_duration(time_));
+    std::string message = fmt::format(
+        "Lua code ran for more than {} without waiting (limits.lua_time)", format_duration(time_));
     if (const char* primitive = watchdog_->slow_primitive()) {
       message += fmt::format("; the limit was reached in {}", primitive);
     }

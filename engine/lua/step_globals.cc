@@ -158,7 +158,7 @@ int global_fan_out(Globals& globals, lua_State* L) {
   const Json jobs = to_json(L, 3, "jobs");
   if (!jobs.is_number_integer() || jobs < 0) {
     refuse(Code::option_invalid,
-           fmt::format("\"{}\": jobs must be a whole number of at least 1", fan.segment));
+           fmt::format("\"{}\": jobs must be an integer of at least 1", fan.segment));
   }
   fan.jobs = jobs.get<std::size_t>();
   fan.keep_going = lua_toboolean(L, 4) != 0;

@@ -20,11 +20,12 @@ Error target_error(const std::string& run, const std::string& name, const Json& 
   const Json table = said.is_object() ? said : Json::object();
   const Json message = said.is_string() ? said : table.value("message", Json());
   const Json step = table.value("step", Json());
-  Error error(Code::target_changed,
-              fmt::format("{}: {}", name,
-                          message.is_string() ? message.get<std::string>()
-                                              : fmt::format("the run began with {}, now it is {}",
-                                                            recorded.dump(), found.dump())));
+  Error error(
+      Code::target_changed,
+      fmt::format("{}: {}", name,
+                  message.is_string() ? message.get<std::string>()
+                                      : fmt::format("the run started with {}, but it is now {}",
+                                                    recorded.dump(), found.dump())));
   if (step.is_string()) {
     const Json again = table.value("again", Json::array());
     std::string reruns;
@@ -35,9 +36,9 @@ Error target_error(const std::string& run, const std::string& name, const Json& 
       error.detail = {{"again", again}};
     }
     error.hint = !reruns.empty()
-                     ? fmt::format("do it again, and nothing else: {}",
+                     ? fmt::format("to repeat only the lost work: {}",
                                    command_text("resume", {run}, reruns.substr(1)))
-                     : fmt::format("switch back, or do again what is gone: {}",
+                     : fmt::format("switch back, or redo the lost work: {}",
                                    command_text("rewind", {run},
                                                 "--to " + shell_word(step.get<std::string>())));
   }

@@ -183,7 +183,7 @@ void ValueBuilder::push_stored_bigint(const std::string& text) {
     refuse(error.message);
   }
   if (value.text() != text) {
-    refuse(fmt::format("\"{}\" is not how a bigint is written", text));
+    refuse(fmt::format("\"{}\" is not a valid bigint encoding", text));
   }
   push_bigint(L_, value);
 }
@@ -231,7 +231,7 @@ void ValueBuilder::add() {
   } else if (frame.kind == Kind::object) {
     lua_rawset(L_, -3);
   } else {
-    refuse("a tag holds no text");
+    refuse("a tag does not contain a string");
   }
 }
 

@@ -49,14 +49,15 @@ int global_random(Globals& globals, lua_State* L) {
   const auto bound = [L](int index) {
     const Json value = to_json(L, index, "random");
     if (!value.is_number_integer()) {
-      refuse(Code::option_invalid, "random takes whole numbers");
+      refuse(Code::option_invalid, "random takes integers");
     }
     return value.get<std::int64_t>();
   };
   const std::int64_t low = count >= 2 ? bound(1) : 1;
   const std::int64_t high = count >= 2 ? bound(2) : count == 1 ? bound(1) : 0;
   if (count > 0 && low > high) {
-    refuse(Code::option_invalid, fmt::format("random: nothing lies between {} and {}", low, high));
+    refuse(Code::option_invalid,
+           fmt::format("random: the range from {} to {} is empty", low, high));
   }
   const std::string function = count == 0 ? "random" : fmt::format("random({},{})", low, high);
   const Json value = recorded_value(
@@ -88,7 +89,7 @@ int global_uuid(Globals& globals, lua_State* L) {
 int global_env(Globals& globals, lua_State* L) {
   const std::optional<std::string> name = optional_text(L, 1, "env: the variable");
   if (!name) {
-    refuse(Code::option_missing, "env needs the name of a variable");
+    refuse(Code::option_missing, "env needs the name of an environment variable");
   }
   if (names_secret(*name)) {
     refuse(Code::environment_secret, fmt::format("env(\"{}\") looks like a secret", *name),
@@ -172,10 +173,10 @@ std::optional<std::string> accept_secret(Globals& globals, const std::string& na
   const bool is_parameter = session.state().created.secrets.contains(name);
   if (is_parameter && session.vault.declared(name).value_or(value) != value) {
     refuse(Code::option_invalid,
-           fmt::format("the recipe declares the secret \"{}\" twice, with different values: it "
-                       "is a parameter too",
+           fmt::format("the recipe declares the secret \"{}\" twice with different values: it is "
+                       "also a parameter",
                        name),
-           "give one of them another name");
+           "rename the secret or the parameter");
   }
   const std::string placeholder = session.vault.add(name, value);
   const std::string print = session.vault.fingerprint(value);
@@ -236,10 +237,9 @@ int global_secret(Globals& globals, lua_State* L) {
       accept_secret(globals, name, read, declaration ? &*declaration : nullptr);
   if (!placeholder) {
     return globals.stop(
-        L,
-        Error(Code::secret_changed,
-              fmt::format("{} now has another value than when the run was started", name),
-              "give it the former value, or say that it was rotated", Json{{"secrets", {name}}}));
+        L, Error(Code::secret_changed, fmt::format("{} has changed since the run started", name),
+                 "restore the original value, or confirm that it was rotated",
+                 Json{{"secrets", {name}}}));
   }
   return globals.scheduler.at_once(L, [&](lua_State* state) {
     push(state, *placeholder);

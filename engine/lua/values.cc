@@ -164,12 +164,14 @@ class Reader {
       }
       const double key = lua_tonumber(L_, -1);
       if (key < 1 || std::trunc(key) != key || key > static_cast<double>(count)) {
-        refuse_value(place, fmt::format("has holes: item {} is there, but not all before it", key));
+        refuse_value(
+            place,
+            fmt::format("is a sparse list: it has item {}, but an earlier item is missing", key));
       }
       ++found;
     }
     if (found != count) {
-      refuse_value(place, "has holes: not all items from 1 to the last are there");
+      refuse_value(place, "is a sparse list: some items before the last are missing");
     }
   }
 
@@ -179,7 +181,8 @@ class Reader {
     lua_pushnil(L_);
     while (lua_next(L_, index) != 0) {
       if (lua_type(L_, -2) == LUA_TNUMBER) {
-        refuse_value(place, fmt::format("has item {} but not all before it", lua_tonumber(L_, -2)));
+        refuse_value(place, fmt::format("has item {}, but an earlier item is missing",
+                                        lua_tonumber(L_, -2)));
       }
       if (lua_type(L_, -2) != LUA_TSTRING) {
         refuse_value(place, fmt::format("has {} as a key", kind_of(L_, -2)));

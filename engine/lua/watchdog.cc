@@ -201,7 +201,7 @@ void Watchdog::on_count(lua_State* L, lua_Debug*) {
   if (!self->fired_.exchange(true)) {
     self->where_ = lua::where(L);
   }
-  lua_pushliteral(L, "computed for too long without waiting");
+  lua_pushliteral(L, "Lua code ran for too long without waiting");
   lua_error(L);
 }
 

@@ -35,8 +35,8 @@ void check_name(std::string_view name) {
            c == '_' || c == '.';
   });
   if (name.empty() || name.size() > 64 || name.front() == '.' || !is_plain) {
-    refuse(Code::option_invalid, fmt::format("\"{}\" cannot be the name of a service", name),
-           "1-64 letters, digits and - _ . (not first)");
+    refuse(Code::option_invalid, fmt::format("\"{}\" is not a valid service name", name),
+           "use 1-64 letters, digits and - _ . (no leading dot)");
   }
 }
 
@@ -144,8 +144,8 @@ struct Services::Impl {
     const int supervisor = FileLock::holder_pid(lock);
     if (supervisor < 0) {
       refuse(Code::service_running,
-             fmt::format("the service \"{}\" runs in another container", name),
-             "stop it from there");
+             fmt::format("the service \"{}\" is running in another container", name),
+             "stop it from inside that container");
     }
     if (supervisor != 0) {
       const sigval value{.sival_int = static_cast<int>(std::max<long>(grace.count(), 1))};
@@ -191,7 +191,7 @@ Task<ServiceStatus> Services::start(ServiceSpec spec) {
   write_order(files.spec, order);
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) {
-    throw_spawn_failed("a supervisor", "no pipe", errno);
+    throw_spawn_failed("a supervisor", "cannot create a pipe", errno);
   }
   const FileDescriptor read_end(ends[0]);
   FileDescriptor write_end(ends[1]);
@@ -201,9 +201,9 @@ Task<ServiceStatus> Services::start(ServiceSpec spec) {
   co_await impl_->loop.blocking([&] { answer = read_answer(read_end.get()); });
   if (answer.empty()) {
     throw Error(Code::spawn_failed,
-                fmt::format("the supervisor of service {} ended without an answer", spec.name));
+                fmt::format("the supervisor of service {} exited without responding", spec.name));
   }
-  const Json failure = parse_json(answer, "the supervisor's answer");
+  const Json failure = parse_json(answer, "the supervisor's response");
   if (!failure.is_null()) {
     throw Error::from_json(failure).with_effect(EffectDone::none);
   }
@@ -220,7 +220,7 @@ Task<void> Services::make_room(std::string name) {
     co_return;
   }
   if (!is_needed || is_needed(name)) {
-    refuse(Code::service_running, fmt::format("service {} runs already", name));
+    refuse(Code::service_running, fmt::format("service {} is already running", name));
   }
   co_await stop(std::move(name), milliseconds{10'000});
 }

@@ -134,7 +134,7 @@ void Supervisor::execute() {
   const ServiceSpec& spec = order_.spec;
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) {
-    throw_spawn_failed(spec.argv.front(), "no pipe", errno);
+    throw_spawn_failed(spec.argv.front(), "cannot create a pipe", errno);
   }
   FileDescriptor read_end(ends[0]);
   const FileDescriptor write_end(ends[1]);
@@ -364,7 +364,7 @@ int supervisor_main(const std::vector<std::string>& arguments) {
         FileLock::try_acquire(files.lock, fmt::format("supervisor of service {} of run {}: pid {}",
                                                       order.spec.name, order.run_id, getpid()));
     if (!lock.held()) {
-      refuse(Code::spawn_failed, "another supervisor runs: " + lock.holder());
+      refuse(Code::spawn_failed, "another supervisor is running: " + lock.holder());
     }
     Supervisor supervisor(std::move(order), files, signals);
     supervisor.start();

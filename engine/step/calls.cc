@@ -23,7 +23,7 @@ constexpr std::size_t kInlineResult = std::size_t{256} << 10;  // larger results
 
 void refuse_wrong_place(const Scope& scope, const CallSpec& spec) {
   if (scope.mode == Mode::look && spec.effect != Effect::read) {
-    refuse(Code::not_read_only, fmt::format("{} has an effect ({}); here only reads are allowed",
+    refuse(Code::not_read_only, fmt::format("{} has side effects ({}); only reads are allowed here",
                                             spec.primitive, effect_name(spec.effect)));
   }
   if (scope.mode == Mode::act && !scope.in_step()) {
@@ -165,13 +165,15 @@ CallAction CallRunner::decide(const CallRequest& request) const {
     return take_moved(request);
   }
   if (!is_named(state.said_same, request.step)) {
-    stop_at(request.step,
-            looks_former(request.step, former->step,
-                         fmt::format("\"{}\" is new and about to do what \"{}\" {}, which the "
-                                     "recipe no longer asks for: {} {}",
-                                     request.step, former->step,
-                                     former->end == CallState::End::ok ? "did" : "may have done",
-                                     former->primitive, arguments_text(*former))));
+    stop_at(
+        request.step,
+        looks_former(
+            request.step, former->step,
+            fmt::format(
+                "\"{}\" is new and about to repeat a call that the removed step \"{}\" {}: {} {}",
+                request.step, former->step,
+                former->end == CallState::End::ok ? "made" : "may have made", former->primitive,
+                arguments_text(*former))));
   }
   record_rename(session, request.step, std::string(former->step));
   return next_call_action(state, request, scope.attempt->claimed);
@@ -316,7 +318,8 @@ bool CallRunner::may_be_repeated(const Error& error) const {
     return true;
   }
   retries.refused = error.message;
-  retries.why = fmt::format("{} may have acted; idempotent = true allows it", spec.primitive);
+  retries.why = fmt::format("{} may have taken effect; set idempotent = true to allow retries",
+                            spec.primitive);
   return false;
 }
 

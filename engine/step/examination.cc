@@ -26,8 +26,8 @@ constexpr std::chrono::milliseconds kFirstWait{1'000};
 constexpr std::chrono::milliseconds kLongestWait{30'000};
 
 std::string evidence_of(const std::string& path, const CallState& call, const std::string& seen) {
-  return fmt::format("{} was cut off in {}{}{}", path, call.primitive,
-                     seen.empty() ? "; nothing can tell whether it happened" : ": ", seen);
+  return fmt::format("{} was interrupted in {}{}{}", path, call.primitive,
+                     seen.empty() ? "; the outcome is unknown" : ": ", seen);
 }
 
 /// Returns whether the probe was not run for lack of a secret. The evidence may still exist, so
@@ -44,7 +44,7 @@ Error unknown_error(const std::string& path, const CallState& call, const Outcom
                     : Error::from_json(outcome.error);
   error.path = path;
   if (error.code == Code::outcome_unknown && call.resource.empty() && !needs_secret(outcome)) {
-    error.hint += "; the step option on_unknown = \"rerun\" or \"fail\" decides in advance";
+    error.hint += "; to decide in advance, set the step option on_unknown = \"rerun\" or \"fail\"";
   }
   const bool was_looked_at = !outcome.text.empty() || !outcome.error.is_null();
   if (was_looked_at && !outcome.is_over && (error.detail.is_null() || error.detail.is_object())) {
@@ -104,7 +104,7 @@ Task<Outcome> ask_until_settled(Session& session, Probe probe, std::string path,
           fmt::format("still in progress after {}: {}", format_duration(limit), outcome.text));
     }
     session.notice(fmt::format(
-        "{}: an effect of an earlier attempt is still in progress: {}; looking again in {}", path,
+        "{}: a call from an earlier attempt is still in progress: {}; checking again in {}", path,
         outcome.text, format_duration(wait)));
     co_await session.loop.sleep(wait, cancel);
     wait = std::min(wait * 2, kLongestWait);
@@ -134,7 +134,7 @@ Task<Outcome> ask_primitive(Session& session, const CallState& call,
   const std::string ended = ended_with_session(
       session.logs.file(session.state().find_step(call.step)->index + 1, call.step, call.attempt));
   if (!ended.empty()) {
-    outcome.text += fmt::format("{}what it had started was ended with its session: {}",
+    outcome.text += fmt::format("{}the processes it started were stopped with its session: {}",
                                 outcome.text.empty() ? "" : "; ", ended);
   }
   co_return outcome;
@@ -265,7 +265,7 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
     Outcome outcome = co_await step.ask_step(outer.cancel);
     if (outcome.kind == Outcome::Kind::done) {
       if (!step.open().empty()) {
-        session.notice(fmt::format("{}: its probe says that it is done. {}", path,
+        session.notice(fmt::format("{}: its probe reports that the step is done. {}", path,
                                    left_out_text(*step.open().front())));
       }
       step.close_plain(Outcome::done(nullptr), "step probe");
@@ -281,7 +281,7 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
         stop_unknown(session, path, step.number,
                      unknown_error(path, *step.open().front(), outcome));
       }
-      session.notice(fmt::format("{}: its probe cannot tell{}{}", path,
+      session.notice(fmt::format("{}: its probe cannot determine the outcome{}{}", path,
                                  outcome.text.empty() ? "" : ": ", outcome.text));
     }
     if (outcome.kind == Outcome::Kind::not_done) {

@@ -52,7 +52,7 @@ Error all_failures(const std::string& prefix, std::vector<Failure> all, std::siz
   std::string hint;  // else that of the code
   if (all.size() > kNamed) {
     message += fmt::format("\n  and {} more", all.size() - kNamed);
-    hint = "runbook status lists all of them; runbook resume tries them again";
+    hint = "list all failures with runbook status; retry them with runbook resume";
   }
   Error error(Code::items_failed, std::move(message), std::move(hint),
               Json{{"failures", std::move(failures)}});

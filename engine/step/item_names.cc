@@ -16,9 +16,10 @@ namespace {
 [[noreturn]] void refuse_pair(std::string_view scope, std::string_view first,
                               std::string_view second) {
   refuse(Code::step_name_taken,
-         first == second ? fmt::format("the name \"{}\" is used twice", join_path(scope, first))
-                         : fmt::format("\"{}\" has one item twice: as \"{}\" and as \"{}\"", scope,
-                                       first, second));
+         first == second
+             ? fmt::format("the name \"{}\" is used twice", join_path(scope, first))
+             : fmt::format("\"{}\" contains the same item twice: as \"{}\" and as \"{}\"", scope,
+                           first, second));
 }
 
 }  // namespace

@@ -52,7 +52,7 @@ std::vector<Code> read_codes(const Json& value) {
 
 int read_attempts(const Json& value, std::string_view option) {
   if (!value.is_number_integer() || value < 1 || value > 1000) {
-    refuse_option(option, "a whole number of attempts from 1 to 1000");
+    refuse_option(option, "an integer from 1 to 1000 (the number of attempts)");
   }
   return value.get<int>();
 }

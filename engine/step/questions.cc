@@ -17,7 +17,7 @@ namespace {
 std::string waiting_for(Kind kind, const std::vector<std::string>& by) {
   const std::string_view what = kind == Kind::gate  ? "an approval"
                                 : kind == Kind::ask ? "an answer"
-                                                    : "somebody to do it";
+                                                    : "a manual action";
   return by.empty() ? std::string(what) : fmt::format("{} by {}", what, fmt::join(by, ", "));
 }
 
@@ -52,9 +52,11 @@ void forget_old_end(Session& session, const Scope& outer, const std::string& pat
   if (!has_changed && !was_too_early) {
     return;
   }
-  std::string reason = has_changed ? "what it asks has changed since it was answered"
-                                   : fmt::format("it was ended before it was asked, and is for {}",
-                                                 fmt::join(asked.by, ", "));
+  std::string reason =
+      has_changed
+          ? "the question has changed since it was answered"
+          : fmt::format("it was marked or skipped before it was asked, but is restricted to {}",
+                        fmt::join(asked.by, ", "));
   session.journal.append(event::RunRewound{.kind = "question",
                                            .to = path,
                                            .reason = std::move(reason),
@@ -122,7 +124,7 @@ Task<void> wait_for_person(Session& session, std::string path, Timestamp expires
 
 Json result_of(const std::string& path, const Question& question) {
   if (!question.answer) {
-    refuse(Code::gate_expired, fmt::format("{}: nobody answered before {}", path,
+    refuse(Code::gate_expired, fmt::format("{}: no answer was given before {}", path,
                                            format_timestamp(question.asked.expires)));
   }
   const event::AnswerRecorded& answer = *question.answer;

@@ -93,7 +93,7 @@ Task<Json> recorded_result(Session& session, const Scope& scope, const CallState
       std::optional<std::string> blob = store.get_blob(hash);
       if (!blob) {
         throw Error(Code::journal_corrupt,
-                    fmt::format("the recorded result of {} is gone", call.primitive));
+                    fmt::format("the recorded result of {} is missing", call.primitive));
       }
       content = std::move(*blob);
     };

@@ -29,7 +29,7 @@ RawJson record_result(Session& session, const std::string& path, std::uint32_t n
   RawJson value = RawJson(dump_json(recordable(session.vault, std::move(result))));
   if (value.text().size() > kLargest) {
     Error error(Code::result_too_large,
-                fmt::format("the result of {} has {} bytes", path, value.text().size()));
+                fmt::format("the result of {} is {} bytes", path, value.text().size()));
     error.path = path;
     error.effect = EffectDone::none;
     record_error(session, path, number, State::failed, error);

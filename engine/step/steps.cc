@@ -36,10 +36,10 @@ bool is_question(Kind kind) {
 
 std::string_view why_cut(CancelReason reason, bool interrupted) {
   if (interrupted) {
-    return "interrupted before its end was known";
+    return "interrupted before its outcome was known";
   }
-  return reason == CancelReason::timeout ? "cancelled because the step around it ran out of time"
-                                         : "cancelled because a sibling failed";
+  return reason == CancelReason::timeout ? "cancelled because the enclosing step timed out"
+                                         : "cancelled because a parallel step failed";
 }
 
 /// How an attempt ended: with a result that is recorded, or with an error that may be tried again.
@@ -242,7 +242,8 @@ constexpr std::chrono::milliseconds kLongestTurn{5};
 /// taken or belongs to the session itself (finally, on_fail, undo).
 std::string take_name(const RunState& state, const Scope& outer, const std::string& segment) {
   if (outer.mode == Mode::look) {
-    refuse(Code::not_read_only, fmt::format("step \"{}\" where only looking is allowed", segment));
+    refuse(Code::not_read_only,
+           fmt::format("step \"{}\" cannot run in a read-only context", segment));
   }
   if (outer.cancel->requested()) {
     throw Cancelled(outer.cancel->reason());

@@ -29,7 +29,8 @@ class MemoryStore final : public Store {
   std::unique_ptr<RunLock> lock_run(const std::string& run, const std::string& name) override {
     const auto [driver, is_free] = drivers_->emplace(run, name);
     if (!is_free) {
-      throw Error(Code::run_locked, fmt::format("run {} is driven by {}", run, driver->second));
+      throw Error(Code::run_locked,
+                  fmt::format("run {} is being executed by {}", run, driver->second));
     }
     return std::make_unique<MemoryLock>(drivers_, run);
   }
@@ -41,7 +42,7 @@ class MemoryStore final : public Store {
 
   void create_run(const RunRow& row) override {
     if (find(row.id) != nullptr) {
-      throw Error(Code::journal_conflict, fmt::format("a run {} exists already", row.id));
+      throw Error(Code::journal_conflict, fmt::format("run {} already exists", row.id));
     }
     runs_.push_back({row, {}});
   }

@@ -126,7 +126,7 @@ int Database::wait(void* database, int waited) {
   }
   if (!self.said_why_ && now - self.waits_since_ > kSilence) {
     self.said_why_ = true;
-    say_on_stderr(fmt::format("waiting: {} uses {}", lock_holder(self.path_), self.path_));
+    say_on_stderr(fmt::format("waiting: {} is using {}", lock_holder(self.path_), self.path_));
   }
   std::this_thread::sleep_for(std::chrono::milliseconds(std::min(1 + 2 * waited, 50)));
   return 1;
@@ -198,8 +198,8 @@ void Database::check_place() {
   if (moved != 0 || size < size_) {
     throw Error(Code::journal_unwritable,
                 fmt::format("{} was {} while it was in use", path_,
-                            moved != 0 ? "deleted or replaced" : "cut short"),
-                "what this run has done is not on record any more: look before you start it again");
+                            moved != 0 ? "deleted or replaced" : "truncated"),
+                "the record of this run is lost: check what it has done before you start it again");
   }
   size_ = size;
 }
@@ -214,12 +214,12 @@ void Database::fail(int result) {
   std::string hint;
   if ((result & 0xff) == SQLITE_BUSY) {
     reason =
-        fmt::format("{} has kept it busy for {}", lock_holder(path_), format_duration(patience_));
-    hint = "end that process, then type the same command again";
+        fmt::format("{} has kept it locked for {}", lock_holder(path_), format_duration(patience_));
+    hint = "stop that process, then run the same command again";
   } else if ((result & 0xff) == SQLITE_READONLY) {
-    hint = "make it and its folder writable for you";
+    hint = "make the file and its directory writable by your user";
   } else if ((result & 0xff) == SQLITE_NOTADB) {
-    hint = "put a backup in its place, then type the same command again";
+    hint = "restore it from a backup, then run the same command again";
   }
   throw Error(code, fmt::format("cannot {} {}: {}", verb, path_, reason), std::move(hint),
               Json{{"sqlite", result}});

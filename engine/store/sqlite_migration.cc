@@ -36,11 +36,11 @@ Json read_json(std::string_view text, const std::string& what) {
 
 /// Reads an event of a call. Throws Error(journal_corrupt), also for a field of another type.
 Json read_fields(const Rows& event) {
-  const std::string what = fmt::format("row {} of the events", event.integer(0));
+  const std::string what = fmt::format("row {} of the event table", event.integer(0));
   Json fields = read_json(event.text(3), what);
   if (!fields.is_object() || !fields.value("resource", Json("")).is_string() ||
       !fields.value("call", Json(0)).is_number_integer()) {
-    throw Error(Code::journal_corrupt, what + " is no event of a call");
+    throw Error(Code::journal_corrupt, what + " is not a valid call event");
   }
   return fields;
 }

@@ -75,13 +75,13 @@ SchemaState check_schema(Database& database) {
   }
   if (format > kFormat && application == kApplication) {
     throw Error(Code::store_too_new,
-                fmt::format("{} has format {}; this runbook reads formats up to {}",
+                fmt::format("{} has format {}; this version of runbook reads formats up to {}",
                             database.path(), format, kFormat));
   }
   if (format != 0 || application != 0 ||
       number(database, "SELECT count(*) FROM sqlite_schema") != 0) {
     throw Error(Code::store_unreadable,
-                fmt::format("{} is a database, but not one of runbook", database.path()));
+                fmt::format("{} is not a runbook database", database.path()));
   }
   return SchemaState::empty;
 }

@@ -90,7 +90,8 @@ class SqliteStore final : public SqliteShared {
       make_private_directory(file.parent_path());
       FileLock lock = FileLock::try_acquire(file, name);
       if (!lock.held()) {
-        throw Error(Code::run_locked, fmt::format("run {} is driven by {}", run, lock.holder()));
+        throw Error(Code::run_locked,
+                    fmt::format("run {} is being executed by {}", run, lock.holder()));
       }
       return std::make_unique<HeldFile>(std::move(lock));
     } catch (const Error& error) {
@@ -109,7 +110,7 @@ class SqliteStore final : public SqliteShared {
   void create_run(const RunRow& row) override {
     Transaction transaction(database_);
     if (!insert_run(row)) {
-      throw Error(Code::journal_conflict, fmt::format("a run {} exists already", row.id));
+      throw Error(Code::journal_conflict, fmt::format("run {} already exists", row.id));
     }
     transaction.commit();
   }
@@ -181,7 +182,8 @@ class SqliteStore final : public SqliteShared {
     }
     std::string content(rows.text(0));
     if (sha256_hex(content) != hash) {
-      throw Error(Code::journal_corrupt, fmt::format("the content of blob {} is another", hash));
+      throw Error(Code::journal_corrupt,
+                  fmt::format("the content of blob {} does not match its hash", hash));
     }
     return content;
   }
@@ -281,10 +283,10 @@ void refuse_lost_journal(const std::filesystem::path& folder) {
       std::filesystem::status(path, absent).type() == std::filesystem::file_type::not_found;
   if (is_gone || std::filesystem::file_size(path, absent) == 0) {
     throw Error(Code::journal_corrupt,
-                fmt::format("{} is {}, and there are folders of runs beside it", path.string(),
-                            is_gone ? "gone" : "empty"),
-                fmt::format("restore it from a backup; or, if nobody needs those runs any more, "
-                            "begin a new one: rm -r {}",
+                fmt::format("{} is {}, but there are run directories next to it", path.string(),
+                            is_gone ? "missing" : "empty"),
+                fmt::format("restore it from a backup; or, if those runs are no longer needed, "
+                            "start a new store: rm -r {}",
                             shell_word((folder / "runs").string())));
   }
 }
@@ -299,12 +301,12 @@ std::unique_ptr<Store> open_sqlite_store(const std::filesystem::path& folder, Op
     create_store_files(folder);
   } else if (!has_store_files(folder)) {
     throw Error(Code::store_unreadable, fmt::format("there is no store at {}", folder.string()),
-                "runbook run creates it; --state names another folder");
+                "create it with runbook run, or select another directory with --state");
   }
   const std::string network = network_filesystem(folder);
   if (!network.empty()) {
     throw Error(Code::store_on_network,
-                fmt::format("{} lies on {}, where two machines could write at once",
+                fmt::format("{} is on {}, where two machines could write to it at once",
                             folder.string(), network));
   }
   auto store = std::make_unique<SqliteStore>(

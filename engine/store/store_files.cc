@@ -26,7 +26,7 @@ std::span<const EmbeddedFile> new_store_files();  // generated: what write_empty
 namespace {
 
 [[noreturn]] void refuse_place(const std::string& why) {
-  refuse(Code::store_unreadable, why, "name a folder for the store: --state FOLDER");
+  refuse(Code::store_unreadable, why, "choose a directory for the store: --state DIR");
 }
 
 [[noreturn]] void fail(const std::filesystem::path& path) {
@@ -100,8 +100,8 @@ bool has_store_files(const std::filesystem::path& folder) {
       std::filesystem::status(database_file(folder), hidden);
   if (!std::filesystem::status_known(status)) {
     throw Error(Code::store_unreadable,
-                fmt::format("cannot look into {}: {}", folder.string(), hidden.message()),
-                "runbook doctor says what is wrong with it");
+                fmt::format("cannot access {}: {}", folder.string(), hidden.message()),
+                "diagnose the problem with runbook doctor");
   }
   return std::filesystem::exists(status) ||
          std::filesystem::directory_iterator(folder / "runs", hidden) !=

@@ -35,8 +35,8 @@ std::string in_base(std::string_view digits, unsigned from, unsigned to) {
 std::string_view sized(std::string_view input) {
   if (input.size() > kMostBase58) {
     refuse(Code::option_invalid,
-           fmt::format("base58 is for keys and ids: {} bytes are more than {}", input.size(),
-                       kMostBase58));
+           fmt::format("base58 is meant for keys and ids: {} bytes exceeds the limit of {}",
+                       input.size(), kMostBase58));
   }
   return input;
 }
@@ -59,7 +59,7 @@ Json base58_decode(Call& call) {
   for (const char c : text) {
     const std::size_t digit = kBase58Digits.find(c);
     if (digit == std::string_view::npos) {
-      refuse(Code::encoding_invalid, "base58 is letters and digits, without 0, O, I and l");
+      refuse(Code::encoding_invalid, "base58 allows only letters and digits, except 0, O, I and l");
     }
     digits.push_back(static_cast<char>(digit));
   }
@@ -69,23 +69,23 @@ Json base58_decode(Call& call) {
 }  // namespace
 
 std::vector<Function> base58_functions() {
-  return {{.name = "base58_encode",
-           .summary = "Bytes as base58, as peer ids and Bitcoin addresses are written.",
-           .options = {positional(
-               {"hex", Type::string, Required::yes,
-                "the bytes as hex, up to 4096 of them: what is in base58 is seldom text"})},
-           .returns = {"string", "without a checksum; a secret if hex holds one"},
-           .errors = {Code::encoding_invalid, Code::option_invalid},
-           .reveals = true,
-           .compute = base58_encode},
-          {.name = "base58_decode",
-           .summary = "The bytes of base58 text, as hex.",
-           .options = {positional({"text", Type::string, Required::yes,
-                                   "base58 text; a checksum in it is not looked at"})},
-           .returns = {"string", "without 0x; a secret if text holds one"},
-           .errors = {Code::encoding_invalid, Code::option_invalid},
-           .reveals = true,
-           .compute = base58_decode}};
+  return {
+      {.name = "base58_encode",
+       .summary = "Encodes bytes as base58, the format of peer ids and Bitcoin addresses.",
+       .options = {positional({"hex", Type::string, Required::yes,
+                               "up to 4096 bytes, as hex (base58 data is usually binary)"})},
+       .returns = {"string", "base58 without a checksum; secret if the input contains a secret"},
+       .errors = {Code::encoding_invalid, Code::option_invalid},
+       .reveals = true,
+       .compute = base58_encode},
+      {.name = "base58_decode",
+       .summary = "Decodes a base58 string and returns the bytes as hex.",
+       .options = {positional(
+           {"text", Type::string, Required::yes, "a base58 string; checksums are not verified"})},
+       .returns = {"string", "hex without 0x; secret if the input contains a secret"},
+       .errors = {Code::encoding_invalid, Code::option_invalid},
+       .reveals = true,
+       .compute = base58_decode}};
 }
 
 }  // namespace runbook::crypto

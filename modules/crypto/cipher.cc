@@ -31,7 +31,7 @@ std::string exact_bytes(Call& call, std::string_view function, std::string_view 
                         std::size_t size) {
   std::string bytes = from_hex(call.text(option));
   if (bytes.size() != size) {
-    refuse(Code::option_invalid, fmt::format("crypto.{}: {} has {} bytes; it takes {}", function,
+    refuse(Code::option_invalid, fmt::format("crypto.{}: {} has {} bytes; expected {}", function,
                                              option, bytes.size(), size));
   }
   return bytes;
@@ -64,9 +64,9 @@ Json x25519(Call& call) {
   std::size_t size = point.size();
   if (EVP_PKEY_derive(context.get(), octets_of(point), &size) != 1) {
     refuse(Code::option_invalid,
-           "crypto.x25519: public is a point of low order: what is agreed on would be zero "
-           "whatever the private key",
-           "no honest key is one: ask its owner for the right one");
+           "crypto.x25519: public is a low-order point, so the shared secret would be zero for any "
+           "private key",
+           "this is not a valid public key: ask its owner for the correct key");
   }
   return to_hex(point);
 }
@@ -91,7 +91,7 @@ Json derive_key(Call& call) {
   const Digest digest = hmac_sha256(call.text("secret"), call.text("label"));
   if (size < 1 || size > static_cast<std::int64_t>(digest.size())) {
     refuse(Code::option_invalid,
-           fmt::format("crypto.derive_key: bytes = {}; it takes 1 to {}", size, digest.size()));
+           fmt::format("crypto.derive_key: bytes = {}; expected 1 to {}", size, digest.size()));
   }
   return to_hex(digest).substr(0, 2 * static_cast<std::size_t>(size));
 }
@@ -103,15 +103,14 @@ Option hex_option(std::string_view name, std::string_view help) {
 Function derive_key_declared() {
   return {
       .name = "derive_key",
-      .summary = "A key made of a secret and a label: the same for the same two, always.",
+      .summary = "Derives a key deterministically from a secret and a label.",
       .options = {positional({"secret", Type::bytes, Required::yes, "any bytes, usually a secret"}),
-                  positional({"label", Type::bytes, Required::yes, "what the key is for"}),
+                  positional({"label", Type::bytes, Required::yes, "the purpose of the key"}),
                   with_fallback(
-                      {"bytes", Type::integer, Required::no, "how long it is to be, up to 32"},
-                      32)},
+                      {"bytes", Type::integer, Required::no, "key length in bytes, up to 32"}, 32)},
       .returns = {"string",
-                  "the first bytes of HMAC-SHA256(secret, label) as hex; a secret if one is in it, "
-                  "unlike hmac_sha256's"},
+                  "the first bytes of HMAC-SHA256(secret, label) as hex; unlike hmac_sha256, the "
+                  "result is secret if an input contains a secret"},
       .errors = {Code::option_invalid},
       .reveals = true,
       .compute = derive_key};
@@ -123,26 +122,26 @@ std::vector<Function> cipher_functions() {
   const Option own = hex_option("private", "32 bytes as hex, usually a secret");
   const std::vector<Code> errors = {Code::encoding_invalid, Code::option_invalid};
   return {{.name = "x25519_public_key",
-           .summary = "The public key of an X25519 private key.",
+           .summary = "Returns the public key for an X25519 private key.",
            .options = {own},
-           .returns = {"string", "64 hex digits, which are public"},
+           .returns = {"string", "64 hex digits; not secret"},
            .errors = errors,
            .reveals = true,
            .result_public = true,
            .compute = x25519_public_key},
           {.name = "x25519",
-           .summary = "What two sides agree on: one's private key and the other's public key.",
-           .options = {own, hex_option("public", "the other side's: 32 bytes as hex")},
-           .returns = {"string", "64 hex digits; a secret if private is one"},
+           .summary =
+               "Computes the X25519 shared secret from your private key and the peer's public key.",
+           .options = {own, hex_option("public", "the peer's public key: 32 bytes as hex")},
+           .returns = {"string", "64 hex digits; secret if the private key is a secret"},
            .errors = errors,
            .reveals = true,
            .compute = x25519},
           {.name = "aes128_encrypt_block",
-           .summary =
-               "One block under AES-128: 16 bytes become 16 bytes, and longer data needs a mode.",
+           .summary = "Encrypts one 16-byte block with AES-128. Longer data needs a cipher mode.",
            .options = {hex_option("key", "16 bytes as hex, usually a secret"),
                        hex_option("block", "16 bytes as hex")},
-           .returns = {"string", "32 hex digits, which are public"},
+           .returns = {"string", "32 hex digits; not secret"},
            .errors = errors,
            .reveals = true,
            .result_public = true,

@@ -59,7 +59,7 @@ Task<Json> random(Call& call) {
   const std::string encoding = call.text_or("encoding", "hex");
   if (size < 1 || size > kMost) {
     refuse(Code::option_invalid,
-           fmt::format("crypto.random: bytes = {}; it takes 1 to {}", size, kMost));
+           fmt::format("crypto.random: bytes = {}; expected 1 to {}", size, kMost));
   }
   std::vector<std::uint8_t> drawn(static_cast<std::size_t>(size));
   random_bytes(drawn);
@@ -72,7 +72,7 @@ Task<Json> random(Call& call) {
 
 const Option kData = positional({"data", Type::bytes, Required::yes, "any bytes"});
 const Option kHex{"hex", Type::boolean, Required::no,
-                  "true: data is hex text, with or without 0x, and stands for its bytes"};
+                  "true: decode data from hex (with or without 0x) first"};
 
 Option text_option(std::string_view help) {
   return positional({"text", Type::string, Required::yes, help});
@@ -81,7 +81,7 @@ Option text_option(std::string_view help) {
 std::vector<Function> hashes() {
   return {
       {.name = "sha256",
-       .summary = "SHA-256 of bytes.",
+       .summary = "Computes a SHA-256 hash.",
        .options = {kData, kHex},
        .returns = {"string", "64 hex digits"},
        .errors = {Code::encoding_invalid},
@@ -89,7 +89,7 @@ std::vector<Function> hashes() {
        .result_public = true,
        .compute = sha256_function},
       {.name = "keccak256",
-       .summary = "Keccak-256 of bytes, as Ethereum uses it.",
+       .summary = "Computes a Keccak-256 hash, as used by Ethereum.",
        .options = {kData, kHex},
        .returns = {"string", "0x and 64 hex digits"},
        .errors = {Code::encoding_invalid},
@@ -97,7 +97,7 @@ std::vector<Function> hashes() {
        .result_public = true,
        .compute = keccak256_function},
       {.name = "hmac_sha256",
-       .summary = "HMAC with SHA-256, for signing requests.",
+       .summary = "Computes an HMAC-SHA256, for example to sign a request.",
        .options = {positional({"key", Type::bytes, Required::yes, "any bytes, usually a secret"}),
                    kData, kHex},
        .returns = {"string", "64 hex digits"},
@@ -109,37 +109,37 @@ std::vector<Function> hashes() {
 
 std::vector<Function> encodings() {
   return {{.name = "base64_encode",
-           .summary = "Bytes as base64 with padding.",
+           .summary = "Encodes bytes as base64 with padding.",
            .options = {kData, kHex},
-           .returns = {"string", "a secret if data holds one"},
+           .returns = {"string", "secret if the input contains a secret"},
            .errors = {Code::encoding_invalid},
            .reveals = true,
            .compute = base64_encode},
           {.name = "base64url_encode",
-           .summary = "Bytes as base64 for URLs and file names, without padding.",
+           .summary = "Encodes bytes as URL-safe base64 without padding.",
            .options = {kData, kHex},
-           .returns = {"string", "a secret if data holds one"},
+           .returns = {"string", "secret if the input contains a secret"},
            .errors = {Code::encoding_invalid},
            .reveals = true,
            .compute = base64url_encode},
           {.name = "base64_decode",
-           .summary = "The bytes of base64 text, of either alphabet, with or without padding.",
-           .options = {text_option("base64 text, without line breaks")},
-           .returns = {"string", "a secret if text holds one"},
+           .summary = "Decodes standard or URL-safe base64, with or without padding.",
+           .options = {text_option("a base64 string without line breaks")},
+           .returns = {"string", "secret if the input contains a secret"},
            .errors = {Code::encoding_invalid},
            .reveals = true,
            .compute = base64_decode},
           {.name = "hex_encode",
-           .summary = "Bytes as hex digits in lower case.",
+           .summary = "Encodes bytes as lowercase hex.",
            .options = {kData},
-           .returns = {"string", "without 0x; a secret if data holds one"},
+           .returns = {"string", "hex without 0x; secret if the input contains a secret"},
            .errors = {Code::option_invalid},
            .reveals = true,
            .compute = hex_encode},
           {.name = "hex_decode",
-           .summary = "The bytes of hex digits.",
-           .options = {text_option("hex digits in either case, with or without 0x")},
-           .returns = {"string", "a secret if text holds one"},
+           .summary = "Decodes a hex string.",
+           .options = {text_option("upper- or lowercase hex digits, with or without 0x")},
+           .returns = {"string", "secret if the input contains a secret"},
            .errors = {Code::encoding_invalid},
            .reveals = true,
            .compute = hex_decode}};
@@ -152,17 +152,17 @@ Function random_function() {
       .summary =
           "Random bytes from the operating system. For a password or a key, set keep: otherwise "
           "a step that returns the value stores it in the journal in plain text.",
-      .options = {with_fallback(
-                      positional({"bytes", Type::integer, Required::no, "how many, up to 1024"}),
-                      32),
+      .options = {with_fallback(positional({"bytes", Type::integer, Required::no,
+                                            "number of bytes, up to 1024"}),
+                                32),
                   with_fallback({"encoding",
                                  Type::string,
                                  Required::no,
-                                 "of the result",
+                                 "encoding of the result",
                                  {"hex", "base64", "base64url"}},
                                 "hex"),
                   {"keep", Type::string, Required::no, "makes the result a secret with this name"}},
-      .returns = {"string", "in that encoding; with keep a secret"},
+      .returns = {"string", "the encoded bytes; secret if keep is set"},
       .errors = {Code::option_invalid, Code::secret_too_short},
       .run = random};
 }

@@ -38,11 +38,13 @@ Json uuid5(Call& call) {
 
 std::vector<Function> name_id_functions() {
   return {{.name = "uuid5",
-           .summary = "The UUID of a name (version 5): the same for the same name, always.",
-           .options = {positional({"namespace", Type::string, Required::yes,
-                                   "a UUID that is yours: names mean what they mean within it"}),
+           .summary =
+               "Returns a version 5 UUID. The same namespace and name always give the same UUID.",
+           .options = {positional(
+                           {"namespace", Type::string, Required::yes,
+                            "a UUID of your choice that serves as the namespace for your names"}),
                        positional({"name", Type::bytes, Required::yes, "any bytes"})},
-           .returns = {"string", "in lower case"},
+           .returns = {"string", "the UUID in lowercase"},
            .errors = {Code::encoding_invalid, Code::option_invalid},
            .reveals = true,
            .result_public = true,

@@ -26,7 +26,8 @@ int octal(std::string_view text) {
   int mode = -1;
   const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), mode, 8);
   if (failed != std::errc() || end != text.data() + text.size() || mode < 0 || mode > 07777) {
-    throw invalid(fmt::format("fs.write: mode = \"{}\"; it is octal text such as \"0644\"", text));
+    throw invalid(
+        fmt::format("fs.write: mode = \"{}\"; expected an octal string such as \"0644\"", text));
   }
   return mode;
 }
@@ -86,7 +87,8 @@ bool remove_path(const fs::path& path, bool recursive, const fs::path& root) {
   const fs::path normal = path.lexically_normal();
   const fs::path inside = root.lexically_relative(normal);
   if (!inside.empty() && *inside.begin() != "..") {
-    throw invalid(fmt::format("fs.remove: {} is the project or holds it", path.string()));
+    throw invalid(
+        fmt::format("fs.remove: {} is the project directory or contains it", path.string()));
   }
   std::error_code failed;
   const fs::file_status status = fs::symlink_status(path, failed);
@@ -94,8 +96,8 @@ bool remove_path(const fs::path& path, bool recursive, const fs::path& root) {
     return false;
   }
   if (!failed && status.type() == fs::file_type::directory && !recursive) {
-    throw invalid(fmt::format("fs.remove: {} is a folder", path.string()) +
-                  "; recursive = true removes it and all in it");
+    throw invalid(fmt::format("fs.remove: {} is a directory", path.string()) +
+                  "; set recursive = true to remove it with its contents");
   }
   const std::uintmax_t removed = failed ? 0 : fs::remove_all(path, failed);
   if (failed) {
@@ -108,7 +110,7 @@ void make_directory(const fs::path& path) {
   std::error_code failed;
   fs::create_directories(path, failed);
   if (failed || !fs::is_directory(path, failed)) {
-    fail(Code::file_unwritable, path, "making the folder", failed ? failed.value() : EEXIST);
+    fail(Code::file_unwritable, path, "creating the directory", failed ? failed.value() : EEXIST);
   }
 }
 

@@ -164,8 +164,8 @@ void copy_tree(const fs::path& from, const fs::path& to, bool parents) {
   }
   const fs::path inside = to.lexically_normal().lexically_relative(from.lexically_normal());
   if (is_folder && !inside.empty() && *inside.begin() != "..") {
-    refuse(Code::option_invalid,
-           fmt::format("fs.copy: {} lies in {}, or is the same", to.string(), from.string()));
+    refuse(Code::option_invalid, fmt::format("fs.copy: {} is inside {}, or is the same path",
+                                             to.string(), from.string()));
   }
   if (parents) {
     make_directory(to.parent_path());

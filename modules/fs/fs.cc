@@ -51,7 +51,7 @@ Task<Json> text(Call& call) {
 Task<Json> csv(Call& call) {
   const std::string separator = call.text_or("separator", "");
   if (separator.size() > 1) {
-    refuse(Code::option_invalid, "fs.csv: separator is one character");
+    refuse(Code::option_invalid, "fs.csv: separator must be a single character");
   }
   return blocking(call, [path = call.text("path"), separator] {
     return parse_csv(read_text_file(path), path, separator.empty() ? '\0' : separator.front());
@@ -62,8 +62,8 @@ Task<Json> glob(Call& call) {
   const std::string pattern = call.text("pattern");
   const bool is_absolute = pattern.starts_with('/');
   if (is_absolute && call.has("root")) {
-    refuse(Code::option_invalid, "fs.glob: the pattern begins with /, so root says nothing",
-           "leave one of them out");
+    refuse(Code::option_invalid, "fs.glob: root cannot be used with an absolute pattern",
+           "remove root, or use a relative pattern");
   }
   return blocking(call,
                   [pattern, is_absolute, root = call.text_or("root", call.host().root.string())] {
@@ -118,44 +118,46 @@ Option path_option(std::string_view name, std::string_view help) {
 }
 
 const Option kParents{"parents", Type::boolean, Required::no,
-                      "true: make the folders it lies in, if they are missing"};
+                      "true: create missing parent directories"};
 
 Function read_function() {
-  return {.name = "read",
-          .effect = Effect::read,
-          .summary = "Reads a file.",
-          .options = {path_option("path", "the file"),
-                      {"bytes", Type::boolean, Required::no,
-                       "true: any bytes, returned as base64; else the file must be text in UTF-8"}},
-          .returns = {"string", "its content"},
-          .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
-                     Code::encoding_invalid},
-          .run = read};
+  return {
+      .name = "read",
+      .effect = Effect::read,
+      .summary = "Reads a file.",
+      .options =
+          {path_option("path", "the file"),
+           {"bytes", Type::boolean, Required::no,
+            "true: read binary data and return it as base64; otherwise the file must be UTF-8"}},
+      .returns = {"string", "the file's content"},
+      .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
+                 Code::encoding_invalid},
+      .run = read};
 }
 
 Function rows_function() {
-  return {
-      .name = "rows",
-      .effect = Effect::read,
-      .summary = "Reads a file of columns: the words of each line that has any.",
-      .options = {path_option("path", "the file"),
-                  {"keep", Type::data, Required::no,
-                   "which words are secrets, { name = \"/json/pointer\" }: /*/2 is the third of "
-                   "every line, /*/- the last; a * in the name becomes the line's position"}},
-      .returns = {"string[][]", "the words of each line"},
-      .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
-                 Code::encoding_invalid, Code::secret_missing, Code::secret_too_short},
-      .run = rows};
+  return {.name = "rows",
+          .effect = Effect::read,
+          .summary = "Reads a file of whitespace-separated columns. Blank lines are ignored.",
+          .options = {path_option("path", "the file"),
+                      {"keep", Type::data, Required::no,
+                       "fields to treat as secrets, as { name = \"/json/pointer\" }: /*/2 is the "
+                       "third field of every line, and /*/- is the last; a * in the name is "
+                       "replaced by the line's position"}},
+          .returns = {"string[][]", "the fields of each line"},
+          .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
+                     Code::encoding_invalid, Code::secret_missing, Code::secret_too_short},
+          .run = rows};
 }
 
 Function text_function() {
   return {.name = "text",
           .effect = Effect::read,
           .summary =
-              "Reads a text file as a clean one, whoever saved it: without a byte-order mark, from "
-              "UTF-16, with \\n at the end of each line.",
+              "Reads and normalizes a text file: removes any byte-order mark, converts UTF-16 to "
+              "UTF-8, and converts line endings to \\n.",
           .options = {path_option("path", "the file")},
-          .returns = {"string", "its text"},
+          .returns = {"string", "the normalized text"},
           .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
                      Code::encoding_invalid},
           .run = text};
@@ -165,16 +167,16 @@ Function csv_function() {
   return {.name = "csv",
           .effect = Effect::read,
           .summary =
-              "Reads a table that a spreadsheet has saved as CSV. Its first row names the columns; "
-              "empty rows do not count.",
+              "Reads a CSV file, such as a spreadsheet export. The first row contains the column "
+              "names. Empty rows are ignored.",
           .options = {path_option("path", "the file"),
                       {"separator", Type::string, Required::no,
-                       "what stands between cells; if not given, the one of , ; | and tab that the "
-                       "first row has most of"},
+                       "the cell separator; default: whichever of , ; | and tab is most frequent "
+                       "in the first row"},
                       {"keep", Type::data, Required::no,
-                       "which cells are secrets, { name = \"/json/pointer\" }: /*/password is that "
-                       "column; a * in the name becomes the row's position"}},
-          .returns = {"table<string, string>[]", "the rows, each by column"},
+                       "cells to treat as secrets, as { name = \"/json/pointer\" }: /*/password is "
+                       "the password column; a * in the name is replaced by the row's position"}},
+          .returns = {"table<string, string>[]", "one table per row, keyed by column name"},
           .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
                      Code::encoding_invalid, Code::option_invalid, Code::secret_missing,
                      Code::secret_too_short},
@@ -184,15 +186,15 @@ Function csv_function() {
 Function stat_function() {
   return {.name = "stat",
           .effect = Effect::read,
-          .summary = "What a path is. Does not follow a link.",
-          .options = {path_option("path", "a file, folder or link")},
+          .summary = "Returns information about a path. Does not follow symbolic links.",
+          .options = {path_option("path", "a file, directory or symbolic link")},
           .returns = {"table?",
-                      "nil if there is nothing",
+                      "nil if the path does not exist",
                       {{"type", "string", "file, folder, link or other"},
                        {"size", "integer", "in bytes"},
                        {"mode", "string", "octal, such as \"0644\""},
-                       {"modified", "number", "seconds since 1970"},
-                       {"target", "string?", "where a link leads"}}},
+                       {"modified", "number", "Unix time in seconds"},
+                       {"target", "string?", "the target of a symbolic link"}}},
           .errors = {Code::file_unreadable},
           .run = stat};
 }
@@ -200,8 +202,8 @@ Function stat_function() {
 Function exists_function() {
   return {.name = "exists",
           .effect = Effect::read,
-          .summary = "Whether there is a file, folder or link.",
-          .options = {path_option("path", "what to look for")},
+          .summary = "Checks whether a file, directory or symbolic link exists.",
+          .options = {path_option("path", "the path to check")},
           .returns = {"boolean", ""},
           .errors = {Code::file_unreadable},
           .run = exists};
@@ -210,57 +212,60 @@ Function exists_function() {
 Function list_function() {
   return {.name = "list",
           .effect = Effect::read,
-          .summary = "The names in a folder, sorted, hidden ones included.",
-          .options = {path_option("path", "the folder")},
+          .summary = "Lists the names in a directory in sorted order, including hidden files.",
+          .options = {path_option("path", "the directory")},
           .returns = {"string[]", ""},
           .errors = {Code::file_not_found, Code::file_unreadable},
           .run = list};
 }
 
 Function glob_function() {
-  return {.name = "glob",
-          .effect = Effect::read,
-          .summary = "Paths that match a pattern, as a shell would find them, sorted.",
-          .options =
-              {positional({"pattern", Type::string, Required::yes,
-                           "with * ? [] and ** for any depth; hidden names only if named; from / "
-                           "on it gives absolute paths"}),
-               {"root", Type::path, Required::no,
-                "where to look, taken as it is, with its * and []; the project root if not given"}},
-          .returns = {"string[]", "relative to root"},
-          .errors = {Code::file_unreadable, Code::option_invalid},
-          .run = glob};
+  return {
+      .name = "glob",
+      .effect = Effect::read,
+      .summary = "Returns the sorted paths that match a shell-style pattern.",
+      .options =
+          {positional({"pattern", Type::string, Required::yes,
+                       "supports * ? [] and ** for any depth; hidden files match only if named "
+                       "explicitly; an absolute pattern returns absolute paths"}),
+           {"root", Type::path, Required::no,
+            "the directory to search, in which * and [] are literal; default: the project root"}},
+      .returns = {"string[]", "relative to root"},
+      .errors = {Code::file_unreadable, Code::option_invalid},
+      .run = glob};
 }
 
 Function write_function() {
-  return {.name = "write",
-          .effect = Effect::idempotent,
-          .summary =
-              "Writes a file: whoever reads it sees the old or the new content, never half. Keeps "
-              "the mode of a file that is there.",
-          .options = {path_option("path", "the file"),
-                      positional({"content", Type::bytes, Required::yes, "what it shall hold"}),
-                      {"mode", Type::string, Required::no, "octal, such as \"0600\""},
-                      {"bytes", Type::boolean, Required::no,
-                       "true: content is base64 and stands for its bytes"},
-                      kParents},
-          .returns = table_with({{"path", "string"},
-                                 {"size", "integer", "in bytes"},
-                                 {"changed", "boolean", "false: it was so already"}}),
-          .errors = {Code::file_unwritable, Code::file_not_found, Code::option_invalid,
-                     Code::encoding_invalid},
-          .run = write};
+  return {
+      .name = "write",
+      .effect = Effect::idempotent,
+      .summary =
+          "Writes a file atomically: readers see either the old or the new content. Preserves the "
+          "mode of an existing file.",
+      .options = {path_option("path", "the file"),
+                  positional({"content", Type::bytes, Required::yes, "the content to write"}),
+                  {"mode", Type::string, Required::no, "octal, such as \"0600\""},
+                  {"bytes", Type::boolean, Required::no,
+                   "true: decode content from base64 and write the bytes"},
+                  kParents},
+      .returns = table_with({{"path", "string"},
+                             {"size", "integer", "in bytes"},
+                             {"changed", "boolean", "false if the file was already up to date"}}),
+      .errors = {Code::file_unwritable, Code::file_not_found, Code::option_invalid,
+                 Code::encoding_invalid},
+      .run = write};
 }
 
 Function copy_function() {
   return {.name = "copy",
           .effect = Effect::idempotent,
           .summary =
-              "Copies a file, or a folder with all in it. Links are copied as links; what the "
-              "target has besides stays.",
-          .options = {path_option("from", "what to copy"),
-                      path_option("to", "its new path, not the folder to put it in"), kParents},
-          .returns = table_with({{"path", "string", "the new one"}}),
+              "Copies a file, or a directory recursively. Symbolic links are copied as links. "
+              "Other files at the destination are kept.",
+          .options = {path_option("from", "the source path"),
+                      path_option("to", "the full destination path, not its parent directory"),
+                      kParents},
+          .returns = table_with({{"path", "string", "the destination path"}}),
           .errors = {Code::file_not_found, Code::file_unwritable, Code::option_invalid},
           .run = copy};
 }
@@ -269,12 +274,12 @@ Function remove_function() {
   return {.name = "remove",
           .effect = Effect::idempotent,
           .summary =
-              "Removes a file, link or folder. What is not there is fine; the project itself is "
-              "never removed.",
-          .options = {path_option("path", "what to remove"),
+              "Removes a file, symbolic link or directory. A missing path is not an error. The "
+              "project directory is never removed.",
+          .options = {path_option("path", "the path to remove"),
                       {"recursive", Type::boolean, Required::no,
-                       "true: also a folder, with all in it"}},
-          .returns = table_with({{"removed", "boolean", "false: there was nothing"}}),
+                       "true: allow removing a directory with all its contents"}},
+          .returns = table_with({{"removed", "boolean", "false if the path did not exist"}}),
           .errors = {Code::file_unwritable, Code::option_invalid},
           .run = remove};
 }
@@ -282,8 +287,8 @@ Function remove_function() {
 Function make_directory_function() {
   return {.name = "make_directory",
           .effect = Effect::idempotent,
-          .summary = "Makes a folder and the folders it lies in.",
-          .options = {path_option("path", "the folder")},
+          .summary = "Creates a directory and any missing parent directories.",
+          .options = {path_option("path", "the directory")},
           .returns = table_with({{"path", "string"}}),
           .errors = {Code::file_unwritable, Code::file_not_found},
           .run = make_directory};
@@ -292,9 +297,9 @@ Function make_directory_function() {
 Function temp_function() {
   return {.name = "temp",
           .effect = Effect::idempotent,
-          .summary = "Makes a fresh private folder among the run's files.",
+          .summary = "Creates a private temporary directory inside the run's directory.",
           .options = {},
-          .returns = {"string", "its absolute path"},
+          .returns = {"string", "the directory's absolute path"},
           .errors = {Code::file_unwritable},
           .run = temp};
 }
@@ -303,7 +308,7 @@ Function temp_function() {
 
 Module fs_module() {
   return {.name = "fs",
-          .summary = "Files and folders.",
+          .summary = "Files and directories.",
           .functions = {read_function(), text_function(), rows_function(), csv_function(),
                         stat_function(), exists_function(), list_function(), glob_function(),
                         write_function(), copy_function(), remove_function(),

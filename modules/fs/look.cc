@@ -52,7 +52,7 @@ Json look(const fs::path& path) {
     if (is_absent(errno)) {
       return nullptr;
     }
-    fail(Code::file_unreadable, path, "looking at", errno);
+    fail(Code::file_unreadable, path, "inspecting", errno);
   }
   Json found = {{"type", type_of(status.st_mode)},
                 {"size", status.st_size},
@@ -63,7 +63,7 @@ Json look(const fs::path& path) {
     std::error_code failed;
     found["target"] = fs::read_symlink(path, failed).string();
     if (failed) {
-      fail(Code::file_unreadable, path, "looking at", failed.value());
+      fail(Code::file_unreadable, path, "inspecting", failed.value());
     }
   }
   return found;
@@ -89,9 +89,9 @@ Json read_text(const fs::path& path, bool bytes) {
     return to_base64(content);
   }
   if (!is_utf8(content)) {
-    refuse(Code::encoding_invalid, fmt::format("{} is not text in UTF-8", path.string()),
-           "fs.text reads UTF-16 too, and names the line that is wrong; bytes = true returns any "
-           "bytes as base64");
+    refuse(Code::encoding_invalid, fmt::format("{} is not valid UTF-8", path.string()),
+           "use fs.text, which also reads UTF-16 and reports the invalid line, or set bytes = true "
+           "to read binary data as base64");
   }
   return content;
 }

@@ -41,8 +41,8 @@ bool is_expected(int status, const std::vector<int>& expected) {
     }
   }
   Error error(
-      Code::http_status, fmt::format("{} answered {}{}", what, response.status, said),
-      fmt::format("mend the cause, then runbook resume; if this answer is fine: expect = {}",
+      Code::http_status, fmt::format("{} returned status {}{}", what, response.status, said),
+      fmt::format("fix the cause, then runbook resume; to accept this status, set expect = {}",
                   response.status),
       std::move(detail));
   error.with_transient(is_transient_status(response.status));
@@ -68,7 +68,7 @@ Json decode(const std::string& what, const HttpResponse& response, Decode how) {
   if (how == Decode::if_json) {
     return nullptr;
   }
-  Error error(Code::json_invalid, what + ": the body of the answer is not valid JSON");
+  Error error(Code::json_invalid, what + ": the response body is not valid JSON");
   throw error.with_effect(EffectDone::done);
 }
 

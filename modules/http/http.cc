@@ -58,66 +58,70 @@ Task<Json> request(Call& call) {
 
 std::vector<Option> common_options() {
   return {
-      positional({"url", Type::url, Required::yes, "where to, beginning with http:// or https://"}),
+      positional(
+          {"url", Type::url, Required::yes, "the request URL, starting with http:// or https://"}),
       {"query", Type::table, Required::no,
-       "added to the URL, percent-encoded; a list repeats its key"},
-      {"headers", Type::table, Required::no, "names and values; a list repeats the header"},
+       "query parameters, which are percent-encoded; a list value repeats the key"},
+      {"headers", Type::table, Required::no,
+       "request headers by name; a list value repeats the header"},
       {"basic", Type::table, Required::no,
-       "{ user = \"name\", password = secret }: Basic authorization"},
+       "HTTP Basic credentials: { user = \"name\", password = secret }"},
       {"bearer", Type::secret, Required::no, "token for Bearer authorization"},
-      with_fallback(
-          {"timeout", Type::duration, Required::no, "for the whole exchange, redirects included"},
-          "30s"),
-      with_fallback(
-          {"connect_timeout", Type::duration, Required::no, "for the connection, TLS included"},
-          "10s"),
-      with_fallback({"max_bytes", Type::integer, Required::no, "the largest body to accept"},
+      with_fallback({"timeout", Type::duration, Required::no,
+                     "timeout for the whole request, including redirects"},
+                    "30s"),
+      with_fallback({"connect_timeout", Type::duration, Required::no,
+                     "timeout for connecting, including the TLS handshake"},
+                    "10s"),
+      with_fallback({"max_bytes", Type::integer, Required::no, "maximum size of the response body"},
                     64 << 20),
       {"expect", Type::data, Required::no,
-       "the status that is fine, or a list of them; 200 to 299 if not given"},
+       "the acceptable status, or a list of statuses; default: 200 to 299"},
       {.name = "decode",
        .type = Type::string,
-       .help = "\"json\": the body must be JSON; \"text\": it is never decoded; if not given, it "
-               "is decoded where its Content-Type says JSON",
+       .help = "\"json\": require a JSON body; \"text\": never decode the body; default: decode it "
+               "if the Content-Type is JSON",
        .one_of = {"json", "text"}},
       {.name = "ca_file",
        .type = Type::string,
-       .help = "PEM file of those who may vouch for the server, instead of the system's; relative "
-               "to the project root"},
-      {"http2", Type::boolean, Required::no, "true: HTTP/2 if the server offers it"},
+       .help = "CA bundle (PEM) to use instead of the system trust store; relative to the project "
+               "root"},
+      {"http2", Type::boolean, Required::no, "true: use HTTP/2 if the server supports it"},
       {"keep", Type::data, Required::no,
-       "name of a secret that holds all of the body, or { name = \"/json/pointer into value\" }; "
-       "or { \"/pointer\" }: each text there is a secret, and the body is left out"},
+       "store the response body as a secret with this name, or select fields with { name = "
+       "\"/json/pointer into value\" }; with { \"/pointer\" }, every string under the pointer "
+       "becomes a secret and the body is omitted"},
       kPlainOption};
 }
 
 std::vector<Option> body_options() {
-  return {{"body", Type::bytes, Required::no, "the body as it is"},
-          {"json", Type::data, Required::no, "the body as JSON of this"},
-          {"form", Type::table, Required::no, "the body as a form of these fields"}};
+  return {{"body", Type::bytes, Required::no, "the raw request body"},
+          {"json", Type::data, Required::no, "a value to send as a JSON body"},
+          {"form", Type::table, Required::no, "fields to send as a URL-encoded form"}};
 }
 
 std::vector<Option> effect_options() {
-  return {{"reads", Type::boolean, Required::no, "true: the request changes nothing"},
+  return {{"reads", Type::boolean, Required::no, "true: the request is read-only"},
           {"idempotent", Type::boolean, Required::no,
-           "true: the request sent again has the same effect as sent once"},
+           "true: repeating the request has the same effect as sending it once"},
           kAsOption,
           kIntentOption};
 }
 
 Option follow_option() {
   return {"follow_redirects", Type::boolean, Required::no,
-          "true: up to ten, for GET and HEAD; other hosts get no credentials"};
+          "true: follow up to ten redirects (GET and HEAD only); credentials are not sent to other "
+          "hosts"};
 }
 
 Result response() {
   return table_with(
       {{"status", "integer"},
-       {"headers", "table<string, string>", "names in lower case"},
-       {"body", "string?", "nil where it is not UTF-8"},
-       {"base64", "string?", "the body where it is not UTF-8"},
+       {"headers", "table<string, string>", "response headers, with lowercase names"},
+       {"body", "string?", "the response body; nil if it is not UTF-8"},
+       {"base64", "string?", "the response body as base64, if it is not UTF-8"},
        {"value", "any", "the decoded body or nil; a null field reads as nil, see json.decode"},
-       {"ms", "integer", "how long it took"}});
+       {"ms", "integer", "duration in milliseconds"}});
 }
 
 std::vector<Code> errors() {
@@ -149,30 +153,34 @@ Function acting(std::string_view name, std::string_view summary, Task<Json> (*ru
 
 Function request_function() {
   Function function = acting("request",
-                             "Sends a request with any method. GET and HEAD only read; others act "
-                             "once unless reads or idempotent is said.",
+                             "Sends a request with any method. GET and HEAD are read-only; other "
+                             "methods are sent at most once unless reads or idempotent is set.",
                              request);
   function.effect_of = effect_of_request;
-  function.options = joined({{"method", Type::string, Required::yes, "GET, POST, …"}},
-                            joined(function.options, {follow_option()}));
+  function.options =
+      joined({{"method", Type::string, Required::yes, "the HTTP method: GET, POST, …"}},
+             joined(function.options, {follow_option()}));
   return function;
 }
 
 }  // namespace
 
 Module http_module() {
-  return {.name = "http",
-          .summary = "HTTP requests. TLS is verified, always.",
-          .functions = {reading("get", "Gets what a URL shows.", get),
-                        reading("head", "Gets the headers of what a URL shows.", head),
-                        acting("post",
-                               "Posts, once unless reads or idempotent is said: a request that was "
-                               "sent and not answered is not repeated.",
-                               post),
-                        acting("put", "Puts, once unless idempotent is said.", put),
-                        acting("patch", "Patches, once unless idempotent is said.", patch),
-                        acting("delete", "Deletes, once unless idempotent is said.", remove),
-                        request_function()}};
+  return {
+      .name = "http",
+      .summary = "HTTP requests. TLS certificates are always verified.",
+      .functions = {
+          reading("get", "Sends a GET request.", get),
+          reading("head", "Sends a HEAD request, which returns only the headers.", head),
+          acting("post",
+                 "Sends a POST request, at most once unless reads or idempotent is set. A request "
+                 "that was sent but got no response is not repeated.",
+                 post),
+          acting("put", "Sends a PUT request, at most once unless idempotent is set.", put),
+          acting("patch", "Sends a PATCH request, at most once unless idempotent is set.", patch),
+          acting("delete", "Sends a DELETE request, at most once unless idempotent is set.",
+                 remove),
+          request_function()}};
 }
 
 }  // namespace runbook

@@ -17,7 +17,7 @@ std::string scalar(const char* option, const std::string& key, const Json& value
     return value.dump();
   }
   refuse(Code::option_invalid, std::string("option \"") + option + "\": " + key +
-                                   " must be text, a number, true or false, or a list of them");
+                                   " must be a string, a number, a boolean, or a list of them");
 }
 
 /// a=1&b=2, as both queries and forms are written; a list repeats its key.
@@ -53,7 +53,7 @@ std::string with_query(std::string url, const std::string& query) {
 void set_body(const Call& call, HttpRequest& request) {
   const int given = int{call.has("body")} + int{call.has("json")} + int{call.has("form")};
   if (given > 1) {
-    refuse(Code::option_invalid, "give one of \"body\", \"json\" and \"form\"");
+    refuse(Code::option_invalid, "use only one of \"body\", \"json\" and \"form\"");
   }
   std::string type;
   if (call.has("body")) {
@@ -133,7 +133,7 @@ std::vector<int> read_expected(const Call& call) {
     expected.push_back(read_status(one));
   }
   if (expected.empty()) {
-    refuse(Code::option_invalid, "option \"expect\" lists no status");
+    refuse(Code::option_invalid, "option \"expect\" must not be an empty list");
   }
   return expected;
 }

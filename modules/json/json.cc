@@ -8,8 +8,8 @@ namespace runbook {
 namespace {
 
 constexpr std::string_view kDecoded =
-    "the value; a null field reads as nil, pairs gives data.null for it, and one in a list is "
-    "data.null: data.is_null(value) knows both";
+    "the decoded value; a null field reads as nil, but appears as data.null in pairs and in lists; "
+    "data.is_null(value) accepts both";
 
 Json encode(Call& call) {
   const Json& value = call.options().at("value");
@@ -24,26 +24,26 @@ Json decode(Call& call) {
 }  // namespace
 
 Module json_module() {
-  return {
-      .name = "json",
-      .summary = "JSON text and values.",
-      .functions = {{.name = "encode",
-                     .summary = "Writes a value as JSON, with sorted keys.",
-                     .options = {positional({"value", Type::data, Required::yes,
-                                             "anything that can be recorded"}),
-                                 {"pretty", Type::boolean, Required::no,
-                                  "true: one field a line, indented by two"}},
-                     .returns = {"string", "JSON text"},
-                     .errors = {Code::value_not_data},
-                     .compute = encode},
-                    {.name = "decode",
-                     .summary = "Reads JSON. Integers beyond 2^53 become strings of their digits.",
-                     .options = {positional({"text", Type::string, Required::yes, "JSON text"}),
-                                 {"name", Type::string, Required::no,
-                                  "where the text is from, for error messages"}},
-                     .returns = {"any", kDecoded},
-                     .errors = {Code::json_invalid},
-                     .compute = decode}}};
+  return {.name = "json",
+          .summary = "JSON encoding and decoding.",
+          .functions = {
+              {.name = "encode",
+               .summary = "Encodes a value as JSON, with sorted keys.",
+               .options = {positional({"value", Type::data, Required::yes,
+                                       "any value that can be recorded in the journal"}),
+                           {"pretty", Type::boolean, Required::no,
+                            "true: write one field per line, indented by two spaces"}},
+               .returns = {"string", "JSON text"},
+               .errors = {Code::value_not_data},
+               .compute = encode},
+              {.name = "decode",
+               .summary = "Decodes JSON. Integers beyond 2^53 are returned as strings of digits.",
+               .options = {positional({"text", Type::string, Required::yes, "JSON text"}),
+                           {"name", Type::string, Required::no,
+                            "name of the input, used in error messages"}},
+               .returns = {"any", kDecoded},
+               .errors = {Code::json_invalid},
+               .compute = decode}}};
 }
 
 }  // namespace runbook

@@ -64,12 +64,12 @@ std::vector<JsonRpcCall> read_calls(const Json& calls) {
     const Json method = call.is_object() ? call.value("method", Json()) : Json();
     if (!method.is_string()) {
       refuse(Code::option_invalid,
-             "option \"calls\" must list { method = \"name\", params = { … } }");
+             "option \"calls\" must be a list of { method = \"name\", params = { … } }");
     }
     read.push_back({method.get<std::string>(), read_params(call)});
   }
   if (read.empty()) {
-    refuse(Code::option_invalid, "option \"calls\" lists none");
+    refuse(Code::option_invalid, "option \"calls\" must not be empty");
   }
   return read;
 }
@@ -121,7 +121,8 @@ Task<Json> ask(Call& call, int retries, std::function<Task<Json>()> attempt) {
     }
     const std::chrono::milliseconds pause =
         std::max<std::chrono::milliseconds>(pause_before(retry), wanted);
-    call.log(Stream::err, fmt::format("{}; again in {}", failure->message, format_duration(pause)));
+    call.log(Stream::err,
+             fmt::format("{}; retrying in {}", failure->message, format_duration(pause)));
     co_await call.host().loop.sleep(pause, call.cancel());
   }
 }
@@ -181,27 +182,28 @@ Task<Json> call_batch(Call& call) {
 
 Option url_option() {
   return positional(
-      {"url", Type::url, Required::yes, "the endpoint, beginning with http:// or https://"});
+      {"url", Type::url, Required::yes, "the endpoint URL, starting with http:// or https://"});
 }
 
 /// What call and batch take alike.
 std::vector<Option> with_common_options(std::vector<Option> own) {
   return joined(
       std::move(own),
-      {{"headers", Type::table, Required::no, "names and values; a list repeats the header"},
+      {{"headers", Type::table, Required::no,
+        "request headers by name; a list value repeats the header"},
        {"basic", Type::table, Required::no,
-        "{ user = \"name\", password = secret }: Basic authorization"},
+        "HTTP Basic credentials: { user = \"name\", password = secret }"},
        {"bearer", Type::secret, Required::no, "token for Bearer authorization"},
-       with_fallback({"timeout", Type::duration, Required::no, "for one try"}, "30s"),
+       with_fallback({"timeout", Type::duration, Required::no, "timeout for each attempt"}, "30s"),
        {"ca_file", Type::string, Required::no,
-        "PEM file of those who may vouch for the server, instead of the system's; relative to the "
-        "project root"},
+        "CA bundle (PEM) to use instead of the system trust store; relative to the project root"},
        {"reads", Type::boolean, Required::no,
-        "true: it only looks; known for eth_call, eth_get…, net_version and the like"},
+        "true: the call is read-only; detected automatically for eth_call, eth_get…, net_version "
+        "and similar methods"},
        {"idempotent", Type::boolean, Required::no,
-        "true: made again it has the same effect as made once"},
+        "true: repeating the call has the same effect as making it once"},
        with_fallback({"retries", Type::integer, Required::no,
-                      "how often a call that only looks is repeated after a transient failure"},
+                      "number of retries for a read-only call after a transient error"},
                      3)});
 }
 
@@ -213,37 +215,41 @@ std::vector<Code> errors() {
 }
 
 Function call_function() {
-  return {
-      .name = "call",
-      .effect = Effect::once,
-      .effect_of = effect_of_call,
-      .summary =
-          "Calls one method. Methods known to look, and calls with reads, are repeated after a "
-          "transient failure; all others are made once.",
-      .options = with_common_options(
-          {url_option(),
-           positional({"method", Type::string, Required::yes, "such as \"eth_blockNumber\""}),
-           {"params", Type::data, Required::no, "a list, or a table for parameters by name"}}),
-      .returns = {"any", "the result as the node gives it; quantities are text such as \"0x10\""},
-      .errors = errors(),
-      .run = call_one};
+  return {.name = "call",
+          .effect = Effect::once,
+          .effect_of = effect_of_call,
+          .summary =
+              "Calls one method. Known read-only methods, and calls with reads = true, are retried "
+              "after a transient error; all other calls are made at most once.",
+          .options = with_common_options(
+              {url_option(),
+               positional({"method", Type::string, Required::yes,
+                           "the method name, such as \"eth_blockNumber\""}),
+               {"params", Type::data, Required::no,
+                "a list of positional parameters, or a table of named parameters"}}),
+          .returns =
+              {"any",
+               "the result as returned by the node; quantities are hex strings such as \"0x10\""},
+          .errors = errors(),
+          .run = call_one};
 }
 
 Function batch_function() {
-  return {
-      .name = "batch",
-      .effect = Effect::once,
-      .effect_of = effect_of_batch,
-      .summary = "Makes several calls in one request. A refusal of one is an answer, not an error.",
-      .options = with_common_options(
-          {url_option(), positional({"calls", Type::list, Required::yes,
-                                     "list of { method = \"name\", params = { … } }"})}),
-      .returns = {"table[]",
-                  "in the order of calls",
-                  {{"result", "any", "of a call that was answered"},
-                   {"error", "table?", "of one that was refused: { code, message, data }"}}},
-      .errors = errors(),
-      .run = call_batch};
+  return {.name = "batch",
+          .effect = Effect::once,
+          .effect_of = effect_of_batch,
+          .summary =
+              "Makes several calls in one request. A rejected call returns its error instead of "
+              "raising it.",
+          .options = with_common_options(
+              {url_option(), positional({"calls", Type::list, Required::yes,
+                                         "list of { method = \"name\", params = { … } }"})}),
+          .returns = {"table[]",
+                      "one entry per call, in the same order",
+                      {{"result", "any", "the result, if the call succeeded"},
+                       {"error", "table?", "{ code, message, data }, if the call was rejected"}}},
+          .errors = errors(),
+          .run = call_batch};
 }
 
 }  // namespace

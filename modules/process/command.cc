@@ -89,15 +89,16 @@ std::string signal_text(int signal) {
 std::string hint_for_status(const Ended& ended) {
   constexpr int kClosedPipe = 128 + SIGPIPE;
   if (ended.script != nullptr && ended.result.exit == kClosedPipe) {
-    return "a program in a pipe was closed early (SIGPIPE), and process.sh counts that as a "
-           "failure: let the next one read all of it, or write || true behind the pipe";
+    return "a pipe was closed early (SIGPIPE), which process.sh treats as a failure: make the next "
+           "program read all of its input, or add || true after the pipeline";
   }
   if (ended.was_silent()) {
-    return ended.script != nullptr ? "set -x in the script logs each command before it runs"
-                                   : "what the status means is in the manual of the program";
+    return ended.script != nullptr ? "add set -x to the script to log each command before it runs"
+                                   : "look up the exit status in the program's documentation";
   }
-  return ended.lines == nullptr ? "mend the cause, then runbook resume"
-                                : "see its last lines; runbook logs shows all of them";
+  return ended.lines == nullptr
+             ? "fix the cause, then runbook resume"
+             : "see the last lines of its output; for the full output: runbook logs";
 }
 
 /// Whether a client's last line reports that its connection broke, in the words of Go programs such
@@ -159,7 +160,7 @@ void judge(const Ended& ended, std::chrono::milliseconds timeout) {
   }
   if (result.signal) {
     throw failure(Code::process_signalled,
-                  fmt::format("{} was ended by {}", ended.name(), signal_text(*result.signal)),
+                  fmt::format("{} was killed by {}", ended.name(), signal_text(*result.signal)),
                   ended);
   }
   if (result.exit != 0 && ended.call.flag("check")) {
@@ -228,8 +229,10 @@ void check_kept(const Ended& ended) {
   if (ended.call.keeps() && ended.result.truncated) {
     throw failure(
         Code::process_failed,
-        fmt::format("{} printed more than was captured, so keep has no whole secret", ended.name()),
-        ended, "let the command print the secret alone: the rest to a file or /dev/null");
+        fmt::format("the output of {} was truncated, so keep cannot store the whole secret",
+                    ended.name()),
+        ended,
+        "make the command print only the secret; redirect other output to a file or /dev/null");
   }
 }
 
@@ -242,8 +245,8 @@ Json decoded(const Ended& ended) {
   }
   if (result.truncated) {
     throw failure(Code::process_failed,
-                  fmt::format("{} printed more than can be decoded at once", ended.name()), ended,
-                  "let it print less, or write it to a file");
+                  fmt::format("the output of {} is too large to decode", ended.name()), ended,
+                  "reduce the output, or write it to a file");
   }
   if (is_bytes) {
     return to_base64(result.out);
@@ -260,7 +263,7 @@ std::string input_of(const Call& call) {
     return call.text_or("stdin", "");
   }
   if (call.has("stdin")) {
-    refuse(Code::option_invalid, "give one of \"stdin\" and \"json\"");
+    refuse(Code::option_invalid, "use only one of \"stdin\" and \"json\"");
   }
   return dump_json(call.options().at("json"));
 }
@@ -282,7 +285,7 @@ ProcessSpec spec_of(Call& call) {
     spec.origin.log.clear();
   }
   if (call.has("decode") && call.flag("bytes")) {
-    refuse(Code::option_invalid, "give one of \"decode\" and \"bytes\"");
+    refuse(Code::option_invalid, "use only one of \"decode\" and \"bytes\"");
   }
   if (!call.has("decode") && !call.flag("bytes")) {
     spec.capture = kTextKept;
@@ -298,7 +301,7 @@ void refuse_secrets(const Call& call, const std::vector<std::string>& argv) {
   for (std::size_t i = 0; i < argv.size(); ++i) {
     if (call.holds_secret(argv[i])) {
       refuse(Code::secret_in_arguments,
-             fmt::format("argument {} of {} holds the value of a secret", i, argv.front()));
+             fmt::format("argument {} of {} contains a secret", i, argv.front()));
     }
   }
 }

@@ -71,8 +71,8 @@ Task<Intent> prepare(Call& call) {
 Task<Outcome> probe(Call& call) {
   if (!call.has("creates")) {
     Outcome outcome = Outcome::cannot_tell(
-        "a command leaves no trace that runbook knows of; creates = names one, reads = and "
-        "idempotent = let it run again");
+        "runbook cannot check whether a command took effect; set creates = to a path that it "
+        "creates, or set reads = or idempotent = to allow a rerun");
     outcome.is_over = true;  // the session has waited for its end
     co_return outcome;
   }
@@ -160,65 +160,67 @@ Json quote(Call& call) {
 
 const Option kCwd{"cwd", Type::path, Required::no, "working directory; default: the project root"};
 const Option kEnv{"env", Type::table, Required::no,
-                  "variables added to the environment; false removes one"};
-const Option kStdin{"stdin", Type::bytes, Required::no,
-                    "what it reads from standard input; default: nothing"};
+                  "additional environment variables; false unsets a variable"};
+const Option kStdin{"stdin", Type::bytes, Required::no, "standard input; default: empty"};
 const Option kJson{"json", Type::data, Required::no,
-                   "what it reads from standard input: the JSON of this, secrets too"};
-const Option kTimeout{"timeout", Type::duration, Required::no,
-                      "after it: SIGINT, 10s, SIGTERM, 10s, SIGKILL to the whole group"};
-const Option kGrace{
-    .name = "grace",
-    .type = Type::duration,
-    .help =
-        "for a program that drops its work at a second signal: whoever ends it sends SIGINT once, "
-        "and SIGKILL only after this time; terraform, tofu and helm have 10m, also in a script"};
+                   "a value to send as JSON on standard input; may contain secrets"};
+const Option kTimeout{
+    "timeout", Type::duration, Required::no,
+    "time limit, after which the process group gets SIGINT, SIGTERM and SIGKILL, 10s apart"};
+const Option kGrace{.name = "grace",
+                    .type = Type::duration,
+                    .help =
+                        "grace period for a program that aborts on a second signal: it gets one "
+                        "SIGINT, and SIGKILL only after this time; terraform, tofu and helm get "
+                        "10m by default, even inside a script"};
 const Option kCreates{.name = "creates",
                       .type = Type::path,
                       .help =
-                          "skip it if this path exists before its first attempt; absent after an "
-                          "interruption means that it did not happen"};
-const Option kKeep{
-    .name = "keep",
-    .type = Type::data,
-    .help =
-        "name of a secret that holds all of stdout, or { name = \"/json/pointer into value\" }; or "
-        "{ \"/pointer\" }: each text there is a secret, and stdout is left out; "
-        "an entry { name = \"token\", fields = { \"Token\" } } finds fields of JSON output at any "
-        "depth"};
+                          "skip the command if this path exists before the first attempt; if the "
+                          "path is missing after an interruption, the command counts as not done"};
+const Option kKeep{.name = "keep",
+                   .type = Type::data,
+                   .help =
+                       "store stdout as a secret with this name, or select fields with { name = "
+                       "\"/json/pointer into value\" }; with { \"/pointer\" }, every string under "
+                       "the pointer becomes a secret and stdout is omitted; an entry { name = "
+                       "\"token\", fields = { \"Token\" } } matches JSON fields at any depth"};
 const Option kUnencrypted{
     "unencrypted", Type::strings, Required::no,
-    "with keep, for modules: JSON pointers of fields that their source stores "
-    "in the clear; they are plain unless their name suggests a secret"};
+    "for module authors, with keep: JSON pointers to fields that the source stores unencrypted; "
+    "these are not treated as secrets unless their name suggests one"};
 const Option kBytes{"bytes", Type::boolean, Required::no,
-                    "true: value is all of stdout as base64, so that it may be any bytes"};
-const Option kInteractive{"interactive", Type::boolean, Required::no,
-                          "it gets the terminal itself; nothing is captured or logged"};
-const Option kQuiet{"quiet", Type::boolean, Required::no,
-                    "its lines are in the result and in an error, not in the step's log"};
+                    "true: return all of stdout as base64 in value, for binary output"};
+const Option kInteractive{
+    "interactive", Type::boolean, Required::no,
+    "true: attach the command to the terminal; its output is not captured or logged"};
+const Option kQuiet{
+    "quiet", Type::boolean, Required::no,
+    "true: omit the output from the step's log; it still appears in the result and in errors"};
 
 const Option kRemote{
     .name = "remote",
     .type = Type::boolean,
     .help =
-        "the program passes on the exit status of another command, as ssh and docker exec do: 129, "
-        "130, 137 and 143 mean that the command was interrupted, and its outcome is unknown"};
+        "true: the program relays another command's exit status, as ssh and docker exec do; 129, "
+        "130, 137 and 143 then mean that the command was interrupted and its outcome is unknown"};
 
 const Option kStartMarker{"start_marker", Type::string, Required::no,
-                          "a line that ends a preamble, such as a login banner: stdout and stderr "
-                          "of the result each begin after it"};
+                          "a line that ends a preamble, such as a login banner; the result's "
+                          "stdout and stderr each start after this line"};
 
 Result output() {
   return table_with(
-      {{"code", "integer", "its exit status"},
-       {"stdout", "string", "the first MiB, 64 MiB with decode"},
-       {"stderr", "string", "as much"},
-       {"text", "string", "stdout without its last line end"},
-       {"value", "any", "what decode made of stdout; a null field reads as nil, see json.decode"},
-       {"ms", "integer", "how long it took"},
-       {"truncated", "boolean?", "true: it printed more"},
-       {"replaced", "boolean?", "true: bytes that are not UTF-8 were replaced"},
-       {"skipped", "boolean?", "true: `creates` existed"}});
+      {{"code", "integer", "the exit status"},
+       {"stdout", "string", "standard output, up to 1 MiB (64 MiB with decode)"},
+       {"stderr", "string", "standard error, with the same limit as stdout"},
+       {"text", "string", "stdout without its trailing newline"},
+       {"value", "any",
+        "stdout, parsed as specified by decode; a null field reads as nil, see json.decode"},
+       {"ms", "integer", "duration in milliseconds"},
+       {"truncated", "boolean?", "true if the output was truncated"},
+       {"replaced", "boolean?", "true if invalid UTF-8 bytes were replaced"},
+       {"skipped", "boolean?", "true if the command was skipped because `creates` existed"}});
 }
 
 std::vector<Code> errors() {
@@ -241,38 +243,40 @@ Module process_module() {
            .effect = Effect::once,
            .effect_of = effect_by_options,
            .summary =
-               "Runs a program and waits for it: a list of arguments, never a shell line. Its "
-               "lines go to the step's log. What it has left in the background when it ends runs "
-               "on, as from a shell; only what still prints into the log ends before the same call "
-               "is made again. If the session is killed while the command runs, all that it has "
-               "started ends: service.start is for what has to outlive that. Then a person decides "
-               "whether it runs again, unless `creates`, `reads`, `idempotent` or `as` settles it.",
-           .options = {{.name = "argv",
-                        .type = Type::strings,
-                        .required = Required::yes,
-                        .help = "the program and its arguments; process.sh takes a whole line",
-                        .rest = true},
-                       kCwd,
-                       kEnv,
-                       kStdin,
-                       kJson,
-                       kTimeout,
-                       kGrace,
-                       kCheckOption,
-                       kDecodeOption,
-                       kReadsOption,
-                       kIdempotentOption,
-                       kCreates,
-                       kAsOption,
-                       kIntentOption,
-                       kKeep,
-                       kPlainOption,
-                       kUnencrypted,
-                       kBytes,
-                       kQuiet,
-                       kStartMarker,
-                       kInteractive,
-                       kRemote},
+               "Runs a program and waits for it to exit. Takes a list of arguments, not a shell "
+               "command line. Output goes to the step's log. Background processes keep running "
+               "after the command exits, as in a shell, but those still attached to its output are "
+               "killed before a retry. If the session is killed while the command runs, all "
+               "processes it started are stopped; use service.start for a process that must "
+               "survive. After such an interruption, an operator decides whether to run the "
+               "command again, unless `creates`, `reads`, `idempotent` or `as` is set.",
+           .options =
+               {{.name = "argv",
+                 .type = Type::strings,
+                 .required = Required::yes,
+                 .help = "the program and its arguments; for a shell command line, use process.sh",
+                 .rest = true},
+                kCwd,
+                kEnv,
+                kStdin,
+                kJson,
+                kTimeout,
+                kGrace,
+                kCheckOption,
+                kDecodeOption,
+                kReadsOption,
+                kIdempotentOption,
+                kCreates,
+                kAsOption,
+                kIntentOption,
+                kKeep,
+                kPlainOption,
+                kUnencrypted,
+                kBytes,
+                kQuiet,
+                kStartMarker,
+                kInteractive,
+                kRemote},
            .returns = output(),
            .errors = run_errors,
            .run = run,
@@ -281,12 +285,12 @@ Module process_module() {
           {.name = "sh",
            .effect = Effect::once,
            .effect_of = effect_by_options,
-           .summary = "Runs a bash script, strictly: it ends at the first command that fails, also "
-                      "within a pipe, and at the first unset variable. For background jobs, and "
-                      "for who decides after an interruption, see process.run.",
+           .summary = "Runs a bash script in strict mode: it stops at the first failed command "
+                      "(including in a pipeline) or unset variable. For background processes and "
+                      "recovery after an interruption, see process.run.",
            .options = {positional({"script", Type::string, Required::yes,
-                                   "the text; bash reads it from a descriptor of its own, so it "
-                                   "may hold secrets, and stdin is free"}),
+                                   "the script; bash reads it from a separate file descriptor, so "
+                                   "it may contain secrets and stdin stays available"}),
                        kCwd,
                        kEnv,
                        kStdin,
@@ -315,8 +319,9 @@ Module process_module() {
           {.name = "quote",
            .summary = "Quotes a string as one argument for a POSIX shell. The quoted form of a "
                       "secret is a secret.",
-           .options = {positional({"text", Type::string, Required::yes, "may contain secrets"})},
-           .returns = {"string", "in single quotes"},
+           .options = {positional(
+               {"text", Type::string, Required::yes, "the string to quote; may contain secrets"})},
+           .returns = {"string", "the string in single quotes"},
            .errors = {Code::option_invalid},
            .reveals = true,
            .compute = quote},

@@ -11,7 +11,7 @@ std::string with_port(std::string text, int port) {
   for (std::size_t at = 0; (at = text.find(kPlace, at)) != std::string::npos;) {
     if (port == 0) {
       refuse(Code::option_invalid,
-             fmt::format("\"{}\" asks for the service's port, but it has none", text),
+             fmt::format("\"{}\" refers to the service's port, but the service has no port", text),
              "port = \"auto\"");
     }
     const std::string number = std::to_string(port);

@@ -96,10 +96,10 @@ Rule read_rule(const Json& options, int port) {
     }
   }
   if (options.contains("port") && (rule.port < 1 || rule.port > 65'535)) {
-    refuse_ready("port = true needs the service's own port =");
+    refuse_ready("port = true requires the service's port option");
   }
   if (!options.empty() && rule.is_empty()) {
-    refuse_ready("it asks for nothing");
+    refuse_ready("no condition is specified");
   }
   return rule;
 }

@@ -29,9 +29,8 @@ Services& services_of(Call& call) {
 void refuse_secrets(const Call& call, const std::vector<std::string>& argv) {
   for (const std::string& argument : argv) {
     if (call.holds_secret(argument)) {
-      refuse(
-          Code::secret_in_arguments,
-          fmt::format("an argument of service {} holds the value of a secret", call.text("name")));
+      refuse(Code::secret_in_arguments,
+             fmt::format("an argument of service {} contains a secret", call.text("name")));
     }
   }
 }
@@ -47,7 +46,7 @@ int chosen_port(Call& call) {
   if (port.is_number_integer() && port.get<int>() > 0 && port.get<int>() <= 65'535) {
     return port.get<int>();
   }
-  refuse(Code::option_invalid, "service.start: port is neither \"auto\" nor a port number");
+  refuse(Code::option_invalid, "service.start: port must be \"auto\" or a port number");
 }
 
 ServiceSpec spec_of(Call& call, int port) {
@@ -135,7 +134,7 @@ Task<void> wait_until_ready(Call& call, const ready::Rule& rule) {
           status.supervised
               ? not_ready(call, Code::service_not_ready,
                           fmt::format("was not ready within {}", format_duration(rule.timeout)))
-              : not_ready(call, Code::service_exited, "ended before it was ready");
+              : not_ready(call, Code::service_exited, "exited before it was ready");
       co_await services_of(call).stop(name, milliseconds{10'000});
       throw error;
     }
@@ -213,7 +212,7 @@ Task<Json> wait(Call& call) {
   const milliseconds timeout = call.duration_or("timeout", milliseconds{60'000});
   const milliseconds every = call.duration_or("every", milliseconds{500});
   if (!known_status(call).supervised) {
-    throw not_ready(call, Code::service_exited, "ended before it was ready");
+    throw not_ready(call, Code::service_exited, "exited before it was ready");
   }
   if (waited >= timeout) {
     throw not_ready(call, Code::service_not_ready,
@@ -223,48 +222,51 @@ Task<Json> wait(Call& call) {
   co_return (waited + every).count();
 }
 
-const Option kName = positional(
-    {"name", Type::string, Required::yes, "unique within the run: letters, digits and - _ ."});
+const Option kName =
+    positional({"name", Type::string, Required::yes,
+                "the service name, unique within the run: letters, digits and - _ ."});
 
 std::vector<Option> start_options() {
   Option name = kName;
   name.positional = false;
-  return {
-      {.name = "argv",
-       .type = Type::strings,
-       .required = Required::yes,
-       .help = "the program and its arguments; {port} is replaced",
-       .rest = true},
-      name,
-      {"cwd", Type::path, Required::no, "working directory; default: the project root"},
-      {"env", Type::table, Required::no, "variables added to the environment; {port} is replaced"},
-      {"port", Type::data, Required::no,
-       "\"auto\" chooses a free one, kept when it is started again; or a number"},
-      {"ready", Type::table, Required::no,
-       "wait until all of it is true: { log = \"text\", port = true, http = URL, status = 200, "
-       "timeout = \"1m\", every = \"50ms\" }; or a function, asked again and again: fn or { fn, "
-       "timeout =, every = }"},
-      with_fallback({"restart",
-                     Type::string,
-                     Required::no,
-                     "when it has ended; \"always\": at once, too",
-                     {"never", "on-resume", "always"}},
-                    "never"),
-      with_fallback({"grace", Type::duration, Required::no, "between SIGINT, SIGTERM and SIGKILL"},
-                    "10s")};
+  return {{.name = "argv",
+           .type = Type::strings,
+           .required = Required::yes,
+           .help = "the program and its arguments; {port} is replaced by the service's port",
+           .rest = true},
+          name,
+          {"cwd", Type::path, Required::no, "working directory; default: the project root"},
+          {"env", Type::table, Required::no,
+           "additional environment variables; {port} is replaced by the service's port"},
+          {"port", Type::data, Required::no,
+           "a port number, or \"auto\" to choose a free port, which is reused on restart"},
+          {"ready", Type::table, Required::no,
+           "readiness conditions, which must all hold: { log = \"text\", port = true, http = URL, "
+           "status = 200, timeout = \"1m\", every = \"50ms\" }; or a function to poll: fn or { fn, "
+           "timeout =, every = }"},
+          with_fallback({"restart",
+                         Type::string,
+                         Required::no,
+                         "when to restart a service that has exited; \"always\" restarts it "
+                         "immediately as well as on resume",
+                         {"never", "on-resume", "always"}},
+                        "never"),
+          with_fallback(
+              {"grace", Type::duration, Required::no, "delay between SIGINT, SIGTERM and SIGKILL"},
+              "10s")};
 }
 
 Function start_function() {
   return {.name = "start",
           .effect = Effect::once,
           .summary =
-              "Starts a program that runs in the background, beyond the step and a crash of the "
-              "session, until service.stop.",
+              "Starts a background program that runs until service.stop. It outlives the step and "
+              "survives a crash of the session.",
           .options = start_options(),
           .returns = table_with({{"name", "string"},
                                  {"pid", "integer"},
-                                 {"port", "integer?", "if it has one"},
-                                 {"log", "string", "the path of its log"}}),
+                                 {"port", "integer?", "the service's port, if it has one"},
+                                 {"log", "string", "the path of the service's log"}}),
           .errors = {Code::program_not_found, Code::spawn_failed, Code::service_running,
                      Code::service_not_ready, Code::service_exited, Code::secret_in_arguments,
                      Code::option_invalid, Code::option_missing},
@@ -276,13 +278,16 @@ Function start_function() {
 Function stop_function() {
   return {.name = "stop",
           .effect = Effect::idempotent,
-          .summary = "Stops a service and everything it started; one that does not run is fine.",
+          .summary =
+              "Stops a service and all processes it started. Stopping a service that is not "
+              "running is not an error.",
           .options = {kName, with_fallback({"grace", Type::duration, Required::no,
-                                            "between SIGINT, SIGTERM and SIGKILL"},
+                                            "delay between SIGINT, SIGTERM and SIGKILL"},
                                            "10s")},
-          .returns = table_with({{"stopped", "boolean", "false: it did not run"},
-                                 {"exit", "integer?", "its status, if it ended so"},
-                                 {"signal", "integer?", "what ended it, if one did"}}),
+          .returns =
+              table_with({{"stopped", "boolean", "false if the service was not running"},
+                          {"exit", "integer?", "the exit status, if the service exited"},
+                          {"signal", "integer?", "the signal number, if the service was killed"}}),
           .errors = {Code::option_invalid},
           .run = stop};
 }
@@ -291,34 +296,36 @@ std::vector<Function> looking_functions() {
   return {
       {.name = "status",
        .effect = Effect::read,
-       .summary = "Tells whether a service of this run is running.",
+       .summary = "Reports whether a service of this run is running.",
        .options = {kName},
-       .returns = table_with({{"running", "boolean"},
-                              {"pid", "integer"},
-                              {"since", "string", "when it started, or ended"},
-                              {"exit", "integer?", "its status, if it ended so"},
-                              {"signal", "integer?", "what ended it, if one did"}}),
+       .returns =
+           table_with({{"running", "boolean"},
+                       {"pid", "integer"},
+                       {"since", "string", "when the service started or stopped"},
+                       {"exit", "integer?", "the exit status, if the service exited"},
+                       {"signal", "integer?", "the signal number, if the service was killed"}}),
        .errors = {Code::service_not_found, Code::option_invalid},
        .run = status},
       {.name = "logs",
        .effect = Effect::read,
-       .summary = "The last lines of what a service printed, its secrets masked.",
-       .options = {kName, with_fallback({"lines", Type::integer, Required::no, "how many"}, 100)},
+       .summary = "Returns the last lines of a service's output, with secrets masked.",
+       .options = {kName,
+                   with_fallback({"lines", Type::integer, Required::no, "number of lines"}, 100)},
        .returns = {"string[]", ""},
        .errors = {Code::service_not_found, Code::option_invalid},
        .run = logs},
       {.name = "wait",
        .effect = Effect::read,
-       .summary = "One turn of waiting for a service; service.start waits so for a ready rule that "
-                  "is a function.",
+       .summary = "Waits one polling interval for a service. Used by service.start when ready is a "
+                  "function.",
        .options = {kName,
-                   {"waited", Type::integer, Required::no, "milliseconds waited before"},
+                   {"waited", Type::integer, Required::no, "milliseconds waited so far"},
                    with_fallback({"timeout", Type::duration, Required::no,
-                                  "an error when so much was waited"},
+                                  "raise an error when the total wait reaches this limit"},
                                  "1m"),
-                   with_fallback({"every", Type::duration, Required::no, "how long this turn is"},
+                   with_fallback({"every", Type::duration, Required::no, "the polling interval"},
                                  "500ms")},
-       .returns = {"integer", "milliseconds waited by now"},
+       .returns = {"integer", "total milliseconds waited"},
        .errors = {Code::service_not_found, Code::service_exited, Code::service_not_ready},
        .run = wait}};
 }

@@ -159,7 +159,7 @@ class Renderer {
     if (out_.size() + line_.size() > kLargestInput) {
       source.refuse(part.position,
                     fmt::format("the result is larger than {} MiB", kLargestInput >> 20),
-                    "render it in several parts");
+                    "split the template and render the parts separately");
     }
     if (part.is_newline()) {
       end_line(part.text);
@@ -228,7 +228,7 @@ class Renderer {
     if (!options_.partials.is_object() || !options_.partials.contains(name) ||
         !options_.partials[name].is_string()) {
       source.refuse(part.position, fmt::format("there is no partial \"{}\"", name),
-                    "give it with partials = { name = \"text\" }");
+                    "pass it with partials = { name = \"text\" }");
     }
     if (depth_ == kDeepestPartial) {
       source.refuse(part.position, fmt::format("the partial \"{}\" includes itself", name));
@@ -251,11 +251,11 @@ class Renderer {
         return {};
       }
       source.refuse(part.position, fmt::format("\"{}\" has no value", name),
-                    "give it in values, or missing = \"empty\"");
+                    "add it to values, or set missing = \"empty\"");
     }
     if (value->is_structured()) {
-      source.refuse(part.position, fmt::format("\"{}\" is a table, not text", name),
-                    "a section walks it: {{#" + name + "}} … {{/" + name + "}}");
+      source.refuse(part.position, fmt::format("\"{}\" is a table, not a string", name),
+                    "iterate over it with a section: {{#" + name + "}} … {{/" + name + "}}");
     }
     const std::string text = value->is_string() ? value->get<std::string>() : value->dump();
     return options_.html && part.tag.type == Tag::variable ? escaped_html(text) : text;

@@ -35,16 +35,17 @@ Task<Json> render_file(Call& call) {
 
 /// What both functions take after the template itself.
 std::vector<Option> options_after(Option first) {
-  return {first,
-          positional({"values", Type::table, Required::no, "what the tags stand for"}),
-          with_fallback({"missing",
-                         Type::string,
-                         Required::no,
-                         "what a variable without a value is: an error, or empty text",
-                         {"error", "empty"}},
-                        "error"),
-          {"html", Type::boolean, Required::no, "true: escape {{name}} for HTML"},
-          {"partials", Type::table, Required::no, "texts by name, for {{> name}}"}};
+  return {
+      first,
+      positional({"values", Type::table, Required::no, "the values of the template's variables"}),
+      with_fallback({"missing",
+                     Type::string,
+                     Required::no,
+                     "how to handle a missing variable: raise an error, or render an empty string",
+                     {"error", "empty"}},
+                    "error"),
+      {"html", Type::boolean, Required::no, "true: escape {{name}} for HTML"},
+      {"partials", Type::table, Required::no, "partial templates by name, for {{> name}}"}};
 }
 
 }  // namespace
@@ -53,23 +54,23 @@ Module template_module() {
   std::vector<Option> for_text =
       options_after(positional({"text", Type::string, Required::yes, "the template"}));
   for_text.push_back(
-      {"name", Type::string, Required::no, "where the text is from, for error messages"});
+      {"name", Type::string, Required::no, "name of the template, used in error messages"});
   return {
       .name = "template",
       .summary = "Mustache templates.",
       .functions = {{.name = "render",
-                     .summary = "Renders a Mustache template. A variable without a value is an "
-                                "error that names it; nothing is escaped unless html = true.",
+                     .summary = "Renders a Mustache template. A missing variable raises an error. "
+                                "Nothing is escaped unless html = true.",
                      .options = std::move(for_text),
-                     .returns = {"string", "the text"},
+                     .returns = {"string", "the rendered text"},
                      .errors = {Code::template_invalid, Code::option_invalid},
                      .compute = render},
                     {.name = "render_file",
                      .effect = Effect::read,
-                     .summary = "Renders a Mustache template that is in a file.",
+                     .summary = "Renders a Mustache template from a file.",
                      .options = options_after(
-                         positional({"file", Type::path, Required::yes, "the template's file"})),
-                     .returns = {"string", "the text"},
+                         positional({"file", Type::path, Required::yes, "the template file"})),
+                     .returns = {"string", "the rendered text"},
                      .errors = {Code::template_invalid, Code::option_invalid, Code::file_not_found,
                                 Code::file_unreadable, Code::encoding_invalid},
                      .run = render_file}},

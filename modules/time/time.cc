@@ -23,7 +23,8 @@ Error invalid(std::string message) {
 Timestamp time_option(Call& call) {
   const double seconds = call.options().at("time").get<double>();
   if (!(seconds >= kYear0 && seconds < kYear10000)) {
-    throw invalid(fmt::format("{} is not a time in seconds since 1970; now() gives one", seconds));
+    throw invalid(
+        fmt::format("{} is not a valid Unix time in seconds, as returned by now()", seconds));
   }
   return std::llround(seconds * 1000.0);
 }
@@ -56,9 +57,9 @@ Timestamp parse_iso_time(const std::string& text) {
       continue;  // reported below if no form fits
     }
   }
-  refuse(Code::time_invalid, fmt::format("\"{}\" is not a time", text),
-         "write it as 2026-01-31 or 2026-01-31T12:00:00Z, or give its format: "
-         "time.parse { text, format = '%d.%m.%Y' }");
+  refuse(Code::time_invalid, fmt::format("\"{}\" is not a valid timestamp", text),
+         "use 2026-01-31 or 2026-01-31T12:00:00Z, or specify the format: time.parse { text, format "
+         "= '%d.%m.%Y' }");
 }
 
 Json parse(Call& call) {
@@ -72,7 +73,7 @@ Json parse(Call& call) {
   fields.tm_year = 70;
   const char* end = strptime(text.c_str(), pattern.c_str(), &fields);
   if (end == nullptr || *end != '\0') {
-    throw invalid(fmt::format("\"{}\" is not a time of the form \"{}\"", text, pattern));
+    throw invalid(fmt::format("\"{}\" does not match the time format \"{}\"", text, pattern));
   }
   const long offset = fields.tm_gmtoff;  // timegm takes the fields as UTC and clears it
   return static_cast<double>(timegm(&fields) - offset);
@@ -87,16 +88,14 @@ Json add(Call& call) {
 }
 
 const Option kTime =
-    positional({"time", Type::number, Required::yes, "seconds since 1970, as now() gives them"});
+    positional({"time", Type::number, Required::yes, "Unix time in seconds, as returned by now()"});
 
 Function format_function() {
   return {.name = "format",
-          .summary = "Writes a time as text, in UTC.",
-          .options =
-              {kTime,
-               positional(
-                   {"format", Type::string, Required::no,
-                    "as for strftime, such as \"%Y-%m-%d\"; without it 2026-01-31T12:00:00.000Z"})},
+          .summary = "Formats a time as a string, in UTC.",
+          .options = {kTime, positional({"format", Type::string, Required::no,
+                                         "a strftime format, such as \"%Y-%m-%d\"; default: ISO "
+                                         "8601, as in 2026-01-31T12:00:00.000Z"})},
           .returns = {"string", ""},
           .errors = {Code::time_invalid},
           .compute = format};
@@ -104,13 +103,13 @@ Function format_function() {
 
 Function parse_function() {
   return {.name = "parse",
-          .summary = "Reads a time. Without a zone in it, it is in UTC.",
+          .summary = "Parses a timestamp. A timestamp without a time zone is interpreted as UTC.",
           .options = {positional({"text", Type::string, Required::yes,
-                                  "2026-01-31T12:00:00Z, optionally with fractions or an offset; a "
-                                  "date alone is midnight"}),
+                                  "a timestamp such as 2026-01-31T12:00:00Z, optionally with "
+                                  "fractional seconds or an offset; a date alone means midnight"}),
                       positional({"format", Type::string, Required::no,
-                                  "as for strptime, if it is written otherwise"})},
-          .returns = {"number", "seconds since 1970"},
+                                  "a strptime format, for timestamps in other formats"})},
+          .returns = {"number", "Unix time in seconds"},
           .errors = {Code::time_invalid},
           .compute = parse};
 }
@@ -119,21 +118,21 @@ Function parse_function() {
 
 Module time_module() {
   return {.name = "time",
-          .summary = "Points in time and their text.",
+          .summary = "Parsing and formatting of timestamps and durations.",
           .functions = {format_function(),
                         parse_function(),
                         {.name = "duration",
-                         .summary = "Reads a duration.",
+                         .summary = "Parses a duration.",
                          .options = {positional({"text", Type::duration, Required::yes,
                                                  "a number with a unit: 250ms 30s 10m 1h30m 2d"})},
                          .returns = {"number", "seconds"},
                          .errors = {Code::duration_invalid},
                          .compute = duration},
                         {.name = "add",
-                         .summary = "The time a duration after another.",
+                         .summary = "Adds a duration to a time.",
                          .options = {kTime, positional({"duration", Type::duration, Required::yes,
-                                                        "how much later"})},
-                         .returns = {"number", "seconds since 1970"},
+                                                        "the duration to add"})},
+                         .returns = {"number", "Unix time in seconds"},
                          .errors = {Code::time_invalid, Code::duration_invalid},
                          .compute = add}}};
 }

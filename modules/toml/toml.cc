@@ -16,16 +16,18 @@ Json decode(Call& call) {
 }  // namespace
 
 Module toml_module() {
-  return {.name = "toml",
-          .summary = "TOML text.",
-          .functions = {{.name = "decode",
-                         .summary = "Reads TOML. Dates and times become text as they are written.",
-                         .options = {positional({"text", Type::string, Required::yes, "TOML text"}),
-                                     {"name", Type::string, Required::no,
-                                      "where the text is from, for error messages"}},
-                         .returns = {"table", "by its keys"},
-                         .errors = {Code::toml_invalid},
-                         .compute = decode}}};
+  return {
+      .name = "toml",
+      .summary = "TOML decoding.",
+      .functions = {
+          {.name = "decode",
+           .summary = "Decodes TOML. Dates and times are returned as strings, exactly as written.",
+           .options = {positional({"text", Type::string, Required::yes, "TOML text"}),
+                       {"name", Type::string, Required::no,
+                        "name of the input, used in error messages"}},
+           .returns = {"table", "the decoded document"},
+           .errors = {Code::toml_invalid},
+           .compute = decode}}};
 }
 
 }  // namespace runbook

@@ -29,21 +29,22 @@ Json decode_all(Call& call) {
   return parse_yaml_documents(call.text("text"), call.text_or("name", "text"));
 }
 
-const Option kText = positional({"text", Type::string, Required::yes,
-                                 "YAML text; core schema of YAML 1.2, so no and yes are strings"});
-const Option kName{"name", Type::string, Required::no,
-                   "where the text is from, for error messages"};
+const Option kText =
+    positional({"text", Type::string, Required::yes,
+                "YAML text; parsed with the YAML 1.2 core schema, so no and yes are strings"});
+const Option kName{"name", Type::string, Required::no, "name of the input, used in error messages"};
 
 std::vector<Function> writers() {
   return {{.name = "encode",
-           .summary = "Writes a value as one YAML document; quotes whatever is not a plain word.",
-           .options = {positional(
-               {"value", Type::data, Required::yes, "anything that can be recorded"})},
+           .summary =
+               "Encodes a value as one YAML document. Strings other than plain words are quoted.",
+           .options = {positional({"value", Type::data, Required::yes,
+                                   "any value that can be recorded in the journal"})},
            .returns = {"string", "YAML text"},
            .errors = {Code::value_not_data, Code::yaml_invalid},
            .compute = encode},
           {.name = "encode_all",
-           .summary = "Writes a list of values as YAML documents, each after a line of ---.",
+           .summary = "Encodes a list of values as YAML documents, each preceded by a --- line.",
            .options = {positional({"values", Type::list, Required::yes, "the documents"})},
            .returns = {"string", "YAML text"},
            .errors = {Code::value_not_data, Code::yaml_invalid},
@@ -52,16 +53,17 @@ std::vector<Function> writers() {
 
 std::vector<Function> readers() {
   return {{.name = "decode",
-           .summary = "Reads one YAML document. Refuses what programs read differently: duplicate "
-                      "keys, merge keys, unknown tags; keeps 012 and integers beyond 2^53 as text.",
+           .summary = "Decodes one YAML document. Rejects features that parsers handle "
+                      "inconsistently: duplicate keys, merge keys and unknown tags. Returns 012 "
+                      "and integers beyond 2^53 as strings.",
            .options = {kText, kName},
            .returns = {"any",
-                       "the value; nil if the text holds no document; a null field reads as nil, "
-                       "pairs gives data.null for it: data.is_null(value) knows both"},
+                       "the decoded value, or nil if there is no document; a null field reads as "
+                       "nil, but appears as data.null in pairs; data.is_null(value) accepts both"},
            .errors = {Code::yaml_invalid},
            .compute = decode},
           {.name = "decode_all",
-           .summary = "Reads all YAML documents of a text.",
+           .summary = "Decodes all documents in a YAML string.",
            .options = {kText, kName},
            .returns = {"any[]", "a null field reads as nil, as with yaml.decode"},
            .errors = {Code::yaml_invalid},
@@ -71,7 +73,7 @@ std::vector<Function> readers() {
 }  // namespace
 
 Module yaml_module() {
-  Module module{.name = "yaml", .summary = "YAML text and values.", .functions = writers()};
+  Module module{.name = "yaml", .summary = "YAML encoding and decoding.", .functions = writers()};
   for (Function& reader : readers()) {
     module.functions.push_back(std::move(reader));
   }

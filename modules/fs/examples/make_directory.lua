@@ -1,4 +1,4 @@
 local fs = require "fs"
-step("make room for the artefacts", function()
+step("create the log directory", function()
   fs.make_directory("artefacts/logs")
 end)

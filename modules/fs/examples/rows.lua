@@ -1,4 +1,4 @@
 local fs = require "fs"
-local logins = step("read the logins", function()
+local logins = step("read the credentials", function()
   return fs.rows { "logins.txt", keep = { ["password *"] = "/*/-" } }
 end)

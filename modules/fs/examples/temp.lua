@@ -1,4 +1,4 @@
 local fs = require "fs"
-local folder = step("make a working folder", function()
+local directory = step("create a working directory", function()
   return fs.temp()
 end)

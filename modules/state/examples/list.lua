@@ -1,2 +1,2 @@
 local state = require "state"
-local all = step("what is known", function() return state.list("token/") end)
+local all = step("list the token values", function() return state.list("token/") end)
