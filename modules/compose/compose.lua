@@ -57,10 +57,9 @@ local function containers_of(options)
   for _, one in ipairs(list) do
     local folder = one.labels['com.docker.compose.project.working_dir']
     if not is_same_directory(folder, options.folder) then
-      refuse('RB0905', ('a project named %s already exists in a different directory, '
-        .. '%s'):format(options.project, folder),
-        ('use a different project name, or remove the existing project: docker compose -p %s '
-          .. 'down'):format(options.project))
+      refuse('RB0905',
+        ('a project named %s already exists in a different directory, %s'):format(options.project, folder),
+        ('use a different name, or remove the existing project: docker compose -p %s down'):format(options.project))
     end
   end
   return list
@@ -106,8 +105,8 @@ local function check_project(options, names)
   local absolute = directory:find '^/' and directory or options.folder .. '/' .. directory
   local missed = missed_path(options, absolute, names)
   if missed then
-    refuse('RB0306', ('compose would not use %s: without the folder option, paths are relative to '
-      .. '%s'):format(missed, options.folder),
+    refuse('RB0306',
+      ('compose would not use %s: without the folder option, paths are relative to %s'):format(missed, options.folder),
       ('set folder = "%s" and make files relative to it, or set folder = "." to keep the project root'):format(
         directory))
   end

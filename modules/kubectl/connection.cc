@@ -14,7 +14,7 @@ const Option kObjectOption =
 const Option kAllNamespacesOption{"all_namespaces", Type::boolean, Required::no,
                                   "use all namespaces; also for cluster-scoped kinds"};
 const Option kSelectorOption{"selector", Type::string, Required::no,
-                             "labels: \"app=web,tier!=cache\""};
+                             "label selector: \"app=web,tier!=cache\""};
 const Option kKubeconfigOption{
     "kubeconfig", Type::string, Required::no,
     "kubeconfig file, relative to the project root; default: $KUBECONFIG or ~/.kube/config"};

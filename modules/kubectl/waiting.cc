@@ -197,7 +197,7 @@ class Wait {
     call_.waits(why, first);
     if (why != told_) {
       told_ = why;
-      call_.log(Stream::out, "waits: " + why);
+      call_.log(Stream::out, "waiting: " + why);
     }
   }
 

@@ -8,8 +8,8 @@ local joined = handles.joined
 -- As handles.explained takes them. What is not here is told in minikube's own sentence.
 local MEANINGS = {
   { 'due to provider_docker_not_found', 'docker is not installed', 'apt-get install docker.io; or driver = "…"' },
-  { 'newgrp', 'this user has no permission to use '
-    .. 'docker', 'sudo usermod -aG docker $USER; log in again; runbook resume' },
+  { 'newgrp', 'this user has no permission to use docker',
+    'sudo usermod -aG docker $USER; log in again; runbook resume' },
   { 'due to provider_docker_', 'docker is not responding', 'systemctl start docker; docker version' },
   { 'due to drv_docker_not_running', 'docker is not responding', 'systemctl start docker; docker version' },
   { 'due to drv_as_root', 'this driver cannot be used as root', 'run as a non-root user in the docker group' },
@@ -19,8 +19,8 @@ local MEANINGS = {
   { 'due to inet_', 'a required download failed', "check this machine's internet connection", true },
   { 'host is not running: state=', 'the cluster is stopped', 'minikube start; then runbook resume' },
   { 'control plane node must be running', 'the cluster is stopped', 'minikube start; then runbook resume' },
-  { '" not found. run "minikube profile list"', 'there is no such cluster', 'minikube profile list shows the '
-    .. 'clusters' },
+  { '" not found. run "minikube profile list"', 'there is no such cluster',
+    'minikube profile list shows the clusters' },
 }
 
 --- @class minikube.Options

@@ -133,7 +133,7 @@ class Rollout {
     call_.waits(why, gives_up_);
     if (why != told_) {
       told_ = why;
-      call_.log(Stream::out, "waits: " + why);
+      call_.log(Stream::out, "waiting: " + why);
     }
   }
 
