@@ -100,8 +100,7 @@ TEST_CASE("A release that is pending stops the deploy before it builds anything"
     CHECK(error.transient);
     CHECK_THAT(
         error.message,
-        ContainsSubstring("helm release app of namespace crib-a is pending-upgrade (revision "
-                          "2)"));
+        ContainsSubstring("helm release app in namespace crib-a is pending-upgrade (revision 2)"));
     CHECK_THAT(error.hint, ContainsSubstring("kubectl --context x -n crib-a delete secret "
                                              "sh.helm.release.v1.app.v2") &&
                                ContainsSubstring("helm --kube-context x -n crib-a rollback app"));
@@ -198,7 +197,7 @@ TEST_CASE("A release that failed while its deploy was cut off fails it with helm
   const Outcome failed = project.outcome("1", "app\t2\tfailed\n");
   REQUIRE(failed.kind == Outcome::Kind::failed);
   CHECK(failed.error.at("message") ==
-        "helm release app of namespace crib-a failed (revision 2): Release \"app\" failed: context "
+        "helm release app in namespace crib-a failed (revision 2): Release \"app\" failed: context "
         "deadline exceeded");
 }
 

@@ -37,10 +37,11 @@ struct Expected {
 TEST_CASE("Each way in which devspace failed has its number and its sentence", "[devspace]") {
   const std::vector<Expected> all{
       {"deploy-stuck", Code::devspace_failed,
-       "app was not deployed: context deadline exceeded (its pods were not ready in helm's time)"},
+       "app was not deployed: context deadline exceeded (its pods were not ready before helm's "
+       "timeout)"},
       {"deploy-pending", Code::devspace_pending,
-       "app was not deployed: another operation (install/upgrade/rollback) is in progress: a helm "
-       "upgrade of it runs elsewhere, or was cut off",
+       "app was not deployed: another operation (install/upgrade/rollback) is in progress: another "
+       "helm upgrade of the release is in progress or was interrupted",
        true},
       {"deploy-no-chart", Code::devspace_config,
        "chart was not deployed: path \"/nope\" not found"},
@@ -52,16 +53,16 @@ TEST_CASE("Each way in which devspace failed has its number and its sentence", "
        "the kubeconfig has no such context: Error loading kube config, context 'nope' doesn't "
        "exist"},
       {"deploy-no-kubeconfig", Code::kubernetes_context,
-       "the kubeconfig is not valid: kube config is invalid"},
+       "the kubeconfig is invalid: kube config is invalid"},
       {"deploy-unknown-flag", Code::devspace_unknown,
-       "the command or its pipeline has no such flag: unknown flag: --nosuch"},
+       "the command or its pipeline does not define this flag: unknown flag: --nosuch"},
       {"deploy-unknown-profile", Code::devspace_unknown,
        "devspace.yaml has no such profile: Couldn't find profile 'nosuch'"},
       {"deploy-bad-config", Code::devspace_config,
-       "devspace.yaml is of another version: parse variables: Unrecognized config version v9. "
-       "Please upgrade devspace with `devspace upgrade`"},
+       "the config version of devspace.yaml is not supported: parse variables: Unrecognized config "
+       "version v9. Please upgrade devspace with `devspace upgrade`"},
       {"deploy-no-config", Code::devspace_config,
-       "there is no devspace.yaml: Cannot find a devspace.yaml for this project. Please run "
+       "devspace.yaml was not found: Cannot find a devspace.yaml for this project. Please run "
        "`devspace init`"},
       {"pipeline-unknown", Code::devspace_unknown,
        "devspace.yaml has no such pipeline: couldn't find pipeline nope"},
@@ -70,8 +71,7 @@ TEST_CASE("Each way in which devspace failed has its number and its sentence", "
       {"run-unknown-warned", Code::devspace_unknown,
        "devspace.yaml has no such command: couldn't find command 'nope' in devspace config"},
       {"run-missing-namespace", Code::devspace_failed,
-       "devspace deploy ended with exit status 1: Error from server (NotFound): namespaces "
-       "\"nope\" "
+       "devspace deploy exited with status 1: Error from server (NotFound): namespaces \"nope\" "
        "not found"}};
   for (const Expected& expected : all) {
     INFO(expected.name);

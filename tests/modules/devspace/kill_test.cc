@@ -203,7 +203,7 @@ TEST_CASE("A helm that outlives its devspace is waited for", "[devspace]") {
       "helm upgrade app --install --namespace crib-a ./chart &\nkill -9 $$\n");
   const int pid = start_runbook({"run", "r.lua"}, cluster.folder.path(), cluster.environment);
   const bool waits = eventually([&] {
-    return cluster.folder.read("background.out").find("helm upgrade of app still runs") !=
+    return cluster.folder.read("background.out").find("helm upgrade of app is still running") !=
            std::string::npos;
   });
   cluster.folder.write("finish", "");

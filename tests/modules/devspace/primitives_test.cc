@@ -62,7 +62,7 @@ TEST_CASE("A command of devspace.yaml passes its status and its streams on", "[d
   CHECK(project.run_with("run", options, {}).at("code") == 7);
   const Error failed = project.error_of("run", Project::in_crib({{"command", "fails"}}));
   CHECK(failed.code == Code::devspace_failed);
-  CHECK(failed.message == "devspace run fails ended with exit status 7");
+  CHECK(failed.message == "devspace run fails exited with status 7");
 }
 
 TEST_CASE("A command that devspace.yaml has not is an error whatever is checked", "[devspace]") {

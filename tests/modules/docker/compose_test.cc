@@ -113,26 +113,27 @@ TEST_CASE("A project that is not up says which service is ill, and why", "[.dock
   const Ran ill = project.run(up(", FILE = 'other'"));
   INFO(ill.err);
   CHECK(ill.exit == 1);
-  CHECK_THAT(ill.err, ContainsSubstring("shop-db-1 is unhealthy; its health check says: no data"));
+  CHECK_THAT(ill.err, ContainsSubstring("shop-db-1 is unhealthy; health check output: no data"));
   const WatchedTool docker(DockerDaemon::program(), project.daemon.environment());
   const Ran ended = project.run(up(", EXIT = 3"), docker.environment());
   INFO(ended.err);
   CHECK(docker.places_of_hunter2(project.folder, ended).empty());
   CHECK(ended.exit == 1);
-  CHECK_THAT(ended.err, ContainsSubstring("shop-setup-1 has ended with status 3") &&
-                            ContainsSubstring("ready"));
+  CHECK_THAT(ended.err,
+             ContainsSubstring("shop-setup-1 exited with status 3") && ContainsSubstring("ready"));
 }
 
 TEST_CASE("What people get wrong with Compose is said, and what helps", "[.docker]") {
-  const auto [file, call, said, hint] =
-      GENERATE(table<std::string, std::string, std::string, std::string>({
-          {"", "up()", "there is no compose.yaml in this folder", "folder = or files = says where"},
-          {"services: {web: {image: 'box:${TAG:?}'}}\n", "up()",
-           "a variable that the files want has no", "env = { NAME"},
-          {"services: {web: {image: 'box:1'}}\n", "up { services = { 'db' } }",
-           "the files have no such service", "docker compose config --services"},
-          {"services: {web: {imag: 'box:1'}}\n", "up()", "the file is not valid", "correct what"},
-      }));
+  const auto [file, call, said,
+              hint] = GENERATE(table<std::string, std::string, std::string, std::string>({
+      {"", "up()", "there is no compose.yaml in this directory", "set the folder or files option"},
+      {"services: {web: {image: 'box:${TAG:?}'}}\n", "up()",
+       "a variable that the Compose files require has no", "env = { NAME"},
+      {"services: {web: {image: 'box:1'}}\n", "up { services = { 'db' } }",
+       "the Compose files do not define this service", "docker compose config --services"},
+      {"services: {web: {imag: 'box:1'}}\n", "up()", "the Compose file is invalid",
+       "correct the reported error"},
+  }));
   const ComposeProject project;
   std::filesystem::create_directories(project.folder.path() / "other");
   if (!file.empty()) {
@@ -173,8 +174,9 @@ TEST_CASE("A project of the same name from another folder is refused", "[.docker
         std::string(call) + "() end)\n");
     INFO(ran.err);
     CHECK(ran.exit == 1);
-    CHECK_THAT(ran.err, ContainsSubstring("there is a project shop already, of " +
-                                          (project.folder.path() / "shop").string()));
+    CHECK_THAT(ran.err,
+               ContainsSubstring("a project named shop already exists in a different directory, " +
+                                 (project.folder.path() / "shop").string()));
   }
   CHECK_THAT(project.containers(), ContainsSubstring("shop-db-1 running"));
   const Ran same = project.run(
@@ -241,7 +243,7 @@ services:
                   options + " } end)\n");
   INFO(options << ran.err);
   CHECK(ran.exit == exit);
-  CHECK((ran.err.find("shop-db-1 has ended with status 2") != std::string::npos) == (exit == 1));
+  CHECK((ran.err.find("shop-db-1 exited with status 2") != std::string::npos) == (exit == 1));
 }
 
 TEST_CASE("A compose file in a subdirectory is rejected if it would miss its .env or data",
@@ -305,5 +307,5 @@ TEST_CASE("A missing compose plug-in is reported as such", "[.docker]") {
     return;
   }
   CHECK_THAT(project.run(up(""), environment).err,
-             ContainsSubstring("the compose plug-in is not installed"));
+             ContainsSubstring("the compose plugin is not installed"));
 }

@@ -159,38 +159,38 @@ output { same = same, other = other, fine = fine, problem = problem.message }
   INFO(ran.err);
   CHECK(ran.exit == 0);
   CHECK(ran.out ==
-        "fine: false\nother: false\nproblem: there is a container web already, made otherwise or "
-        "from another image\nsame: true\n");
+        "fine: false\nother: false\nproblem: container web already exists with different options "
+        "or a different image\nsame: true\n");
 }
 
 TEST_CASE("What goes wrong with containers is said, and what helps", "[.docker]") {
   const auto [call, said, hint] = GENERATE(
-      std::tuple("docker.run { '127.0.0.1:5000/nope:1', 'true' }", "there is no such image here",
-                 "docker image ls"),
+      std::tuple("docker.run { '127.0.0.1:5000/nope:1', 'true' }",
+                 "the image was not found locally", "docker image ls"),
       std::tuple("docker.run { 'box:1', 'sh', '-c', 'echo no config; exit 4' }",
-                 "ended with status 4", "no config"),
+                 "exited with status 4", "no config"),
       std::tuple("docker.run { 'box:1', 'sh', '-c', 'echo no config; exit 1',\n"
                  "  flags = { '--log-driver', 'none' } }",
-                 "ended with status 1", "no config"),
-      std::tuple("docker.run { 'box:1', 'sh', '-c', 'exit 141' }", "ended with status 141",
+                 "exited with status 1", "no config"),
+      std::tuple("docker.run { 'box:1', 'sh', '-c', 'exit 141' }", "exited with status 141",
                  "RB0612"),
-      std::tuple("docker.run { 'box:1', 'sh', '-c', 'exit 255' }", "ended with status 255",
+      std::tuple("docker.run { 'box:1', 'sh', '-c', 'exit 255' }", "exited with status 255",
                  "RB0612"),
-      std::tuple("docker.run { 'box:1', 'nope' }", "the image has no such program", "is it right?"),
+      std::tuple("docker.run { 'box:1', 'nope' }", "the executable was not found in the image",
+                 "check the command"),
       std::tuple("docker.up { 'box:1', 'sh', '-c', 'echo no config; exit 4', name = 'web' }",
-                 "the container web has ended with status 4", "docker logs web"),
+                 "the container web exited with status 4", "docker logs web"),
       std::tuple("docker.up { 'box:1', 'sleep', '600', name = 'web', flags = {\n"
                  "  '--health-cmd', 'echo no disk; false', '--health-interval', '1s',\n"
                  "  '--health-retries', '1', '--stop-signal', 'KILL' } }",
-                 "the container web is unhealthy; its health check says: no disk",
-                 "docker logs web"),
+                 "the container web is unhealthy; health check output: no disk", "docker logs web"),
       std::tuple("docker.up { 'box:1', 'sleep', '600' }", "the name is missing", "name = \"web\""),
       std::tuple("docker.run { 'box:1', 'true', context = 'prod' }", "there is no such context",
                  "docker context ls"),
-      std::tuple("docker.build('.', { tag = 'site:1' })", "there is no Dockerfile in this folder",
-                 "names another"),
+      std::tuple("docker.build('.', { tag = 'site:1' })",
+                 "there is no Dockerfile in this directory", "to use a different Dockerfile"),
       std::tuple("docker.up { 'box:1', 'true', name = 'one', ports = { '8099:80', '8099:81' } }",
-                 "something else has the port", "docker ps shows whose it is"));
+                 "the port is already in use", "docker ps shows which container uses the port"));
   const DockerProject project;
   const Ran ran = project.run(step_of(call));
   INFO(ran.err);
@@ -204,7 +204,7 @@ TEST_CASE("Without a daemon it is said that none answers", "[.docker]") {
   environment["DOCKER_HOST"] = "unix://" + (project.folder.path() / "none").string();
   const Ran ran = project.run(step_of("docker.run { 'box:1', 'true' }"), environment);
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("no Docker daemon answers") &&
+  CHECK_THAT(ran.err, ContainsSubstring("the Docker daemon is not reachable") &&
                           ContainsSubstring("systemctl start docker"));
 }
 
@@ -253,13 +253,13 @@ TEST_CASE("A login is for its call alone, and nobody else sees a secret", "[.doc
     return ran.err;
   };
   CHECK_THAT(pull("token"), ContainsSubstring("404 Not Found"));
-  CHECK_THAT(pull("'wrong'"), ContainsSubstring("the registry does not accept the login"));
+  CHECK_THAT(pull("'wrong'"), ContainsSubstring("the registry rejected the credentials"));
 
   const Ran failed = project.run(
       step_of("docker.run { 'box:1', 'sh', '-c', 'echo $A; exit 3', env = { A = token } }"),
       docker.environment());
   CHECK(failed.exit == 1);
-  CHECK_THAT(failed.err, ContainsSubstring("ended with status 3"));
+  CHECK_THAT(failed.err, ContainsSubstring("exited with status 3"));
   CHECK(docker.places_of_hunter2(project.folder, failed).empty());
   const Ran up = project.run(
       step_of("docker.up { 'box:1', 'sleep', '600', name = 'web', env = { A = token } }"),

@@ -71,14 +71,14 @@ TEST_CASE("A container that is ill says what its health check said", "[recorded]
   INFO(ran.err);
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err,
-             ContainsSubstring("the container ill is unhealthy; its health check says: no disk") &&
+             ContainsSubstring("the container ill is unhealthy; health check output: no disk") &&
                  ContainsSubstring("docker logs ill"));
 }
 
 TEST_CASE("A word of docker in the wrong place is refused before anything runs", "[recorded]") {
   const auto [call, said] =
-      GENERATE(std::pair("docker.run { '--rm', 'box:1' }", "\"--rm\" is no image"),
-               std::pair("docker.run { 'box:1', flags = { '--rm' } }", "not with --rm"));
+      GENERATE(std::pair("docker.run { '--rm', 'box:1' }", "\"--rm\" is not an image name"),
+               std::pair("docker.run { 'box:1', flags = { '--rm' } }", "does not accept --rm"));
   const Folder folder;
   const FakeTool docker("docker", TEST_FOLDER "/recorded");
   const Ran ran = run_with(docker, folder, call);
@@ -99,7 +99,7 @@ TEST_CASE("Where no daemon answers, that is said", "[recorded]") {
   const Ran ran = run_with(docker, folder, "docker.up { 'box:1', 'true', name = 'web' }");
   INFO(ran.err);
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("no Docker daemon answers") &&
+  CHECK_THAT(ran.err, ContainsSubstring("the Docker daemon is not reachable") &&
                           ContainsSubstring("systemctl start docker"));
 }
 
@@ -111,7 +111,7 @@ TEST_CASE("What a build says is not taken for words of compose", "[recorded]") {
   INFO(ran.err);
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("No module named 'shop.services.mail'") &&
-                          !ContainsSubstring("the file is not valid"));
+                          !ContainsSubstring("the Compose file is invalid"));
 }
 
 TEST_CASE("A project is up, or says which service is ill, and another folder's is refused",
@@ -135,17 +135,17 @@ TEST_CASE("A project is up, or says which service is ill, and another folder's i
     const Ran other = run("other");
     INFO(other.err);
     CHECK(other.exit == 1);
-    CHECK_THAT(other.err, ContainsSubstring("there is a project shop already, of " +
-                                            (folder.path() / "shop").string()));
+    CHECK_THAT(other.err,
+               ContainsSubstring("a project named shop already exists in a different directory, " +
+                                 (folder.path() / "shop").string()));
   }
   SECTION("ill") {
     play_all(docker, "compose-ill", 8);
     const Ran ran = run("shop");
     INFO(ran.err);
     CHECK(ran.exit == 1);
-    CHECK_THAT(
-        ran.err,
-        ContainsSubstring("the container shop-db-1 is unhealthy; its health check says: no data"));
+    CHECK_THAT(ran.err, ContainsSubstring(
+                            "the container shop-db-1 is unhealthy; health check output: no data"));
   }
 }
 

@@ -50,7 +50,7 @@ TEST_CASE("A release is explained by helm's record", "[helm]") {
 TEST_CASE("A hook has begun if helm says so since the revision was made", "[helm]") {
   const std::string deployed = "2026-11-20T17:36:04.200133604+01:00";
   CHECK(begun_hook(record_with_hook(deployed, "2026-11-20T16:36:05.1Z"), "last_deployed") ==
-        "Job/migrate, begun at 2026-11-20T16:36:05.100Z");
+        "Job/migrate, started at 2026-11-20T16:36:05.100Z");
   for (const char* before :
        {"2026-11-20T17:36:05+02:00", "2026-11-20T17:36:04.1+01:00", "0001-01-01T00:00:00Z", ""}) {
     INFO(before);

@@ -168,7 +168,7 @@ TEST_CASE("Where a hook has begun a person is asked, unless it may run twice", "
     return;
   }
   CHECK(asked.exit == 11);
-  CHECK_THAT(asked.err, ContainsSubstring("Job/migrate, begun at") &&
+  CHECK_THAT(asked.err, ContainsSubstring("Job/migrate, started at") &&
                             ContainsSubstring("repeat_hooks = true"));
   project.folder.write("charts/web/templates/all.yaml", "");  // no hook any more
   const Ran said =
@@ -252,7 +252,7 @@ TEST_CASE("What somebody did while a run was cut off is not undone", "[.releases
   const Ran asked = project.type({"resume", "@last"});
   INFO(asked.err);
   CHECK(asked.exit == 11);
-  CHECK_THAT(asked.err, ContainsSubstring("somebody has made revision 3 since"));
+  CHECK_THAT(asked.err, ContainsSubstring("another operation has since created revision 3"));
   CHECK(project.history().ends_with("3 deployed"));
 }
 

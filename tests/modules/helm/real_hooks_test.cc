@@ -93,8 +93,8 @@ TEST_CASE("A Job that helm waits for is reported, and the limits end the wait", 
   add_unschedulable_job(project, is_hook ? "helm.sh/hook: pre-install" : "");
   CHECK_THAT(expect_exit(project, {"run", "r.lua"}, 1),
              ContainsSubstring("RB3110") && ContainsSubstring("Job/stuck: pod stuck-") &&
-                 ContainsSubstring("has no node"));
-  CHECK_THAT(project.type({"logs", "@last"}).out, ContainsSubstring("waits for Job/stuck"));
+                 ContainsSubstring("not scheduled"));
+  CHECK_THAT(project.type({"logs", "@last"}).out, ContainsSubstring("waiting for Job/stuck"));
 }
 
 TEST_CASE("An uninstall keeps failing while objects of the release remain", "[.releases]") {

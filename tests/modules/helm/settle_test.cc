@@ -93,7 +93,7 @@ TEST_CASE("A failed upgrade fails with helm's reason", "[helm]") {
     const Outcome undone =
         call.outcome(kSuperseded + call.own(2, status) + "web\t3\tdeployed\tuid-3\n", why);
     REQUIRE(undone.kind == Outcome::Kind::failed);
-    CHECK_THAT(message_of(undone), ContainsSubstring("since then revision 3 is deployed"));
+    CHECK_THAT(message_of(undone), ContainsSubstring("the newer revision 3 is deployed"));
   }
   const Outcome stuck =
       call.outcome(kOld + call.own(2, "failed") + "web\t3\tpending-rollback\tuid-3\n", why);
@@ -112,7 +112,7 @@ TEST_CASE("An upgrade that was cut off is made again, unless a hook has begun", 
     CHECK(call.outcome(history, description).kind == not_done);
     const Outcome asked = call.outcome(history, description, 1, true);
     CHECK(asked.kind == cannot_tell);
-    CHECK_THAT(asked.text, ContainsSubstring("Job/migrate, begun at 2026-11-20T17:00:01") &&
+    CHECK_THAT(asked.text, ContainsSubstring("Job/migrate, started at 2026-11-20T17:00:01") &&
                                ContainsSubstring("kubectl --context x -n prod get Job/migrate"));
     call.repeat_hooks = true;
     CHECK(call.outcome(history, description, 1, true).kind == not_done);
@@ -131,15 +131,15 @@ TEST_CASE("A first install that helm was taking back is made again", "[helm]") {
 
 TEST_CASE("Where somebody has gone on since, a person is asked", "[helm]") {
   Settled call;
-  CHECK_THAT(call.outcome("").text, ContainsSubstring("somebody has uninstalled it since"));
+  CHECK_THAT(call.outcome("").text, ContainsSubstring("has since been uninstalled"));
   CHECK_THAT(call.outcome(kOld + call.own(2, "uninstalled")).text,
-             ContainsSubstring("somebody has uninstalled the release"));
+             ContainsSubstring("another operation has uninstalled the release"));
   CHECK_THAT(call.outcome(kOld + call.own(2, "pending-upgrade") + "web\t3\tdeployed\tuid-3\n").text,
-             ContainsSubstring("somebody has made revision 3 since"));
+             ContainsSubstring("another operation has since created revision 3"));
 }
 
 TEST_CASE("A helm that handles a signal during a hook leaves the outcome unknown", "[helm]") {
-  const Error cancelled(Code::helm_failed, "helm upgrade: it could not finish: context canceled");
+  const Error cancelled(Code::helm_failed, "helm upgrade: the operation failed: context canceled");
   CHECK(settled(cancelled, for_person("a hook began")).effect == EffectDone::unknown);
   CHECK(settled(cancelled, Outcome::not_done()).effect == EffectDone::none);
 }

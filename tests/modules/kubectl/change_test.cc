@@ -165,7 +165,7 @@ TEST_CASE("kubectl.create_secret says which value is no text, and that a type st
   const Error error = calls.error_of(
       "create_secret", in_web({{"name", "login"}, {"data", data}, {"type", "example.test.other"}}));
   CHECK(error.code == Code::kubernetes_invalid);
-  CHECK_THAT(error.message, ContainsSubstring("type of the Secret login cannot be changed"));
+  CHECK_THAT(error.message, ContainsSubstring("type of the Secret login is immutable"));
 }
 
 TEST_CASE("kubectl.create_namespace creates it once, and gives it its labels", "[kubectl]") {
@@ -192,5 +192,5 @@ TEST_CASE("kubectl.create_namespace refuses one that goes away", "[kubectl]") {
   KubectlCalls calls({"namespace-terminating"});
   const Error error = calls.error_of("create_namespace", {{"name", "web"}, {"context", "admin"}});
   CHECK(error.code == Code::kubernetes_terminating);
-  CHECK_THAT(error.message, ContainsSubstring("namespace web is being deleted since 20"));
+  CHECK_THAT(error.message, ContainsSubstring("namespace web has been terminating since 20"));
 }

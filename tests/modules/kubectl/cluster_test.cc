@@ -73,7 +73,7 @@ TEST_CASE("A kubeconfig goes by the environment, and a user's own defaults do no
   const Json options{{"kubeconfig", "other-config"}};
   const Error error = calls.error_of("contexts", options);
   CHECK(error.code == Code::kubernetes_context);
-  CHECK(error.message == "kubeconfig: there is no file other-config");
+  CHECK(error.message == "kubeconfig: file other-config does not exist");
   std::ofstream(calls.path("other-config")) << "{}";
   calls.run("contexts", options);
   CHECK(read_file(calls.path("env")) == "other-config off");

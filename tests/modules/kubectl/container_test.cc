@@ -61,7 +61,8 @@ TEST_CASE("kubectl.logs that follows tells how it ended, and what never came", "
   options["until_line"] = "listening";
   const Error ended = calls.error_of("logs", options);
   CHECK(ended.code == Code::kubernetes_not_ready);
-  CHECK_THAT(ended.message, ContainsSubstring("no line held \"listening\" until its containers"));
+  CHECK_THAT(ended.message,
+             ContainsSubstring("no line contained \"listening\" before the containers"));
   calls.kubectl.before("follow", "echo starting; exec sleep 600");
   options["timeout"] = "200ms";
   const Error late = calls.error_of("logs", options);
@@ -92,7 +93,7 @@ TEST_CASE("kubectl.logs that follows waits for a container that only starts", "[
                         "phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}})");
   RecordedCall call = calls.make("logs", options);
   CHECK(calls.run("logs", call) == Json{{"lines", {"listening"}}, {"ended", "line"}});
-  CHECK_THAT(call.lines.front(), ContainsSubstring("waits: pod lonely: has no node"));
+  CHECK_THAT(call.lines.front(), ContainsSubstring("waiting: pod lonely: not scheduled"));
 }
 
 TEST_CASE("kubectl.logs and exec give up on a pod that will not start, as wait does", "[kubectl]") {
@@ -102,7 +103,7 @@ TEST_CASE("kubectl.logs and exec give up on a pod that will not start, as wait d
   const auto expect = [&](const char* primitive) {
     const Error error = calls.error_of(primitive, options);
     CHECK(error.code == Code::kubernetes_will_not_heal);
-    CHECK_THAT(error.message, ContainsSubstring("pod lonely: has no node (Unschedulable"));
+    CHECK_THAT(error.message, ContainsSubstring("pod lonely: not scheduled (Unschedulable"));
     CHECK(error.effect == EffectDone::none);
   };
   options["argv"] = {"true"};
@@ -136,7 +137,7 @@ TEST_CASE("kubectl.exec gives back what the command printed, and its exit status
   CHECK(error.code == Code::kubernetes_exec_failed);
   CHECK(error.effect == EffectDone::none);
   CHECK_THAT(error.message, ContainsSubstring("in deployment/web, sh -c echo out;") &&
-                                ContainsSubstring("ended with exit status 7"));
+                                ContainsSubstring("exited with status 7"));
   CHECK(error.detail == Json{{"exit", 7}, {"lines", {"out", "sorry"}}});
 }
 
@@ -216,7 +217,7 @@ TEST_CASE("kubectl.exec is of the class that the recipe says, and leaves no trac
   const Json options = in_container({"migrate"});
   const Outcome seen = calls.probe("exec", options, calls.prepare("exec", options));
   CHECK(seen.kind == Outcome::Kind::cannot_tell);
-  CHECK_THAT(seen.text, ContainsSubstring("idempotent = true, or a probe of the step"));
+  CHECK_THAT(seen.text, ContainsSubstring("idempotent = true, or give the step a probe"));
 }
 
 TEST_CASE("kubectl.cp copies both ways", "[kubectl]") {
@@ -242,7 +243,7 @@ TEST_CASE("kubectl.cp says what is missing here or there, where kubectl itself e
       in_web({{"object", "pod/web-0"}, {"path", "nope.yaml"}, {"download", "copy.yaml"}});
   const Error there = calls.error_of("cp", options);
   CHECK(there.code == Code::file_not_found);
-  CHECK_THAT(there.message, ContainsSubstring("web-0:nope.yaml is not in the container"));
+  CHECK_THAT(there.message, ContainsSubstring("web-0:nope.yaml does not exist in the container"));
   std::ofstream(calls.path("copy.yaml")) << "of before";
   CHECK(calls.error_of("cp", options).code == Code::file_not_found);
   options["upload"] = "none.yaml";

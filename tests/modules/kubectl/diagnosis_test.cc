@@ -44,100 +44,101 @@ Error said(const std::string& words) {
 }  // namespace
 
 TEST_CASE("kubectl's failures on the way to the cluster become sentences", "[kubectl]") {
-  expect({{"get-unreachable", Code::kubernetes_unreachable,
-           "the cluster did not answer: The connection to the server 127.0.0.1:1 was refused - did "
-           "you specify the right host or port?"},
-          {"apply-unreachable", Code::kubernetes_unreachable,
-           "the cluster did not answer: error validating \"manifests/web.yaml\": error validating "
-           "data: failed to download openapi: Get \"https://127.0.0.1:1/openapi/v2?timeout=30s\": "
-           "dial tcp 127.0.0.1:1: connect: connection refused; if you choose to ignore these "
-           "errors, turn validation off with --validate=false"},
-          {"get-untrusted", Code::kubernetes_unreachable,
-           "the cluster's certificate is not trusted: Unable to connect to the server: tls: failed "
-           "to verify certificate: x509: certificate signed by unknown authority"},
-          {"get-unauthorized", Code::kubernetes_unauthorized,
-           "the cluster does not accept the login: You must be logged in to the server "
-           "(Unauthorized)"},
-          {"get-forbidden", Code::kubernetes_forbidden,
-           "the cluster does not allow it: deployments.apps \"web\" is forbidden: User \"nobody\" "
-           "cannot get resource \"deployments\" in API group \"apps\" in the namespace \"web\""},
-          {"get-unknown-context", Code::kubernetes_context,
-           "the kubeconfig has no such context: context \"nope\" does not exist"},
-          {"config-view-unknown", Code::kubernetes_context,
-           "the kubeconfig has no such context: cannot locate context nope"},
-          {"config-view-none", Code::kubernetes_context,
-           "the kubeconfig has no current context: current-context must exist in order to minify"},
-          {"current-context-none", Code::kubernetes_context,
-           "the kubeconfig has no current context: current-context is not set"}});
+  expect(
+      {{"get-unreachable", Code::kubernetes_unreachable,
+        "the cluster did not respond: The connection to the server 127.0.0.1:1 was refused - did "
+        "you specify the right host or port?"},
+       {"apply-unreachable", Code::kubernetes_unreachable,
+        "the cluster did not respond: error validating \"manifests/web.yaml\": error validating "
+        "data: failed to download openapi: Get \"https://127.0.0.1:1/openapi/v2?timeout=30s\": "
+        "dial tcp 127.0.0.1:1: connect: connection refused; if you choose to ignore these errors, "
+        "turn validation off with --validate=false"},
+       {"get-untrusted", Code::kubernetes_unreachable,
+        "the cluster's certificate is not trusted: Unable to connect to the server: tls: failed "
+        "to verify certificate: x509: certificate signed by unknown authority"},
+       {"get-unauthorized", Code::kubernetes_unauthorized,
+        "the cluster rejected the credentials: You must be logged in to the server (Unauthorized)"},
+       {"get-forbidden", Code::kubernetes_forbidden,
+        "permission denied: deployments.apps \"web\" is forbidden: User \"nobody\" cannot get "
+        "resource \"deployments\" in API group \"apps\" in the namespace \"web\""},
+       {"get-unknown-context", Code::kubernetes_context,
+        "the kubeconfig has no such context: context \"nope\" does not exist"},
+       {"config-view-unknown", Code::kubernetes_context,
+        "the kubeconfig has no such context: cannot locate context nope"},
+       {"config-view-none", Code::kubernetes_context,
+        "the kubeconfig has no current context: current-context must exist in order to minify"},
+       {"current-context-none", Code::kubernetes_context,
+        "the kubeconfig has no current context: current-context is not set"}});
 }
 
 TEST_CASE("kubectl's refusals of what was asked become sentences that name the object",
           "[kubectl]") {
-  expect(
-      {{"get-unknown-type", Code::kubernetes_type_unknown,
-        "the cluster does not know this kind of object: the server doesn't have a resource type "
-        "\"nosuchthing\""},
-       {"label-missing", Code::kubernetes_not_found,
-        "the cluster does not have it: namespaces \"nope\" not found"},
-       {"apply-no-namespace", Code::kubernetes_not_found,
-        "the cluster does not have it: error when creating \"manifests/web.yaml\": namespaces "
-        "\"web\" not found"},
-       {"namespace-exists", Code::kubernetes_exists,
-        "it exists already: error when creating \"STDIN\": namespaces \"web\" already exists"},
-       {"label-conflict", Code::kubernetes_conflict,
-        "the key has another value: 'cleanup.kyverno.io/ttl' already has a value (72h), and "
-        "--overwrite is false"},
-       {"apply-conflict", Code::kubernetes_conflict,
-        "somebody else manages the field: Apply failed with 1 conflict: conflict with \"one\": "
-        ".data.colour"},
-       {"patch-bound", Code::kubernetes_conflict,
-        "somebody else changed it meanwhile: Operation cannot be fulfilled on deployments.apps "
-        "\"web\": the object has been modified; please apply your changes to the latest version "
-        "and try again"},
-       {"patch-test", Code::kubernetes_invalid,
-        "the cluster refuses a field: The request is invalid: the server rejected our request due "
-        "to an error in our request"},
-       {"secret-immutable", Code::kubernetes_invalid,
-        "the cluster refuses a field: The Secret \"token\" is invalid: data: Forbidden: field is "
-        "immutable when `immutable` is set"},
-       {"list-bad-field", Code::kubernetes_invalid,
-        "the cluster cannot read it: Unable to find \"/v1, Resource=pods\" that match label "
-        "selector \"\", field selector \"status.nope=1\": field label not supported: status.nope"},
-       {"delete-held", Code::kubernetes_not_ready,
-        "it did not happen in time: timed out waiting for the condition on configmaps/held"},
-       {"apply-terminating", Code::kubernetes_terminating,
-        "the namespace is being deleted: error when creating \"manifests/web.yaml\": "
-        "deployments.apps \"web\" is forbidden: unable to create new content in namespace web "
-        "because it is being terminated"}});
+  expect({{"get-unknown-type", Code::kubernetes_type_unknown,
+           "the cluster has no such resource type: the server doesn't have a resource type "
+           "\"nosuchthing\""},
+          {"label-missing", Code::kubernetes_not_found,
+           "not found in the cluster: namespaces \"nope\" not found"},
+          {"apply-no-namespace", Code::kubernetes_not_found,
+           "not found in the cluster: error when creating \"manifests/web.yaml\": namespaces "
+           "\"web\" not found"},
+          {"namespace-exists", Code::kubernetes_exists,
+           "the object already exists: error when creating \"STDIN\": namespaces \"web\" already "
+           "exists"},
+          {"label-conflict", Code::kubernetes_conflict,
+           "the key already has a different value: 'cleanup.kyverno.io/ttl' already has a value "
+           "(72h), and --overwrite is false"},
+          {"apply-conflict", Code::kubernetes_conflict,
+           "another field manager owns the field: Apply failed with 1 conflict: conflict with "
+           "\"one\": .data.colour"},
+          {"patch-bound", Code::kubernetes_conflict,
+           "the object was modified concurrently: Operation cannot be fulfilled on "
+           "deployments.apps \"web\": the object has been modified; please apply your changes to "
+           "the latest version and try again"},
+          {"patch-test", Code::kubernetes_invalid,
+           "the cluster rejected a field: The request is invalid: the server rejected our request "
+           "due to an error in our request"},
+          {"secret-immutable", Code::kubernetes_invalid,
+           "the cluster rejected a field: The Secret \"token\" is invalid: data: Forbidden: field "
+           "is immutable when `immutable` is set"},
+          {"list-bad-field", Code::kubernetes_invalid,
+           "the cluster cannot parse the request: Unable to find \"/v1, Resource=pods\" that match "
+           "label selector \"\", field selector \"status.nope=1\": field label not supported: "
+           "status.nope"},
+          {"delete-held", Code::kubernetes_not_ready,
+           "the wait timed out: timed out waiting for the condition on configmaps/held"},
+          {"apply-terminating", Code::kubernetes_terminating,
+           "the namespace is being deleted: error when creating \"manifests/web.yaml\": "
+           "deployments.apps \"web\" is forbidden: unable to create new content in namespace web "
+           "because it is being terminated"}});
 }
 
 TEST_CASE("A manifest that cannot be applied says where, and what to correct", "[kubectl]") {
-  expect({{"apply-no-file", Code::file_not_found,
-           "a file is missing: the path \"manifests/none.yaml\" does not exist"},
-          {"apply-broken", Code::kubernetes_invalid,
-           "the manifest cannot be read: error parsing manifests/broken.yaml: error converting "
-           "YAML to JSON: yaml: line 1: did not find expected node content"},
-          {"apply-nothing", Code::kubernetes_invalid,
-           "there is no manifest in it: no objects passed to apply"},
-          {"apply-unknown-kind", Code::kubernetes_type_unknown,
-           "the cluster does not know this kind of object: resource mapping not found for name: "
-           "\"x\" namespace: \"\" from \"STDIN\": no matches for kind \"Nope\" in version \"v1\""},
-          {"apply-unknown-field", Code::kubernetes_invalid,
-           "the cluster cannot read it: error when creating \"STDIN\": ConfigMap in version \"v1\" "
-           "cannot be handled as a ConfigMap: strict decoding error: unknown field \"date\""},
-          {"apply-elsewhere", Code::kubernetes_invalid,
-           "a manifest names another namespace: the namespace from the provided object "
-           "\"elsewhere\" does not match the namespace \"web\". You must pass "
-           "'--namespace=elsewhere' to perform this operation."},
-          {"apply-text-mode", Code::kubernetes_invalid,
-           "a field has text where the cluster wants a number, true or false: error when creating "
-           "\"STDIN\": Pod in version \"v1\" cannot be handled as a Pod: json: cannot unmarshal "
-           "string into Go struct field SecretVolumeSource.spec.volumes.secret.defaultMode of type "
-           "int32"},
-          {"apply-long", Code::kubernetes_invalid,
-           "the manifest is too long for the copy that kubectl apply adds to its annotations: The "
-           "ConfigMap \"long\" is invalid: metadata.annotations: Too long: may not be more than "
-           "262144 bytes"}});
+  expect(
+      {{"apply-no-file", Code::file_not_found,
+        "a file is missing: the path \"manifests/none.yaml\" does not exist"},
+       {"apply-broken", Code::kubernetes_invalid,
+        "the manifest cannot be parsed: error parsing manifests/broken.yaml: error converting YAML "
+        "to JSON: yaml: line 1: did not find expected node content"},
+       {"apply-nothing", Code::kubernetes_invalid,
+        "the input contains no manifest: no objects passed to apply"},
+       {"apply-unknown-kind", Code::kubernetes_type_unknown,
+        "the cluster has no such resource type: resource mapping not found for name: \"x\" "
+        "namespace: \"\" from \"STDIN\": no matches for kind \"Nope\" in version \"v1\""},
+       {"apply-unknown-field", Code::kubernetes_invalid,
+        "the cluster cannot parse the request: error when creating \"STDIN\": ConfigMap in version "
+        "\"v1\" cannot be handled as a ConfigMap: strict decoding error: unknown field \"date\""},
+       {"apply-elsewhere", Code::kubernetes_invalid,
+        "a manifest specifies a different namespace: the namespace from the provided object "
+        "\"elsewhere\" does not match the namespace \"web\". You must pass '--namespace=elsewhere' "
+        "to perform this operation."},
+       {"apply-text-mode", Code::kubernetes_invalid,
+        "a field is a string, but the cluster expects a number or a boolean: error when creating "
+        "\"STDIN\": Pod in version \"v1\" cannot be handled as a Pod: json: cannot unmarshal "
+        "string into Go struct field SecretVolumeSource.spec.volumes.secret.defaultMode of type "
+        "int32"},
+       {"apply-long", Code::kubernetes_invalid,
+        "the manifest is too large for the last-applied-configuration annotation: The ConfigMap "
+        "\"long\" is invalid: metadata.annotations: Too long: may not be more than 262144 bytes"}});
   CHECK_THAT(diagnosed("apply-long").hint, ContainsSubstring("server_side = true"));
   CHECK_THAT(diagnosed("apply-partly").message,
              ContainsSubstring("The Service \"X_y\" is invalid: metadata.name: Invalid value") &&
@@ -148,8 +149,7 @@ TEST_CASE("A Job that is applied with another image is told in a line, with what
           "[kubectl]") {
   const Error error = diagnosed("apply-job-again");
   CHECK(error.code == Code::kubernetes_invalid);
-  CHECK(error.message ==
-        "kubectl apply-job-again: spec.template of the Job migrate cannot be changed");
+  CHECK(error.message == "kubectl apply-job-again: spec.template of the Job migrate is immutable");
   CHECK_THAT(error.hint, ContainsSubstring("cluster:delete \"Job/migrate\""));
   CHECK_FALSE(error.detail.contains("lines"));
 }
@@ -190,7 +190,7 @@ TEST_CASE("A container that only starts may be asked again", "[kubectl]") {
 TEST_CASE("What the kubeconfig runs for the login is not read as kubectl's words", "[kubectl]") {
   const Error error = diagnosed("login-over");
   CHECK(error.code == Code::kubernetes_unauthorized);
-  CHECK_THAT(error.message, ContainsSubstring("the login that the kubeconfig runs has failed"));
+  CHECK_THAT(error.message, ContainsSubstring("the credential plugin in the kubeconfig failed"));
   CHECK(error.detail.at("lines").at(0) ==
         "Error loading SSO Token: Token for staging does not exist");
 }
@@ -204,13 +204,13 @@ TEST_CASE("What the cluster repeats of a Secret is in no message and no line", "
                         !ContainsSubstring("apiVersion"));
   }
   CHECK(diagnosed("secret-stale").message ==
-        "kubectl secret-stale: somebody else changed it meanwhile: \"STDIN\": error when patching "
-        "\"STDIN\": Operation cannot be fulfilled on secrets \"token\": the object has been "
-        "modified; please apply your changes to the latest version and try again");
+        "kubectl secret-stale: the object was modified concurrently: \"STDIN\": error when "
+        "patching \"STDIN\": Operation cannot be fulfilled on secrets \"token\": the object has "
+        "been modified; please apply your changes to the latest version and try again");
   CHECK(diagnosed("secret-bad-patch").message ==
-        "kubectl secret-bad-patch: the cluster refuses a field: The request is invalid: patch: "
-        "Invalid value: (redacted): json: cannot unmarshal number into Go struct field "
-        "Secret.data of type []uint8");
+        "kubectl secret-bad-patch: the cluster rejected a field: The request is invalid: patch: "
+        "Invalid value: (redacted): json: cannot unmarshal number into Go struct field Secret.data "
+        "of type []uint8");
   CHECK(kubectl::without_objects("{\"data\":{}}") == "(redacted)");
 }
 

@@ -116,11 +116,11 @@ TEST_CASE("The cluster and the namespace are said by the recipe, or asked for", 
   KubectlCalls calls({});
   const Error no_context = calls.error_of("apply", {{"file", "a"}, {"namespace", "web"}});
   CHECK(no_context.code == Code::option_missing);
-  CHECK(no_context.message == "kubectl apply: the recipe does not say of which cluster");
+  CHECK(no_context.message == "kubectl apply: the recipe does not specify a context");
   CHECK_THAT(no_context.hint,
              ContainsSubstring("kubectl.cluster") && ContainsSubstring("context ="));
   const Error no_namespace = calls.error_of("apply", {{"file", "a"}, {"context", "admin"}});
-  CHECK(no_namespace.message == "kubectl apply: the recipe does not say in which namespace");
+  CHECK(no_namespace.message == "kubectl apply: the recipe does not specify a namespace");
   CHECK_THAT(no_namespace.hint, ContainsSubstring("all_namespaces = true"));
 }
 

@@ -42,5 +42,5 @@ TEST_CASE("A secret is masked before a pod's message is shortened", "[kubectl]")
                  {"status", {{"phase", "Failed"}, {"message", "bad " + token}}}};
   kubectl::PodProblemFinder finder({});
   CHECK(finder.judge(Json::array({pod}), Json::array(), 0).at(0).text ==
-        "is Failed, bad [secret token]");
+        "phase is Failed, bad [secret token]");
 }

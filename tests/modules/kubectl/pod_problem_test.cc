@@ -67,7 +67,7 @@ TEST_CASE("kubectl waits: an image that cannot be pulled is given up after its l
   const Json pods = Json::array({pod_in(kNoImage)});
   const PodProblem first = worst(patience, pods, kBegin);
   CHECK(first.sentence() ==
-        "pod web-1: cannot pull image \"web:2\" (ImagePullBackOff, which may last 2m00s): no such "
+        "pod web-1: cannot pull image \"web:2\" (ImagePullBackOff, tolerated for 2m00s): no such "
         "image");
   CHECK(first.gives_up == kBegin + 2 * kMinute);
   CHECK_FALSE(first.will_not_heal);
@@ -132,16 +132,16 @@ TEST_CASE("kubectl waits: a pod without a node is given up unless the cluster gr
   const Json failed =
       event_of("FailedScheduling", "0/3 nodes are available", "2026-11-21T10:00:00Z");
   CHECK(worst(patience, pods, kBegin, one_of(failed)).sentence() ==
-        "pod web-1: has no node (Unschedulable, which may last 5m00s): 0/3 nodes are available: 3 "
+        "pod web-1: not scheduled (Unschedulable, tolerated for 5m00s): 0/3 nodes are available: 3 "
         "Insufficient cpu.");
   CHECK(worst(patience, pods, kBegin + 5 * kMinute, one_of(failed)).will_not_heal);
   const Json grows = event_of("TriggeredScaleUp", "pod triggered scale-up", "2026-11-21T10:01:00Z");
   const PodProblem waits = worst(patience, pods, kBegin + 60 * kMinute, {grows, failed});
   CHECK_FALSE(waits.will_not_heal);
   CHECK(waits.gives_up == 0);
-  CHECK_THAT(waits.sentence(), ContainsSubstring("a new one is coming"));
+  CHECK_THAT(waits.sentence(), ContainsSubstring("waiting for the cluster to scale up"));
   CHECK_THAT(waits.sentence(),
-             ContainsSubstring("its last event: TriggeredScaleUp: pod triggered scale-up"));
+             ContainsSubstring("last event: TriggeredScaleUp: pod triggered scale-up"));
   const Json nominated =
       event_of("Nominated", "Pod should schedule on: nodeclaim/default-x1", "2026-11-21T10:01:00Z");
   CHECK(worst(patience, pods, kBegin + 60 * kMinute, {nominated, failed}).gives_up == 0);
@@ -171,7 +171,7 @@ TEST_CASE("kubectl waits: the worst pod comes first, with its newest event") {
   REQUIRE(problems.size() == 2);
   CHECK(problems[0].pod == "web-1");
   CHECK(problems[0].event == "Pulling: pulling");
-  CHECK(problems[1].sentence() == "pod web-0: is Pending");
+  CHECK(problems[1].sentence() == "pod web-0: phase is Pending");
 }
 
 TEST_CASE("kubectl waits: a container that prepares the pod counts as the others do") {

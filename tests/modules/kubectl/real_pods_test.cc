@@ -138,8 +138,9 @@ end)
     "state": {"waiting": {"reason": "ErrImagePull", "message": "no such image"}}}]}})"});
   CHECK(wait_for(pid) == 1);
   const std::string said = project.folder.read("background.out");
-  CHECK_THAT(said, ContainsSubstring("waiting     wait pod " + pod +
-                                     ": cannot pull image \"web:none\" (ErrImagePull, which may"));
+  CHECK_THAT(said,
+             ContainsSubstring("waiting     wait pod " + pod +
+                               ": cannot pull image \"web:none\" (ErrImagePull, tolerated for"));
   CHECK_THAT(said, ContainsSubstring("RB3110  what was waited for will not happen by itself"));
   CHECK_THAT(said, ContainsSubstring("describe pod " + pod));
 }

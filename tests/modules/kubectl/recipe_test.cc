@@ -101,7 +101,7 @@ TEST_CASE("Without a handle and a context the refusal says both ways", "[kubectl
   Project project("step('apply', function() kubectl.apply { file = 'a', namespace = 'web' } end)");
   const Ran ran = project.type({"run", "r.lua"});
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("does not say of which cluster") &&
+  CHECK_THAT(ran.err, ContainsSubstring("does not specify a context") &&
                           ContainsSubstring("kubectl.cluster {") &&
                           ContainsSubstring("context = "));
 }

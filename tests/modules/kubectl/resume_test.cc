@@ -149,6 +149,8 @@ TEST_CASE("A command in a container that was cut off asks, unless the recipe say
   INFO(resumed.err);
   CHECK(resumed.exit == (more.empty() ? 11 : 0));
   if (more.empty()) {
-    CHECK_THAT(resumed.err, ContainsSubstring("leaves no trace that runbook knows of"));
+    CHECK_THAT(resumed.err,
+               ContainsSubstring(
+                   "runbook cannot check whether the command in deployment/web took effect"));
   }
 }

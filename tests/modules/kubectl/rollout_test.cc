@@ -52,7 +52,7 @@ TEST_CASE("kubectl.rollout_undo that did not happen, and one that somebody else 
   intent.data["from_print"] = "another";
   const Outcome seen = calls.probe("rollout_undo", options, intent);
   CHECK(seen.kind == Outcome::Kind::cannot_tell);
-  CHECK_THAT(seen.text, ContainsSubstring("somebody else has changed it"));
+  CHECK_THAT(seen.text, ContainsSubstring("it was changed outside this call"));
 }
 
 TEST_CASE("kubectl.rollout_undo refuses a revision that there is not", "[kubectl]") {

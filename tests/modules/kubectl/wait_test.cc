@@ -77,9 +77,9 @@ TEST_CASE("kubectl.wait says what keeps a namespace from being gone, until it is
   RecordedCall call = calls.make("wait", waiting({{"object", "namespace/web"}, {"deleted", true}}));
   CHECK(calls.run("wait", call) == Json::array());
   REQUIRE_FALSE(call.lines.empty());
-  CHECK_THAT(
-      call.lines.front(),
-      ContainsSubstring("out waits: namespace/web: it is being deleted; finalizer kubernetes"));
+  CHECK_THAT(call.lines.front(),
+             ContainsSubstring(
+                 "out waiting: namespace/web: deletion is in progress; finalizer kubernetes"));
 }
 
 TEST_CASE("kubectl.wait for the end of pods takes no heed of those that replace them",
@@ -118,8 +118,9 @@ TEST_CASE("kubectl.wait goes on where it may not see why not yet, and says so", 
   options["timeout"] = "1ms";
   const Told told(calls, options);
   CHECK(told.error.code == Code::kubernetes_not_ready);
-  CHECK_THAT(told.error.message, ContainsSubstring("Available is False") &&
-                                     ContainsSubstring("why cannot be seen: kubectl get pods: "));
+  CHECK_THAT(told.error.message,
+             ContainsSubstring("Available is False") &&
+                 ContainsSubstring("cannot determine the cause: kubectl get pods: "));
 }
 
 TEST_CASE("kubectl.wait waits for an object that is made a moment later", "[kubectl]") {
@@ -135,7 +136,7 @@ TEST_CASE("kubectl.wait waits for an object that is made a moment later", "[kube
   RecordedCall call =
       calls.make("wait", waiting({{"object", "deployment/web"}, {"condition", "Available"}}));
   CHECK(calls.run("wait", call).size() == 1);
-  CHECK_THAT(call.lines.front(), ContainsSubstring("waits: there is no deployment web yet"));
+  CHECK_THAT(call.lines.front(), ContainsSubstring("waiting: deployment web does not exist yet"));
   CHECK(calls.run("rollout_status", waiting({{"object", "deployment/web"}})).at("replicas") == 2);
 }
 
@@ -145,7 +146,7 @@ TEST_CASE("kubectl.wait says at its deadline that an object never came", "[kubec
   options["timeout"] = "1ms";
   const Told told(calls, options);
   CHECK(told.error.code == Code::kubernetes_not_ready);
-  CHECK_THAT(told.error.message, ContainsSubstring("there is no deployment nope yet"));
+  CHECK_THAT(told.error.message, ContainsSubstring("deployment nope does not exist yet"));
 }
 
 TEST_CASE("kubectl.wait gives up on an image that cannot be pulled, and says which", "[kubectl]") {
@@ -160,7 +161,7 @@ TEST_CASE("kubectl.wait gives up on an image that cannot be pulled, and says whi
              ContainsSubstring("cannot pull image \"example.test/stuck:none\" (ImagePullBackOff"));
   CHECK_THAT(told.error.hint,
              ContainsSubstring("kubectl --context=admin --namespace=web describe pod stuck-"));
-  CHECK_THAT(told.lines.front(), ContainsSubstring("waits: pod stuck-"));
+  CHECK_THAT(told.lines.front(), ContainsSubstring("waiting: pod stuck-"));
 }
 
 TEST_CASE("kubectl.wait says at its deadline why not yet", "[kubectl]") {
@@ -188,7 +189,7 @@ TEST_CASE("kubectl.wait gives up on restarts since it began, with the container'
   CHECK_THAT(told.error.message,
              ContainsSubstring("pod crashing: container crashing crashed (exit code 3, Error); "
                                "restart 2 of 2 since the wait began") &&
-                 ContainsSubstring("its last line: panic: no configuration"));
+                 ContainsSubstring("last log line: panic: no configuration"));
 }
 
 TEST_CASE("kubectl.wait goes on where a container's log cannot be read", "[kubectl]") {
@@ -197,7 +198,7 @@ TEST_CASE("kubectl.wait goes on where a container's log cannot be read", "[kubec
   options["restart_limit"] = 2;
   const Told told(calls, options);
   CHECK(told.error.code == Code::kubernetes_will_not_heal);
-  CHECK_THAT(told.error.message, !ContainsSubstring("its last line"));
+  CHECK_THAT(told.error.message, !ContainsSubstring("last log line"));
 }
 
 TEST_CASE("kubectl.wait gives up on a pod that no node can take", "[kubectl]") {
@@ -207,7 +208,7 @@ TEST_CASE("kubectl.wait gives up on a pod that no node can take", "[kubectl]") {
   const Told told(calls, options);
   CHECK(told.error.code == Code::kubernetes_will_not_heal);
   CHECK_THAT(told.error.message,
-             ContainsSubstring("pod lonely: has no node (Unschedulable, which may last 1ms): 0/"));
+             ContainsSubstring("pod lonely: not scheduled (Unschedulable, tolerated for 1ms): 0/"));
 }
 
 TEST_CASE("kubectl.wait goes on while the cluster does not answer, and says so", "[kubectl]") {
@@ -220,7 +221,7 @@ TEST_CASE("kubectl.wait goes on while the cluster does not answer, and says so",
   RecordedCall call =
       calls.make("wait", waiting({{"object", "deployment/web"}, {"condition", "Available"}}));
   CHECK(calls.run("wait", call).size() == 1);
-  CHECK_THAT(call.lines.front(), ContainsSubstring("the cluster did not answer"));
+  CHECK_THAT(call.lines.front(), ContainsSubstring("the cluster did not respond"));
 }
 
 TEST_CASE("kubectl.wait wants to know what for", "[kubectl]") {

@@ -38,7 +38,7 @@ TEST_CASE("kubectl waits: a condition is met in the case and with the status tha
   CHECK_FALSE(condition_of(pod, condition_from("available")).is_done);
   CHECK(condition_of(pod, condition_from("available")).why == "Available is False: Minimum");
   CHECK(condition_of(pod, condition_from("AVAILABLE=false")).is_done);
-  CHECK(condition_of(pod, condition_from("Nope")).why == "it has no condition Nope yet");
+  CHECK(condition_of(pod, condition_from("Nope")).why == "condition Nope is not reported yet");
 }
 
 TEST_CASE("kubectl waits: a condition from before the last change counts for nothing") {
@@ -46,7 +46,7 @@ TEST_CASE("kubectl waits: a condition from before the last change counts for not
   CHECK(condition_of(pod, condition_from("Available")).is_done);
   pod["status"]["observedGeneration"] = 2;
   CHECK(condition_of(pod, condition_from("Available")).why ==
-        "its last change is not observed yet");
+        "the controller has not observed the latest generation yet");
 }
 
 TEST_CASE(
@@ -64,14 +64,14 @@ TEST_CASE(
   const Json pod =
       object_of_kind("Pod", Json::object(), {{"phase", "Failed"}, {"reason", "Evicted"}});
   CHECK(condition_of(pod, condition_from("Ready")).why ==
-        "the pod has ended: it is Failed, Evicted");
+        "the pod has terminated in phase Failed, Evicted");
 }
 
 TEST_CASE("kubectl waits: a rollout is done when all replicas are new and available") {
   CHECK(rollout_of(deployment_in({{"updatedReplicas", 1}})).why ==
         "1 of 2 new replicas are updated");
   CHECK(rollout_of(deployment_in({{"updatedReplicas", 2}, {"replicas", 3}})).why ==
-        "1 old replicas are still to end");
+        "1 old replicas are pending termination");
   CHECK(
       rollout_of(deployment_in({{"updatedReplicas", 2}, {"replicas", 2}, {"availableReplicas", 1}}))
           .why == "1 of 2 updated replicas are available");
@@ -83,7 +83,7 @@ TEST_CASE("kubectl waits: a rollout is done when all replicas are new and availa
                        condition_as("ReplicaFailure", "True", "FailedCreate", "exceeded quota")}));
   CHECK(rollout_of(late).is_over);
   CHECK(rollout_of(late).why ==
-        "it has exceeded its progress deadline; ReplicaFailure: FailedCreate: exceeded quota");
+        "the rollout exceeded its progress deadline; ReplicaFailure: FailedCreate: exceeded quota");
   late["metadata"]["generation"] = 4;
   CHECK_FALSE(rollout_of(late).is_over);
 }

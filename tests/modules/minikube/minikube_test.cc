@@ -91,17 +91,17 @@ TEST_CASE("A cluster that the kubeconfig does not know is started", "[minikube]"
 }
 
 TEST_CASE("Why a cluster does not start is said, and what helps", "[minikube]") {
-  const auto [told, said, hint] =
-      GENERATE(std::tuple("69 PROVIDER_DOCKER_NOT_RUNNING deadline exceeded",
-                          "docker does not answer", "systemctl start docker"),
-               std::tuple("55 DRV_DOCKER_NOT_RUNNING Found docker, but its service is not there",
-                          "docker does not answer", "systemctl start docker"),
-               std::tuple("69 PROVIDER_DOCKER_NEWGRP docker version: permission denied",
-                          "this user may not use docker", "usermod -aG docker"),
-               std::tuple("57 DRV_AS_ROOT The driver should not be used with root privileges.",
-                          "as root it does not use this driver", "a user of the group docker"),
-               std::tuple("23 RSRC_OVER_ALLOC_MEM Requested memory is more than your system limit",
-                          "minikube start: Requested memory is more than your system limit", ""));
+  const auto [told, said, hint] = GENERATE(
+      std::tuple("69 PROVIDER_DOCKER_NOT_RUNNING deadline exceeded", "docker is not responding",
+                 "systemctl start docker"),
+      std::tuple("55 DRV_DOCKER_NOT_RUNNING Found docker, but its service is not there",
+                 "docker is not responding", "systemctl start docker"),
+      std::tuple("69 PROVIDER_DOCKER_NEWGRP docker version: permission denied",
+                 "this user has no permission to use docker", "usermod -aG docker"),
+      std::tuple("57 DRV_AS_ROOT The driver should not be used with root privileges.",
+                 "this driver cannot be used as root", "a non-root user in the docker group"),
+      std::tuple("23 RSRC_OVER_ALLOC_MEM Requested memory is more than your system limit",
+                 "minikube start: Requested memory is more than your system limit", ""));
   const Machine machine;
   machine.tool.write("fails/start", told);
   const Ran ran = machine.run(kStart);
@@ -125,7 +125,7 @@ TEST_CASE("Images are brought once, and one that nobody has is named", "[minikub
   CHECK(machine.asked() == before + "image ls\n");
   const Ran ran = bring("'shop/api:1.5'");
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("there is no such image"));
+  CHECK_THAT(ran.err, ContainsSubstring("the image was not found"));
 }
 
 TEST_CASE("An image that does not arrive is named, though minikube says that all is well",
@@ -135,7 +135,7 @@ TEST_CASE("An image that does not arrive is named, though minikube says that all
   machine.tool.write("minikube.state/minikube/is", "stopped");
   const Ran ran = machine.run("step('bring', function() minikube.images { 'web' } end)\n");
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("web has not arrived in the cluster"));
+  CHECK_THAT(ran.err, ContainsSubstring("web was not loaded into the cluster"));
 }
 
 TEST_CASE("A cluster that is stopped is said to be so", "[minikube]") {

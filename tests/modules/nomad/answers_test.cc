@@ -70,7 +70,7 @@ TEST_CASE("Nomad's refusals become errors that say what to do", "[nomad]") {
            {"parse-error", Code::nomad_job_invalid, "input.hcl:1,9-10: Unclosed"},
            {"job-missing", Code::nomad_not_found, "job not found"},
            {"logs-missing-task", Code::nomad_not_found, "unknown task name \"nope\""},
-           {"unknown-path", Code::nomad_refused, "no such path"},
+           {"unknown-path", Code::nomad_refused, "API endpoint not found"},
            {"dispatch-not-parameterized", Code::nomad_refused, "is not a parameterized job"}}) {
     const Error error = error_of(one.recording);
     INFO(one.recording << ": " << error.message);
@@ -129,7 +129,8 @@ TEST_CASE("A job is shown without its secrets", "[nomad]") {
 TEST_CASE("Why no node takes a job is said in a sentence", "[nomad]") {
   const Json failed = recorded_json("evaluations-unplaceable").at(0).at("FailedTGAllocs");
   CHECK(unplaced_text(failed) ==
-        "group g fits on none of 1 nodes: 1 with too little memory (999999 MB asked)");
+        "group g cannot be placed on any of 1 nodes: 1 with insufficient memory (999999 MB "
+        "requested)");
   CHECK(unplaced_text(recorded_json("plan-unplaceable").at("FailedTGAllocs")) ==
         unplaced_text(failed));
   const Json left_out = {{"g",
@@ -137,13 +138,13 @@ TEST_CASE("Why no node takes a job is said in a sentence", "[nomad]") {
                            {"ConstraintFiltered", {{"${node.class} = client", 3}}},
                            {"CoalescedFailures", 1}}}};
   CHECK(unplaced_text(left_out) ==
-        "group g fits on none of 3 nodes: 3 left out by ${node.class} = client (and 1 more like "
-        "it)");
+        "group g cannot be placed on any of 3 nodes: 3 filtered by ${node.class} = client (and 1 "
+        "more allocations)");
   CHECK(unplaced_text(left_out, /*is_system=*/true).empty());
   CHECK_THAT(unplaced_text({{"g", {{"NodesEvaluated", 0}, {"NodesAvailable", Json::object()}}}}),
-             ContainsSubstring("none is ready in the datacenters"));
+             ContainsSubstring("no nodes are ready in the job's datacenters"));
   CHECK(unplaced_text({{"g", {{"NodesEvaluated", 0}, {"NodesAvailable", {{"dc9", 0}}}}}}) ==
-        "group g fits on no node: none in datacenter dc9");
+        "group g cannot be placed on any node: no nodes in datacenter dc9");
 }
 
 TEST_CASE("A failing task is named with its node and its reason", "[nomad]") {
@@ -176,7 +177,7 @@ TEST_CASE("A version that was rolled back has failed, though the newest deployme
   const Verdict verdict = judge(kWeb, now);
   CHECK(verdict.code == Code::nomad_reverted);
   CHECK(verdict.reverted == 19);
-  CHECK_THAT(verdict.why, ContainsSubstring("that one runs again"));
+  CHECK_THAT(verdict.why, ContainsSubstring("that version is running again"));
 }
 
 TEST_CASE("Without a deployment the allocations decide", "[nomad]") {

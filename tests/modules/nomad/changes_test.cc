@@ -70,7 +70,8 @@ TEST_CASE("A token that may plan but not read a job still learns of an unlisted 
   environment["NOMAD_ADDR"] = server.url("");
   const Ran ran = run_runbook({"run", "r.lua"}, project.folder.path(), environment);
   INFO(ran.err);
-  CHECK_THAT(ran.out, ContainsSubstring("~ group g: changed; showing how needs the capability"));
+  CHECK_THAT(ran.out,
+             ContainsSubstring("~ group g: changed; the details require the read-job capability"));
 }
 
 TEST_CASE("Unlisted settings are compared with Nomad's defaults applied", "[nomad]") {
@@ -104,9 +105,9 @@ TEST_CASE("A system job is judged by the allocations that its deployment wants",
   CHECK(judge(kFirstVersion, now).status == "healthy");  // a node has left the cluster
   now.allocations.push_back(now.allocations[0]);
   now.allocations[2]["ClientStatus"] = "failed";
-  CHECK_THAT(judge(kFirstVersion, now).why, ContainsSubstring("1 allocations do not run"));
+  CHECK_THAT(judge(kFirstVersion, now).why, ContainsSubstring("1 allocations are not running"));
   now.allocations = Json::array();
-  CHECK_THAT(judge(kFirstVersion, now).why, ContainsSubstring("3 allocations do not run"));
+  CHECK_THAT(judge(kFirstVersion, now).why, ContainsSubstring("3 allocations are not running"));
 }
 
 TEST_CASE("A system job is reverted as soon as the restored version runs", "[nomad]") {

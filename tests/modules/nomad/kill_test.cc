@@ -134,7 +134,7 @@ TEST_CASE("What is gone when nobody knows whether it was changed is for a person
   const Ran resumed = trial.project.type({"resume"});
   INFO(resumed.err);
   CHECK(resumed.exit == 11);
-  CHECK_THAT(resumed.err, ContainsSubstring("there is no job web now"));
+  CHECK_THAT(resumed.err, ContainsSubstring("job web does not exist"));
   CHECK(trial.project.cluster.versions("web").empty());
 }
 
@@ -145,7 +145,8 @@ TEST_CASE("A Nomad before 1.6 does not say whose a version is, so a person does"
   const Ran resumed = trial.project.type({"resume"});
   INFO(resumed.err);
   CHECK(resumed.exit == 11);
-  CHECK_THAT(resumed.err, ContainsSubstring("Nomad does not say by whom: version 1 of"));
+  CHECK_THAT(resumed.err,
+             ContainsSubstring("Nomad does not record who changed it: version 1 submitted at"));
   expect_versions(trial.project.cluster, 2);
 }
 

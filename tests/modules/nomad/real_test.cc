@@ -24,7 +24,7 @@ TEST_CASE("A health check that fails is named with what it says", "[.nomad]") {
   INFO(ran.err);
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("RB3608") &&
-                          ContainsSubstring("its health check fails: answers: ") &&
+                          ContainsSubstring("failing health check: answers: ") &&
                           ContainsSubstring("connection refused"));
 }
 
@@ -66,7 +66,8 @@ job "meta" {
   const Ran missing = run_runbook({"run", "r.lua"}, project.folder.path(), environment);
   INFO(missing.err);
   CHECK(missing.exit == 2);
-  CHECK_THAT(missing.err, ContainsSubstring("RB3605") && ContainsSubstring("declares no variable"));
+  CHECK_THAT(missing.err,
+             ContainsSubstring("RB3605") && ContainsSubstring("does not declare a variable"));
 }
 
 TEST_CASE("A real cluster gets variables as they are", "[.nomad]") {

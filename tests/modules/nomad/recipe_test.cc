@@ -60,7 +60,7 @@ TEST_CASE("A job that fails says why, and is tried again once it is mended", "[n
                              ContainsSubstring("broken") &&
                              ContainsSubstring("nomad alloc status -namespace=default"));
   const bool is_real = std::getenv("RUNBOOK_TEST_NOMAD") != nullptr;  // that job has no check
-  CHECK((failed.err.find("its health check fails: service: \"b-g\" check: nomad: Get") ==
+  CHECK((failed.err.find("failing health check: service: \"b-g\" check: nomad: Get") ==
          std::string::npos) == is_real);
   project.mend();
   const Ran resumed = project.type({"resume"});
@@ -80,7 +80,8 @@ step('deploy', function() return cluster:run_job { 'bad.json', check_index = ind
   const Ran failed = project.type({"run", "r.lua"});
   INFO(failed.err);
   CHECK(failed.exit == 1);
-  CHECK_THAT(failed.err, ContainsSubstring("RB3609") && ContainsSubstring("that one runs again"));
+  CHECK_THAT(failed.err,
+             ContainsSubstring("RB3609") && ContainsSubstring("that version is running again"));
   CHECK_THAT(failed.err, ContainsSubstring("Exit Code: 3") && ContainsSubstring("broken"));
   project.mend();
   const Ran resumed = project.type({"resume"});
@@ -107,16 +108,17 @@ TEST_CASE("What operators mistake most ends with a sentence that helps", "[nomad
     std::string recipe, code, words;
   };
   for (const Mistake& one : std::vector<Mistake>{
-           {"cluster:run_job 'big.json'", "RB3607", "1 with too little memory (999999 MB asked)"},
-           {"cluster:run_job { 'one.json', check_index = 3 }", "RB3606", "and 3 was approved"},
+           {"cluster:run_job 'big.json'", "RB3607",
+            "1 with insufficient memory (999999 MB requested)"},
+           {"cluster:run_job { 'one.json', check_index = 3 }", "RB3606", "but 3 was approved"},
            {"cluster:run_job 'none.json'", "RB0", "none.json"},
            {"cluster:promote('none')", "RB3604", "has no deployment in namespace default"},
            {"cluster:revert('none')", "RB3604", "there is no job none in namespace default"},
            {"cluster:revert { 'web', version = 9 }", "RB3604", "has no version 9"},
-           {"cluster:logs('none')", "RB3604", "nothing of job none has run"},
+           {"cluster:logs('none')", "RB3604", "job none has no allocation that has run"},
            {"nomad.connect { address = env 'NOMAD_ADDR', namespace = 'nope' }", "RB3604",
             "there is no namespace nope"},
-           {"cluster:run { 'GET', '/v1/nonsense' }", "RB3611", "no such path"}}) {
+           {"cluster:run { 'GET', '/v1/nonsense' }", "RB3611", "API endpoint not found"}}) {
     const NomadProject project("step('act', function() return " + one.recipe + " end)");
     project.cluster.register_job(web_job(4));
     Json big = web_job(1);
@@ -155,7 +157,7 @@ TEST_CASE("Tasks that did not end in time are waited for by the resume", "[nomad
   CHECK_THAT(project.type({"run", "r.lua"}).err, ContainsSubstring("RB3610"));
   const Ran late = project.type({"resume"});
   INFO(late.err);
-  CHECK_THAT(late.err, ContainsSubstring("RB3610") && ContainsSubstring("still runs"));
+  CHECK_THAT(late.err, ContainsSubstring("RB3610") && ContainsSubstring("is still running"));
   project.cluster.hold(false);
   CHECK(project.type({"resume"}).exit == 0);
 }
@@ -193,7 +195,7 @@ TEST_CASE("HCL is read by the cluster, and its mistakes name file, line and vari
   CHECK_THAT(broken.err, ContainsSubstring("RB3605") && ContainsSubstring("web.nomad.hcl:1,"));
   const Ran misspelled = plan("'web.nomad.hcl', variables = { imge = 'web:2' }", job_file);
   INFO(misspelled.err);
-  CHECK_THAT(misspelled.err, ContainsSubstring("web.nomad.hcl declares no variable imge"));
+  CHECK_THAT(misspelled.err, ContainsSubstring("web.nomad.hcl does not declare a variable imge"));
 }
 
 TEST_CASE("What the API does not do with a job file needs the program, and that is said",
@@ -211,8 +213,7 @@ TEST_CASE("What the API does not do with a job file needs the program, and that 
   const Ran ran = run_runbook({"run", "r.lua"}, project.folder.path(), environment);
   INFO(ran.err);
   CHECK(ran.exit == 2);
-  CHECK_THAT(ran.err,
-             ContainsSubstring("RB3605") && ContainsSubstring("install the program nomad"));
+  CHECK_THAT(ran.err, ContainsSubstring("RB3605") && ContainsSubstring("install the nomad CLI"));
   CHECK_THAT(ran.err, ContainsSubstring(reads ? "web.nomad.hcl reads other files with file()"
                                               : "web.nomad.hcl has variables, which the API"));
 }
@@ -236,11 +237,11 @@ TEST_CASE(
   };
   const Refused refused =
       GENERATE(Refused{200, R"({"Name": "ci", "Policies": ["readers"]})", "RB3603",
-                       "it needs read-job, and has the policies readers"},
+                       "the request requires read-job; the token's policies: readers"},
                Refused{200, R"({"Name": "ci", "ExpirationTime": "2020-01-01T00:00:00.1Z"})",
-                       "RB3602", "has expired at 2020"},
+                       "RB3602", "the token expired at 2020"},
                Refused{403, "ACL token expired", "RB3602", "the token has expired"},
-               Refused{404, "ACL token not found", "RB3602", "does not know the token"});
+               Refused{404, "ACL token not found", "RB3602", "does not recognise the token"});
   const HttpServer refusing([&](const SeenRequest& request) {
     return request.target.starts_with("/v1/acl/token/self") ? reply(refused.status, refused.answer)
                                                             : reply(403, "Permission denied");

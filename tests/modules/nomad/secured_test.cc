@@ -87,8 +87,8 @@ TEST_CASE("A token that has expired is told from one that may too little, and re
   const Ran reads = project.type({"run", "r.lua"}, new_token({"-name=ci", "-policy=readers"}));
   INFO(reads.err);
   CHECK(reads.exit == 1);
-  CHECK_THAT(reads.err, ContainsSubstring("RB3603") && ContainsSubstring("needs submit-job") &&
-                            ContainsSubstring("the policies readers"));
+  CHECK_THAT(reads.err, ContainsSubstring("RB3603") && ContainsSubstring("requires submit-job") &&
+                            ContainsSubstring("the token's policies: readers"));
 
   const std::string brief = new_token({"-policy=deployers", "-ttl=1s"});
   const SecuredProject another(kFiles);

@@ -39,7 +39,7 @@ TEST_CASE("Variables are declared by variable and variables blocks", "[nomad]") 
     const Error error = expect_error(Code::nomad_job_invalid, [&] {
       nomad::check_declared({{name, {"", "prod.vars"}}}, kDeclarations, "j.hcl");
     });
-    CHECK(error.message == "j.hcl declares no variable " + name);
+    CHECK(error.message == "j.hcl does not declare a variable " + name);
     CHECK(error.hint == "correct its name in prod.vars");
   }
 }

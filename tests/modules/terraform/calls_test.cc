@@ -120,7 +120,8 @@ TEST_CASE("A workspace that is not there is refused, and never named to terrafor
   calls.terraform.before("list", "test \"$TF_WORKSPACE\" = default || exit 3");
   const Error error = calls.error_of("plan", {{"workspace", "stagin"}});
   CHECK(error.code == Code::terraform_workspace);
-  CHECK_THAT(error.message, ContainsSubstring("there are default, staging; did you mean staging?"));
+  CHECK_THAT(error.message,
+             ContainsSubstring("available workspaces: default, staging; did you mean staging?"));
 }
 
 TEST_CASE("The address of a backend is shown without its login, and need not be a URL",
@@ -144,7 +145,7 @@ TEST_CASE("Settings of a backend that the configuration does not have are refuse
                        {"init", "-input=false", "-no-color", "-backend-config=bucket=states"}, "");
   const Error error = calls.error_of("plan", {{"backend", {{"bucket", "states"}}}});
   CHECK(error.code == Code::terraform_backend);
-  CHECK_THAT(error.message, ContainsSubstring("the .tf files have none"));
+  CHECK_THAT(error.message, ContainsSubstring("the .tf files have no backend block"));
 }
 
 TEST_CASE("A plan is applied once, and its file goes", "[terraform]") {
@@ -206,12 +207,13 @@ TEST_CASE("What a plan loses is named by the recipe, or approved with this very 
       return error.message;
     }
   };
-  CHECK_THAT(refusal(Json::object()), ContainsSubstring("terraform_data.db (replace), and nobody"));
+  CHECK_THAT(refusal(Json::object()),
+             ContainsSubstring("terraform_data.db (replace), and it has not been approved"));
   Json approved{{"by", "ada"}, {"at", "2099-01-01T00:00:00.000Z"}};  // as a gate answers
   for (const Json& plan : {Json(), Json("another")}) {
     approved["plan"] = plan;
     CHECK_THAT(refusal({{"approved", approved}}),
-               ContainsSubstring("(replace), and what was approved is not this plan"));
+               ContainsSubstring("(replace), and the approval is for a different plan"));
   }
   approved["plan"] = id;
   CHECK(refusal({{"approved", approved}}).empty());
@@ -260,7 +262,7 @@ TEST_CASE("A saved plan goes once the state has changed, or after 14 days", "[te
   calls.run("plan", Json::object());
   CHECK_FALSE(std::filesystem::exists(calls.plan_file(id)));
   CHECK_THROWS_WITH(calls.prepare("apply", {{"plan", id}}),
-                    ContainsSubstring("somebody has changed the state since the plan"));
+                    ContainsSubstring("the state has changed since the plan"));
 }
 
 TEST_CASE("Outputs that are sensitive are told apart, and what cannot be masked is left out",
@@ -371,6 +373,6 @@ TEST_CASE("Half a state that an apply has left is named as such", "[terraform]")
   write_file_atomically(calls.path("errored.tfstate"), "{\n  \"version\": 4,\n  \"lin");
   const Error error = calls.error_of("plan", Json::object());
   CHECK(error.code == Code::terraform_state_unsaved);
-  CHECK_THAT(error.message, ContainsSubstring("is half a state"));
+  CHECK_THAT(error.message, ContainsSubstring("is an incomplete state file"));
   CHECK_THAT(error.hint, ContainsSubstring("terraform import ADDRESS ID"));
 }

@@ -16,7 +16,8 @@ TEST_CASE("A state that could not be stored is stored by the resume", "[.terrafo
   CHECK_THAT(ran.err, ContainsSubstring("infra/errored.tfstate"));
   CHECK(std::filesystem::status(project.folder.path() / "infra/errored.tfstate").permissions() ==
         (std::filesystem::perms::owner_read | std::filesystem::perms::owner_write));
-  CHECK_THAT(project.type({"resume", "@last"}).err, ContainsSubstring("cannot be stored"));
+  CHECK_THAT(project.type({"resume", "@last"}).err,
+             ContainsSubstring("cannot be pushed to the backend"));
   server.stores = true;
   const Ran resumed = project.type({"resume", "@last"});
   INFO(resumed.err);

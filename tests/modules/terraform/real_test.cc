@@ -155,9 +155,9 @@ resource "terraform_data" "second" {
   const Ran ran = project.approve();
   INFO(ran.err);
   CHECK(ran.exit == 11);
-  CHECK_THAT(ran.err, ContainsSubstring("killed while it made terraform_data.second") &&
+  CHECK_THAT(ran.err, ContainsSubstring("killed while creating terraform_data.second") &&
                           ContainsSubstring("cd infra && terraform import"));
-  CHECK_THAT(ran.err, !ContainsSubstring("made terraform_data.first"));
+  CHECK_THAT(ran.err, !ContainsSubstring("while creating terraform_data.first"));
   CHECK(project.type({"resume", "@last"}).exit == 11);
   project.folder.write("infra/go", "");
   project.folder.write("infra/errored.tfstate", "{\n  \"version\": 4,\n  \"li");  // it was writing
@@ -190,7 +190,7 @@ resource "terraform_data" "second" {
   const Ran ran = project.approve();
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring("RB3508") &&
-                          ContainsSubstring("1 of 2 changes were made") &&
+                          ContainsSubstring("1 of 2 changes were applied") &&
                           ContainsSubstring("terraform_data.second"));
   project.folder.write("infra/mended", "");
   if (edited) {
@@ -221,8 +221,10 @@ step("remove", function() return infra:destroy { may_lose = { "terraform_data.*"
   REQUIRE(project.terraform({"apply", "-auto-approve", "-var", "size=0"}).exit == 0);
   const Ran refused = project.type({"run", "r.lua"});
   CHECK(refused.exit == 1);
-  CHECK_THAT(refused.err, ContainsSubstring("RB3505") &&
-                              ContainsSubstring("the plan loses terraform_data.db (replace)"));
+  CHECK_THAT(
+      refused.err,
+      ContainsSubstring("RB3505") &&
+          ContainsSubstring("the plan has destructive changes to terraform_data.db (replace)"));
   const std::string recipe = project.folder.read("r.lua");
   project.folder.write("r.lua", std::string(recipe).replace(recipe.find("apply {}"), 8,
                                                             "apply { may_lose = { \"*.db\" } }"));

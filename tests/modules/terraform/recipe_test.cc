@@ -56,10 +56,11 @@ TEST_CASE("A gate that did not show the plan approves nothing of it", "[terrafor
   const ReplacingProject project("infra:apply(planned, { approved = seen })");
   const Ran refused = project.type({"run", "r.lua", "--approve", "go live"});
   CHECK(refused.exit == 1);
-  CHECK_THAT(refused.err, ContainsSubstring("RB3505") &&
-                              ContainsSubstring("terraform_data.db (replace), and what was "
-                                                "approved is not this plan") &&
-                              ContainsSubstring("infra:apply(infra:approve(planned))"));
+  CHECK_THAT(refused.err,
+             ContainsSubstring("RB3505") &&
+                 ContainsSubstring(
+                     "terraform_data.db (replace), and the approval is for a different plan") &&
+                 ContainsSubstring("infra:apply(infra:approve(planned))"));
   CHECK_FALSE(project.is_applied());
   project.write("infra:apply(infra:approve(planned))");
   const Ran resumed =

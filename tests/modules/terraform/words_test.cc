@@ -51,16 +51,18 @@ TEST_CASE("Each thing that terraform says is an error of its own, which names th
            "more.tf:1: No value for required variable: The root"},
       Case{"no-variable", Code::terraform_config, "more.tf:1: Reference to undeclared input"},
       Case{"no-brace", Code::terraform_config, "more.tf:1: Unclosed configuration block"},
-      Case{"no-files", Code::terraform_config, "the folder has no .tf files"},
+      Case{"no-files", Code::terraform_config, "the directory has no .tf files"},
       Case{"no-provider", Code::terraform_provider, "hashicorp/local"},
-      Case{"no-workspaces", Code::terraform_workspace, "one workspace only"},
-      Case{"no-login", Code::terraform_login, "does not accept the login"},
+      Case{"no-workspaces", Code::terraform_workspace, "does not support named workspaces"},
+      Case{"no-login", Code::terraform_login, "rejected the credentials"},
       Case{"no-login-state", Code::terraform_login, "requires auth"},
-      Case{"no-answer", Code::tool_failed, "does not answer"},
-      Case{"other-backend", Code::terraform_backend, "not the one that this folder"},
-      Case{"other-backend-plan", Code::terraform_backend, "not the one that this folder"},
+      Case{"no-answer", Code::tool_failed, "did not respond"},
+      Case{"other-backend", Code::terraform_backend,
+           "has changed since this directory was initialised"},
+      Case{"other-backend-plan", Code::terraform_backend,
+           "has changed since this directory was initialised"},
       Case{"stale", Code::terraform_stale, "has changed since the plan"},
-      Case{"unsaved", Code::terraform_state_unsaved, "could not be stored"},
+      Case{"unsaved", Code::terraform_state_unsaved, "could not be saved"},
       Case{"apply-fails", Code::tool_failed,
            "terraform_data.db: local-exec provisioner error: Error running command 'test -e"},
       Case{"locked", Code::terraform_locked, "is locked by "},
@@ -150,7 +152,7 @@ TEST_CASE("An apply says how far it is, and keeps a state that it prints out of 
   Progress progress({{{"address", "aws_db.a"}, {"action", "replace"}},
                      {{"address", "aws_db.b"}, {"action", "delete"}}});
   CHECK(progress.hear("aws_db.a: Destroying... [id=1]"));
-  CHECK(progress.text() == "1 of 2: deleting aws_db.a");
+  CHECK(progress.text() == "1 of 2: destroying aws_db.a");
   progress.hear("aws_db.a: Destruction complete after 1s");
   CHECK(progress.done() == 0);
   progress.hear("aws_db.a: Creating...");
@@ -204,7 +206,8 @@ TEST_CASE("What a killed terraform was making is in doubt until the state has it
   CHECK(doubt(state_with("e-1", "", "db-1"), nobody_saw) == std::vector<std::string>{both[1]});
   const Json seen{{"made", {{both[0], ""}}}};
   CHECK(doubt(before, seen) == std::vector<std::string>{both[0]});
-  CHECK_THAT(doubt(state_with("e-1", "", "db-1"), seen).at(0), ContainsSubstring("not finished"));
+  CHECK_THAT(doubt(state_with("e-1", "", "db-1"), seen).at(0),
+             ContainsSubstring("possibly incomplete"));
   CHECK(doubt(state_with("e-1", "tainted", "db-1"), seen).empty());
   CHECK(doubt(before, {{"made", {{both[1], "db-2"}}}}) ==
         std::vector<std::string>{both[1] + " (its id is db-2)"});
