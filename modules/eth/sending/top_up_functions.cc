@@ -102,7 +102,7 @@ Task<Bigint> funds_to_be(Call& call, KnownChain chain, TopUp wanted) {
     }
     if (is_first) {
       call.log(Stream::err,
-               fmt::format("an abandoned payment to {} may still be mined: canceling it first",
+               fmt::format("an abandoned payment to {} may still be mined: cancelling it first",
                            checksum_address(wanted.to)));
     }
     co_await void_unwanted(call, chain);

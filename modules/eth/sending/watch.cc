@@ -358,7 +358,7 @@ Task<std::optional<Verdict>> TransactionWatch::used_by_another(std::uint64_t blo
   verdict.text =
       fmt::format("nonce {} was used by {}, {}", intent_.nonce, hash,
                   use == NonceUse::cancelled
-                      ? "a zero-value transfer to the sender: the transaction was canceled"
+                      ? "a zero-value transfer to the sender: the transaction was cancelled"
                   : replaced != nullptr ? fmt::format("which step \"{}\" of run {} sent and later "
                                                       "abandoned: that transaction took effect",
                                                       replaced->step, replaced->run)
