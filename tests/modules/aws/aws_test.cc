@@ -87,27 +87,28 @@ TEST_CASE("An answer that was lost proves nothing, and a person decides what no 
       account.run("shop:call { 'iam', 'create-user', input = { UserName = 'ada' } }.value");
   INFO(user.err);
   CHECK(user.exit == 11);
-  CHECK_THAT(user.err, ContainsSubstring("aws iam create-user was sent, and its answer is lost"));
+  CHECK_THAT(user.err,
+             ContainsSubstring("aws iam create-user was sent, but no response was received"));
 }
 
 TEST_CASE("What AWS refuses is said, and what helps", "[aws]") {
   using Saying = std::tuple<std::string, std::string, std::string>;
   const auto [said, meaning, hint] = GENERATE(
-      Saying("The config profile (shop) could not be found", "there is no profile shop",
+      Saying("The config profile (shop) could not be found", "the profile shop does not exist",
              "aws configure --profile shop"),
       Saying("The SSO session associated with this profile has expired or is otherwise invalid.",
-             "the login has expired", "aws sso login --profile shop"),
+             "the credentials have expired", "aws sso login --profile shop"),
       Saying(refused("ExpiredToken", "The security token included in the request is expired"),
-             "the login has expired", "aws configure --profile shop"),
+             "the credentials have expired", "aws configure --profile shop"),
       Saying("Unable to locate credentials. You can configure credentials by running \"aws "
              "configure\".",
-             "nobody is logged in", "aws configure --profile shop"),
+             "no credentials found", "aws configure --profile shop"),
       Saying(refused("AccessDenied",
                      "User: arn:aws:iam::1:user/ada is not authorized to perform: "
                      "iam:ListUsers on resource: *"),
-             "the login lacks the right iam:ListUsers", "an administrator"),
+             "missing IAM permission iam:ListUsers", "an administrator"),
       Saying(refused("UnauthorizedOperation", "You are not authorized"),
-             "the login lacks the right iam:ListUsers", "an administrator"),
+             "missing IAM permission iam:ListUsers", "an administrator"),
       Saying("Could not connect to the endpoint URL: \"http://127.0.0.1:1/\"",
              "AWS cannot be reached", "internet"),
       Saying(refused("LimitExceeded", "Cannot exceed quota for UsersPerAccount: 5000"),
@@ -138,7 +139,7 @@ TEST_CASE("A bucket of somebody else is never used", "[aws]") {
   account.set({{"buckets", {{"shop-logs", {{"owner", "999999999999"}}}}}});
   const Ran ran = account.run("shop:bucket 'shop-logs'");
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("the bucket shop-logs belongs to somebody else"));
+  CHECK_THAT(ran.err, ContainsSubstring("the bucket shop-logs belongs to another account"));
   CHECK(account.asked("s3api put-public-access-block") == 0);
 }
 
@@ -159,8 +160,8 @@ TEST_CASE("Another account than before is refused", "[aws]") {
   const AwsAccount account;
   const Ran other = account.run("aws.connect { profile = 'shop', id = '222222222222' }");
   CHECK(other.exit == 1);
-  CHECK_THAT(other.err, ContainsSubstring(
-                            "shop is logged in to the account 111111111111, not to 222222222222"));
+  CHECK_THAT(other.err,
+             ContainsSubstring("shop is authenticated to account 111111111111, not 222222222222"));
 }
 
 TEST_CASE("A secret stands in no argument of aws, and one that AWS makes in no journal", "[aws]") {

@@ -103,5 +103,5 @@ TEST_CASE("The wait for an image ends in a state that the waiter does not know",
                {"fails", {{"ec2 wait", "Waiter ImageAvailable failed: Max attempts exceeded"}}}});
   const Ran ran = account.run("shop:copy_image('ami-1', { from = 'us-east-1', name = 'web' })");
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("of ami-1 has failed: it is invalid"));
+  CHECK_THAT(ran.err, ContainsSubstring("of ami-1 has failed: its state is invalid"));
 }

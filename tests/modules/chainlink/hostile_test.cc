@@ -27,7 +27,8 @@ TEST_CASE_METHOD(StrangeNode, "A page of HTML is no answer of a node", "[chainli
   const Error error = keys_error();
   CHECK(error.code == Code::chainlink_unreachable);
   CHECK_FALSE(error.transient);
-  CHECK_THAT(error.message, ContainsSubstring("no Chainlink node") && ContainsSubstring("<html>"));
+  CHECK_THAT(error.message,
+             ContainsSubstring("not a Chainlink node") && ContainsSubstring("<html>"));
 }
 
 TEST_CASE_METHOD(StrangeNode, "A proxy without a node behind it may have one later",
@@ -49,17 +50,17 @@ TEST_CASE_METHOD(StrangeNode, "A redirect is not followed", "[chainlink]") {
 TEST_CASE_METHOD(StrangeNode, "Documents of other shapes are refused, each with its reason",
                  "[chainlink]") {
   const auto [body, reason] = GENERATE(table<std::string, std::string>({
-      {"[]", "no JSON object"},
-      {"{}", "no list"},
-      {R"({"data":5})", "no list"},
-      {R"({"data":{"id":"1"}})", "no list"},
+      {"[]", "not a JSON object"},
+      {"{}", "not a list"},
+      {R"({"data":5})", "not a list"},
+      {R"({"data":{"id":"1"}})", "not a list"},
       {R"({"data":[7]})", "no id or no attributes"},
       {R"({"data":[{"id":[],"attributes":{}}]})", "no id or no attributes"},
       {R"({"data":[{"id":"1","attributes":[]}]})", "no id or no attributes"},
       {R"({"data":[{"id":"1","attributes":{}}]})", "no address"},
-      {R"({"data":[{"id":"1","attributes":{"address":5}}]})", "no text"},
+      {R"({"data":[{"id":"1","attributes":{"address":5}}]})", "not a string"},
       {R"({"data":[{"id":"1","attributes":{"address":"0x","evmChainID":"1","ethBalance":"1e3"}}]})",
-       "no amount"},
+       "not an amount"},
   }));
   INFO(body);
   answer(200, body);
@@ -88,7 +89,7 @@ TEST_CASE_METHOD(StrangeNode, "Pages without end are refused", "[chainlink]") {
        {"body", R"({"data":[{"id":"1","attributes":{}}],"links":{"next":"/v2/jobs?page=2"}})"}});
   const Error error = error_of("jobs", with());
   CHECK(error.code == Code::chainlink_unreachable);
-  CHECK_THAT(error.message, ContainsSubstring("do not end"));
+  CHECK_THAT(error.message, ContainsSubstring("does not end"));
 }
 
 TEST_CASE_METHOD(StrangeNode, "The node's own words are told, without control characters",
@@ -110,7 +111,7 @@ TEST_CASE_METHOD(NodeCalls, "A node that is down, hangs or hangs up does not ans
   CHECK(closed.transient);
   CHECK(closed.effect == EffectDone::none);
   CHECK_THAT(closed.message, ContainsSubstring("node-3 (http://127.0.0.1") &&
-                                 ContainsSubstring("…) does not answer: Failed to connect"));
+                                 ContainsSubstring("…) is unreachable: Failed to connect"));
   ask("p2p_keys");
   node.fault({{"kind", "hang"}, {"path", "/v2/keys"}});
   CHECK(error_of("eth_keys", with({{"request_timeout", "100ms"}})).code ==
@@ -140,8 +141,8 @@ TEST_CASE_METHOD(NodeCalls, "A proxy that knows no such host does not say that a
   for (const char* primitive : {"job", "delete_job"}) {
     const Error error = error_of(primitive, with({{"id", 1}}));
     CHECK(error.code == Code::chainlink_unreachable);
-    CHECK_THAT(error.message,
-               ContainsSubstring("no Chainlink node") && ContainsSubstring("404: default backend"));
+    CHECK_THAT(error.message, ContainsSubstring("not a Chainlink node") &&
+                                  ContainsSubstring("404: default backend"));
   }
   for (const char* primitive : {"jobs", "p2p_keys", "build_info"}) {
     CHECK(error_of(primitive, with()).code == Code::chainlink_unreachable);

@@ -90,7 +90,7 @@ TEST_CASE_METHOD(Jobs, "Specs that cannot be meant are refused before anything i
   for (const std::string& odd : {spec_with_id(""), "externalJobID = 7\n" + boot_spec()}) {
     const Error error = create_error({{"toml", odd}, {"external_id", kId}});
     CHECK(error.code == Code::option_invalid);
-    CHECK_THAT(error.message, ContainsSubstring("externalJobID of the job spec is empty"));
+    CHECK_THAT(error.message, ContainsSubstring("externalJobID in the job spec is empty"));
   }
   CHECK(node.count("requests") == 0);
   const Error large = create_error({{"toml", boot_spec() + "\n#" + std::string(40'000, 'x')}});
@@ -233,7 +233,7 @@ TEST_CASE_METHOD(Jobs, "A replacement that the node refused after it had deleted
   CHECK(late.code == Code::chainlink_key_missing);
   CHECK(late.effect == EffectDone::none);
   CHECK_THAT(late.message, ContainsSubstring("no such key bundle exists") &&
-                               ContainsSubstring("the node had deleted job 1 before that"));
+                               ContainsSubstring("the node had already deleted job 1"));
   CHECK(node.state().at("jobs").empty());
   // The step's next attempt knows what the first was to do, and has another spec.
   options["toml"] = boot_spec("Keystone boot", "0x02");

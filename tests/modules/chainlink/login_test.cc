@@ -104,7 +104,7 @@ TEST_CASE_METHOD(NodeCalls, "A login is given in one way, and its secrets are se
         Code::option_invalid);
   const Error open = error_of("p2p_keys", with({{"password", "in plain sight"}}));
   CHECK(open.code == Code::option_invalid);
-  CHECK_THAT(open.message, ContainsSubstring("no secret"));
+  CHECK_THAT(open.message, ContainsSubstring("must be a secret"));
   Json forgotten = with();
   forgotten.erase("password");
   CHECK(error_of("p2p_keys", forgotten).code == Code::chainlink_login);
@@ -129,7 +129,7 @@ TEST_CASE_METHOD(NodeCalls, "A node that takes no more requests is given the tim
   CHECK(run("p2p_keys", call).size() == 1);
   CHECK(std::chrono::steady_clock::now() - before >= std::chrono::seconds(1));
   REQUIRE(call.lines.size() == 2);
-  CHECK_THAT(call.lines.at(1), ContainsSubstring("takes no more requests for now; again in 1.0s"));
+  CHECK_THAT(call.lines.at(1), ContainsSubstring("is rate limiting requests; retrying in 1.0s"));
 }
 
 TEST_CASE_METHOD(NodeCalls, "A node that takes no more requests for longer than the call may last",

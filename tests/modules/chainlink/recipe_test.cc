@@ -126,7 +126,7 @@ step('replace', function()
   const Ran refused = project.run(recipe("ocrKeyBundleID = \"missing\""));
   INFO(refused.err);
   CHECK(refused.exit == 1);
-  CHECK_THAT(refused.err, ContainsSubstring("the node had deleted job 1"));
+  CHECK_THAT(refused.err, ContainsSubstring("the node had already deleted job 1"));
   project.folder.write("r.lua", recipe("maxTaskDuration = \"1s\""));
   const Ran resumed = run_runbook({"resume"}, project.folder.path(),
                                   {{"NODE_URL", project.node.url()}, {"NODE_PASSWORD", kPassword}});
@@ -162,5 +162,5 @@ step('ask', function() return #node:p2p_keys() end)
   CHECK(ran.exit == 0);
   const std::size_t at = ran.out.find("step.waiting");
   REQUIRE(at != std::string::npos);
-  CHECK_THAT(ran.out.substr(at), ContainsSubstring("takes no more requests for now"));
+  CHECK_THAT(ran.out.substr(at), ContainsSubstring("is rate limiting requests"));
 }

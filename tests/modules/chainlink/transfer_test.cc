@@ -50,7 +50,8 @@ TEST_CASE("A transfer that a node may have in its queue is for a person to decid
   const Intent intent = {{{"next", 0}, {"begun", 0}}, {}};
   const Outcome outcome = calls.probe_of("transfer", calls.half(), intent);
   CHECK(outcome.kind == Outcome::Kind::cannot_tell);
-  CHECK_THAT(outcome.text, ContainsSubstring("node-3") && ContainsSubstring("in its queue: 0.5 ") &&
+  CHECK_THAT(outcome.text, ContainsSubstring("node-3") &&
+                               ContainsSubstring("may have queued it: 0.5 ") &&
                                ContainsSubstring(kReceiver));
   calls.node.change({{"sends", true}});
   calls.act("transfer", calls.half());
@@ -61,10 +62,10 @@ TEST_CASE("What a node cannot send is refused before it is asked, or in its own 
           "[chainlink]") {
   const auto [more, words] = GENERATE(table<Json, std::string>(
       {{{{"from", kReceiver}}, "has no account 0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266"},
-       {{{"chain_id", 5}}, "on chain 5; there it has none"},
-       {{{"to", "0xF39Fd6e51aad88F6F4ce6aB8827279cffFb92266"}}, "the checksum"},
-       {{{"to", "me"}}, "me is no address"},
-       {{{"value", 0}}, "more than 0"},
+       {{{"chain_id", 5}}, "on chain 5; its accounts on that chain: none"},
+       {{{"to", "0xF39Fd6e51aad88F6F4ce6aB8827279cffFb92266"}}, "the EIP-55 checksum"},
+       {{{"to", "me"}}, "me is not a valid address"},
+       {{{"value", 0}}, "greater than 0"},
        {{{"value", "1 ether"}}, "balance is too low"}}));
   Transfers calls;
   try {
@@ -86,7 +87,7 @@ TEST_CASE("Accounts and transactions that a node tells badly are refused", "[cha
         {{"kind", "status"}, {"path", path}, {"status", 200}, {"body", document.dump()}});
     const Error error =
         expect_error(Code::chainlink_unreachable, [&] { calls.act("transfer", calls.half()); });
-    CHECK_THAT(error.message, ContainsSubstring("no Chainlink node"));
+    CHECK_THAT(error.message, ContainsSubstring("not a Chainlink node"));
   };
   refuses("/v2/keys", {{"evmChainID", "11155111"}});
   refuses("/v2/transactions", {{"evmChainID", "11155111"},

@@ -149,7 +149,7 @@ TEST_CASE("A key that is as wanted is not written, and others' changes are not l
   project.ask("PUT", "kv/web/login", "theirs");
   const Ran ran = project.run(step_of("cluster:put('web/login', 'mine', { check = 0 })"));
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("somebody else has changed web/login"));
+  CHECK_THAT(ran.err, ContainsSubstring("web/login was changed by another client"));
   CHECK(project.ask("GET", "kv/web/login?raw") == "theirs");
 }
 
@@ -187,8 +187,8 @@ TEST_CASE("A token of consul that has expired is told apart from one that lacks 
   const Ran ran = project.run(step_of("cluster:get 'web/login'"), environment);
   INFO(ran.err);
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring(is_known ? "the token lacks the right"
-                                                 : "the token has expired, or was deleted"));
+  CHECK_THAT(ran.err, ContainsSubstring(is_known ? "the token lacks the permission"
+                                                 : "the token has expired or was deleted"));
   CHECK(project
             .run(step_of("select(2, pcall(cluster.get, cluster, 'web/login')).detail.reason"),
                  environment)
@@ -205,7 +205,7 @@ TEST_CASE("What consul hides for lack of a right is not taken for nothing", "[co
     const Ran ran = project.run(step_of(call), environment);
     INFO(call << ran.out << ran.err);
     CHECK(ran.exit == 1);
-    CHECK_THAT(ran.err, ContainsSubstring("may not read all of it"));
+    CHECK_THAT(ran.err, ContainsSubstring("is not allowed to read all results"));
   }
 }
 

@@ -106,47 +106,56 @@ TEST_CASE("Values go by position or by name", "[eth]") {
 TEST_CASE("A value that does not fit is named by position and name", "[eth]") {
   const std::string transfer = "(address to, uint256 amount)";
   CHECK(encode_problem(transfer, {kAddress, -1}) ==
-        "f: argument 2 `amount` (uint256): -1 is below 0");
-  CHECK(encode_problem("(uint8)", {256}) == "f: argument 1 (uint8): 256 is above 255");
-  CHECK(encode_problem("(int8 a)", {128}) == "f: argument 1 `a` (int8): 128 is above 127");
-  CHECK(encode_problem("(int8 a)", {-129}) == "f: argument 1 `a` (int8): -129 is below -128");
-  CHECK_THAT(encode_problem("(int256)", {"0x8" + std::string(63, '0')}),
-             ContainsSubstring("is above 5789604461865809771178549250434395392663499"));
+        "f: argument 2 `amount` (uint256): -1 is below the minimum of 0");
+  CHECK(encode_problem("(uint8)", {256}) ==
+        "f: argument 1 (uint8): 256 is above the maximum of 255");
+  CHECK(encode_problem("(int8 a)", {128}) ==
+        "f: argument 1 `a` (int8): 128 is above the maximum of 127");
+  CHECK(encode_problem("(int8 a)", {-129}) ==
+        "f: argument 1 `a` (int8): -129 is below the minimum of -128");
+  CHECK_THAT(
+      encode_problem("(int256)", {"0x8" + std::string(63, '0')}),
+      ContainsSubstring("is above the maximum of 5789604461865809771178549250434395392663499"));
   CHECK_THAT(encode_problem("(uint256)", {"1" + std::string(78, '0')}),
              ContainsSubstring("argument 1 (uint256): "));
-  CHECK_THAT(encode_problem("(uint256)", {1.5}), ContainsSubstring("1.5 is no whole number"));
+  CHECK_THAT(encode_problem("(uint256)", {1.5}), ContainsSubstring("1.5 is not an integer"));
   CHECK_THAT(encode_problem("(uint256)", {"ten"}), ContainsSubstring("no whole number"));
   CHECK_THAT(encode_problem("(uint256)", {true}),
-             ContainsSubstring("a boolean is no whole number"));
-  CHECK_THAT(
-      encode_problem("(address a)", {"0xF39Fd6e51aad88F6F4ce6aB8827279cffFb92266"}),
-      ContainsSubstring("`a` (address): 0xF39Fd6e51aad88F6F4ce6aB8827279cffFb92266 is mistyped"));
+             ContainsSubstring("expected an integer, got boolean"));
+  CHECK_THAT(encode_problem("(address a)", {"0xF39Fd6e51aad88F6F4ce6aB8827279cffFb92266"}),
+             ContainsSubstring("`a` (address): 0xF39Fd6e51aad88F6F4ce6aB8827279cffFb92266 has an "
+                               "invalid EIP-55 checksum"));
   CHECK_THAT(encode_problem("(address)", {7}), ContainsSubstring("7 is not an address"));
-  CHECK_THAT(encode_problem("(bool)", {1}), ContainsSubstring("1 is neither true nor false"));
-  CHECK_THAT(encode_problem("(bytes4)", {"0x010203"}), ContainsSubstring("it has 3 bytes, not 4"));
-  CHECK_THAT(encode_problem("(function)", {"0x01"}), ContainsSubstring("it has 1 bytes, not 24"));
-  CHECK_THAT(encode_problem("(bytes)", {"010203"}), ContainsSubstring("which begins with 0x"));
+  CHECK_THAT(encode_problem("(bool)", {1}), ContainsSubstring("1 is not a boolean"));
+  CHECK_THAT(encode_problem("(bytes4)", {"0x010203"}),
+             ContainsSubstring("got 3 bytes, expected 4"));
+  CHECK_THAT(encode_problem("(function)", {"0x01"}), ContainsSubstring("got 1 bytes, expected 24"));
+  CHECK_THAT(encode_problem("(bytes)", {"010203"}),
+             ContainsSubstring("is not a 0x-prefixed hex string"));
   CHECK_THAT(encode_problem("(bytes)", {"0x123"}), ContainsSubstring("odd number of digits"));
-  CHECK_THAT(encode_problem("(string)", {5}), ContainsSubstring("5 is not text"));
-  CHECK_THAT(encode_problem("(string s)", {"a\xff"}), ContainsSubstring("byte 2 is not UTF-8"));
+  CHECK_THAT(encode_problem("(string)", {5}), ContainsSubstring("5 is not a string"));
+  CHECK_THAT(encode_problem("(string s)", {"a\xff"}),
+             ContainsSubstring("byte 2 is not valid UTF-8"));
 }
 
 TEST_CASE("Values of another shape are refused, saying which was meant", "[eth]") {
   const std::string transfer = "(address to, uint256 amount)";
   CHECK(encode_problem(transfer, {kAddress}) ==
-        "f: 1 given, and (address to, uint256 amount) are 2");
+        "f: got 1 value(s), but (address to, uint256 amount) requires 2");
   CHECK_THAT(encode_problem(transfer, {{"to", kAddress}, {"amuont", 1}}),
              ContainsSubstring(
-                 "there is no \"amuont\" in (address to, uint256 amount); did you mean amount?"));
+                 "unknown name \"amuont\" in (address to, uint256 amount); did you mean amount?"));
   CHECK_THAT(encode_problem(transfer, {{"to", kAddress}}),
-             ContainsSubstring("a value for \"amount\" is missing"));
-  CHECK_THAT(encode_problem("(address,uint256 a)", {{"a", 1}}), ContainsSubstring("no names"));
+             ContainsSubstring("missing value for \"amount\""));
+  CHECK_THAT(encode_problem("(address,uint256 a)", {{"a", 1}}),
+             ContainsSubstring("has unnamed components"));
   CHECK_THAT(encode_problem("(uint256[2] a)", {{1, 2, 3}}),
-             ContainsSubstring("argument 1 `a` (uint256[2]): 3 entries, not 2"));
+             ContainsSubstring("argument 1 `a` (uint256[2]): got 3 element(s), expected 2"));
   CHECK_THAT(encode_problem("(uint256[] a)", {"x"}), ContainsSubstring("\"x\" is not a list"));
-  CHECK_THAT(encode_problem("((address to, uint8[] n)[] orders)",
-                            Json::array({Json::array({Json::array({kAddress, {1, 2, 300}})})})),
-             ContainsSubstring("argument 1 `orders`[1].n[3] (uint8): 300 is above 255"));
+  CHECK_THAT(
+      encode_problem("((address to, uint8[] n)[] orders)",
+                     Json::array({Json::array({Json::array({kAddress, {1, 2, 300}})})})),
+      ContainsSubstring("argument 1 `orders`[1].n[3] (uint8): 300 is above the maximum of 255"));
 }
 
 TEST_CASE("Integers of up to 48 bits come back as numbers, larger ones as bigints", "[eth]") {
@@ -162,47 +171,47 @@ TEST_CASE("Integers of up to 48 bits come back as numbers, larger ones as bigint
 
 TEST_CASE("Words outside the range of their type are refused", "[eth]") {
   CHECK(decode_problem("(uint8 level)", word("100")) ==
-        "f: value 1 `level` (uint8): 256 is above 255");
-  CHECK_THAT(decode_problem("(int8)", word("80")), ContainsSubstring("128 is above 127"));
+        "f: value 1 `level` (uint8): 256 is above the maximum of 255");
+  CHECK_THAT(decode_problem("(int8)", word("80")),
+             ContainsSubstring("128 is above the maximum of 127"));
   CHECK_THAT(decode_problem("(int8)", std::string(62, 'f') + "7f"),
-             ContainsSubstring("is below -128"));
+             ContainsSubstring("is below the minimum of -128"));
   CHECK_THAT(decode_problem("(bool)", word("2")), ContainsSubstring("2 is neither 0 nor 1"));
-  CHECK_THAT(decode_problem("(bool)", left("01")), ContainsSubstring("bits set beside"));
+  CHECK_THAT(decode_problem("(bool)", left("01")), ContainsSubstring("non-zero bits outside"));
   CHECK_THAT(decode_problem("(address)", left("01")),
-             ContainsSubstring("bits set beside its 20 bytes"));
+             ContainsSubstring("non-zero bits outside its 20 bytes"));
   CHECK_THAT(decode_problem("(bytes4)", word("1")),
-             ContainsSubstring("bits set beside its 4 bytes"));
-  CHECK_THAT(decode_problem("(function)", word("1")), ContainsSubstring("beside its 24 bytes"));
+             ContainsSubstring("non-zero bits outside its 4 bytes"));
+  CHECK_THAT(decode_problem("(function)", word("1")), ContainsSubstring("outside its 24 bytes"));
   CHECK_THAT(decode_problem("(string)", word("20") + word("1") + left("ff")),
-             ContainsSubstring("byte 1 is not UTF-8; declare it as bytes"));
+             ContainsSubstring("byte 1 is not valid UTF-8; declare the type as bytes"));
   CHECK_THAT(decode_problem("(bytes)", word("20") + word("1") + left("0102")),
-             ContainsSubstring("its padding is not zero"));
+             ContainsSubstring("the padding is not zero"));
 }
 
 TEST_CASE("Data that points outside itself, overlaps or goes on is refused", "[eth]") {
   const std::string huge = std::string(64, 'f');
   CHECK_THAT(decode_problem("(uint256,uint256)", word("1")),
-             ContainsSubstring("it ends too early"));
-  CHECK(decode_problem("(uint256)", word("1") + word("2")) == "f: 32 bytes are left over");
+             ContainsSubstring("the data ends unexpectedly"));
+  CHECK(decode_problem("(uint256)", word("1") + word("2")) == "f: 32 unexpected trailing bytes");
   CHECK_THAT(decode_problem("(uint256)", word("1") + "00"),
-             ContainsSubstring("1 bytes are left over"));
-  CHECK_THAT(decode_problem("(bytes)", huge), ContainsSubstring("reaches past the end"));
-  CHECK_THAT(decode_problem("(bytes)", word("20") + huge),
-             ContainsSubstring("reaches past the end"));
+             ContainsSubstring("1 unexpected trailing bytes"));
+  CHECK_THAT(decode_problem("(bytes)", huge), ContainsSubstring("is out of bounds"));
+  CHECK_THAT(decode_problem("(bytes)", word("20") + huge), ContainsSubstring("is out of bounds"));
   CHECK_THAT(decode_problem("(bytes)", word("20") + word("21") + word("1")),
-             ContainsSubstring("it ends too early"));
+             ContainsSubstring("the data ends unexpectedly"));
   CHECK_THAT(decode_problem("(bytes)", word("20") + word("1") + "01"),
-             ContainsSubstring("it ends too early"));
+             ContainsSubstring("the data ends unexpectedly"));
   CHECK_THAT(decode_problem("(uint256[])", word("20") + word("2") + word("1")),
-             ContainsSubstring("2 entries reach past the end"));
+             ContainsSubstring("2 elements extend past the end"));
   CHECK_THAT(decode_problem("(uint256[1000][])", word("20") + word("1") + word("1")),
-             ContainsSubstring("1 entries reach past the end"));
+             ContainsSubstring("1 elements extend past the end"));
   CHECK_THAT(decode_problem("(bytes,bytes)", word("40") + word("40") + word("0")),
              ContainsSubstring("overlap"));
   CHECK_THAT(decode_problem("(bytes)", word("0")),
-             ContainsSubstring("overlap") || ContainsSubstring("left over"));
+             ContainsSubstring("overlap") || ContainsSubstring("trailing bytes"));
   CHECK_THAT(decode_problem("(bytes)", word("40") + word("0") + word("0")),
-             ContainsSubstring("32 bytes are left over"));
+             ContainsSubstring("32 unexpected trailing bytes"));
 }
 
 TEST_CASE("Offsets into one another cannot make much out of little", "[eth]") {
@@ -217,5 +226,5 @@ TEST_CASE("Offsets into one another cannot make much out of little", "[eth]") {
   CHECK_THAT(decode_problem("(bytes[][][][][][][][] bomb)", levels + word("0")),
              ContainsSubstring("overlap"));
   CHECK_THAT(decode_problem("(bytes)", std::string(2 * (kMostAbiBytes + 1), '0')),
-             ContainsSubstring("are more than"));
+             ContainsSubstring("exceed the limit of"));
 }

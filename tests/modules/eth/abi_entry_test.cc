@@ -48,37 +48,37 @@ TEST_CASE("Signatures are read as people write them", "[eth]") {
 
 TEST_CASE("A signature that is not understood is quoted with the reason", "[eth]") {
   const std::vector<std::pair<std::string, std::string>> refused = {
-      {"", "it is not NAME(TYPE"},
-      {"transfer", "it is not NAME(TYPE"},
-      {"function", "\"\" is no name"},
-      {"struct f()", "it is not NAME(TYPE"},
-      {"f(uint256", "a \")\" is missing at character 10"},
-      {"f(uint256,)", "there is no ABI type \"\""},
-      {"f() returns", "a \"(\" is missing"},
-      {"f() garbage", "\"garbage\" is not understood"},
-      {"f() f()", "\"f\" is not understood"},
-      {"f()) ", "it goes on after its end"},
-      {"f(uint7)", "there is no ABI type \"uint7\""},
-      {"f(uint0)", "there is no ABI type"},
-      {"f(uint264)", "there is no ABI type"},
-      {"f(uint08)", "there is no ABI type"},
-      {"f(bytes33)", "there is no ABI type"},
-      {"f(bytes0)", "there is no ABI type"},
+      {"", "expected NAME(TYPE"},
+      {"transfer", "expected NAME(TYPE"},
+      {"function", "\"\" is not a valid name"},
+      {"struct f()", "expected NAME(TYPE"},
+      {"f(uint256", "expected \")\" at character 10"},
+      {"f(uint256,)", "unknown ABI type \"\""},
+      {"f() returns", "expected \"(\""},
+      {"f() garbage", "unexpected \"garbage\" after the arguments"},
+      {"f() f()", "unexpected \"f\" after the arguments"},
+      {"f()) ", "unexpected trailing text"},
+      {"f(uint7)", "unknown ABI type \"uint7\""},
+      {"f(uint0)", "unknown ABI type"},
+      {"f(uint264)", "unknown ABI type"},
+      {"f(uint08)", "unknown ABI type"},
+      {"f(bytes33)", "unknown ABI type"},
+      {"f(bytes0)", "unknown ABI type"},
       {"f(adress a)", "did you mean address?"},
       {"f(fixed128x18)", "fixed128x18 is not supported"},
       {"f(ufixed)", "ufixed is not supported"},
-      {"f(uint256[0])", "[0] is no length"},
-      {"f(uint256[-1])", "[-1] is no length"},
-      {"f(uint256[2)", "are no dimensions"},
-      {"f(uint256[)", "are no dimensions"},
-      {"f(uint256[99999999999999999999])", "is no length"},
-      {"f(uint256[1000000][1000000])", "takes more than"},
-      {"f(string[100000000])", "takes more than"},
+      {"f(uint256[0])", "[0] is not a valid array length"},
+      {"f(uint256[-1])", "[-1] is not a valid array length"},
+      {"f(uint256[2)", "invalid array dimensions"},
+      {"f(uint256[)", "invalid array dimensions"},
+      {"f(uint256[99999999999999999999])", "is not a valid array length"},
+      {"f(uint256[1000000][1000000])", "is larger than"},
+      {"f(string[100000000])", "is larger than"},
       {"f(())", "a tuple has no components"},
-      {"f(uint256 indexed a)", "\"indexed\" is no name"},
-      {"f(uint256 a b)", "\"b\" stands after the name \"a\""},
-      {"event E() view", "\"view\" is not understood"},
-      {"f(" + std::string(100'000, '('), "more than 16 deep"}};
+      {"f(uint256 indexed a)", "\"indexed\" is not a valid name"},
+      {"f(uint256 a b)", "unexpected \"b\" after the name \"a\""},
+      {"event E() view", "unexpected \"view\" after the arguments"},
+      {"f(" + std::string(100'000, '('), "more than 16 levels deep"}};
   for (const auto& [text, reason] : refused) {
     INFO(text.substr(0, 50));
     const Error error =
@@ -130,15 +130,15 @@ TEST_CASE("The JSON ABI of a compiler reads as signatures do", "[eth]") {
 TEST_CASE("A JSON ABI that is none is refused, naming the entry", "[eth]") {
   const std::vector<std::pair<Json, std::string>> refused = {
       {"text", "the ABI is a string"},
-      {{{"bytecode", "0x"}}, "a table without a list \"abi\""},
+      {{{"bytecode", "0x"}}, "a table without an \"abi\" list"},
       {Json::array({1}), "neither an object nor a signature"},
-      {{{{"type", "function"}}}, "a function of the ABI has no name"},
-      {{{{"type", "struct"}, {"name", "s"}}}, "an entry of type \"struct\""},
-      {{{{"name", "f"}, {"inputs", "x"}}}, "function f of the ABI: the ABI's \"inputs\""},
-      {{{{"name", "f"}, {"inputs", {1}}}}, "a parameter of the ABI is not an object"},
-      {{{{"name", "f"}, {"inputs", {{{"type", 7}}}}}}, "\"type\" is not text: 7"},
+      {{{{"type", "function"}}}, "an ABI function has no name"},
+      {{{{"type", "struct"}, {"name", "s"}}}, "an entry of unknown type \"struct\""},
+      {{{{"name", "f"}, {"inputs", "x"}}}, "function f in the ABI: the ABI's \"inputs\""},
+      {{{{"name", "f"}, {"inputs", {1}}}}, "an ABI parameter is not an object"},
+      {{{{"name", "f"}, {"inputs", {{{"type", 7}}}}}}, "\"type\" is not a string: 7"},
       {{{{"name", "f"}, {"inputs", {{{"type", "tuple"}}}}}}, "has no components"},
-      {{{{"name", "f"}, {"inputs", {{{"type", "IERC20"}}}}}}, "there is no ABI type \"IERC20\""}};
+      {{{{"name", "f"}, {"inputs", {{{"type", "IERC20"}}}}}}, "unknown ABI type \"IERC20\""}};
   for (const auto& [abi, reason] : refused) {
     const Json& given = abi;
     const Error error = expect_error(Code::abi_invalid, [&] { read_abi(given); });
@@ -151,7 +151,7 @@ TEST_CASE("A JSON ABI that is none is refused, naming the entry", "[eth]") {
   const Error error = expect_error(Code::abi_invalid, [&] {
     read_abi(Json::array({{{"name", "f"}, {"inputs", Json::array({deep})}}}));
   });
-  CHECK_THAT(error.message, ContainsSubstring("more than 16 deep"));
+  CHECK_THAT(error.message, ContainsSubstring("more than 16 levels deep"));
 }
 
 TEST_CASE("An entry is found by name, or by signature where several have the name", "[eth]") {
@@ -169,14 +169,16 @@ TEST_CASE("An entry is found by name, or by signature where several have the nam
   CHECK(signature_text(find_entry({}, Kind::constructor, "constructor")) == "constructor()");
   const Error constructor = expect_error(
       Code::abi_entry_unclear, [&] { find_entry(abi, Kind::constructor, "constructor(uint8)"); });
-  CHECK(constructor.message == "the ABI has no constructor(uint8), but constructor(address)");
-  CHECK(several.message ==
-        "the ABI has 2 functions safeTransferFrom: safeTransferFrom(address,address,uint256), "
-        "safeTransferFrom(address,address,uint256,bytes)");
+  CHECK(constructor.message ==
+        "the ABI has no constructor(uint8); candidates: constructor(address)");
+  CHECK(
+      several.message ==
+      "the ABI has 2 functions named safeTransferFrom: safeTransferFrom(address,address,uint256), "
+      "safeTransferFrom(address,address,uint256,bytes)");
   const Error mistyped =
       expect_error(Code::abi_entry_unclear, [&] { find_entry(abi, Kind::function, "puase"); });
   CHECK(mistyped.message == "the ABI has no function puase; did you mean pause?");
   const Error other = expect_error(Code::abi_entry_unclear,
                                    [&] { find_entry(abi, Kind::function, "pause(bool)"); });
-  CHECK(other.message == "the ABI has no function pause(bool), but pause()");
+  CHECK(other.message == "the ABI has no function pause(bool); candidates: pause()");
 }

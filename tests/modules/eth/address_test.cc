@@ -59,7 +59,7 @@ TEST_CASE("What is no address is refused, and a mistyped one too", "[eth]") {
   std::string mistyped = good;
   mistyped[20] = '1';
   const Error error = expect_error(Code::address_invalid, [&] { parse_address(mistyped); });
-  CHECK_THAT(error.message, ContainsSubstring("its mixed case is not the checksum"));
+  CHECK_THAT(error.message, ContainsSubstring("has an invalid EIP-55 checksum"));
 }
 
 TEST_CASE("A contract's address follows from sender and nonce", "[eth]") {

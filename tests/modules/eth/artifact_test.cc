@@ -75,21 +75,21 @@ TEST_CASE("Libraries that are missing, unknown or unclear are named", "[eth]") {
         "hardhat.json: libraries: the address of contracts/Vault.sol:Shares is missing");
   CHECK(missing.hint == "libraries = { [\"contracts/Vault.sol:Shares\"] = \"0x…\" }");
   CHECK(link_problem(unlinked, {{"Share", kShares}}).message ==
-        "hardhat.json: libraries: the bytecode links to no Share; did you mean Shares?");
+        "hardhat.json: libraries: the bytecode does not reference Share; did you mean Shares?");
   CHECK(link_problem(unlinked, {{"Shares", kShares}, {"contracts/Vault.sol:Shares", kShares}})
             .message ==
-        "hardhat.json: libraries: contracts/Vault.sol:Shares is given as Shares and "
-        "as contracts/Vault.sol:Shares");
+        "hardhat.json: libraries: contracts/Vault.sol:Shares is specified twice, as Shares and as "
+        "contracts/Vault.sol:Shares");
   CHECK_THAT(link_problem(unlinked, {{"Shares", "0x12"}}).message,
              ContainsSubstring("hardhat.json: libraries: Shares: "));
   CHECK(link_problem(unlinked, {{"Shares", 7}}).message ==
         "hardhat.json: libraries: Shares is not an address");
   CHECK(link_problem(artifact("linked.bytecode"), {{"Shares", kShares}}).hint ==
-        "leave libraries out: nothing is left to be linked");
+        "omit libraries: the bytecode has no unlinked references");
   Artifact two = unlinked;
   two.links.push_back({0, "contracts/Other.sol:Shares"});
   CHECK(link_problem(two, {{"Shares", kShares}}).message ==
-        "hardhat.json: libraries: Shares may be contracts/Other.sol:Shares or "
+        "hardhat.json: libraries: Shares is ambiguous: it matches contracts/Other.sol:Shares and "
         "contracts/Vault.sol:Shares");
 }
 
@@ -106,11 +106,12 @@ TEST_CASE("A creation ends in the arguments of the constructor", "[eth]") {
         .message;
   };
   CHECK(refused({kOwner, -1}) ==
-        "hardhat.json: constructor(address,uint256): argument 2 `limit_` (uint256): -1 is below 0");
+        "hardhat.json: constructor(address,uint256): argument 2 `limit_` (uint256): -1 is below "
+        "the minimum of 0");
   CHECK_THAT(refused(nullptr), ContainsSubstring("hardhat.json: constructor(address,uint256): "));
   CHECK_THAT(
       refused({{"owner_", kOwner}, {"limit", 1}}),
-      ContainsSubstring("there is no \"limit\"") && ContainsSubstring("did you mean limit_?"));
+      ContainsSubstring("unknown name \"limit\"") && ContainsSubstring("did you mean limit_?"));
 }
 
 TEST_CASE("Plain bytecode takes no arguments unless an ABI says which", "[eth]") {
@@ -119,7 +120,7 @@ TEST_CASE("Plain bytecode takes no arguments unless an ABI says which", "[eth]")
   const Error error = expect_error(Code::artifact_invalid, [&] {
     init_code(plain, nullptr, {kOwner, 1000});
   });
-  CHECK(error.message == "linked.bytecode: abi: there is none, so args cannot be encoded");
+  CHECK(error.message == "linked.bytecode: abi: missing, so args cannot be encoded");
   CHECK_THAT(error.hint, ContainsSubstring("abi = { \"constructor(uint256)\" }"));
   plain.abi = read_abi({"constructor(address owner_, uint256 limit_)"});
   plain.has_abi = true;
@@ -133,8 +134,7 @@ TEST_CASE("An interface has an ABI and cannot be deployed", "[eth]") {
   const Error error =
       expect_error(Code::artifact_invalid, [&] { init_code(interface, nullptr, nullptr); });
   CHECK(error.message ==
-        "interface.json: bytecode: there is none; an interface or an abstract contract cannot be "
-        "deployed");
+        "interface.json: bytecode: empty; an interface or an abstract contract cannot be deployed");
   CHECK(parse_artifact(R"json(["limit() view returns (uint256)"])json", "abi.json").abi.size() ==
         1);
 }
@@ -161,29 +161,28 @@ TEST_CASE("Of many contracts none is chosen, and all are named", "[eth]") {
   const Error error =
       problem({{"contracts",
                 {{"A.sol:A", {{"bin", "60"}}}, {"B.sol", {{"B", {{"abi", Json::array()}}}}}}}});
-  CHECK(error.message == "artifact: contracts: there are 2: A.sol:A, B.sol:B");
-  CHECK(error.hint == "decode the file, and give the part of one: contracts[\"A.sol:A\"]");
+  CHECK(error.message == "artifact: contracts: found 2 contracts: A.sol:A, B.sol:B");
+  CHECK(error.hint == "decode the file and pass a single contract: contracts[\"A.sol:A\"]");
 }
 
 TEST_CASE("What is no artefact says which file and field is wrong", "[eth]") {
   CHECK(text_problem("{\"version\": 3}").message ==
-        "a.json: it has neither \"abi\" nor \"bytecode\"");
-  CHECK(text_problem("{\"contracts\": {}}").message == "a.json: contracts: there is none");
+        "a.json: the artifact has neither \"abi\" nor \"bytecode\"");
+  CHECK(text_problem("{\"contracts\": {}}").message == "a.json: contracts: no contracts found");
   CHECK_THAT(text_problem("{\"abi\": [").message, ContainsSubstring("a.json"));
-  CHECK(text_problem(" \n").message == "a.json: it is empty");
+  CHECK(text_problem(" \n").message == "a.json: the artifact is empty");
   CHECK(text_problem("#!/bin/sh").message ==
-        "a.json: bytecode: character 1 is no hex digit: #!/bin/sh");
-  CHECK(text_problem("0x123").message ==
-        "a.json: bytecode: it has 3 digits, and half a byte is none");
-  CHECK(text_problem("0x60zz").message == "a.json: bytecode: character 3 is no hex digit: zz");
+        "a.json: bytecode: character 1 is not a hex digit: #!/bin/sh");
+  CHECK(text_problem("0x123").message == "a.json: bytecode: odd number of hex digits (3)");
+  CHECK(text_problem("0x60zz").message == "a.json: bytecode: character 3 is not a hex digit: zz");
   CHECK_THAT(text_problem("0x1" + std::string("__$") + std::string(34, 'a') + "$__1").message,
-             ContainsSubstring("bytecode: a placeholder at digit 2"));
+             ContainsSubstring("bytecode: misaligned library placeholder at digit 2"));
   CHECK_THAT(text_problem(R"({"abi": [{"type": "sorcery"}]})").message,
-             ContainsSubstring("a.json: abi: the ABI has an entry of type \"sorcery\""));
+             ContainsSubstring("a.json: abi: the ABI has an entry of unknown type \"sorcery\""));
   CHECK(text_problem(R"({"bytecode": 7})").message ==
-        "a.json: bytecode: it is not hex text but a number");
+        "a.json: bytecode: expected a hex string, got number");
   CHECK(text_problem(R"({"bytecode": {"object": null}})").message ==
-        "a.json: bytecode.object: it is not hex text but a null");
+        "a.json: bytecode.object: expected a hex string, got null");
 }
 
 TEST_CASE("Link references that are damaged are refused", "[eth]") {
@@ -191,13 +190,13 @@ TEST_CASE("Link references that are damaged are refused", "[eth]") {
   Json& place = data["linkReferences"]["contracts/Vault.sol"]["Shares"][0];
   place["length"] = 32;
   CHECK(problem(data).message ==
-        "artifact: linkReferences: Shares has no start, or another length than 20");
+        "artifact: linkReferences: Shares has no start, or its length is not 20");
   place["length"] = 20;
   place["start"] = -1;
   problem(data);
   data["linkReferences"] = Json{{"contracts/Vault.sol", 3}};
   CHECK(problem(data).message ==
-        "artifact: linkReferences: it is not a table of files and libraries");
+        "artifact: linkReferences: expected a table of files and libraries");
 }
 
 TEST_CASE("A file is read again once it has changed, or is gone", "[eth]") {

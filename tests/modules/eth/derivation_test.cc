@@ -65,7 +65,7 @@ TEST_CASE("A passphrase is the same however its accents were typed", "[eth]") {
              "\u5341\u4eba\u5341\u8272") ==
         "0x6d515b6bc344af3fe5726cd326e327d922695948be55a7733ea31a4bafdc519c");
   CHECK_THAT(expect_error(Code::key_invalid, [&] { with("secret\xff"); }).message,
-             ContainsSubstring("not UTF-8") && !ContainsSubstring("secret\xff"));
+             ContainsSubstring("not valid UTF-8") && !ContainsSubstring("secret\xff"));
 }
 
 TEST_CASE("A mnemonic with a mistake is refused without a word of it", "[eth]") {
@@ -75,7 +75,8 @@ TEST_CASE("A mnemonic with a mistake is refused without a word of it", "[eth]") 
     const Error error = refusal(mnemonic);
     CHECK_THAT(error.message, !ContainsSubstring("secretword") && !ContainsSubstring("test"));
   }
-  CHECK_THAT(refusal(eleven + " tset").message, ContainsSubstring("word 12 is not in"));
+  CHECK_THAT(refusal(eleven + " tset").message,
+             ContainsSubstring("word 12 of the mnemonic is not in"));
   CHECK_THAT(refusal(eleven + " test").message, ContainsSubstring("checksum is wrong"));
 }
 

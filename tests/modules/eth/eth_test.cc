@@ -55,7 +55,7 @@ TEST_CASE("eth refuses what no address can follow from", "[eth]") {
   problem(Code::bigint_invalid, "create_address", {{"from", kAccount}, {"nonce", 1.5}});
   const Error salt = problem(Code::option_invalid, "create2_address",
                              {{"from", kAccount}, {"salt", "0x01"}, {"init_code", "0x"}});
-  CHECK(salt.message == "eth.create2_address: salt has 1 bytes, not 32");
+  CHECK(salt.message == "eth.create2_address: salt has 1 bytes, expected 32");
 }
 
 TEST_CASE("eth.encode_call takes a signature, or a name of an ABI", "[eth]") {
@@ -74,7 +74,8 @@ TEST_CASE("eth.encode_call takes a signature, or a name of an ABI", "[eth]") {
   const Error error =
       problem(Code::abi_value_invalid, "encode_call",
               {{"signature", "transfer(address to, uint256 amount)"}, {"args", {kAccount, -1}}});
-  CHECK(error.message == "transfer(address,uint256): argument 2 `amount` (uint256): -1 is below 0");
+  CHECK(error.message ==
+        "transfer(address,uint256): argument 2 `amount` (uint256): -1 is below the minimum of 0");
 }
 
 TEST_CASE("eth.encode_arguments and eth.decode_result are each other's inverse", "[eth]") {
@@ -96,7 +97,7 @@ TEST_CASE("eth.decode_result gives one value bare, and nil for none", "[eth]") {
   CHECK_THAT(problem(Code::abi_data_invalid, "decode_result",
                      {{"signature", "decimals() returns (uint8)"}, {"data", "0x"}})
                  .message,
-             ContainsSubstring("decimals(): the answer is empty"));
+             ContainsSubstring("decimals(): the call returned no data"));
   CHECK_THAT(problem(Code::abi_data_invalid, "decode_result",
                      {{"signature", "decimals()"}, {"data", "0x" + word_ending("12")}})
                  .hint,
@@ -132,10 +133,11 @@ TEST_CASE("eth.decode_event says which log is of no event", "[eth]") {
   const std::string some = "0x" + std::string(64, 'a');
   CHECK(call("decode_event", {{"signature", signature}, {"topics", {topic, some, some}}})
             .at("arguments") == Json{{"who", some}, {"why", some}});
-  CHECK_THAT(problem(Code::abi_entry_unclear, "decode_event",
-                     {{"signature", signature}, {"topics", {topic, some}}})
-                 .message,
-             ContainsSubstring("a log of 2 topics, the first " + topic + ", is of no event"));
+  CHECK_THAT(
+      problem(Code::abi_entry_unclear, "decode_event",
+              {{"signature", signature}, {"topics", {topic, some}}})
+          .message,
+      ContainsSubstring("a log with 2 topics (topic 0 is " + topic + ") does not match any event"));
   problem(Code::abi_entry_unclear, "decode_event",
           {{"abi", {signature}}, {"topics", Json::array()}});
   problem(Code::option_invalid, "decode_event", {{"topics", {topic}}});
@@ -158,18 +160,18 @@ TEST_CASE("eth.decode_error says why a call reverted", "[eth]") {
   const auto panic = [](const std::string& code) {
     return call("decode_error", {{"data", "0x4e487b71" + word_ending(code)}}).at("message");
   };
-  CHECK(panic("11") == "panic 0x11: an arithmetic operation overflowed or underflowed");
-  CHECK(panic("32") == "panic 0x32: an index outside the array");
-  CHECK(panic("99") == "panic 0x99: a code without a known meaning");
+  CHECK(panic("11") == "panic 0x11: arithmetic overflow or underflow");
+  CHECK(panic("32") == "panic 0x32: array index out of bounds");
+  CHECK(panic("99") == "panic 0x99: unknown panic code");
   const Json custom =
       call("encode_call", {{"signature", "Unpaid(address,uint256)"}, {"args", {kAccount, 7}}});
   CHECK(call("decode_error", {{"data", custom}, {"abi", {"Unpaid(address who, uint256 due)"}}})
             .at("message") == "Unpaid(who = " + std::string(kAccount) + ", due = 7)");
   const Json unknown = call("decode_error", {{"data", custom}});
   CHECK_THAT(unknown.at("message").get<std::string>(),
-             ContainsSubstring("which the ABI does not have"));
+             ContainsSubstring("which is not in the ABI"));
   CHECK_FALSE(unknown.contains("name"));
-  CHECK(call("decode_error", {{"data", "0x"}}) == Json{{"message", "it gave no reason"}});
+  CHECK(call("decode_error", {{"data", "0x"}}) == Json{{"message", "no reason given"}});
   problem(Code::abi_data_invalid, "decode_error", {{"data", "0x0102"}});
   problem(Code::abi_data_invalid, "decode_error", {{"data", "0x08c379a0"}});
 }

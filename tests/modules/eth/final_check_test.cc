@@ -40,7 +40,7 @@ TEST_CASE("A lost payment is sent again before the run ends, and waited for", "[
   const Ran ran = project.type({"run", "r.lua"});
   INFO(ran.err);
   CHECK(ran.exit == 0);
-  CHECK_THAT(ran.err, ContainsSubstring("was sent again"));
+  CHECK_THAT(ran.err, ContainsSubstring("was resent"));
   CHECK(balance_of(node, to) == Bigint(7));
   CHECK(count_of(node, kFirstAccount) == 1);
 }

@@ -141,6 +141,7 @@ step('stop here', function() fail 'not yet' end)
   project.write_recipe(recipe(kFirstAccount));
   const Ran other = project.type({"resume"});
   CHECK(other.exit == 12);
-  CHECK_THAT(other.err, ContainsSubstring(std::string("chain 3: the run began with the sender ") +
-                                          kSecondAccount + ", now it is " + kFirstAccount));
+  CHECK_THAT(other.err,
+             ContainsSubstring(std::string("chain 3: the run started with sender ") +
+                               kSecondAccount + ", but the sender is now " + kFirstAccount));
 }

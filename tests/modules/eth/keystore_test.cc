@@ -96,13 +96,13 @@ TEST_CASE("A wrong password or a damaged keystore does not open", "[eth]") {
       expect_error(Code::keystore_invalid, [&] { opened(keystore("pbkdf2"), "testpassw0rd"); });
   CHECK_THAT(wrong.message, ContainsSubstring("password") && !ContainsSubstring("testpassw0rd"));
   CHECK_THAT(refusal("/crypto/ciphertext", std::string(64, '0')).message,
-             ContainsSubstring("does not open"));
+             ContainsSubstring("cannot be decrypted"));
   CHECK_THAT(refusal("/address", std::string(40, '0')).message,
-             ContainsSubstring("another address"));
+             ContainsSubstring("does not match its address"));
   CHECK_THAT(refusal("/version", 4).message, ContainsSubstring("version 3"));
   CHECK_THAT(refusal("/crypto/cipher", "none").message, ContainsSubstring("aes-128-ctr"));
   CHECK_THAT(refusal("/crypto/kdf", 5).message, ContainsSubstring("kdf"));
-  CHECK_THAT(refusal("/crypto/mac", "0x12").message, ContainsSubstring("under mac"));
+  CHECK_THAT(refusal("/crypto/mac", "0x12").message, ContainsSubstring("in mac"));
   CHECK_THAT(refusal("/crypto/kdfparams", "none").message, ContainsSubstring("dklen"));
   CHECK_THAT(refusal("/crypto/kdfparams/dklen", 16).message, ContainsSubstring("dklen"));
 }
@@ -125,7 +125,8 @@ TEST_CASE("A keystore that a session has opened still needs its password", "[eth
 }
 
 TEST_CASE("A keystore that would take gigabytes or hours is refused at once", "[eth]") {
-  CHECK_THAT(refusal("/crypto/kdfparams/c", 1ULL << 40U).message, ContainsSubstring("under c"));
+  CHECK_THAT(refusal("/crypto/kdfparams/c", 1ULL << 40U).message,
+             ContainsSubstring("from 1 to 4194304 in c"));
   const auto scrypt_refusal = [](const Json& n, const Json& r, const Json& p) {
     Json file = keystore("scrypt");
     file["crypto"]["kdfparams"].update({{"n", n}, {"r", r}, {"p", p}});

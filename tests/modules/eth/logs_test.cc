@@ -105,8 +105,9 @@ TEST_CASE("What no log can be asked for by is refused", "[eth]") {
   CHECK_THAT(refused({{"event", kTransfer}, {"where", {{"value", 1}}}}),
              ContainsSubstring("no indexed argument \"value\""));
   CHECK_THAT(refused({{"event", "Many(uint8[2] indexed list)"}, {"where", {{"list", {1, 2}}}}}),
-             ContainsSubstring("a log has but a hash of list"));
-  CHECK_THAT(refused({{"where", {{"to", kLogging}}}}), ContainsSubstring("where needs an event"));
+             ContainsSubstring("logs contain only the hash of list"));
+  CHECK_THAT(refused({{"where", {{"to", kLogging}}}}),
+             ContainsSubstring("where requires an event"));
   refused({{"event", "Transfer"}, {"abi", {"Paused(uint8 level)"}}}, Code::abi_entry_unclear);
   refused({{"event", kTransfer}, {"where", {{"to", 7}}}}, Code::abi_value_invalid);
 }

@@ -81,7 +81,7 @@ TEST_CASE("A receipt that lacks what a payment is judged by leaves it open", "[e
       const Error error = expect_error(Code::transaction_open,
                                        [&] { sent(saying("eth_getTransactionReceipt", receipt)); });
       CHECK_THAT(error.message,
-                 ContainsSubstring(std::string("the text of \"") + part + "\" is due"));
+                 ContainsSubstring(std::string("expected a string for \"") + part + "\""));
     }
   }
 }
@@ -95,7 +95,7 @@ TEST_CASE("A block without a hash does not confirm a payment", "[eth]") {
   const Error error = expect_error(Code::transaction_open, [&] {
     sent(without_hash, {{"key", kPayerKey}, {"confirmations", 2}});
   });
-  CHECK_THAT(error.message, ContainsSubstring("the text of \"hash\" is due"));
+  CHECK_THAT(error.message, ContainsSubstring("expected a string for \"hash\""));
 }
 
 TEST_CASE("Nothing is signed by numbers that no chain has", "[eth]") {
@@ -110,7 +110,7 @@ TEST_CASE("Nothing is signed by numbers that no chain has", "[eth]") {
   INFO(method << " " << result);
   const Error error =
       expect_error(Code::jsonrpc_invalid, [&, m = method, r = result] { sent(saying(m, r)); });
-  CHECK_THAT(error.message, ContainsSubstring("the node answered"));
+  CHECK_THAT(error.message, ContainsSubstring("the node returned"));
   CHECK(error.effect == EffectDone::none);
 }
 
@@ -142,8 +142,8 @@ TEST_CASE("A read says what is wrong with its answer", "[eth]") {
       {"wait", of_hash, receipt, with("blockNumber", nullptr), "\"blockNumber\""},
       {"wait", of_hash, receipt, "mined", "\"blockNumber\""},
       {"balance", {{"address", kPayer}}, "eth_getBalance", kBeyond256Bits, "256 bits"},
-      {"call", of_data, "eth_call", "0xno", "\"0xno\" where hex is due"},
-      {"call", of_data, "eth_call", 7, "7 where hex is due"},
+      {"call", of_data, "eth_call", "0xno", "\"0xno\", expected hex"},
+      {"call", of_data, "eth_call", 7, "7, expected hex"},
       {"logs", {{"from_block", "safe"}}, "eth_getBlockByNumber", {{"hash", "0x"}}, "\"number\""},
   }));
   INFO(function << " " << result);

@@ -87,7 +87,7 @@ end)
   INFO(ran.err);
   CHECK(ran.exit == 0);
   CHECK_THAT(project.type({"logs", "@last", "pay bob"}).err,
-             ContainsSubstring("\"pay ada\" is not on the chain any more"));
+             ContainsSubstring("\"pay ada\" is no longer on the chain"));
   CHECK(balance_of(node, ada) == Bigint(7));
   CHECK(balance_of(node, bob) == Bigint(7));
   CHECK(count_of(node, sender.address) == 2);

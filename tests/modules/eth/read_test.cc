@@ -85,7 +85,8 @@ TEST_CASE("A block is named by tag, number or hash", "[eth]") {
   CHECK(parameter(hash_of('A')) == Json{{"blockHash", hash_of('a')}});
   for (const Json& wrong : {Json("newest"), Json(-1), Json(1.5), Json::array()}) {
     const Error error = expect_error(Code::option_invalid, [&] { parameter(wrong); });
-    CHECK_THAT(error.message, ContainsSubstring("block is neither a number, a hash, nor latest"));
+    CHECK_THAT(error.message,
+               ContainsSubstring("block must be a block number, a block hash, latest"));
   }
 }
 
@@ -222,11 +223,11 @@ TEST_CASE("eth.call encodes what it asks and decodes the answer", "[eth]") {
                             node.call("call", {{"signature", "pause()"}, {"to", kToken}});
                           })
                  .message,
-             ContainsSubstring(std::string("pause() of ") + kToken));
+             ContainsSubstring(std::string("pause() on ") + kToken));
   const Error empty = expect_error(Code::abi_data_invalid, [] {
     always(result_answer("0x")).call("call", {{"signature", "f() returns (bool)"}, {"to", kToken}});
   });
-  CHECK_THAT(empty.hint, ContainsSubstring("there is no contract at the address"));
+  CHECK_THAT(empty.hint, ContainsSubstring("check that the address is a contract"));
 }
 
 TEST_CASE("eth.call refuses options that exclude each other", "[eth]") {
@@ -235,8 +236,9 @@ TEST_CASE("eth.call refuses options that exclude each other", "[eth]") {
     options["to"] = kToken;
     return expect_error(Code::option_invalid, [&] { node.call("call", options); }).message;
   };
-  CHECK_THAT(refused({{"data", "0x"}, {"signature", "f()"}}), ContainsSubstring("the place of"));
-  CHECK_THAT(refused({{"args", {1}}}), ContainsSubstring("args are those of a signature"));
+  CHECK_THAT(refused({{"data", "0x"}, {"signature", "f()"}}),
+             ContainsSubstring("cannot be combined with signature"));
+  CHECK_THAT(refused({{"args", {1}}}), ContainsSubstring("args requires a signature"));
   CHECK_THAT(refused({{"signature", "event E()"}}), ContainsSubstring("cannot be called"));
   CHECK(node.requests() == 0);
 }
@@ -244,7 +246,7 @@ TEST_CASE("eth.call refuses options that exclude each other", "[eth]") {
 TEST_CASE("A revert is told from what each kind of node says", "[eth]") {
   const std::string unpaid = "0x" + std::string("d3a6fbb6");
   const Json reason = call_error(error_answer(3, "execution reverted", "0x")).detail.at("reason");
-  CHECK(reason == "it gave no reason");
+  CHECK(reason == "no reason given");
   const std::string not_owner = "0x08c379a0" + std::string(62, '0') + "20" + std::string(62, '0') +
                                 "09" + "6e6f74206f776e6572" + std::string(46, '0');
   for (const Json& answer :
@@ -254,7 +256,7 @@ TEST_CASE("A revert is told from what each kind of node says", "[eth]") {
                      {{"message", "reverted"}, {"data", not_owner}}),
         error_answer(-32015, "VM execution error.", "Reverted " + not_owner)}) {
     const Error error = call_error(answer);
-    CHECK(error.message == std::string("pay(uint256) of ") + kToken + " reverted: not owner");
+    CHECK(error.message == std::string("pay(uint256) on ") + kToken + " reverted: not owner");
     CHECK(error.detail == Json{{"data", not_owner},
                                {"reason", "not owner"},
                                {"name", "Error"},
@@ -262,7 +264,7 @@ TEST_CASE("A revert is told from what each kind of node says", "[eth]") {
     CHECK(error.effect == EffectDone::none);
   }
   CHECK_THAT(call_error(error_answer(-32000, "execution reverted")).message,
-             ContainsSubstring("it gave no reason"));
+             ContainsSubstring("no reason given"));
   CHECK(call_error(error_answer(3, "execution reverted: not the owner")).detail.at("reason") ==
         "not the owner");
   CHECK_THAT(call_error(error_answer(3, "execution reverted", unpaid + "01")).message,
@@ -287,9 +289,9 @@ TEST_CASE("A batch is one request, and an error says of which read it is", "[eth
   };
   CHECK_THAT(
       refused({{"read", "call"}, {"signature", "f()"}, {"to", kToken}}, Code::transaction_reverted),
-      ContainsSubstring("eth.batch: read 2: f() of "));
+      ContainsSubstring("eth.batch: read 2: f() on "));
   CHECK(refused({{"read", "balanse"}}) ==
-        "eth.batch: read 2: there is no read \"balanse\"; did you mean balance?");
+        "eth.batch: read 2: unknown read \"balanse\"; did you mean balance?");
   CHECK(refused({{"read", "balance"}, {"adress", kHolder}}) ==
         "eth.batch: read 2: balance has no option \"adress\"; did you mean address?");
   CHECK_THAT(refused({{"read", "balance"}, {"url", "http://x"}}),
@@ -316,7 +318,7 @@ TEST_CASE("eth.wait looks until a transaction is deep enough", "[eth]") {
   Json soon = wanted;
   soon["timeout"] = "1ms";
   CHECK_THAT(expect_error(Code::wait_timed_out, [&] { node(5, "0x1").call("wait", soon); }).message,
-             ContainsSubstring("is not 3 blocks deep: "));
+             ContainsSubstring("does not have 3 confirmation(s): "));
 }
 
 TEST_CASE("Another chain than the one wanted is refused by reads", "[eth]") {

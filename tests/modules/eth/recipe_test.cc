@@ -100,7 +100,7 @@ output { same = eth.ether '0.5' == '500000000000000000' and eth.ether(2) == eth.
   INFO(ran.err);
   CHECK(ran.out == "same: true\ntip: 1500000000\n");
   CHECK_THAT(run_recipe("require('eth').ether(0.05)").err,
-             ContainsSubstring("RB1312") && ContainsSubstring("0.05 is no whole number"));
+             ContainsSubstring("RB1312") && ContainsSubstring("0.05 is not an integer"));
 }
 
 TEST_CASE("A secret among the arguments makes the call's data a secret", "[eth]") {
@@ -128,8 +128,9 @@ step('encode', function()
 end)
 )lua");
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("RB1004") && ContainsSubstring("r.lua:4") &&
-                          ContainsSubstring("argument 2 `amount` (uint256): -1 is below 0"));
+  CHECK_THAT(ran.err,
+             ContainsSubstring("RB1004") && ContainsSubstring("r.lua:4") &&
+                 ContainsSubstring("argument 2 `amount` (uint256): -1 is below the minimum of 0"));
 }
 
 TEST_CASE("A key signs as a secret, and its digits are nowhere", "[eth]") {
@@ -162,7 +163,7 @@ step('pay', function() return eth.transfer(options) end)
   const Ran ran = run_runbook({"run", "r.lua"}, folder.path());
   INFO(ran.err);
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("the key is no secret"));
+  CHECK_THAT(ran.err, ContainsSubstring("the key must be a secret"));
   CHECK_THAT(folder.read(".runbook/state.db") + folder.read(".runbook/state.db-wal"),
              !ContainsSubstring("464646464646"));
 }
@@ -209,7 +210,7 @@ eth.keystore_read { keystore = '{}', password = 'open sesame' }
                               {{"MNEMONIC", kPhrase}, {"KEYSTORE_PASSWORD", "testpassword"}});
   INFO(ran.err);
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("the password is no secret"));
+  CHECK_THAT(ran.err, ContainsSubstring("the password must be a secret"));
   CHECK_THAT(ran.out + ran.err,
              !ContainsSubstring(kSigningKey) && !ContainsSubstring("7a28b5ba57c53603"));
 }

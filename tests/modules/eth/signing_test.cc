@@ -135,17 +135,17 @@ TEST_CASE("The example of EIP-712 is signed as it says", "[eth]") {
   typed["message"]["to"]["wallet"] = "Bob";
   refused(Code::address_invalid, "message.to.wallet (address): \"Bob\"");
   typed["message"]["to"].erase("wallet");
-  refused(Code::abi_value_invalid, "message.to.wallet (address) is absent");
+  refused(Code::abi_value_invalid, "message.to.wallet (address) is missing");
   typed["message"]["to"] = typed["message"]["from"];
   typed["message"]["bcc"] = "Eve";
-  refused(Code::abi_value_invalid, "message.bcc is no field of Mail");
+  refused(Code::abi_value_invalid, "message.bcc is not a field of Mail");
   typed["message"].erase("bcc");
   typed["types"]["Mail"][2]["type"] = "uint";
-  refused(Code::abi_invalid, "uint is written uint256 here");
+  refused(Code::abi_invalid, "uint must be written as uint256");
   typed["types"]["Mail"][2]["type"] = "Text";
   refused(Code::abi_invalid, "Text");
   typed["primaryType"] = "Letter";
-  refused(Code::abi_invalid, "there is no type Letter");
+  refused(Code::abi_invalid, "unknown type Letter");
 }
 
 TEST_CASE("A field of the domain that its type does not declare is not signed", "[eth]") {
@@ -199,13 +199,13 @@ TEST_CASE("What is no transaction is refused, saying which option", "[eth]") {
   CHECK_THAT(refusal({{"max_fee", 1}}).message, ContainsSubstring("gas_price, or max_fee"));
   CHECK_THAT(refusal({{"gas_price", nullptr}}).message, ContainsSubstring("gas_price, or max_fee"));
   CHECK_THAT(refusal({{"gas_price", nullptr}, {"max_fee", 1}}).message,
-             ContainsSubstring("go together"));
+             ContainsSubstring("must be specified together"));
   CHECK_THAT(refusal({{"gas_price", nullptr}, {"max_fee", 1}, {"max_priority_fee", 2}}).message,
-             ContainsSubstring("max_priority_fee = 2 is above max_fee = 1"));
+             ContainsSubstring("max_priority_fee = 2 is greater than max_fee = 1"));
   CHECK_THAT(refusal({{"chain_id", 0}}).message, ContainsSubstring("chain_id = 0"));
   CHECK_THAT(refusal({{"value", -1}}).message, ContainsSubstring("value = -1"));
   CHECK_THAT(refusal({{"nonce", "0xffffffffffffffff"}}).message, ContainsSubstring("nonce = "));
-  CHECK_THAT(refusal({{"to", 5}}).message, ContainsSubstring("to is no address"));
+  CHECK_THAT(refusal({{"to", 5}}).message, ContainsSubstring("to is not an address"));
   CHECK_THAT(refusal({{"access_list", {{{"adress", "0x"}}}}}).message,
              ContainsSubstring("access_list"));
 }
@@ -216,8 +216,8 @@ TEST_CASE("A key in quotes is refused with that reason", "[eth]") {
       call("address_of", {{"key", quote + std::string(64, '7') + quote}});
     });
     CHECK_THAT(error.message,
-               ContainsSubstring("the key is in quotes") && !ContainsSubstring("77"));
-    CHECK_THAT(error.hint, ContainsSubstring("take the quotes out"));
+               ContainsSubstring("the key is enclosed in quotes") && !ContainsSubstring("77"));
+    CHECK_THAT(error.hint, ContainsSubstring("remove the quotes"));
   }
 }
 

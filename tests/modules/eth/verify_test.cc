@@ -120,16 +120,16 @@ TEST_CASE("eth.verify accepts the chain that has all the run did", "[eth]") {
 
 TEST_CASE("eth.verify refuses another chain and another sender", "[eth]") {
   CHECK_THAT(verified({.id = 5}).at("message").get<std::string>(),
-             ContainsSubstring("the run began on chain 31337 (genesis 0xee") &&
-                 ContainsSubstring("and the node serves chain 5"));
+             ContainsSubstring("the run started on chain 31337 (genesis 0xee") &&
+                 ContainsSubstring("but the node serves chain 5"));
   CHECK_THAT(verified({.genesis = 'd'}).at("message").get<std::string>(),
              ContainsSubstring("(genesis 0xdd"));
   const Json sender = Chain().node().call(
       "verify",
       {{"account", kCreated},
        {"recorded", {{"chain_id", 31337}, {"genesis", digits_of('e')}, {"sender", kDeployer}}}});
-  CHECK(sender.at("message") ==
-        std::string("the run began with the sender ") + kDeployer + ", now it is " + kCreated);
+  CHECK(sender.at("message") == std::string("the run started with sender ") + kDeployer +
+                                    ", but the sender is now " + kCreated);
 }
 
 TEST_CASE("eth.verify names the first step whose effect is gone", "[eth]") {
@@ -137,13 +137,12 @@ TEST_CASE("eth.verify names the first step whose effect is gone", "[eth]") {
       verified({.head = 2, .block_of_5 = 'f', .has_first = false, .has_second = false});
   CHECK(all.at("step") == "deploy");
   CHECK(all.at("message") == std::string("the contract at ") + kCreated +
-                                 " of step \"deploy\" is not on the chain any more: the node's "
-                                 "newest block is 2, and it was in block 3");
+                                 " of step \"deploy\" is no longer on the chain: the node's latest "
+                                 "block is 2, and it was in block 3");
   const Json last = verified({.block_of_5 = 'f', .has_second = false});
   CHECK(last.at("step") == "pay");
   CHECK(last.at("message") == "transaction " + digits_of('2') +
-                                  " of step \"pay\" is not on the chain any more: it was in block "
-                                  "5");
+                                  " of step \"pay\" is no longer on the chain: it was in block 5");
   CHECK(verified({.has_code = false}).at("step") == "deploy");
 }
 

@@ -53,7 +53,7 @@ TEST_CASE("git.clone rejects local work from before the run, and its hint resolv
   const auto [work, message, remedy] = GENERATE(table<std::string, std::string, std::string>({
       {"echo x >>.gitignore", "has uncommitted changes", "stash"},
       {"git commit --allow-empty -m Mine", "has commits on main", "branch --move main main-local"},
-      {"git checkout --detach && git commit --allow-empty -m Mine", "that are on no branch",
+      {"git checkout --detach && git commit --allow-empty -m Mine", "that are not on any branch",
        "branch saved"},
   }));
   const Repositories all;

@@ -161,15 +161,15 @@ TEST_CASE("Nothing to commit is no failure, and no commit", "[git]") {
 TEST_CASE("What people get wrong with git is said, and what helps", "[git]") {
   const Repositories all;
   const auto [call, said, hint] = GENERATE(
-      std::tuple("git.commit('x', { folder = '/' })", "this folder is in no repository",
+      std::tuple("git.commit('x', { folder = '/' })", "the directory is not in a git repository",
                  "folder ="),
-      std::tuple("git.push { 'v9' }", "there is no such branch or tag here", "git -C . tag"),
+      std::tuple("git.push { 'v9' }", "no such local branch or tag", "git -C . tag"),
       std::tuple("git.push { 'main', foldr = 'x' }", "did you mean folder", "explain git.push"),
       std::tuple("git.clone('https://git.example/site.git', 'x', { ref = 'v9' })",
                  "the remote has no such branch or tag", "git ls-remote"),
-      std::tuple("git.clone('/nowhere.git', 'x')", "there is no such repository", "address"),
+      std::tuple("git.clone('/nowhere.git', 'x')", "the repository does not exist", "address"),
       std::tuple("git.clone('/nowhere.git', '.')", "is a clone of",
-                 "remove it, or name another folder"));
+                 "remove the directory, or clone into a different one"));
   const Ran ran = all.run(step_of(call));
   INFO(ran.err);
   CHECK(ran.exit == 1);
@@ -187,14 +187,14 @@ TEST_CASE("A lock that a git has left is named where it lies, also in a worktree
   all.project.write(folder + "/new", "");
   const Ran ran = all.run(step_of("git.commit('x', { folder = '" + folder + "' })"));
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("another git is at work") &&
+  CHECK_THAT(ran.err, ContainsSubstring("another git process is running") &&
                           ContainsSubstring("rm " + lock + "; then runbook resume"));
 }
 
 TEST_CASE("Who is not let in learns whether there was no login, or a wrong one", "[git]") {
   const auto [login, said, hint] =
-      GENERATE(std::tuple("", "the remote wants a login", "password = secret("),
-               std::tuple(", password = token", "the remote does not accept the login",
+      GENERATE(std::tuple("", "the remote requires credentials", "password = secret("),
+               std::tuple(", password = token", "the remote rejected the credentials",
                           "runbook resume --may-change NAME"));
   const HttpServer server([](const SeenRequest& /*request*/) {
     return reply(401, "", {{"WWW-Authenticate", "Basic realm=\"git\""}});
@@ -209,10 +209,11 @@ TEST_CASE("Who is not let in learns whether there was no login, or a wrong one",
 }
 
 TEST_CASE("What keeps git from its work here is said, with what ends it", "[git]") {
-  const auto [wrong, said, hint] = GENERATE(
-      std::tuple("[user]\n  useConfigOnly = true\n", "git does not know whose commit this is",
-                 "git config --global user.email"),
-      std::tuple("", "another git is at work in this repository, or died there", "index.lock"));
+  const auto [wrong, said, hint] =
+      GENERATE(std::tuple("[user]\n  useConfigOnly = true\n", "no author identity is configured",
+                          "git config --global user.email"),
+               std::tuple("", "another git process is running in this repository, or has crashed",
+                          "index.lock"));
   Repositories all;
   if (std::string_view(wrong).empty()) {
     all.project.write(".git/index.lock", "");
@@ -234,7 +235,7 @@ TEST_CASE("A push over the commits of others is refused, with the way on", "[git
   all.commit("Mine");
   const Ran ran = all.run(step_of("git.push()"));
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("the remote has what is not here") &&
+  CHECK_THAT(ran.err, ContainsSubstring("the remote has commits that are missing locally") &&
                           ContainsSubstring("pull --rebase origin main"));
   CHECK(all.published() == "Second\nFirst\n");
 }
@@ -293,7 +294,7 @@ TEST_CASE("The remote's host alone is given the password, and nothing else sees 
               git.environment());
   INFO(ran.err);
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("there is no such repository"));
+  CHECK_THAT(ran.err, ContainsSubstring("the repository does not exist"));
   REQUIRE_FALSE(server.seen().empty());
   CHECK(server.seen().back().headers.at("authorization") ==
         "Basic YWRhOmh1bnRlcjItaHVudGVyMg==");  // ada:hunter2-hunter2

@@ -24,7 +24,7 @@ TEST_CASE("Pushing a tag fails if the remote has it at a later commit", "[git]")
   for (const std::string refspec : {"v2", "HEAD:refs/tags/v2"}) {
     const Ran ran = all.run(step_of("git.push { '" + refspec + "' }"));
     CHECK(ran.exit == 1);
-    CHECK_THAT(ran.err, ContainsSubstring("the remote has another tag of this name"));
+    CHECK_THAT(ran.err, ContainsSubstring("the tag already exists on the remote"));
   }
 }
 

@@ -178,7 +178,7 @@ TEST_CASE("An open transaction whose nonce is used is kept until it is seen what
   SECTION("the node does not say") {}
   const Error open = project.deploy_error({{"patience", "600ms"}});
   CHECK(open.code == Code::transaction_open);
-  CHECK_THAT(open.message, ContainsSubstring("is not known") && ContainsSubstring(kHash));
+  CHECK_THAT(open.message, ContainsSubstring("is unknown after") && ContainsSubstring(kHash));
   CHECK_THAT(project.read("deployments/local/.pendingTransactions"), ContainsSubstring(kHash));
   CHECK_FALSE(project.was_called());
 }
@@ -232,7 +232,7 @@ TEST_CASE("A file that was cut off while Hardhat wrote it is for a person to jud
   project.write("deployments/local/.pendingTransactions", "{ \"0x01\": { \"na");
   const Outcome torn = project.probe_after({{"sender", kSender}, {"nonce", 0}});
   CHECK(torn.kind == Outcome::Kind::cannot_tell);
-  CHECK_THAT(torn.text, ContainsSubstring("what its account sent last"));
+  CHECK_THAT(torn.text, ContainsSubstring("the account's latest transactions"));
   CHECK(project.deploy_error().code == Code::json_invalid);
   project.write("deployments/local/.pendingTransactions", "[1]");
   CHECK(project.deploy_error().code == Code::json_invalid);

@@ -21,7 +21,7 @@ TEST_CASE("Exit 0 is not enough: what was expected must be there, with its code"
   DeployingProject project;
   const Error other = project.deploy_error({{"expect", {"Token", "Sale"}}});
   CHECK(other.code == Code::hardhat_deployment_missing);
-  CHECK_THAT(other.message, ContainsSubstring("left no deployment of Sale"));
+  CHECK_THAT(other.message, ContainsSubstring("saved no deployment of Sale"));
   std::filesystem::remove_all(project.path("deployments"));
   project.hardhat("exit 0");
   CHECK(project.deploy_error().code == Code::hardhat_deployment_missing);
@@ -52,7 +52,7 @@ TEST_CASE("A folder of a chain that is no more is refused before Hardhat is aske
   project.chain.set([](FakeChain::State& state) { state.code[kFirstLower] = "0x6002"; });
   const Error other = project.deploy_error();
   CHECK(other.code == Code::hardhat_deployment_missing);
-  CHECK_THAT(other.message, ContainsSubstring("Token has other code at"));
+  CHECK_THAT(other.message, ContainsSubstring("Token has different code at"));
   project.write("deployments/local/.chainId", "1");
   const Error foreign = project.deploy_error();
   CHECK(foreign.code == Code::chain_mismatch);

@@ -17,19 +17,17 @@ void expect_error(const Error& error, Code code, const std::string& message) {
 TEST_CASE("Hardhat's own codes become sentences", "[hardhat_module]") {
   expect_error(diagnosed("HH1", "compile"), Code::hardhat_config,
                "/project has no Hardhat configuration");
-  expect_error(
-      diagnosed("HH8"), Code::hardhat_config,
-      "hardhat.config is refused: Invalid account: #0 for network: localhost - private key too "
-      "short, expected 32 bytes; Invalid account: #0 for network: pinned - private key too "
-      "short, expected 32 bytes");
+  expect_error(diagnosed("HH8"), Code::hardhat_config,
+               "hardhat.config is invalid: Invalid account: #0 for network: localhost - private "
+               "key too short, expected 32 bytes; Invalid account: #0 for network: pinned - "
+               "private key too short, expected 32 bytes");
   expect_error(diagnosed("HH100", "deploy", "nowhere"), Code::hardhat_network_unknown,
                "hardhat.config has no network \"nowhere\"");
-  expect_error(
-      diagnosed("HH101", "deploy", "pinned"), Code::hardhat_network_unknown,
-      "network pinned is another chain: Hardhat was set to use chain id 1337, but connected to a "
-      "chain with id 31337.");
+  expect_error(diagnosed("HH101", "deploy", "pinned"), Code::hardhat_network_unknown,
+               "network pinned has an unexpected chain ID: Hardhat was set to use chain id 1337, "
+               "but connected to a chain with id 31337.");
   expect_error(diagnosed("HH108"), Code::hardhat_unreachable,
-               "no node answers for network localhost of Hardhat");
+               "Hardhat cannot connect to network localhost");
   expect_error(
       diagnosed("HH502", "compile"), Code::hardhat_compiler,
       "Hardhat has no Solidity compiler: Couldn't download compiler version list. Please check "
@@ -38,14 +36,14 @@ TEST_CASE("Hardhat's own codes become sentences", "[hardhat_module]") {
                "the contracts do not compile: ParserError: Expected primary expression. --> "
                "contracts/X.sol:1:51:");
   expect_error(diagnosed("HH606", "compile"), Code::hardhat_compiler,
-               "no configured compiler fits: contracts/Plain.sol (^0.8.24)");
+               "no configured compiler version matches: contracts/Plain.sol (^0.8.24)");
   expect_error(diagnosed("HH303", "nosuchtask"), Code::hardhat_failed,
                "hardhat nosuchtask: Unrecognized task 'nosuchtask' (HH303)");
 }
 
 TEST_CASE("What Hardhat 3 says means the same", "[hardhat_module]") {
   expect_error(diagnosed("HHE703", "run"), Code::hardhat_unreachable,
-               "no node answers for network localhost of Hardhat");
+               "Hardhat cannot connect to network localhost");
   expect_error(diagnosed("HHE910", "compile"), Code::hardhat_compile_failed,
                "the contracts do not compile: ParserError: Expected primary expression. --> "
                "./contracts/Bad.sol:2:28:");
@@ -75,12 +73,11 @@ TEST_CASE("A port that is taken is said, whether Hardhat numbers it or not", "[h
       .task = "node", .network = {}, .cwd = "/project", .out = {}, .err = {}, .exit = 1};
   failure.err = "Error HH604: Error running JSON-RPC server: in use\n    at x";
   expect_error(diagnose(failure), Code::hardhat_failed,
-               "Hardhat's node could not listen: Error running JSON-RPC server: in use");
+               "the Hardhat node could not listen: Error running JSON-RPC server: in use");
   failure.err = "Error: listen EADDRINUSE: address already in use 127.0.0.1:8545";
-  expect_error(
-      diagnose(failure), Code::hardhat_failed,
-      "Hardhat's node could not listen: its port is taken: Error: listen EADDRINUSE: address "
-      "already in use 127.0.0.1:8545");
+  expect_error(diagnose(failure), Code::hardhat_failed,
+               "the Hardhat node could not listen: the port is in use: Error: listen EADDRINUSE: "
+               "address already in use 127.0.0.1:8545");
 }
 
 TEST_CASE("What only waiting or another machine mends is transient", "[hardhat_module]") {

@@ -37,7 +37,7 @@ TEST_CASE("A journal whose fields have other types is refused", "[hardhat_module
         R"({"type":"A_EXECUTION_STATE_COMPLETE","futureId":"M#A","result":1})"}) {
     const Error error = expect_error(Code::json_invalid, [&] { ignition_state(line, "journal"); });
     CHECK(error.message ==
-          std::string("journal: not a message of Ignition: ") + Json::parse(line).dump());
+          std::string("journal: not a valid Ignition journal entry: ") + Json::parse(line).dump());
   }
 }
 

@@ -67,7 +67,7 @@ TEST_CASE("A file that is read too late is refused", "[hardhat_module]") {
   HardhatProject project;
   const Error error = project.error_of("compile", {{"env", {{"DOTENV_CONFIG_PATH", "x.env"}}}});
   CHECK(error.code == Code::option_invalid);
-  CHECK_THAT(error.hint, ContainsSubstring("pass the variables themselves"));
+  CHECK_THAT(error.hint, ContainsSubstring("pass the environment variables directly"));
   CHECK_FALSE(project.was_called());
 }
 

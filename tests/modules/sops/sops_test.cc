@@ -73,14 +73,14 @@ constexpr const char* kEncrypt =
 TEST_CASE("What sops refuses is said in plain words, and what helps", "[sops]") {
   const auto [words, exit, said, hint] = GENERATE(
       std::tuple("Failed to get the data key required to decrypt the SOPS file.", 128,
-                 "none of the keys that may open", "SOPS_AGE_KEY_FILE"),
+                 "no key that can decrypt", "SOPS_AGE_KEY_FILE"),
       std::tuple("Error decrypting tree: Error walking tree: Could not decrypt value: "
                  "Could not decrypt with AES_GCM",
-                 25, "was changed without sops", "git log"),
-      std::tuple("Error: cannot operate on non-existent file \"x\"", 100, "there is no ",
-                 "root of the project"),
+                 25, "was modified outside sops", "git log"),
+      std::tuple("Error: cannot operate on non-existent file \"x\"", 100, "x.json does not exist",
+                 "project root"),
       std::tuple("SOPS only supports JSON files with a top-level object (starting with '{')", 2,
-                 "a list cannot be all of", "give it a name"),
+                 "cannot be a list", "wrap it in a table"),
       std::tuple("sops metadata not found", 1, "x.json is not encrypted", "sops.encrypt"));
   const Folder folder;
   FakeTool sops("sops", TEST_FOLDER);
@@ -150,7 +150,7 @@ TEST_CASE("The .sops.yaml of the folder says who may decrypt, unless the recipe 
   CHECK_THAT(project.opened("encrypted/web.json"), ContainsSubstring("hunter2"));
   const Ran refused = project.run(step_of("sops.encrypt('web.json', { a = password })"));
   CHECK(refused.exit == 1);
-  CHECK_THAT(refused.err, ContainsSubstring("no rule of .sops.yaml is for"));
+  CHECK_THAT(refused.err, ContainsSubstring("no creation rule in .sops.yaml matches"));
   CHECK(project.run(step_of("sops.encrypt('web.json', { a = password }, { age = age }) and 1"))
             .exit == 0);
 }
@@ -260,7 +260,7 @@ TEST_CASE("The environment does not change who can decrypt a new file", "[.sops]
       0);
   CHECK_THAT(project.opened("web.json"), ContainsSubstring("hunter2"));
   CHECK_THAT(project.run(step_of("sops.encrypt('list.json', { 1, 2 })")).err,
-             ContainsSubstring("a list cannot be all of"));
+             ContainsSubstring("cannot be a list"));
 }
 
 TEST_CASE("An encrypted comment in a list does not make the next item plain", "[.sops]") {

@@ -140,7 +140,8 @@ TEST_CASE("A secret that is as wanted gets no new version, and others' changes a
         "it: 2\n");
   const Ran ran = project.run(step_of("server:put('secret/web', { a = 'c' }, { check = 1 })"));
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("somebody has changed secret/web: it has version 2"));
+  CHECK_THAT(ran.err,
+             ContainsSubstring("secret/web was changed by another client: its version is 2"));
   CHECK(project.run(step_of("server:delete 'secret/web'")).exit == 0);
   CHECK(project.run(step_of("server:get('secret/web') == nil")).out == "it: true\n");
   CHECK(project.run(step_of(kPut)).out == "it: 3\n");
@@ -152,7 +153,7 @@ TEST_CASE("What is there is not overwritten where vault keeps no versions", "[va
   project.ask("PUT", "old/web", {{"a", "b"}});
   const Ran ran = project.run(step_of("server:put('old/web', { a = 'c' }, { check = 0 })"));
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("somebody has written old/web already"));
+  CHECK_THAT(ran.err, ContainsSubstring("old/web already exists"));
   CHECK(project.ask("GET", "old/web").at("data").at("a") == "b");
 }
 
@@ -191,7 +192,7 @@ TEST_CASE("A token that has expired is told apart from one that lacks the right"
   CHECK_THAT(ran.err, is_known ? ContainsSubstring("the token of token lacks the permission") &&
                                      ContainsSubstring(
                                          R"(path "secret/data/web" { capabilities = ["read"] })")
-                               : ContainsSubstring("the token has expired, or was revoked") &&
+                               : ContainsSubstring("the token has expired or was revoked") &&
                                      ContainsSubstring("vault login"));
   CHECK(project
             .run(step_of("select(2, pcall(server.get, server, 'secret/web')).detail.reason"),
@@ -215,7 +216,7 @@ TEST_CASE("A token that may only write is not reported as expired, and can put",
 TEST_CASE("A mistyped mount is not reported as a missing permission", "[vault]") {
   const Project project;
   CHECK_THAT(project.run(step_of("server:get 'secrte/web'")).err,
-             ContainsSubstring("GET secrte/web: no secrets engine is mounted there") &&
+             ContainsSubstring("GET secrte/web: no secrets engine is mounted at this path") &&
                  !ContainsSubstring("capabilities"));
 }
 
@@ -260,7 +261,7 @@ TEST_CASE("A Vault that is sealed is waited for, and says so", "[vault]") {
         "it: sealed\n");
   const Ran ran = project.run(step_of("server:get 'secret/web'"));
   CHECK(ran.exit != 0);
-  CHECK_THAT(ran.err, ContainsSubstring("vault: it is sealed") &&
+  CHECK_THAT(ran.err, ContainsSubstring("vault: the server is sealed") &&
                           ContainsSubstring("vault operator unseal"));
 }
 
