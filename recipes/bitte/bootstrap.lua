@@ -1,5 +1,5 @@
--- A bitte cluster, from its skeleton to the first machine that takes jobs; prepare comes before it. Run again it does
--- what is not done. Machines are repaired, never replaced.
+-- Creates a bitte cluster, from a skeleton repository to the first client that accepts jobs. Run prepare first. A
+-- second run does only the work that is missing. Machines are repaired, never replaced.
 --
 --   runbook run recipes/bitte/bootstrap -p cluster=infra-production -p domain=infra.aws.example.com \
 --     -p profile=infra -p admins=ada,grace -p skeleton=https://github.com/example/other-ops
@@ -21,40 +21,46 @@ local workspaces = require 'workspaces'
 
 local p = recipe {
   name = 'bitte/bootstrap',
-  summary = 'Make a bitte cluster: its repository, network, servers, certificates and clients',
+  summary = 'Create a bitte cluster: repository, network, servers, certificates and clients',
   params = parameters.of({ 'cluster', 'domain', 'profile', 'region', 'admins' }, {
-    folder = param.path { default = 'infra-ops', help = "the cluster's repository; made from skeleton if not there" },
-    skeleton = param.string { required = false, help = 'folder or git URL of another bitte repository, to begin with' },
+    folder = param.path { default = 'infra-ops', help = "the cluster's repository; created from skeleton if it does "
+      .. 'not exist' },
+    skeleton = param.string { required = false, help = 'directory or git URL of another bitte repository to use as a '
+      .. 'template' },
     skeleton_url = param.url {
-      env = 'SKELETON_URL', required = false, may_change = true, help = 'instead of skeleton: a git URL with a login',
+      env = 'SKELETON_URL', required = false, may_change = true, help = 'git URL with credentials, instead of skeleton',
     },
-    core_nodes = param.enum { '3', '5', default = '3', help = 'how many there are to be' },
-    kms = param.string { required = false, help = 'ARN of the key; that of prepare if absent, as the next four' },
-    bucket = param.string { required = false, help = 'of the cluster, in S3' },
-    core_image = param.string { required = false, help = 'AMI of the servers' },
-    client_image = param.string { required = false, help = 'AMI of the clients' },
-    client_images = param.json { default = {}, help = 'the same in other regions: {"us-east-2": "ami-…"}' },
-    ssh_keys = param.list { default = {}, help = 'public keys that may log in as root, besides the one that is made' },
+    core_nodes = param.enum { '3', '5', default = '3', help = 'number of core nodes' },
+    kms = param.string { required = false, help = 'ARN of the KMS key (default: from prepare)' },
+    bucket = param.string { required = false, help = 'S3 bucket of the cluster (default: from prepare)' },
+    core_image = param.string { required = false, help = 'AMI of the servers (default: from prepare)' },
+    client_image = param.string { required = false, help = 'AMI of the clients (default: from prepare)' },
+    client_images = param.json { default = {}, help = 'client AMIs in other regions: {"us-east-2": "ami-…"} (default: '
+      .. 'from prepare)' },
+    ssh_keys = param.list { default = {}, help = 'public keys that may log in as root, in addition to the generated '
+      .. 'key' },
     settings = param.json {
-      default = {}, help = 'more for cluster = { … } of its file: {"extraAcmeSANs": ["example.com"]}',
+      default = {}, help = 'extra attributes for cluster = { … } in default.nix: {"extraAcmeSANs": ["example.com"]}',
     },
     backend = param.enum {
       'remote', 'local', required = false,
-      help = "where terraform keeps its state, instead of the repository's choice: Terraform Cloud, or secrets/",
+      help = "terraform backend, overriding the repository's: remote (Terraform Cloud) or local (secrets/)",
     },
-    state_url = param.url { required = false, help = 'the same: an HTTP backend; /CLUSTER/WORKSPACE is added' },
-    state_user = param.string { required = false, env = 'TF_HTTP_USERNAME', help = 'its login' },
-    state_password = param.secret { required = false, env = 'TF_HTTP_PASSWORD', help = 'the same' },
-    organization = param.string { required = false, help = 'of Terraform Cloud; named as the cluster if absent' },
-    email = param.string { required = false, help = 'of who gets the mail of Terraform Cloud' },
-    invite = param.list { default = {}, help = 'e-mail addresses of others for the organisation' },
+    state_url = param.url { required = false, help = 'URL of a terraform HTTP backend; /CLUSTER/WORKSPACE is '
+      .. 'appended' },
+    state_user = param.string { required = false, env = 'TF_HTTP_USERNAME', help = 'user name for state_url' },
+    state_password = param.secret { required = false, env = 'TF_HTTP_PASSWORD', help = 'password for state_url' },
+    organization = param.string { required = false, help = "Terraform Cloud organisation (default: the cluster's "
+      .. 'name)' },
+    email = param.string { required = false, help = 'contact e-mail address of the Terraform Cloud organisation' },
+    invite = param.list { default = {}, help = 'e-mail addresses to invite to the organisation' },
     terraform_token = param.secret {
-      required = false, env = 'TFE_TOKEN', help = 'of Terraform Cloud; that of terraform login if absent',
+      required = false, env = 'TFE_TOKEN', help = 'Terraform Cloud token (default: the token from terraform login)',
     },
   }),
   needs = { git = '>=2.31', nix = '>=2.4', ssh = '>=8.4' },
   lock = function(p)
-    parameters.refuse_login('skeleton', p.skeleton, 'leave skeleton= out, and export SKELETON_URL=https://…')
+    parameters.refuse_login('skeleton', p.skeleton, 'omit skeleton=, and export SKELETON_URL=https://…')
     return 'bitte/' .. p.cluster
   end,
 }
@@ -68,8 +74,9 @@ local prepared = step('see what prepare has made', function()
   local found = state.get('bitte/' .. p.cluster) or {}
   if not p.kms and found.account and found.account ~= account.id then
     fail {
-      ('%s was prepared in the account %s, and %s leads to %s'):format(p.cluster, found.account, p.profile, account.id),
-      hint = 'a new run with the -p profile=… of prepare', exit = 12, final = true,
+      ('%s was prepared in the account %s, but the profile %s is for the account '
+        .. '%s'):format(p.cluster, found.account, p.profile, account.id),
+      hint = 'start a new run with the -p profile=… that prepare used', exit = 12, final = true,
     }
   end
   return found

@@ -1,8 +1,8 @@
--- A job of a bitte cluster: one that its repository has, or a new one from a template. It is shown, approved, run, and
--- waited for.
+-- Deploys a job to a bitte cluster, either from its repository or newly created from a template. It shows the plan,
+-- asks for approval, runs the job and waits for the deployment.
 --
 --   export NOMAD_ADDR=https://nomad.infra.aws.example.com NOMAD_TOKEN=…
---   runbook run recipes/bitte/jobs                 names the jobs that there are
+--   runbook run recipes/bitte/jobs                 lists the available jobs
 --   runbook run recipes/bitte/jobs -p job=web
 
 local crypto = require 'crypto'
@@ -32,28 +32,33 @@ end
 
 local p = recipe {
   name = 'bitte/jobs',
-  summary = 'Deploy a job of the cluster',
+  summary = 'Deploy a Nomad job to the cluster',
   params = {
     folder = param.path { default = 'infra-ops', help = "the cluster's repository" },
-    job = param.string { required = false, help = 'its name; if absent, you are told which there are' },
-    template = param.path { required = false, help = 'for a new job: ' .. recipe_file 'templates/service.nomad.hcl' },
-    values = param.json { default = {}, help = 'what the template asks for: {"image": "web:2", "port": 8080, …}' },
-    variables = param.json { default = {}, help = 'of a job file that declares some: {"image": "web:2"}' },
+    job = param.string { required = false, help = 'job name; omit it to list the available jobs' },
+    template = param.path { required = false, help = 'template for a new job, such '
+      .. 'as ' .. recipe_file 'templates/service.nomad.hcl' },
+    values = param.json { default = {}, help = 'values for the template: {"image": "web:2", "port": 8080, …}' },
+    variables = param.json { default = {}, help = 'values for the variables that the job file declares: {"image": '
+      .. '"web:2"}' },
     secret_variables = param.secret {
-      env = 'SECRET_VARIABLES', required = false, help = 'the same for passwords and the like: {"db_password": "…"}',
+      env = 'SECRET_VARIABLES', required = false, help = 'like variables, for passwords and other secrets: '
+        .. '{"db_password": "…"}',
     },
     nomad = param.url { env = 'NOMAD_ADDR', help = 'address of nomad, such as https://nomad.infra.example' },
     nomad_token = param.secret {
-      env = 'NOMAD_TOKEN', required = false, may_change = true, help = 'vault read -field secret_id nomad/creds/admin',
+      env = 'NOMAD_TOKEN', required = false, may_change = true, help = 'ACL token, from: vault read -field secret_id '
+        .. 'nomad/creds/admin',
     },
-    namespace = param.string { env = 'NOMAD_NAMESPACE', required = false, help = 'that of the job file if absent' },
+    namespace = param.string { env = 'NOMAD_NAMESPACE', required = false, help = 'Nomad namespace (default: from the '
+      .. 'job file)' },
   },
   lock = function(p) -- it is asked before anything is written down
     local name = secret_in(p.variables)
     if name then
       fail {
-        ('%s in variables= is a secret, which everybody could read in the journal'):format(name),
-        hint = ([[leave it out there, and export SECRET_VARIABLES='{"%s": "…"}']]):format(name), exit = 2, final = true,
+        ('%s in variables= looks like a secret, and would be readable in the journal'):format(name),
+        hint = ([[remove it there, and export SECRET_VARIABLES='{"%s": "…"}']]):format(name), exit = 2, final = true,
       }
     end
     return uuid() -- several may run at a time
@@ -128,8 +133,8 @@ local job = step('render', { timeout = '3h' }, function()
   local one = found[p.job]
   if one and (p.template or next(p.values)) then
     fail {
-      ('%s has the job %s already, and a template makes new ones alone'):format(p.folder, p.job), final = true,
-      hint = ('edit %s; then leave template and values out'):format(one.file or 'it there'),
+      ('%s already has the job %s; a template can only create new jobs'):format(p.folder, p.job), final = true,
+      hint = ('edit %s; then run without template and values'):format(one.file or 'the job in the repository'),
     }
   elseif one and one.attribute then
     push_images(one.attribute)
@@ -141,12 +146,14 @@ local job = step('render', { timeout = '3h' }, function()
   elseif not p.template then
     fail {
       ('%s has no job %s'):format(p.folder, p.job), final = true,
-      hint = ('there are %s; -p template=… makes a new one'):format(table.concat(names.of(found), ', ')),
+      hint = ('available jobs: %s; -p template=… creates a new one'):format(table.concat(names.of(found), ', ')),
     }
   end
   if not p.job:find '^%w[%w_./-]*$' or p.job:find('..', 1, true) then
     fail {
-      ('"%s" is no name for a new job and its file'):format(p.job), hint = 'a new run with one such as -p job=web-shop',
+      ('"%s" is not a valid name for a new job and its '
+        .. 'file'):format(p.job), hint = 'start a new run with a name such as -p '
+        .. 'job=web-shop',
       exit = 2, final = true,
     }
   end
@@ -185,7 +192,7 @@ if plan.changed then
 end
 job.check_index = plan.index
 local done = step('deploy', { timeout = '2h' }, function()
-  local again = 'look at the change; then runbook resume --rerun plan' .. (plan.changed and ' --rerun approve' or '')
+  local again = 'review the change; then runbook resume --rerun plan' .. (plan.changed and ' --rerun approve' or '')
   if content() ~= planned.content then
     fail { job.file .. ' has changed since it was planned', hint = again }
   end

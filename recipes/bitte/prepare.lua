@@ -1,4 +1,4 @@
--- From an AWS account to all that a cluster of bitte needs there. Run again it changes nothing.
+-- Creates everything that a bitte cluster needs in an AWS account. A second run changes nothing.
 --
 --   runbook run recipes/bitte/prepare -p cluster=infra-production -p domain=infra.aws.example.com \
 --     -p profile=infra -p admins=ada,grace -p parent_profile=main
@@ -18,35 +18,41 @@ local p = recipe {
   name = 'bitte/prepare',
   summary = 'Prepare an AWS account for a cluster: admins, key, bucket, zone, images',
   params = parameters.of({ 'cluster', 'domain', 'profile', 'region', 'admins' }, {
-    account = param.string { required = false, help = 'its 12 digits: a login to another account is refused' },
+    account = param.string { required = false, help = 'expected 12-digit account ID; credentials for another account '
+      .. 'are rejected' },
     regions = param.list {
       of = param.enum(parameters.REGIONS), default = {},
-      help = 'others than region, where clients are to run: their image is copied there',
+      help = 'additional regions for clients; the client image is copied to each',
     },
-    core_nodes = param.enum { '3', '5', default = '3', help = 'how many there are to be' },
-    group = param.string { default = 'cluster-admins', help = 'of the admins; "admins" is a name that bitte takes' },
-    keys = param.path { default = 'keys/bitte', help = 'folder where the logins of new admins are kept' },
+    core_nodes = param.enum { '3', '5', default = '3', help = 'number of core nodes' },
+    group = param.string { default = 'cluster-admins', help = 'IAM group of the admins; bitte reserves the name '
+      .. '"admins"' },
+    keys = param.path { default = 'keys/bitte', help = 'directory for the credentials of new admins' },
     role = param.string {
-      default = 'OrganizationAccountAccessRole', help = 'by which the organisation enters the account, if it does',
+      default = 'OrganizationAccountAccessRole', help = 'IAM role that the AWS organisation uses to access the '
+        .. 'account, if any',
     },
-    bucket = param.string { required = false, help = 'its name; CLUSTER-ACCOUNT if absent' },
+    bucket = param.string { required = false, help = 'S3 bucket name (default: CLUSTER-ACCOUNT)' },
     parent_profile = param.string {
-      required = false, help = 'the account that has the zone above domain; a person writes the NS record if absent',
+      required = false, help = 'profile of the account that hosts the parent zone of domain (default: add the NS '
+        .. 'record manually)',
     },
-    core_image = param.string { required = false, help = 'ami-… of core nodes, in any region; built if absent' },
-    client_image = param.string { required = false, help = 'ami-… of clients, with ZFS; built if absent' },
+    core_image = param.string { required = false, help = 'AMI of the core nodes, in any region (default: build one)' },
+    client_image = param.string { required = false, help = 'AMI of the clients, with ZFS (default: build one)' },
     image_region = param.enum {
-      values = parameters.REGIONS, default = 'eu-central-1', help = 'where these images are',
+      values = parameters.REGIONS, default = 'eu-central-1', help = 'region of core_image and client_image',
     },
-    image_profile = param.string { required = false, help = 'the account that owns them; profile if absent' },
-    bitte = param.string { default = built_image.BITTE, help = 'flake of bitte, for images that are built' },
+    image_profile = param.string { required = false, help = 'profile of the account that owns the images (default: '
+      .. 'profile)' },
+    bitte = param.string { default = built_image.BITTE, help = 'bitte flake used to build the images' },
   }),
   needs = {
     aws = { version = '*', with = { profile = 'profile' } }, dig = { version = '*', unless = 'parent_profile' },
     nix = { version = '*', unless = 'core_image' },
   },
   lock = function(p)
-    parameters.refuse_login('bitte', p.bitte, 'leave the login out: nix reads it from ~/.netrc (nix.conf: netrc-file)')
+    parameters.refuse_login('bitte', p.bitte, 'omit the credentials: nix reads them from ~/.netrc (nix.conf: '
+      .. 'netrc-file)')
     return 'bitte/prepare'
   end,
 }
@@ -71,7 +77,7 @@ each('see whether there are three zones in', names.of(regions), function(region)
   }).value.AvailabilityZones
   if #found < 3 then
     fail {
-      ('%s has %d zones for this account, and a cluster needs three'):format(region, #found),
+      ('%s has %d availability zones for this account, but a cluster needs three'):format(region, #found),
       hint = 'choose another region', exit = 2, final = true,
     }
   end

@@ -1,4 +1,4 @@
--- What each account has. It changes nothing.
+-- Shows the balance of each account. Read-only.
 --
 --   runbook run recipes/coophive/balances
 
@@ -8,7 +8,7 @@ local money = require 'money'
 local parameters = require 'parameters'
 
 local p = recipe {
-  name = 'coophive/balances', summary = 'Show what each account has', params = parameters.of { 'coophive' },
+  name = 'coophive/balances', summary = 'Show the balance of each account', params = parameters.of { 'coophive' },
 }
 
 local people = accounts.of_env(p.coophive .. '/.env')

@@ -1,4 +1,4 @@
--- A chain of one's own with CoopHive's contracts on it, and accounts that can pay. Run again it does what is not done.
+-- Starts a local chain, deploys CoopHive's contracts and funds the accounts. A second run does only the missing work.
 --
 --   runbook run recipes/coophive/boot
 
@@ -16,7 +16,7 @@ local p = recipe {
     node = param.enum {
       'docker', 'geth', 'anvil', 'running',
       default = 'docker',
-      help = 'what serves rpc_url: geth in docker, geth or anvil of this machine, or what runs there already',
+      help = 'node that serves rpc_url: geth in docker, a local geth or anvil, or a node that is already running',
     },
   }),
   lock = 'coophive',
@@ -26,8 +26,8 @@ local SERVICES = { 'faucet', 'solver', 'mediator', 'resource_provider', 'job_cre
 
 if p.rpc_url:find 'rbsecret%-%x' then
   fail {
-    'rpc_url holds a secret, which this run could not hand on to the other recipes',
-    hint = 'give the URL of a node that wants none', exit = 2, final = true,
+    'rpc_url contains a secret, which this run cannot pass on to the other recipes',
+    hint = 'use the URL of a node that needs no credentials', exit = 2, final = true,
   }
 end
 local people = accounts.of_env(p.coophive .. '/.env')
@@ -42,7 +42,7 @@ local at = deployment.at(p, 'geth', people)
 deployment.put_old_aside(chain, at)
 local contracts = deployment.deploy(chain, at)
 local known = step('read the contracts back', function()
-  deployment.check(chain, at, contracts, 'runbook run recipes/coophive/clean, then boot, begins anew')
+  deployment.check(chain, at, contracts, 'to start over: runbook run recipes/coophive/clean, then boot')
   return deployment.remember(chain, at, contracts, { rpc_url = p.rpc_url, ws_url = ws_url, chain_id = p.chain_id })
 end)
 money.give_tokens(chain, known.contracts.CoopHiveToken, people, SERVICES, eth.ether(100000))

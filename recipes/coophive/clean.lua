@@ -1,4 +1,4 @@
--- Ends all that runs, and removes the local chain with the contracts and balances on it. Asks first.
+-- After approval, stops all programs and removes the local chain with its contracts and balances.
 --
 --   runbook run recipes/coophive/clean
 
@@ -11,7 +11,7 @@ local running = require 'running'
 
 local p = recipe {
   name = 'coophive/clean',
-  summary = 'Remove the local chain, and what hardhat knows of it',
+  summary = "Remove the local chain and hardhat's deployment records for it",
   params = parameters.of { 'coophive', 'rpc_url' },
   needs = { runbook = '*' },
   lock = 'coophive',
@@ -26,7 +26,7 @@ local is_agreed, problem = pcall(gate, 'remove the chain', {
   show = { lost = lost },
 })
 if not is_agreed then
-  fail { 'nothing is removed: ' .. problem.message, final = true }
+  fail { 'nothing was removed: ' .. problem.message, final = true }
 end
 
 running.down { node.NAME, 'faucet', unpack(programs.NAMES) }

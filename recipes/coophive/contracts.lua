@@ -1,4 +1,4 @@
--- CoopHive's contracts without a chain: compiled, their own tests run, or the Go code written that calls them.
+-- Contract tasks that need no chain: compile, run the contracts' tests, or generate the Go bindings.
 --
 --   runbook run recipes/coophive/contracts -p task=test
 
@@ -10,7 +10,7 @@ local parameters = require 'parameters'
 
 local p = recipe {
   name = 'coophive/contracts',
-  summary = 'Compile the contracts, run their tests, or write their Go bindings',
+  summary = 'Compile the contracts, run their tests, or generate their Go bindings',
   params = parameters.of({ 'coophive' }, { task = param.enum { 'compile', 'test', 'bindings', default = 'compile' } }),
 }
 

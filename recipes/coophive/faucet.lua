@@ -1,4 +1,4 @@
--- The faucet of the local stack, in docker: whoever asks it at port 8085 gets 100 ether and 100 tokens, once a minute.
+-- Starts the local faucet in docker on port 8085. It gives each requester 100 ether and 100 tokens, once a minute.
 --
 --   runbook run recipes/coophive/faucet
 
@@ -29,7 +29,7 @@ wait_until('the faucet answers', {
   timeout = '1m',
   every = '1s',
   why = function()
-    return ('it ends where it cannot reach %s; a chain that runs outside docker is not open to containers: '
+    return ('the faucet exits if it cannot reach %s, and containers cannot reach a chain that runs outside docker: '
       .. 'docker logs coophive-faucet'):format(chain)
   end,
 }, function()

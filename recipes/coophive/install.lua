@@ -1,4 +1,4 @@
--- All that the stack needs on this machine, once.
+-- Installs everything that the stack needs on this machine. Run it once.
 --
 --   git clone https://github.com/CoopHive/coophive ../coophive
 --   runbook run recipes/coophive/install
@@ -22,10 +22,10 @@ chmod 755 bacalhau.new; mv bacalhau.new bacalhau]]
 
 local p = recipe {
   name = 'coophive/install',
-  summary = 'Build what the stack needs, and write its accounts',
+  summary = "Build the stack's dependencies and write its accounts",
   params = parameters.of({ 'coophive' }, {
     eth_faucet = param.path { default = '../eth-faucet', help = 'checkout of eth-faucet; cloned if it is missing' },
-    bacalhau_url = param.url { default = BACALHAU, help = 'a tar.gz; fetched if bacalhau is not on PATH' },
+    bacalhau_url = param.url { default = BACALHAU, help = 'URL of a tar.gz, downloaded if bacalhau is not on PATH' },
   }),
   needs = { git = '*', go = '*', node = '>=16', yarn = '*' },
   lock = 'coophive',
@@ -51,7 +51,7 @@ step('get the faucet', { timeout = '10m' }, function()
 end)
 step('build its image', { timeout = '30m' }, function()
   if not has 'docker' then
-    return skip 'there is no docker, which faucet, web application and jobs need'
+    return skip 'docker is not installed; the faucet, the web application and jobs need it'
   end
   docker.build(p.eth_faucet, { tag = 'hive-faucet' })
 end)
@@ -66,7 +66,7 @@ end)
 local file = p.coophive .. '/.env'
 step('write the accounts', function()
   if fs.exists(file) and fs.stat(file).size > 0 then
-    return skip 'there is a .env, and its keys stay'
+    return skip 'keeping the keys in the existing .env'
   end
   fs.write(file, accounts.of_development(), { mode = '0600' })
 end)
@@ -89,11 +89,11 @@ step('get bacalhau', { timeout = '10m' }, function()
 end)
 step('see that docker has the GPU', function()
   if not has 'docker' or process.run({ 'sh', '-c', 'nvidia-smi -L', reads = true, check = false }).code ~= 0 then
-    return skip 'one of them is not there'
+    return skip 'docker or the GPU is not available'
   end
   if not docker.command({ 'info', '--format', '{{json .Runtimes}}', reads = true }).text:find('"nvidia"', 1, true) then
     fail {
-      'docker cannot give the GPU to containers: it has no runtime nvidia',
+      'docker cannot pass the GPU to containers: the nvidia runtime is missing',
       hint = 'install nvidia-container-toolkit; nvidia-ctk runtime configure; systemctl restart docker; runbook resume',
       exit = 40,
     }

@@ -1,5 +1,5 @@
--- CoopHive for everybody: keys, contracts, and its programs as units of systemd on hosts. Run again it brings what is
--- new, and starts anew only what has changed, when no job runs.
+-- Deploys CoopHive publicly: keys, contracts, and its programs as systemd units on hosts. A second run deploys the
+-- changes and restarts only the affected programs, after waiting for running jobs.
 --
 --   runbook run recipes/coophive/production -p host=vm1 -p url=https://solver.example \
 --     -p rpc_url=http://chain.example:8545 -p ws_url=ws://chain.example:8546
@@ -22,24 +22,29 @@ local p = recipe {
   summary = 'Deploy the contracts on a public chain, and run the programs on hosts',
   params = parameters.of({ 'coophive', 'chain_id' }, {
     rpc_url = param.url { may_change = true, help = 'JSON-RPC endpoint of the chain' },
-    ws_url = param.url { help = 'the same by websocket, as the hosts reach it' },
-    host = param.string { help = 'as ssh knows it: the programs run there' },
-    provider_host = param.string { required = false, help = 'another one for bacalhau and the resource provider' },
-    url = param.url { help = 'https://… by which everybody reaches the solver' },
-    certificate = param.string { required = false, help = 'its file on the host: the site of nginx is written, too' },
-    certificate_key = param.string { required = false, help = 'the file of its key, on the host' },
-    solver_port = param.integer { default = 8080, help = 'where the solver listens on the host, behind its proxy' },
+    ws_url = param.url { help = 'WebSocket endpoint of the chain, as reachable from the hosts' },
+    host = param.string { help = 'ssh host that runs the programs' },
+    provider_host = param.string { required = false, help = 'separate ssh host for bacalhau and the resource '
+      .. 'provider' },
+    url = param.url { help = 'public https:// URL of the solver' },
+    certificate = param.string { required = false, help = 'path of the TLS certificate on the host; if set, the nginx '
+      .. 'site is written too' },
+    certificate_key = param.string { required = false, help = "path of the certificate's private key on the host" },
+    solver_port = param.integer { default = 8080, help = 'port that the solver listens on, behind its proxy' },
     bacalhau = param.string {
-      default = 'bacalhau', may_change = true, help = 'the program here: a path, or a name on PATH',
+      default = 'bacalhau', may_change = true, help = 'local bacalhau binary: a path, or a name on PATH',
     },
-    offer_gpu = param.boolean { default = false, help = 'true: the resource provider offers a GPU' },
-    keys = param.path { default = 'keys/coophive', help = 'folder of the keys; made once, never written again' },
-    service_funds = param.bigint { default = '0.1 ether', help = 'what each account has for gas at least' },
-    app_folder = param.string { default = '/app/coophive', help = 'on the hosts: settings and data' },
-    bin_folder = param.string { default = '/usr/bin', help = 'on the hosts: programs' },
-    saas_host = param.string { required = false, help = 'host for the web application and the faucet; none if absent' },
-    saas_url = param.url { required = false, help = 'by which everybody reaches the web application' },
-    faucet_ether = param.integer { default = 1, help = 'what the public faucet gives to whoever asks, once a day' },
+    offer_gpu = param.boolean { default = false, help = 'have the resource provider offer a GPU' },
+    keys = param.path { default = 'keys/coophive', help = 'directory of the keys; they are created once and never '
+      .. 'overwritten' },
+    service_funds = param.bigint { default = '0.1 ether', help = 'minimum balance of each account, for gas' },
+    app_folder = param.string { default = '/app/coophive', help = 'directory for settings and data on the hosts' },
+    bin_folder = param.string { default = '/usr/bin', help = 'directory for the binaries on the hosts' },
+    saas_host = param.string { required = false, help = 'ssh host for the web application and the faucet (default: not '
+      .. 'deployed)' },
+    saas_url = param.url { required = false, help = 'public URL of the web application' },
+    faucet_ether = param.integer { default = 1, help = 'ether that the public faucet gives each requester, once a '
+      .. 'day' },
     eth_faucet = param.path { default = '../eth-faucet', help = 'checkout of eth-faucet, for saas_host' },
   }),
   needs = { curl = '*', go = '*', node = '>=16', ssh = { version = '>=8.4', with = { host = 'host' } }, yarn = '*' },
@@ -54,21 +59,23 @@ local function refuse(is_wrong, message, hint)
     fail { message, hint = hint, final = true }
   end
 end
-refuse(not p.url:find '^https://', p.url .. ' is not https: everybody could read the jobs on their way',
+refuse(not p.url:find '^https://', p.url .. ' is not https: jobs would be sent unencrypted',
   '-p url=https://…')
 for _, url in ipairs { p.url, p.saas_url } do
-  refuse(not url:find '^%a+://[^/]+$', url .. ' has more than a name: paths are added to it', 'leave out all from / on')
+  refuse(not url:find '^%a+://[^/]+$', url .. ' must not have a path, because paths are appended to '
+    .. 'it', 'remove everything after '
+    .. 'the host and port')
 end
-refuse(not p.ws_url:find '^wss?://', p.ws_url .. ' is not that of a websocket', '-p ws_url=ws://…')
+refuse(not p.ws_url:find '^wss?://', p.ws_url .. ' is not a WebSocket URL', '-p ws_url=ws://…')
 refuse(p.certificate and not p.certificate_key or p.saas_host and not p.saas_url,
-  'certificate wants certificate_key, and saas_host wants saas_url', 'runbook show recipes/coophive/production')
+  'certificate requires certificate_key, and saas_host requires saas_url', 'runbook show recipes/coophive/production')
 
 -- What can fail without money comes first.
 step('find bacalhau', function()
   if not programs.has_bacalhau(p.bacalhau) then
     fail {
-      'there is no program ' .. p.bacalhau,
-      hint = 'recipes/coophive/install fetches it; or runbook resume -p bacalhau=PATH', exit = 40,
+      'cannot find the program ' .. p.bacalhau,
+      hint = 'recipes/coophive/install downloads it; or runbook resume -p bacalhau=PATH', exit = 40,
     }
   end
 end)
@@ -105,7 +112,7 @@ local needed = step('see what the accounts need', function()
   end
   local gift, has = eth.ether(p.faucet_ether), chain:balance(people.faucet.address)
   if saas and has <= gift then -- its gas comes on top
-    log(('the faucet cannot give %s ether: send %s ether to %s'):format(gift:format 'ether',
+    log(('the faucet cannot pay out %s ether: send %s ether to %s'):format(gift:format 'ether',
       (gift + enough - has):format 'ether', people.faucet.address))
   end
   for name in pairs(amounts) do -- they have paid for gas since: who has a tenth left can go on
@@ -118,7 +125,7 @@ money.wait(chain, people, needed)
 local contracts = deployment.deploy(chain, at)
 local known = step('read the contracts back', function()
   local remembered = deployment.remember(chain, at, contracts) -- first: they stand, also if somebody has changed them
-  deployment.check(chain, at, contracts, 'the admin can set it back; then this again')
+  deployment.check(chain, at, contracts, 'the admin can revert the change; then run this recipe again')
   return remembered
 end)
 -- Without these no job runs: providers leave a deposit, and the solver pays for jobs from the chain.
@@ -140,7 +147,7 @@ for index, name in ipairs(programs.NAMES) do
 end
 hosts.remember(units)
 
-local HINTS = { solver = 'it hangs without a word where it cannot pay or register', bacalhau = 'it needs docker' }
+local HINTS = { solver = 'the solver hangs silently if it cannot pay or register', bacalhau = 'bacalhau needs docker' }
 for _, unit in ipairs(units) do
   hosts.start(unit, main, HINTS[unit.name], unit.name == 'solver' and units[#units] or nil)
   if unit.name == 'solver' then
@@ -155,8 +162,8 @@ wait_until('the solver has an offer', {
   timeout = '1m',
   every = '2s',
   why = function()
-    return 'the resource provider runs, and the solver knows no offer of it: '
-      .. 'runbook run recipes/coophive/units -p action=logs'
+    return 'the resource provider is running, but the solver has no offer from it: runbook run recipes/coophive/units '
+      .. '-p action=logs'
   end,
 }, function()
   return #(http.get(p.url .. '/api/v1/resource_offers', { decode = 'json' }).value or {}) > 0

@@ -1,4 +1,4 @@
--- One job of a module, to its result. It is not lost when this session ends.
+-- Runs one job of a module and waits for its result. The job survives if this session ends.
 --
 --   runbook run recipes/coophive/run_job -p module=cowsay:v0.0.1 -p 'inputs={"Message":"hello moo"}'
 --   runbook run recipes/coophive/run_job -p on_chain=true -p 'inputs={"Message":"hello moo"}'
@@ -11,21 +11,22 @@ local parameters = require 'parameters'
 
 local p = recipe {
   name = 'coophive/run_job',
-  summary = 'Run a job and print what it has made',
+  summary = 'Run a job and print its result',
   params = parameters.of({ 'coophive' }, {
     module = param.string { default = 'cowsay:v0.0.1', help = 'name:version, or github.com/NAME/REPOSITORY:VERSION' },
-    inputs = param.json { default = { Message = 'moo' }, help = 'of the module, by name' },
-    deadline = param.duration { default = '30m', may_change = true, help = 'how long it may take' },
-    on_chain = param.boolean { default = false, help = 'true: cowsay, ordered and answered by contracts' },
+    inputs = param.json { default = { Message = 'moo' }, help = 'module inputs, by name' },
+    deadline = param.duration { default = '30m', may_change = true, help = 'timeout for the job' },
+    on_chain = param.boolean { default = false, help = 'order the job and receive its result through the contracts '
+      .. '(cowsay only)' },
   }),
   lock = 'coophive/job', -- two that begin in the same second would not see each other
 }
 
 if type(p.inputs) ~= 'table' or p.inputs[1] ~= nil then
-  fail { 'inputs have names', hint = [[-p 'inputs={"Message":"moo"}']], exit = 2, final = true }
+  fail { 'inputs must be a JSON object', hint = [[-p 'inputs={"Message":"moo"}']], exit = 2, final = true }
 end
 if p.on_chain and not (p.module:find '^cowsay:' and p.inputs.Message) then
-  fail { [[on the chain there is only cowsay: -p on_chain=true -p 'inputs={"Message":"moo"}']], exit = 2, final = true }
+  fail { [[only cowsay can run on chain: -p on_chain=true -p 'inputs={"Message":"moo"}']], exit = 2, final = true }
 end
 local people = accounts.of_env(p.coophive .. '/.env')
 local known = deployment.known()

@@ -1,4 +1,4 @@
--- The web application of the local stack, in docker: http://localhost, for those who order jobs by a click.
+-- Starts or stops the local web application in docker, at http://localhost, for submitting jobs from a browser.
 --
 --   runbook run recipes/coophive/saas
 --   runbook run recipes/coophive/saas -p action=stop
@@ -52,7 +52,7 @@ wait_until('its API answers', { -- its page does so before
   timeout = '5m',
   every = '5s',
   why = function()
-    return 'it needs the solver, where containers reach it: docker compose --project-name coopsaas logs api'
+    return 'the API needs the solver to be reachable from containers: docker compose --project-name coopsaas logs api'
   end,
 }, function()
   return (pcall(http.get, 'http://127.0.0.1/api/v1/modules')) -- or the reason above would not be said

@@ -1,5 +1,5 @@
--- CoopHive's programs on this machine: started in their order, each when the one before is ready, and supervised. They
--- run on when this recipe has ended; run again it starts those that do not run.
+-- Starts and supervises CoopHive's programs on this machine, each after the previous one is ready. They keep running
+-- after the recipe ends. A second run starts only the programs that are not running.
 --
 --   runbook run recipes/coophive/services
 
@@ -19,16 +19,16 @@ local p = recipe {
   name = 'coophive/services',
   summary = 'Start solver, mediator, job creator, bacalhau and resource provider',
   params = parameters.of({ 'coophive' }, {
-    offer_gpu = param.boolean { default = false, help = 'true: the resource provider offers a GPU' },
-    restart = param.enum { values = programs.NAMES, required = false, help = 'one to start anew' },
+    offer_gpu = param.boolean { default = false, help = 'have the resource provider offer a GPU' },
+    restart = param.enum { values = programs.NAMES, required = false, help = 'program to restart' },
   }),
   needs = { runbook = '*', bacalhau = '*' },
   lock = 'coophive',
 }
 
 local HINTS = {
-  solver = 'it hangs without a word where it cannot pay or register: runbook run recipes/coophive/balances',
-  bacalhau = 'it needs docker, and port 1234',
+  solver = 'the solver hangs silently if it cannot pay or register: runbook run recipes/coophive/balances',
+  bacalhau = 'bacalhau needs docker and port 1234',
 }
 
 --- Ready when it has run for two seconds without a complaint, or an end after which it was started again.
@@ -72,12 +72,12 @@ for _, name in ipairs(programs.NAMES) do
   }, HINTS[name], name == 'solver' and 'resource-provider' or nil)
 end
 
-local look = 'runbook run recipes/coophive/status shows what each says'
+local look = "runbook run recipes/coophive/status shows each program's last log line"
 wait_until('the solver has an offer', {
   timeout = '1m',
   every = '1s',
   why = function()
-    return 'the resource provider runs, and the solver knows no offer of it; ' .. look
+    return 'the resource provider is running, but the solver has no offer from it; ' .. look
   end,
 }, function()
   return #http.get('http://127.0.0.1:8080/api/v1/resource_offers?active=true', { decode = 'json' }).value > 0
@@ -86,7 +86,7 @@ wait_until('jobs can be ordered on the chain', {
   timeout = '1m',
   every = '1s',
   why = function()
-    return 'the job creator runs, and has not said on the chain what a job costs; ' .. look
+    return 'the job creator is running, but has not set the job price on the chain; ' .. look
   end,
 }, function()
   return eth.call {

@@ -1,4 +1,4 @@
--- How the local stack is: each program, where its log is, and what it said last. It changes nothing.
+-- Shows each program of the local stack with its state, log file and last log line. Read-only.
 --
 --   runbook run recipes/coophive/status
 
@@ -6,6 +6,7 @@ local node = require 'node'
 local programs = require 'programs'
 local running = require 'running'
 
-recipe { name = 'coophive/status', summary = 'Show the programs and their last words', needs = { runbook = '*' } }
+recipe { name = 'coophive/status', summary = 'Show the state and last log line of each '
+  .. 'program', needs = { runbook = '*' } }
 
 output { programs = running.look { node.NAME, 'faucet', unpack(programs.NAMES) } }

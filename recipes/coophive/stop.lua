@@ -1,5 +1,4 @@
--- Ends the programs and the chain of this machine. `boot` goes on with a chain of geth, in docker or not; that of anvil
--- is lost.
+-- Stops the local programs and the chain. `boot` continues a geth chain, in docker or not; an anvil chain is lost.
 --
 --   runbook run recipes/coophive/stop
 

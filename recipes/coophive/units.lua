@@ -1,4 +1,4 @@
--- The programs that `production` has put on hosts: how they are, their last words, and the buttons to press.
+-- Shows the state and logs of the programs that `production` deployed to hosts, and starts, stops or restarts them.
 --
 --   runbook run recipes/coophive/units
 --   runbook run recipes/coophive/units -p action=restart -p unit=mediator
@@ -12,17 +12,19 @@ local p = recipe {
   params = {
     action = param.enum { 'status', 'logs', 'start', 'stop', 'restart', default = 'status' },
     unit = param.enum {
-      'solver', 'mediator', 'job-creator', 'bacalhau', 'resource-provider', required = false, help = 'all if absent',
+      'solver', 'mediator', 'job-creator', 'bacalhau', 'resource-provider', required = false, help = 'program to act '
+        .. 'on (default: all)',
     },
-    host = param.string { required = false, help = 'those of this one; of all hosts if absent' },
-    lines = param.integer { default = 20, min = 1, help = 'how many of its log' },
+    host = param.string { required = false, help = 'only the programs on this host (default: all hosts)' },
+    lines = param.integer { default = 20, min = 1, help = 'number of log lines to show' },
   },
   needs = { ssh = '>=8.4' }, -- no lock: it helps where `production` has failed
 }
 
 local known = step('find the programs', function()
   return hosts.known() or fail {
-    'no programs were put on hosts from here', hint = 'runbook run recipes/coophive/production', final = true,
+    'this project has not deployed programs to any '
+      .. 'host', hint = 'runbook run recipes/coophive/production', final = true,
   }
 end)
 local chosen, solver = {}, nil
@@ -33,7 +35,8 @@ for _, one in ipairs(known.units) do
   end
 end
 if #chosen == 0 then
-  fail { 'no such program is there', hint = 'runbook run recipes/coophive/units shows where each is', final = true }
+  fail { 'no deployed program matches', hint = 'runbook run recipes/coophive/units shows the host of each '
+    .. 'program', final = true }
 end
 
 local acts = {
@@ -80,7 +83,8 @@ local function act_on(one)
     end
     local found = systemd.status(one.name, place)
     local said = systemd.logs { one.name, host = place.host, lines = p.action == 'logs' and p.lines or 1 }
-    return ('\n%-18s %s on %s since %s, restarted %d times by itself\n   %s'):format(one.name, found.state, one.host,
+    return ('\n%-18s %s on %s since %s, restarted automatically %d times\n   '
+      .. '%s'):format(one.name, found.state, one.host,
       found.since, found.restarts, table.concat(said, '\n   '))
   end)
 end

@@ -1,5 +1,5 @@
--- The contracts of a keystone cluster: deployed once for a namespace on a chain, configured with the keys of its nodes,
--- and the nodes given what their transmitters pay with. Run again it finds all done, and does what is not.
+-- Deploys the contracts of a keystone cluster once per namespace and chain, configures them with the nodes' keys, and
+-- funds the transmitters. A second run does only the work that is missing.
 --
 --   runbook run recipes/crib/01_deploy_contracts -p namespace=crib-henry -p context=main-stage-cluster-crib \
 --     -p ocr3_bytecode_file=OCR3Capability.bin -p forwarder_bytecode_file=KeystoneForwarder.bin
@@ -15,17 +15,19 @@ local p = recipe {
     'ocr_config', 'ocr_seed', 'ocr3_bytecode_file', 'ocr3_bytecode_sha256', 'forwarder_bytecode_file',
     'forwarder_bytecode_sha256', 'fresh_contracts', 'dons', 'receiver',
   }, {
-    only_set_config = param.boolean { default = false, help = 'true: neither deploy nor fund' },
-    skip_funding = param.boolean { default = false, may_change = true, help = 'true: do not fund' },
-    fund_to = param.bigint { default = '0.05 ether', help = 'what each transmitter has at least afterwards' },
+    only_set_config = param.boolean { default = false, help = 'only set the configuration; skip deployment and '
+      .. 'funding' },
+    skip_funding = param.boolean { default = false, may_change = true, help = 'do not fund the transmitters' },
+    fund_to = param.bigint { default = '0.05 ether', help = 'minimum balance of each transmitter after the run' },
     include_bootstrap = param.boolean {
       default = false,
-      help = 'true: the bootstrap node signs and transmits too, as it did in June 2024',
+      help = 'make the bootstrap node a signer and transmitter too, as in June 2024',
     },
-    set_forwarder_config = param.boolean { default = false, help = 'true: tell the forwarder whose reports to accept' },
+    set_forwarder_config = param.boolean { default = false, help = 'configure the forwarder with the signers whose '
+      .. 'reports it accepts' },
     don_id = param.integer {
       required = false,
-      help = 'of the DON, for set_forwarder_config; that which runs workflows if absent',
+      help = 'DON ID for set_forwarder_config (default: the workflow DON)',
     },
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },

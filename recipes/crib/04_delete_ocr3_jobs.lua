@@ -1,5 +1,5 @@
--- Deletes the OCR3 jobs of a keystone cluster: those of its contract, those of the names that 02_deploy_jobspecs gives,
--- and any that are named. A job that is gone is done.
+-- Deletes the OCR3 jobs of a keystone cluster: jobs for its contract, jobs with the names that 02_deploy_jobspecs uses,
+-- and jobs selected by parameters. A job that no longer exists counts as deleted.
 --
 --   runbook run recipes/crib/04_delete_ocr3_jobs -p namespace=crib-henry -p context=main-stage-cluster-crib
 
@@ -15,13 +15,14 @@ local p = recipe {
   params = parameters.of({
     'namespace', 'chain_id', 'node_list', 'context', 'kubeconfig', 'artefacts',
   }, {
-    rpc_url = param.url { required = false, may_change = true, help = 'not needed: no chain is asked' },
-    contracts = param.list { of = 'address', default = {}, help = 'further contracts, whose jobs go too' },
+    rpc_url = param.url { required = false, may_change = true, help = 'ignored: this recipe does not contact the '
+      .. 'chain' },
+    contracts = param.list { of = 'address', default = {}, help = 'additional contracts whose jobs are deleted' },
     names = param.list {
       default = { 'Keystone boot', 'Keystone', 'ocr3_bootstrap', 'ocr3_oracle' },
-      help = 'names of jobs, whatever their contract',
+      help = 'names of jobs to delete, regardless of their contract',
     },
-    external_ids = param.list { default = {}, help = 'external ids of jobs' },
+    external_ids = param.list { default = {}, help = 'external ids of jobs to delete' },
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },
   lock = function(p)
@@ -50,6 +51,6 @@ end
 
 local deleted, count = jobs.delete(everybody, is_meant)
 if count == 0 then
-  log 'nothing was to be done: there are no such jobs'
+  log 'nothing to do: no matching jobs'
 end
 output { deleted = deleted, jobs_deleted = count }

@@ -1,5 +1,5 @@
--- The capabilities registry of a keystone cluster: deployed once for a namespace, and told which nodes form which DON
--- and what each of them can do. Run again it sends only what the registry lacks.
+-- Deploys the capabilities registry once per namespace, and registers the nodes, their DONs and their capabilities. A
+-- second run sends only the missing entries.
 --
 --   runbook run recipes/crib/05_capabilities_registry -p namespace=crib-henry -p context=main-stage-cluster-crib \
 --     -p registry_bytecode_file=CapabilitiesRegistry.bin
@@ -13,13 +13,14 @@ local registry = require 'registry'
 
 local p = recipe {
   name = 'crib/05_capabilities_registry',
-  summary = 'Deploy the capabilities registry, and tell it of capabilities, nodes and DONs',
+  summary = 'Deploy the capabilities registry, and register capabilities, nodes and DONs',
   params = parameters.of({
     'namespace', 'rpc_url', 'chain_id', 'key', 'node_list', 'context', 'kubeconfig', 'artefacts', 'ocr2_bundles',
     'dons', 'operator', 'registry_bytecode_file', 'registry_bytecode_sha256',
   }, {
-    registry = param.address { required = false, help = 'of a registry that is there already' },
-    fresh_registry = param.boolean { default = false, may_change = true, help = 'true: deploy another one' },
+    registry = param.address { required = false, help = 'address of an existing registry' },
+    fresh_registry = param.boolean { default = false, may_change = true, help = 'deploy a new registry even if one '
+      .. 'exists' },
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },
   lock = function(p)
@@ -52,6 +53,6 @@ step('remember which DONs there are', function()
 end)
 
 if found.registry and told.sent == 0 then
-  log 'nothing was to be done: the registry holds all of it'
+  log 'nothing to do: the registry is up to date'
 end
 output { registry = contract.address, operator_id = told.operator_id, dons = told.dons, transactions = told.sent }

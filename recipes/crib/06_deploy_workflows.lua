@@ -1,5 +1,5 @@
--- The workflow of a keystone cluster: the same job on every node but the bootstrap node. Run again it changes nothing
--- on a node that has it.
+-- Creates the same workflow job on every node except the bootstrap node. A node that already has the job is left
+-- unchanged.
 --
 --   runbook run recipes/crib/06_deploy_workflows -p namespace=crib-henry -p context=main-stage-cluster-crib \
 --     -p target_address=0x…
@@ -14,12 +14,13 @@ own.era = param.enum {
   '2024-10',
   'late',
   required = false,
-  help = 'of the nodes, without a file: those of 2024-06 want an id and a name; that of the contracts if absent',
+  help = "node version, for the built-in workflow; 2024-06 nodes need an id and a name (default: the contracts' "
+    .. 'version)',
 }
 
 local p = recipe {
   name = 'crib/06_deploy_workflows',
-  summary = 'Put the workflow job on every node but the bootstrap node',
+  summary = 'Create the workflow job on every node except the bootstrap node',
   params = parameters.of({
     'namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'dons', 'artefacts',
   }, own),

@@ -1,4 +1,5 @@
--- Deletes the workflow jobs of a keystone cluster: those that are named, or all. A job that is gone is done.
+-- Deletes the selected workflow jobs of a keystone cluster, or all of them. A job that no longer exists counts as
+-- deleted.
 --
 --   runbook run recipes/crib/07_delete_workflows -p namespace=crib-henry -p context=main-stage-cluster-crib
 
@@ -8,11 +9,11 @@ local parameters = require 'parameters'
 
 local p = recipe {
   name = 'crib/07_delete_workflows',
-  summary = 'Delete workflow jobs, by name, external id or workflow id; all of them if none is named',
+  summary = 'Delete workflow jobs by name, external id or workflow id (default: all)',
   params = parameters.of({ 'namespace', 'node_list', 'context', 'kubeconfig' }, {
-    names = param.list { default = {}, help = 'names of jobs' },
-    external_ids = param.list { default = {}, help = 'external ids of jobs' },
-    workflow_ids = param.list { default = {}, help = 'ids of workflows, as the nodes give them' },
+    names = param.list { default = {}, help = 'names of jobs to delete' },
+    external_ids = param.list { default = {}, help = 'external ids of jobs to delete' },
+    workflow_ids = param.list { default = {}, help = 'workflow ids, as reported by the nodes' },
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },
   lock = function(p)
@@ -29,6 +30,6 @@ local deleted, count = jobs.delete(nodes.of(p), function(job)
 end)
 
 if count == 0 then
-  log 'nothing was to be done: there are no such jobs'
+  log 'nothing to do: no matching jobs'
 end
 output { deleted = deleted, jobs_deleted = count }

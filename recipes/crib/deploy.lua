@@ -1,5 +1,5 @@
--- The pods of a keystone cluster: deployed by devspace with the keystone profile, and waited for. Nothing is done on
--- the chain: that is 01, or provision.
+-- Deploys the pods of a keystone cluster with devspace (profile keystone) and waits for them. It does not touch the
+-- chain: use 01 or provision for that.
 --
 --   runbook run recipes/crib/deploy -p namespace=crib-henry -p context=main-stage-cluster-crib -p image_tag=v2.14.0
 
@@ -12,7 +12,7 @@ local own = deployment.parameters()
 own.context = param.string { help = 'kube context of the cluster' }
 own.clean = param.boolean {
   default = false,
-  help = 'true: as if nothing was ever deployed; the next run of 01 or provision deploys the contracts anew',
+  help = 'deploy from scratch; the next run of 01 or provision deploys new contracts',
 }
 
 local p = recipe {

@@ -1,5 +1,5 @@
--- Begins anew: removes a keystone cluster, and deploys another in a new namespace, for which 01 or provision then
--- deploys new contracts.
+-- Starts over: removes a keystone cluster and deploys a new one in a new namespace. 01 or provision then deploys new
+-- contracts for it.
 --
 --   runbook run recipes/crib/fresh -p namespace=crib-henry -p new_namespace=crib-henry-2 \
 --     -p context=main-stage-cluster-crib
@@ -17,7 +17,7 @@ own.new_namespace = param.string { may_change = true, help = 'namespace of the n
 
 local p = recipe {
   name = 'crib/fresh',
-  summary = 'Remove the cluster, behind a gate that shows what is lost, and deploy another in a new namespace',
+  summary = 'Show the balances at stake, remove the cluster after approval, and deploy a new one in a new namespace',
   params = parameters.of({
     'namespace', 'any_namespace', 'kubeconfig', 'rpc_url', 'chain_id', 'artefacts', 'devspace_folder', 'usual_ttl',
     'at', 'relative', 'node_list', 'return_to',

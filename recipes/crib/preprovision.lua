@@ -1,5 +1,5 @@
--- What a keystone cluster of several DONs is deployed with before it is provisioned: which nodes there are. Deploy it
--- with this file (deploy.lua, overrides), then provision.lua.
+-- Writes the overrides that list the nodes of a cluster with several DONs. Deploy the cluster with this file (the
+-- overrides parameter of deploy.lua), then run provision.lua.
 --
 --   runbook run recipes/crib/preprovision
 
@@ -10,7 +10,7 @@ local parameters = require 'parameters'
 
 local p = recipe {
   name = 'crib/preprovision',
-  summary = 'Write the overrides that a cluster of several DONs is deployed with first',
+  summary = 'Write the overrides for the first deployment of a cluster with several DONs',
   params = parameters.of { 'dons', 'artefacts' },
 }
 

@@ -1,5 +1,5 @@
--- A keystone cluster of several DONs, whole: contracts, their configuration, the capabilities registry, jobs, feeds,
--- funds and the workflow. Run again it finds all done, and does what is not.
+-- Provisions a keystone cluster with several DONs: contracts, their configuration, the capabilities registry, jobs,
+-- feeds, funds and the workflow. A second run does only the work that is missing.
 --
 --   runbook run recipes/crib/provision -p namespace=crib-henry -p context=main-stage-cluster-crib \
 --     -p ocr3_bytecode_file=OCR3Capability.bin -p forwarder_bytecode_file=KeystoneForwarder.bin \
@@ -10,8 +10,9 @@ local parameters = require 'parameters'
 local workflows = require 'workflows'
 
 local own = workflows.parameters()
-own.fund_below = param.bigint { default = '0.05 ether', help = 'a transmitter that has less is filled up' }
-own.fund_to = param.bigint { default = '0.5 ether', help = 'what it then has' }
+own.fund_below = param.bigint { default = '0.05 ether', help = 'top up a transmitter whose balance is below this '
+  .. 'amount' }
+own.fund_to = param.bigint { default = '0.5 ether', help = 'balance of a transmitter after a top-up' }
 
 local p = recipe {
   name = 'crib/provision',

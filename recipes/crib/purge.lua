@@ -1,5 +1,5 @@
--- Removes a keystone cluster with its namespace, and makes the next one: what AWS keeps of the old one would be in the
--- way.
+-- Removes a keystone cluster and its namespace, and creates a new namespace, because leftover AWS resources prevent
+-- reusing the old name.
 --
 --   runbook run recipes/crib/purge -p namespace=crib-henry -p new_namespace=crib-henry-2 \
 --     -p context=main-stage-cluster-crib
@@ -10,7 +10,8 @@ local removal = require 'removal'
 
 local p = recipe {
   name = 'crib/purge',
-  summary = 'Remove the cluster with its namespace, behind a gate that shows what is lost, and make the next one',
+  summary = 'Show the balances at stake, remove the cluster and its namespace after approval, and create a new '
+    .. 'namespace',
   params = parameters.of({
     'namespace', 'any_namespace', 'kubeconfig', 'rpc_url', 'chain_id', 'devspace_folder', 'node_list', 'return_to',
   }, {

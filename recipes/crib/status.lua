@@ -1,5 +1,5 @@
--- How a keystone cluster is: its image and end of life, nodes and their jobs, what they pay with, whether the
--- configuration on the chain is ours, and whether reports arrive. Changes nothing, and can be typed while others work.
+-- Shows the state of a keystone cluster: image, expiry, nodes, jobs, balances, whether the on-chain configuration is up
+-- to date, and whether reports arrive. It is read-only and can run concurrently with other recipes.
 --
 --   runbook run recipes/crib/status -p namespace=crib-henry -p context=main-stage-cluster-crib
 
@@ -16,12 +16,12 @@ local tolerant = require 'tolerant'
 
 local p = recipe {
   name = 'crib/status',
-  summary = 'Say how the cluster is: nodes, jobs, balances, configuration, reports; it only looks',
+  summary = "Show the cluster's nodes, jobs, balances, configuration and reports (read-only)",
   params = parameters.of({
     'namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'artefacts', 'ocr2_bundles', 'ocr_config',
     'ocr_seed',
   }, {
-    blocks = param.integer { default = 1000, min = 1, help = 'how many of the newest blocks are searched for reports' },
+    blocks = param.integer { default = 1000, min = 1, help = 'number of recent blocks to search for reports' },
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },
 }

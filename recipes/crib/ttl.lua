@@ -1,4 +1,4 @@
--- How long the namespace of a cluster lives, counted from now.
+-- Sets the lifetime of a cluster's namespace, counted from now.
 --
 --   runbook run recipes/crib/ttl -p namespace=crib-henry -p context=main-stage-cluster-crib -p ttl=7d
 
@@ -9,7 +9,7 @@ local parameters = require 'parameters'
 
 local p = recipe {
   name = 'crib/ttl',
-  summary = 'Say how long the namespace of the cluster lives',
+  summary = "Set the lifetime of the cluster's namespace",
   params = parameters.of({ 'namespace', 'any_namespace', 'kubeconfig', 'ttl', 'at', 'relative' }, {
     context = param.string { help = 'kube context of the cluster' },
   }),

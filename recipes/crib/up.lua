@@ -1,5 +1,5 @@
--- A keystone cluster from nothing to reports on the chain: pods, contracts, jobs, the pods again with what they are
--- told of the contracts, the workflow. In the end it says whether reports arrive. Run again it does what is not done.
+-- Brings up a keystone cluster from scratch: pods, contracts, jobs, a redeployment with the contract addresses, and the
+-- workflow. It then waits for the first report. A second run does only the work that is missing.
 --
 --   runbook run recipes/crib/up -p namespace=crib-henry -p context=main-stage-cluster-crib -p image_tag=v2.14.0 \
 --     -p ocr3_bytecode_file=OCR3Capability.bin -p forwarder_bytecode_file=KeystoneForwarder.bin
@@ -33,13 +33,14 @@ own.era = param.enum {
   'late',
   default = '2024-06',
   may_change = true,
-  help = 'of the nodes and contracts: late has several DONs',
+  help = 'version of the nodes and contracts; late has several DONs',
 }
-own.fund_below = param.bigint { default = '0.05 ether', help = 'a transmitter that has less is filled up' }
-own.fund_to = param.bigint { default = '0.05 ether', help = 'what it then has' }
+own.fund_below = param.bigint { default = '0.05 ether', help = 'top up a transmitter whose balance is below this '
+  .. 'amount' }
+own.fund_to = param.bigint { default = '0.05 ether', help = 'balance of a transmitter after a top-up' }
 own.report_timeout = param.duration {
   default = '10m',
-  help = 'how long the nodes may take to see their funds, and then the first report',
+  help = 'timeout for the nodes to see their funds, and again for the first report',
 }
 
 local p = recipe {

@@ -1,4 +1,4 @@
--- A Quorum chain on minikube, and its web application. Run again it does what is not done.
+-- Brings up a Quorum chain and its web application on minikube. A second run does only the work that is missing.
 --
 --   runbook run recipes/kaleido/cluster -p racecourse=../racecourse
 
@@ -13,20 +13,24 @@ local p = recipe {
   name = 'kaleido/cluster',
   summary = 'Bring up a Quorum chain and its web application on minikube',
   params = {
-    nodes = param.integer { default = 5, min = 3, max = 50, may_change = true, help = 'how many nodes the chain has' },
-    racecourse = param.path { required = false, help = 'checkout of racecourse with a Dockerfile: its web pages' },
-    keys = param.path { default = 'keys/kaleido', help = 'folder of the keys; made once, never written again' },
-    profile = param.string { default = 'minikube', help = 'name of the cluster' },
-    cpus = param.integer { default = 4, may_change = true, help = 'of the cluster, when it is made' },
-    memory = param.string { default = '4g', may_change = true, help = 'the same' },
-    disk = param.string { default = '64g', may_change = true, help = 'the same' },
-    manifests = param.path { required = false, help = 'your own instead of ours: those of kaleido-project' },
+    nodes = param.integer { default = 5, min = 3, max = 50, may_change = true, help = 'number of nodes in the chain' },
+    racecourse = param.path { required = false, help = 'checkout of the racecourse web application, with a '
+      .. 'Dockerfile' },
+    keys = param.path { default = 'keys/kaleido', help = 'directory of the keys; they are created once and never '
+      .. 'overwritten' },
+    profile = param.string { default = 'minikube', help = 'minikube profile' },
+    cpus = param.integer { default = 4, may_change = true, help = 'CPUs of the cluster, when it is created' },
+    memory = param.string { default = '4g', may_change = true, help = 'memory of the cluster, when it is created' },
+    disk = param.string { default = '64g', may_change = true, help = 'disk size of the cluster, when it is created' },
+    manifests = param.path { required = false, help = 'directory of kaleido-project manifests to use instead of the '
+      .. 'built-in ones' },
     files = param.path {
-      default = '../quorum-tools/examples/tmp', help = 'with manifests: the keys and genesis that setup.sh has made',
+      default = '../quorum-tools/examples/tmp', help = 'with manifests: directory of the keys and genesis that '
+        .. 'setup.sh generated',
     },
     without = param.list {
       of = param.enum(given.CORRECTIONS), default = {}, may_change = true,
-      help = 'with manifests: corrections to leave out',
+      help = 'with manifests: corrections to skip',
     },
   },
   needs = { kubectl = '>=1.27', minikube = '>=1.24' },
@@ -34,7 +38,7 @@ local p = recipe {
 }
 
 if p.manifests and p.racecourse then
-  fail { 'manifests bring a web application of their own: not with racecourse', exit = 2 }
+  fail { 'manifests and racecourse cannot be combined: the manifests include a web application', exit = 2 }
 end
 local chain, has_pages = p.manifests and given or ours, p.manifests or p.racecourse
 

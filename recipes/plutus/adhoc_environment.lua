@@ -1,5 +1,5 @@
--- An environment of one's own in the cluster of Plutus: a pull request for plutus-ops, and once it is merged the jobs,
--- until each address answers.
+-- Adds a personal environment to the Plutus cluster: opens a pull request for plutus-ops, deploys the jobs once it is
+-- merged, and waits until every address responds.
 --
 --   runbook run recipes/plutus/adhoc_environment -p environment=erin -p description="Erin's test environment"
 
@@ -20,11 +20,11 @@ local p = recipe {
   params = parameters.of({
     'ops', 'github', 'github_token', 'nomad', 'nomad_token', 'vault', 'vault_token', 'core',
   }, {
-    environment = param.string { help = 'its name: part of its addresses, such as erin or erin-test' },
-    variant = param.enum { 'marlowe', 'plutus', default = 'marlowe', help = 'what runs in it' },
-    description = param.string { default = '', help = 'for the list of namespaces; whose it is, and what for' },
+    environment = param.string { help = 'name of the environment, used in its host names, such as erin or erin-test' },
+    variant = param.enum { 'marlowe', 'plutus', default = 'marlowe', help = 'application to run in the environment' },
+    description = param.string { default = '', help = 'description of the namespace: its owner and purpose' },
     revisions = param.json {
-      default = {}, help = '{"marlowe": "BRANCH, TAG OR COMMIT"}; of the others those of staging',
+      default = {}, help = '{"marlowe": "BRANCH, TAG OR COMMIT"}; other repositories use the revisions of staging',
     },
   }),
   needs = { git = '*' },
@@ -35,8 +35,8 @@ local p = recipe {
 
 if not p.environment:find '^%l[%l%d-]*$' or p.environment:find '%-$' or #p.environment > 30 then
   fail {
-    ('%s is no name for an environment: it becomes a part of host names'):format(p.environment),
-    hint = '-p environment=erin-test: small letters, digits and -, at most 30', final = true,
+    ('%s is not a valid environment name: the name becomes part of host names'):format(p.environment),
+    hint = 'use at most 30 lowercase letters, digits and hyphens: -p environment=erin-test', final = true,
   }
 end
 --- A folder is a package of cue, whose names have no dash: erin-test is erinTest there.
@@ -87,7 +87,7 @@ end)
 --- corrected there, and is looked at anew; the edits of this run cannot.
 local function check(title, is_merged)
   local remedy = {
-    hint = 'correct what it names, and push it; then ' .. (is_merged and 'runbook resume' or 'start again'),
+    hint = 'fix the reported problem and push the fix; then ' .. (is_merged and 'runbook resume' or 'start a new run'),
     final = not is_merged,
   }
   return step(title, { timeout = '10m' }, function()
@@ -98,7 +98,7 @@ local function check(title, is_merged)
     local own, taken = all[p.environment], {}
     for name in pairs(all[like]) do
       if not own[name] then
-        fail { ('%s has no job %s, and %s has'):format(p.environment, name, like), final = true }
+        fail { ('%s is missing the job %s, which %s has'):format(p.environment, name, like), final = true }
       end
     end
     for environment, others in pairs(all) do
@@ -112,7 +112,7 @@ local function check(title, is_merged)
       for _, port in ipairs(jobs.ports(job)) do
         if taken[port] then
           fail {
-            ('port %d of %s belongs to %s: see #portBase in deploy.cue'):format(port, name, taken[port]),
+            ('port %d of %s is already used by %s: see #portBase in deploy.cue'):format(port, name, taken[port]),
             hint = remedy.hint, final = remedy.final,
           }
         end
@@ -167,7 +167,7 @@ end)
 each('deploy', rendered, { jobs = 4, keep_going = true }, function(job, name)
   -- The merge has others deploy the same; what they deploy later is newer, and stays.
   local index = jobs.plan(cluster, job).changed and indexes[name] or nil
-  return jobs.run(cluster, job, index, 'runbook cancel, and start again: a new run takes what was merged since')
+  return jobs.run(cluster, job, index, 'runbook cancel, and start a new run, which picks up the later merges')
 end)
 local addresses = {}
 for name, job in pairs(rendered) do

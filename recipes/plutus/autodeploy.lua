@@ -1,4 +1,4 @@
--- Pushes to a branch of marlowe-cardano, marlowe-website … deploy to an environment by themselves.
+-- Sets up automatic deployment to an environment for pushes to a branch of marlowe-cardano, marlowe-website …
 --
 --   runbook run recipes/plutus/autodeploy -p environment=erin -p branch=deploy-erin -p upstream=../marlowe-cardano
 
@@ -17,8 +17,8 @@ local p = recipe {
   name = 'plutus/autodeploy',
   summary = 'Deploy each push to a branch to an environment',
   params = parameters.of({ 'ops', 'environment', 'github', 'github_token' }, {
-    branch = param.string { help = 'its name; or vYYYY-MM-DD, for all tags that are a date' },
-    upstream = param.list { of = 'path', help = 'checkouts of the repositories that it is pushed to' },
+    branch = param.string { help = 'branch name, or vYYYY-MM-DD for all date tags' },
+    upstream = param.list { of = 'path', help = 'checkouts of the repositories that the branch is pushed to' },
   }),
 }
 local is_tag = p.branch == upstream.DATES
@@ -63,10 +63,10 @@ local function connect(path)
     return { has_secret = has_secret, exists = commit ~= nil, lacks = lacks }
   end)
   if pushed.lacks then -- GitHub runs the workflow that the pushed branch has
-    left[#left + 1] = ('then bring it into %s: git merge origin/%s; git push'):format(p.branch, branch.base)
+    left[#left + 1] = ('then merge the change into %s: git merge origin/%s; git push'):format(p.branch, branch.base)
   end
   if pushed.has_secret == false then
-    left[#left + 1] = ('gh secret set %s --repo %s, with a token that may write to plutus-ops'):format(
+    left[#left + 1] = ('gh secret set %s --repo %s, with a token that has write access to plutus-ops'):format(
       upstream.SECRET, branch.repository)
   end
   return { key = edit.key, repository = branch.repository, exists = pushed.exists, left = left }

@@ -1,4 +1,4 @@
--- The jobs of an environment as the checkout has them now: shown, approved, run, and waited for.
+-- Deploys an environment's jobs from the current checkout: shows the plan, asks for approval, runs them and waits.
 --
 --   runbook run recipes/plutus/deploy_job -p environment=erin -p job=marlowe-run
 
@@ -7,9 +7,9 @@ local parameters = require 'parameters'
 
 local p = recipe {
   name = 'plutus/deploy_job',
-  summary = 'Deploy one job of an environment, or all',
+  summary = 'Deploy one job or all jobs of an environment',
   params = parameters.of({ 'ops', 'environment', 'nomad', 'nomad_token' }, {
-    job = param.string { required = false, help = 'such as marlowe-run; all if absent' },
+    job = param.string { required = false, help = 'job name, such as marlowe-run (default: all jobs)' },
   }),
 }
 

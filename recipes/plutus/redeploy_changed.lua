@@ -1,4 +1,4 @@
--- For CI, after each commit: brings every job to what the commit says of it, waits for all, and names those that fail.
+-- For CI, after each commit: updates every job to match the commit, waits for all of them, and reports the failures.
 --
 --   runbook run recipes/plutus/redeploy_changed -p ops=. --output plain
 
@@ -11,7 +11,8 @@ local p = recipe {
   summary = 'Redeploy the jobs that a commit has changed',
   params = parameters.of({ 'ops', 'nomad', 'nomad_token' }, {
     before = param.string {
-      default = 'HEAD~1', help = 'the commit before: ${{ github.event.before }}; for terraform and machines',
+      default = 'HEAD~1', help = 'previous commit, such as ${{ github.event.before }}; used to detect terraform and '
+        .. 'machine changes',
     },
   }),
   lock = 'plutus/redeploy_changed',
@@ -37,5 +38,5 @@ local is_known, report = pcall(infrastructure.report, p)
 output { for_a_person = is_known and report or report.message }
 
 if not all_run then
-  fail { problem.message, hint = 'the next commit tries them again', final = true }
+  fail { problem.message, hint = 'the next commit retries the failed jobs', final = true }
 end

@@ -1,4 +1,4 @@
--- Takes an ad hoc environment away: its jobs, then what plutus-ops says of it, then its namespace. The other way round
+-- Removes an ad hoc environment: first its jobs, then its entries in plutus-ops, then its namespace. In any other order
 -- the namespace could not be deleted.
 --
 --   runbook run recipes/plutus/remove_environment -p environment=erin
@@ -26,7 +26,7 @@ local p = recipe {
 
 -- To nomad "" is the namespace default, where jobs of nobody's environment run, and * are all.
 if p.environment == 'default' or not p.environment:find '^[%w_-]+$' then
-  fail { ('"%s" is no environment'):format(p.environment), hint = 'deploy.cue lists them', final = true }
+  fail { ('"%s" is not an environment'):format(p.environment), hint = 'deploy.cue lists the environments', final = true }
 end
 
 local cluster = jobs.cluster(p)
@@ -44,7 +44,7 @@ local before = step('read what it has', { timeout = '10m' }, function()
     folder = (other.name == p.environment or other.revisions ~= entry.revisions) and folder or nil
   end
   local all_jobs = jobs.rendered(branch.folder, tools, {
-    hint = 'correct what it names, and push it; then start again', final = true,
+    hint = 'fix the reported problem and push the fix; then start a new run', final = true,
   })
   local others = {}
   for name, jobs_of_it in pairs(all_jobs) do

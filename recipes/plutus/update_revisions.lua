@@ -1,4 +1,4 @@
--- Other commits for an environment: plutus-ops deploys them itself once it has them.
+-- Changes the commits that an environment runs. plutus-ops deploys them automatically once it has the change.
 --
 --   runbook run recipes/plutus/update_revisions -p environment=erin -p revisions='{"marlowe": "feature/erin"}'
 

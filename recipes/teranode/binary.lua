@@ -1,7 +1,7 @@
--- Teranode without containers: one process with the services of your choice, which this machine keeps running.
+-- Runs Teranode without containers, as one supervised process with the services of your choice.
 --
---   runbook run recipes/teranode/binary                        a node of your own, which makes a block
---   runbook run recipes/teranode/binary -p network=testnet     a node of the public test network, which only listens
+--   runbook run recipes/teranode/binary                        a private node, which generates a block
+--   runbook run recipes/teranode/binary -p network=testnet     a listen-only node on the public test network
 
 local dependencies = require 'dependencies'
 local folder = require 'folder'
@@ -19,45 +19,52 @@ end
 --- Ends the run where a parameter that the journal has as it is holds a login, or a query that may be one.
 local function refuse_login(name, text, hint)
   if text:find '^https?://[^/?#]*@' or text:find '^https?://[^#]*%?' then
-    refuse(('the URL in %s= has a login or a query, which everybody could read in the journal'):format(name), hint)
+    refuse(('the URL in %s= contains credentials or a query, which would be readable in the '
+      .. 'journal'):format(name), hint)
   end
 end
 
 local p = recipe {
   name = 'teranode/binary',
-  summary = 'Run Teranode as a process of this machine, without containers',
+  summary = 'Run Teranode as a local process, without containers',
   params = {
-    network = param.enum { values = services.NETWORKS, default = 'regtest', help = 'regtest is a chain of your own' },
+    network = param.enum { values = services.NETWORKS, default = 'regtest', help = 'network to join; regtest is a '
+      .. 'private chain' },
     from = param.string {
       default = services.IMAGE,
-      help = 'the program: an image, a source checkout, an archive of a release, or a folder with teranode.run in it',
+      help = 'source of the program: an image, a source checkout, a release archive, or a directory with teranode.run',
     },
-    services = param.list { of = 'string', required = false, help = 'those to run; all that it needs if absent' },
-    supervisor = param.enum { 'runbook', 'systemd', default = 'runbook', help = 'who starts again what has ended' },
-    folder = param.path { default = 'teranode', help = 'where the nodes have their data' },
+    services = param.list { of = 'string', required = false, help = 'services to run (default: all that the network '
+      .. 'needs)' },
+    supervisor = param.enum { 'runbook', 'systemd', default = 'runbook', help = 'supervisor that restarts processes '
+      .. 'when they exit' },
+    folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
     blockchain_store = param.secret {
-      env = 'BLOCKCHAIN_STORE', required = false, help = 'postgres://USER:PASSWORD@HOST:5432/NAME; a file if absent',
+      env = 'BLOCKCHAIN_STORE', required = false, help = 'postgres://USER:PASSWORD@HOST:5432/NAME (default: a local '
+        .. 'file)',
     },
     utxostore = param.secret {
-      env = 'UTXOSTORE', required = false, help = 'aerospike://HOST:3000/utxo-store?…, postgres://…; a file if absent',
+      env = 'UTXOSTORE', required = false, help = 'aerospike://HOST:3000/utxo-store?… or postgres://… (default: a '
+        .. 'local file)',
     },
-    queue = param.string { required = false, help = "HOST:9092 of a Kafka; the process's own memory if absent" },
+    queue = param.string { required = false, help = 'Kafka broker as HOST:9092 (default: an in-memory queue)' },
     seed = param.string {
-      required = false, help = 'a snapshot to begin with: a folder with HASH.utxo-set, or the URL of a .zip with it',
+      required = false, help = 'snapshot to start from: a directory with HASH.utxo-set, or the URL of a .zip with that '
+        .. 'file',
     },
     seed_url = param.url {
       env = 'SEED_URL', required = false, may_change = true,
-      help = 'instead of seed: a URL with a login or a signature',
+      help = 'URL with credentials or a signature, instead of seed',
     },
-    apart = param.boolean { default = false, help = 'true: each service is a process of its own' },
-    nodes = param.integer { default = 1, min = 1, max = 3, help = 'on regtest: so many nodes that know each other' },
-    ports = param.integer { required = false, help = 'added to each port of the first node' },
-    patience = param.duration { default = '5m', may_change = true, help = 'how long a service may take to get ready' },
+    apart = param.boolean { default = false, help = 'run each service as a separate process' },
+    nodes = param.integer { default = 1, min = 1, max = 3, help = 'number of interconnected nodes (regtest only)' },
+    ports = param.integer { required = false, help = 'offset added to each port of the first node' },
+    patience = param.duration { default = '5m', may_change = true, help = 'timeout for a service to become ready' },
   },
   needs = { runbook = '*' },
   lock = function(p) -- it is asked before anything is written down
-    refuse_login('from', p.from, 'fetch it with your login, and give the file: -p from=./FILE.tar.gz')
-    refuse_login('seed', p.seed or '', 'leave seed= out, and export SEED_URL=https://…')
+    refuse_login('from', p.from, 'download the file with your credentials, and pass it: -p from=./FILE.tar.gz')
+    refuse_login('seed', p.seed or '', 'omit seed=, and export SEED_URL=https://…')
     return 'teranode ' .. p.folder
   end,
 }
@@ -65,12 +72,12 @@ local p = recipe {
 local snapshot = p.seed or p.seed_url
 local chosen = services.choose(p.services, p.network)
 if p.apart and not (p.queue and p.utxostore) then
-  refuse('several processes cannot share the memory and the files of one',
-    'give queue= and utxostore= too, or leave apart=true out')
+  refuse('separate processes cannot share an in-memory queue or a file store',
+    'set queue= and utxostore= too, or omit apart=true')
 elseif p.nodes > 1 and p.network ~= 'regtest' then
-  refuse('several nodes of one machine make sense on regtest alone', 'leave nodes= out')
+  refuse('several nodes on one machine are supported only on regtest', 'omit nodes=')
 elseif p.nodes > 1 and snapshot then
-  refuse('a snapshot is for one node', 'leave nodes= out, or seed= and SEED_URL')
+  refuse('a snapshot can seed only one node', 'omit nodes=, or omit seed= and SEED_URL')
 end
 
 local place = program.get(p.folder, p.from)

@@ -1,4 +1,4 @@
--- Removes nodes of this machine with all that they have. Asks first, and says what would be lost.
+-- Removes local nodes and all their data, after showing what would be lost and asking for approval.
 --
 --   runbook run recipes/teranode/clean
 
@@ -10,8 +10,8 @@ local p = recipe {
   name = 'teranode/clean',
   summary = 'Remove the nodes and their data',
   params = {
-    folder = param.path { default = 'teranode', help = 'where the nodes have their data' },
-    node = param.string { required = false, help = 'one of them; all if absent' },
+    folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
+    node = param.string { required = false, help = 'node name (default: all nodes)' },
   },
   needs = { runbook = '*' },
   lock = function(p)
@@ -28,7 +28,7 @@ local is_agreed, problem = pcall(gate, 'remove the nodes', {
   show = lost,
 })
 if not is_agreed then
-  fail { 'nothing is removed: ' .. problem.message, final = true }
+  fail { 'nothing was removed: ' .. problem.message, final = true }
 end
 
 each('remove', nodes, { key = 'name' }, function(one)

@@ -1,5 +1,5 @@
--- A testing environment on Kubernetes: miners with a chain of their own, each in its namespace. Run again it does what
--- is not done, and stops nothing that runs.
+-- Brings up a testing environment on Kubernetes: miners on a private chain, each in its own namespace. A second run
+-- does only the work that is missing, and stops nothing.
 --
 --   runbook run recipes/teranode/environment
 
@@ -16,17 +16,19 @@ local p = recipe {
   name = 'teranode/environment',
   summary = 'Bring up miners that share a chain, on Kubernetes',
   params = miner.parameters(operator.parameters {
-    miners = param.integer { default = 3, min = 1, max = 50, may_change = true, help = 'how many' },
-    image = param.string { required = false, help = 'of new miners; that of the others, or ' .. services.IMAGE },
-    services = param.list { required = false, help = 'those of each miner; all if absent' },
+    miners = param.integer { default = 3, min = 1, max = 50, may_change = true, help = 'number of miners' },
+    image = param.string { required = false, help = 'image of new miners; default: that of the existing miners, '
+      .. 'or ' .. services.IMAGE },
+    services = param.list { required = false, help = 'services of each miner (default: all)' },
     utxo_store = param.enum {
       'postgres', 'aerospike', required = false,
-      help = 'what keeps the unspent outputs of new miners; postgres if absent',
+      help = 'UTXO store of new miners (default: postgres)',
     },
     storage_class = param.string {
-      required = false, help = "of the disk that a miner's services share: ReadWriteMany; the default one if absent",
+      required = false, help = "ReadWriteMany StorageClass of the disk that a miner's services share (default: the "
+        .. "cluster's default)",
     },
-    storage = param.string { default = '10Gi', help = 'its size' },
+    storage = param.string { default = '10Gi', help = 'size of the shared disk' },
   }),
   needs = { kubectl = '>=1.27', helm = '>=3.15' },
   lock = 'teranode/environment',
@@ -76,11 +78,12 @@ each('bring up the dependencies', names, { jobs = #names, timeout = '30m' }, fun
     local store = (there.values.aerospike or {}).enabled and 'aerospike' or 'postgres'
     if p.utxo_store and p.utxo_store ~= store then
       fail {
-        ('%s keeps its unspent outputs in %s'):format(name, store), exit = 2, final = true,
-        hint = ('runbook run recipes/teranode/remove_miner -p miner=%s, then this again, makes it anew'):format(name),
+        ('%s already uses %s as its UTXO store'):format(name, store), exit = 2, final = true,
+        hint = ('to recreate the miner: runbook run recipes/teranode/remove_miner -p miner=%s, then run this recipe '
+          .. 'again'):format(name),
       }
     end
-    return log(name .. ' has them')
+    return log(name .. ' already has its dependencies')
   end
   releases:in_namespace(name):upgrade {
     'dependencies', recipe_file 'chart',

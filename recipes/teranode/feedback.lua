@@ -1,5 +1,5 @@
--- Packs what others need to help you into one file that you can read before you send it: versions, settings, states and
--- logs. Secrets are left out.
+-- Collects versions, settings, states and logs into one file for a support request. Secrets are removed, and you can
+-- review the file before you send it.
 --
 --   runbook run recipes/teranode/feedback
 
@@ -12,12 +12,12 @@ local ways = require 'ways'
 
 local p = recipe {
   name = 'teranode/feedback',
-  summary = 'Pack versions, settings, states and logs into one file, without secrets',
+  summary = 'Collect versions, settings, states and logs into one file, without secrets',
   params = {
-    folder = param.path { default = 'teranode', help = 'where the nodes have their data' },
-    node = param.string { required = false, help = 'one of them; all if absent' },
-    lines = param.integer { default = 200, min = 0, help = 'how many of each log' },
-    file = param.path { default = 'teranode-feedback.txt', help = 'where it is written to' },
+    folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
+    node = param.string { required = false, help = 'node name (default: all nodes)' },
+    lines = param.integer { default = 200, min = 0, help = 'number of lines from each log' },
+    file = param.path { default = 'teranode-feedback.txt', help = 'output file' },
   },
   needs = { runbook = '*' },
 }
@@ -57,4 +57,4 @@ end
 local size = step('write the file', function()
   return fs.write(p.file, secrets.clean(table.concat(parts, '\n')) .. '\n', { mode = '0600' }).size
 end)
-output { file = p.file, size = ('%d kB'):format(math.ceil(size / 1000)), next = 'read it, then send it' }
+output { file = p.file, size = ('%d kB'):format(math.ceil(size / 1000)), next = 'review the file, then send it' }

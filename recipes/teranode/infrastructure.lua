@@ -1,5 +1,4 @@
--- The machines below an environment, as your own terraform modules say, for a named environment and region. Hands the
--- kubeconfig on.
+-- Creates the machines for an environment and region with your own terraform modules, and writes their kubeconfig.
 --
 --   runbook run recipes/teranode/infrastructure -p modules=../teranode-infra -p environment=staging -p region=eu-west-1
 
@@ -8,19 +7,20 @@ local terraform = require 'terraform'
 
 local p = recipe {
   name = 'teranode/infrastructure',
-  summary = 'Make a Kubernetes cluster by your terraform modules',
+  summary = 'Create a Kubernetes cluster with your terraform modules',
   params = {
-    modules = param.path { help = 'the folder of the .tf files' },
-    environment = param.string { help = 'its name: the variable environment, and part of the workspace' },
-    region = param.string { help = 'the variable region, and the other part' },
-    vars = param.json { default = {}, may_change = true, help = 'more variables: {"node_count": 3}' },
-    var_files = param.list { default = {}, may_change = true, help = 'files of variables' },
-    program = param.enum { 'terraform', 'tofu', default = 'terraform', help = 'which of the two' },
+    modules = param.path { help = 'directory of the .tf files' },
+    environment = param.string { help = 'value of the terraform variable environment, and first part of the workspace '
+      .. 'name' },
+    region = param.string { help = 'value of the terraform variable region, and second part of the workspace name' },
+    vars = param.json { default = {}, may_change = true, help = 'additional terraform variables: {"node_count": 3}' },
+    var_files = param.list { default = {}, may_change = true, help = 'terraform variable files' },
+    program = param.enum { 'terraform', 'tofu', default = 'terraform', help = 'program to run' },
     output = param.string {
-      default = 'kubeconfig', may_change = true, help = 'output that holds the kubeconfig, or the path of one',
+      default = 'kubeconfig', may_change = true, help = 'terraform output that holds the kubeconfig or its path',
     },
     kubeconfig = param.path {
-      required = false, help = 'where it goes; teranode/ENVIRONMENT-REGION.kubeconfig if absent',
+      required = false, help = 'path to write the kubeconfig to (default: teranode/ENVIRONMENT-REGION.kubeconfig)',
     },
   },
   lock = function(p) return ('teranode/%s-%s'):format(p.environment, p.region) end,
@@ -56,7 +56,7 @@ step('write the kubeconfig', function()
     fail {
       ('the modules have no output %s with a kubeconfig'):format(p.output),
       hint = #names > 0 and 'runbook resume -p output= takes one of ' .. table.concat(names, ', ')
-        or ('add to them: output "%s" { value = …, sensitive = true }'):format(p.output),
+        or ('add to the modules: output "%s" { value = …, sensitive = true }'):format(p.output),
     }
   end
   local file = p.modules .. '/' .. found

@@ -1,4 +1,4 @@
--- The last lines of what the services of a node say.
+-- Shows the last log lines of a node's services.
 --
 --   runbook run recipes/teranode/logs -p service=blockchain -p lines=100
 
@@ -7,12 +7,12 @@ local ways = require 'ways'
 
 local p = recipe {
   name = 'teranode/logs',
-  summary = 'Show the last lines of the services',
+  summary = 'Show the last log lines of the services',
   params = {
-    folder = param.path { default = 'teranode', help = 'where the nodes have their data' },
-    node = param.string { required = false, help = 'one of them; all if absent' },
-    service = param.string { required = false, help = 'one of them; all if absent' },
-    lines = param.integer { default = 10, min = 1, help = 'how many of each' },
+    folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
+    node = param.string { required = false, help = 'node name (default: all nodes)' },
+    service = param.string { required = false, help = 'service name (default: all services)' },
+    lines = param.integer { default = 10, min = 1, help = 'number of lines from each log' },
   },
 }
 

@@ -1,5 +1,5 @@
--- One node for production on Kubernetes, with stores and a queue that somebody else keeps. To sync takes days: type the
--- same command again at any time, and it says how far it is, and in the end where miners find it.
+-- Brings up one production node on Kubernetes, with externally managed stores and queue. Syncing takes days: run the
+-- same command again at any time to see the progress and, once synced, the address for miners.
 --
 --   export BLOCKCHAIN_STORE=postgres://… UTXOSTORE=aerospike://… MINER_WALLET_PRIVATE_KEYS=…
 --   runbook run recipes/teranode/mainnet -p queue=kafka:9092 -p storage_class=nfs
@@ -19,9 +19,9 @@ local p = recipe {
   name = 'teranode/mainnet',
   summary = 'Bring up one node for production on Kubernetes, with managed stores',
   params = miner.parameters(operator.parameters {
-    network = param.enum { 'mainnet', 'testnet', 'teratestnet', default = 'mainnet', help = 'which one it joins' },
-    name = param.string { required = false, help = 'of the node and its namespace; that of the network if absent' },
-    image = param.string { required = false, help = 'what it runs; that which it runs, or ' .. services.IMAGE },
+    network = param.enum { 'mainnet', 'testnet', 'teratestnet', default = 'mainnet', help = 'network to join' },
+    name = param.string { required = false, help = "name of the node and its namespace (default: the network's name)" },
+    image = param.string { required = false, help = 'image to run; default: the current image, or ' .. services.IMAGE },
     blockchain_store = param.secret {
       env = 'BLOCKCHAIN_STORE', may_change = true, help = 'postgres://USER:PASSWORD@HOST:5432/DATABASE',
     },
@@ -29,27 +29,28 @@ local p = recipe {
       env = 'UTXOSTORE', may_change = true,
       help = 'aerospike://HOST:3000/utxo-store?set=utxo&externalStore=…, or postgres://…',
     },
-    queue = param.string { may_change = true, help = 'Kafka: HOST:9092, more of them with commas' },
+    queue = param.string { may_change = true, help = 'Kafka brokers as HOST:9092, separated by commas' },
     wallet_keys = param.secret {
       env = 'MINER_WALLET_PRIVATE_KEYS', may_change = true,
-      help = 'who gets the rewards: a private key as wallets write it. That of the program is known to everybody',
+      help = "private key (WIF) that receives the mining rewards; the program's default key is public",
     },
     public_url = param.url {
       required = false, may_change = true,
-      help = 'where others fetch its blocks: https://HOST/api/v1, of its service asset',
+      help = 'public URL of the asset service, from which peers fetch blocks: https://HOST/api/v1',
     },
     public_address = param.string {
-      required = false, may_change = true, help = 'where others find its service peer: /dns4/HOST/tcp/9905',
+      required = false, may_change = true, help = 'public address of the peer service: /dns4/HOST/tcp/9905',
     },
-    settings = param.json { default = {}, may_change = true, help = 'more settings of Teranode, by their names' },
+    settings = param.json { default = {}, may_change = true, help = 'additional Teranode settings, by name' },
     seed = param.url {
       env = 'SEED_URL', required = false, may_change = true,
-      help = 'a snapshot to begin with: https://HOST/…/HASH.utxo-set',
+      help = 'snapshot to start from: https://HOST/…/HASH.utxo-set',
     },
     storage_class = param.string {
-      required = false, help = "of the disk that the services share: ReadWriteMany; the default one if absent",
+      required = false, help = "ReadWriteMany StorageClass of the disk that the services share (default: the cluster's "
+        .. 'default)',
     },
-    storage = param.string { default = '2400Gi', help = 'its size' },
+    storage = param.string { default = '2400Gi', help = 'size of the shared disk' },
   }),
   needs = { kubectl = '>=1.27', helm = '>=3.15' },
   lock = 'teranode/environment',
@@ -119,7 +120,7 @@ local seen = step('see how far it is', function()
   return { words = problem or words, is_synced = not is_behind and node.state(one) == 'RUNNING' }
 end)
 if not seen.is_synced then
-  output { syncing = seen.words, next = 'type the same command again at any time' }
+  output { syncing = seen.words, next = 'run the same command again at any time to see the progress' }
 else
   step('ask for a block to mine', function()
     node.rpc(one, 'getminingcandidate')
@@ -127,6 +128,6 @@ else
   local password = 'kubectl --namespace %s get secret teranode --output jsonpath={.data.rpc_pass} | base64 -d'
   output {
     address = one.rpc, login = node.USER, password = password:format(name),
-    announces = is_public and 'its blocks' or 'nothing: it needs public_url and public_address',
+    announces = is_public and 'its blocks' or 'nothing: set public_url and public_address',
   }
 end

@@ -1,5 +1,5 @@
--- A first hour with Teranode: what this machine can bear, what each service does, a node of your own, a block of your
--- own in the dashboard, and a setting whose effect you see there.
+-- A first hour with Teranode: checks this machine, describes each service, starts a private node, generates a block,
+-- and changes a setting whose effect is visible in the dashboard.
 --
 --   runbook run recipes/teranode/onboard
 
@@ -15,11 +15,11 @@ local p = recipe {
   name = 'teranode/onboard',
   summary = 'Learn Teranode with a node of your own',
   params = {
-    image = param.string { default = services.IMAGE, may_change = true, help = 'of Teranode' },
-    images = param.path { required = false, help = 'a file of `docker save`, or a folder of them' },
-    folder = param.path { default = 'teranode', help = 'where its files go' },
-    ports = param.integer { default = 0, help = 'added to each port on this machine' },
-    patience = param.duration { default = '10m', may_change = true, help = 'how long services may take to get ready' },
+    image = param.string { default = services.IMAGE, may_change = true, help = 'Teranode image' },
+    images = param.path { required = false, help = '`docker save` archive to load, or a directory of archives' },
+    folder = param.path { default = 'teranode', help = "directory for the node's files" },
+    ports = param.integer { default = 0, help = 'offset added to each port on this machine' },
+    patience = param.duration { default = '10m', may_change = true, help = 'timeout for the services to become ready' },
   },
   needs = { docker = '*', compose = '>=2.22' },
   lock = function(p)
@@ -29,7 +29,7 @@ local p = recipe {
 
 local has = step('look at this machine', function()
   local found = machine.look 'regtest'
-  log('For a chain of your own:' .. found.text)
+  log('Requirements for a private chain:' .. found.text)
   return { lacks = found.lacks }
 end)
 if #has.lacks > 0 then
@@ -54,7 +54,7 @@ local one = containers.write(its, chosen)[1]
 containers.up(its, { one })
 
 local first = dashboard.make_block(one, 'make a block of yours')
-log(('Your block %d stands in the dashboard: %s'):format(first.height, dashboard.page(one, first)))
+log(('Your block %d appears in the dashboard: %s'):format(first.height, dashboard.page(one, first)))
 
 local told = ask('what shall your next block say', {
   text = param.string { default = '/my first setting/', help = 'up to 40 letters, for everybody to read' },
@@ -64,26 +64,27 @@ local told = ask('what shall your next block say', {
 step('write it into local.env', function()
   if #told.text > 40 or told.text:find "['%c]" then
     fail {
-      "up to 40 letters on one line, without a '", final = true,
-      hint = 'type the command again: your node is there, and it asks anew',
+      "the text must be one line of at most 40 characters, without a '", final = true,
+      hint = 'run the command again: it keeps your node and asks for a new text',
     }
   end
   local path = one.folder .. '/local.env'
   local rest = fs.read(path):gsub('[^\n]$', '%0\n'):gsub('coinbase_arbitrary_text=[^\n]*\n', '')
   fs.write(path, ("%scoinbase_arbitrary_text='%s'\n"):format(rest, told.text))
-  log(path .. ' is the place for settings of yours')
+  log(path .. ' holds your own settings')
 end)
 step('start the containers with the new setting', { timeout = '1h' }, function()
-  log('By hand: docker compose up --detach, in ' .. one.place)
+  log('To do this manually: docker compose up --detach, in ' .. one.place)
   compose.up { project = one.project, folder = one.place, timeout = p.patience }
 end)
 containers.wait_until_healthy({ one }, p.patience, 'all services are healthy again')
 
 local second = dashboard.make_block(one, 'make a block with the new text')
 if not second.miner:find(told.text, 1, true) then
-  fail { ('the block says "%s", and not "%s"'):format(second.miner, told.text), hint = 'look into ' .. one.folder }
+  fail { ('the block contains "%s", expected "%s"'):format(second.miner, told.text), hint = 'check the settings '
+    .. 'in ' .. one.folder }
 end
-log(('Block %d says "%s": %s'):format(second.height, second.miner, dashboard.page(one, second)))
+log(('Block %d contains "%s": %s'):format(second.height, second.miner, dashboard.page(one, second)))
 
 local found = node.addresses(one)
 found.next = found.next .. '; then logs, stop and clean'

@@ -1,5 +1,5 @@
--- A tag becomes a release: binaries and images for amd64 and arm64, a page with checksums, and the testing environment
--- upgraded miner by miner. Run again it does what is not done, with the files that were built.
+-- Releases a tag: builds binaries and images for amd64 and arm64, publishes a page with checksums, and upgrades the
+-- testing environment miner by miner. A second run does only the missing work, and reuses the built files.
 --
 --   runbook run recipes/teranode/release -p tag=v0.16.0 -p source=../teranode -p arm64=ssh:HOST
 
@@ -18,32 +18,38 @@ local version_scheme = require 'version_scheme'
 
 local p = recipe {
   name = 'teranode/release',
-  summary = 'Make binaries, images and a page of a tag, then upgrade the testing environment',
+  summary = 'Build binaries, images and a release page from a tag, then upgrade the testing environment',
   params = miner.parameters {
-    tag = param.string { help = 'v0.16.0: a tag that is pushed' },
+    tag = param.string { help = 'tag that has been pushed, such as v0.16.0' },
     source = param.path { default = '.', help = 'checkout of the repository with the tag' },
     scheme = param.string {
-      default = 'vMAJOR.MINOR.PATCH[-beta-NUMBER]', help = 'how versions are written; in brackets: previews',
+      default = 'vMAJOR.MINOR.PATCH[-beta-NUMBER]', help = 'version format; the part in brackets marks prereleases',
     },
     amd64 = param.string {
-      required = false, may_change = true, help = 'who builds for it: ssh:HOST, or a command; this machine if it can',
+      required = false, may_change = true, help = 'builder for amd64: ssh:HOST, or a local command (default: this '
+        .. 'machine, if it is amd64)',
     },
-    arm64 = param.string { required = false, may_change = true, help = 'the same' },
+    arm64 = param.string { required = false, may_change = true, help = 'builder for arm64, in the same form as amd64' },
     build = param.string {
-      required = false, may_change = true, help = 'what a host runs in the sources; docker build if absent',
+      required = false, may_change = true, help = 'build command that a host runs in the sources (default: docker '
+        .. 'build)',
     },
     check = param.string {
-      default = './teranode.run --version', may_change = true, help = 'what says the version, run where it was built',
+      default = './teranode.run --version', may_change = true, help = 'command that prints the version, run on the '
+        .. 'builder',
     },
-    approve = param.string { required = false, help = 'a command that fails unless this commit may be released' },
-    signing_key = param.path { required = false, may_change = true, help = 'an ssh key: signs the checksums' },
+    approve = param.string { required = false, help = 'command that fails unless this commit may be released' },
+    signing_key = param.path { required = false, may_change = true, help = 'ssh key for signing the checksums' },
     image = param.string { default = 'ghcr.io/bsv-blockchain/teranode', help = 'name of the images, without a tag' },
-    repository = param.string { required = false, help = 'OWNER/NAME at GitHub; that of origin if absent' },
-    github = param.url { env = 'GITHUB_API_URL', default = 'https://api.github.com', help = 'its API' },
-    github_token = param.secret { env = 'GITHUB_TOKEN', may_change = true, help = 'may write to the contents' },
-    folder = param.path { default = 'releases', help = 'where the files of each release are kept' },
-    upgrade = param.boolean { default = true, help = 'false: the testing environment stays as it is' },
-    together = param.boolean { default = false, help = 'its miners at once: for versions with other rules for blocks' },
+    repository = param.string { required = false, help = 'GitHub repository as OWNER/NAME (default: from the remote '
+      .. 'origin)' },
+    github = param.url { env = 'GITHUB_API_URL', default = 'https://api.github.com', help = "address of GitHub's API" },
+    github_token = param.secret { env = 'GITHUB_TOKEN', may_change = true, help = 'token with write permission for the '
+      .. "repository's contents" },
+    folder = param.path { default = 'releases', help = 'directory for the files of each release' },
+    upgrade = param.boolean { default = true, help = 'upgrade the testing environment after publishing' },
+    together = param.boolean { default = false, help = 'upgrade all miners at once, for versions with different '
+      .. 'consensus rules' },
   },
   needs = { crane = '*', curl = '>=7.76', git = '>=2.31' },
   lock = function(p)
@@ -53,8 +59,8 @@ local p = recipe {
 
 local scheme = version_scheme.of(p.scheme)
 local version = scheme:read(p.tag) or fail {
-  ('%s is no version of the scheme %s'):format(p.tag, p.scheme), exit = 2, final = true,
-  hint = '-p scheme= says how versions are written: words in capitals are numbers',
+  ('%s does not match the version scheme %s'):format(p.tag, p.scheme), exit = 2, final = true,
+  hint = '-p scheme= sets the version format; uppercase words are numbers',
 }
 local folder, image = ('%s/%s'):format(p.folder, p.tag), ('%s:%s'):format(p.image, p.tag)
 
@@ -64,7 +70,7 @@ end)
 local place = step('find the release page', function()
   local url = git.run({ 'remote', 'get-url', 'origin', folder = p.source, reads = true }).text
   return p.repository or url:gsub('%.git/*$', ''):match '([%w_.-]+/[%w_.-]+)/*$'
-    or fail { url .. ' is no repository of GitHub', hint = 'runbook resume -p repository=OWNER/NAME' }
+    or fail { url .. ' is not a GitHub repository', hint = 'runbook resume -p repository=OWNER/NAME' }
 end)
 local github = { github = p.github, github_token = p.github_token, repository = place }
 local home = p.upgrade and miner.home(p)
@@ -75,20 +81,21 @@ local published = step('see what is published', function()
   end
   local page, there = release_page.find(github, p.tag), images.find(image)
   if there and not next(there) then
-    refuse(('%s is there already, and is not an index of images by architecture'):format(image),
-      'somebody else has pushed it: a new version is a new tag')
+    refuse(('%s already exists, and is not a multi-architecture image index'):format(image),
+      'another user pushed this tag: use a new tag for a new version')
   end
   if release_page.is_complete(page) then
     if not (page.body or ''):find(tag.commit, 1, true) or not there then
-      refuse(('%s is there, and not of the commit %s with %s'):format(page.html_url, tag.commit, image),
-        'the tag has moved, or somebody else has made the page: a new version is a new tag')
+      refuse(('%s already exists, but is not the release of commit %s with '
+        .. '%s'):format(page.html_url, tag.commit, image),
+        'the tag has moved, or another user created the release: use a new tag for a new version')
     end
     return page.html_url
   end
   for architecture in pairs(there or {}) do
     if not fs.exists(builders.record(folder, architecture)) then
-      refuse(('%s is there already, and what it was built with is not in %s'):format(image, folder),
-        'finish the release where it was begun (runbook resume), or make a new version')
+      refuse(('%s already exists, but its build files are not in %s'):format(image, folder),
+        'finish the release where it was started (runbook resume), or release a new version')
     end
   end
   return false
@@ -97,7 +104,7 @@ if home then
   step('see that there is a testing environment', function()
     return home:list({ cluster.KIND, all_namespaces = true })[1] ~= nil or fail {
       'there are no miners to upgrade', exit = 40,
-      hint = 'runbook run recipes/teranode/environment; or another run with -p upgrade=false',
+      hint = 'runbook run recipes/teranode/environment; or start a new run with -p upgrade=false',
     }
   end)
 end

@@ -1,4 +1,4 @@
--- Removes a miner of an environment, with all that it has stored, after asking.
+-- Removes a miner and all its stored data from an environment, after approval.
 --
 --   runbook run recipes/teranode/remove_miner -p miner=miner3
 
@@ -10,7 +10,7 @@ local operator = require 'operator'
 local p = recipe {
   name = 'teranode/remove_miner',
   summary = 'Remove a miner from Kubernetes, with its disk',
-  params = miner.parameters(operator.parameters { miner = param.string { help = 'its name' } }),
+  params = miner.parameters(operator.parameters { miner = param.string { help = 'name of the miner' } }),
   needs = { kubectl = '>=1.27', helm = '>=3.15' },
   lock = 'teranode/environment',
 }
@@ -41,7 +41,7 @@ To stop it and keep all of it, deny this, and type
     lost.disks, one.name, one.name, name),
 })
 if not is_agreed then
-  fail { 'nothing is removed: ' .. problem.message, final = true }
+  fail { 'nothing was removed: ' .. problem.message, final = true }
 end
 
 step('remove its services and its disk', { timeout = '20m' }, function()
@@ -64,6 +64,6 @@ step('remove its stores and secrets', { timeout = '20m' }, function()
     } do
       one.place:delete(object)
     end
-    log(('the namespace %s was there before, and stays'):format(one.name))
+    log(('keeping the namespace %s, which existed before the miner'):format(one.name))
   end
 end)

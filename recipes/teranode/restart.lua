@@ -1,4 +1,4 @@
--- Restarts one service of a miner, and what depends on it, in the order in which they need each other.
+-- Restarts one service of a miner and the services that depend on it, in dependency order.
 --
 --   runbook run recipes/teranode/restart -p miner=miner1 -p service=blockvalidation
 
@@ -8,10 +8,10 @@ local services = require 'services'
 
 local p = recipe {
   name = 'teranode/restart',
-  summary = 'Restart a service of a miner on Kubernetes, and what depends on it',
+  summary = 'Restart a service of a miner on Kubernetes, and the services that depend on it',
   params = miner.parameters {
-    miner = param.string { help = 'its name' },
-    service = param.string { help = 'such as blockvalidation; blockchain is all of them' },
+    miner = param.string { help = 'name of the miner' },
+    service = param.string { help = 'service to restart, such as blockvalidation; blockchain restarts all services' },
   },
   needs = { kubectl = '>=1.27' },
   lock = 'teranode/environment',
@@ -26,8 +26,10 @@ if one.is_stopped or #list == 0 then
     names[index] = its.name
   end
   fail {
-    ('%s does not run %s'):format(one.name, one.is_stopped and 'now' or p.service), exit = 2, final = true,
-    hint = one.is_stopped and 'the command that has made it starts it again' or 'it runs ' .. table.concat(names, ', '),
+    ('%s is not running %s'):format(one.name, one.is_stopped and 'now' or p.service), exit = 2, final = true,
+    hint = one.is_stopped and 'to start the miner, rerun the command that created '
+      .. 'it' or 'running '
+      .. 'services: ' .. table.concat(names, ', '),
   }
 end
 

@@ -1,4 +1,4 @@
--- Brings miners back to the version that they ran before the newest one, one after another.
+-- Rolls miners back to their previous version, one at a time.
 --
 --   runbook run recipes/teranode/roll_back
 
@@ -7,10 +7,11 @@ local upgrading = require 'upgrading'
 
 local p = recipe {
   name = 'teranode/roll_back',
-  summary = 'Bring miners on Kubernetes back to the version before',
+  summary = 'Roll miners on Kubernetes back to their previous version',
   params = miner.parameters {
-    miners = param.list { required = false, help = 'names; those of the testing environment if absent' },
-    together = param.boolean { default = false, help = 'all at once: for versions with other rules for blocks' },
+    miners = param.list { required = false, help = 'names of the miners (default: those of the testing environment)' },
+    together = param.boolean { default = false, help = 'roll back all miners at once, for versions with different '
+      .. 'consensus rules' },
   },
   needs = { kubectl = '>=1.27' },
   lock = 'teranode/environment',
@@ -21,11 +22,11 @@ for _, one in ipairs(miner.choose(all, p.miners)) do
   if one.previous then
     changed[#changed + 1] = one
   elseif p.miners then
-    fail { one.name .. ' has had no other version', exit = 2, final = true }
+    fail { one.name .. ' has no previous version', exit = 2, final = true }
   end
 end
 if #changed == 0 then
-  return log 'nothing is to be done: none of them has had another version'
+  return log 'nothing to do: no miner has a previous version'
 end
 upgrading.run(all, changed, function(one)
   return one.previous

@@ -1,4 +1,4 @@
--- Says how many pods a service has. It is said to Teranode's operator, which takes `kubectl scale` back.
+-- Sets the number of pods of a service through Teranode's operator, which would revert `kubectl scale`.
 --
 --   runbook run recipes/teranode/scale -p service=propagation -p pods=3
 
@@ -8,11 +8,11 @@ local services = require 'services'
 
 local p = recipe {
   name = 'teranode/scale',
-  summary = 'Say how many pods a service has, on Kubernetes',
+  summary = 'Set the number of pods of a service on Kubernetes',
   params = miner.parameters {
-    service = param.string { help = 'asset or propagation; two pods of another would lose blocks' },
-    pods = param.integer { min = 1, max = 100, help = 'how many' },
-    miners = param.list { required = false, help = 'names; those of the testing environment if absent' },
+    service = param.string { help = 'asset or propagation; other services lose blocks with more than one pod' },
+    pods = param.integer { min = 1, max = 100, help = 'number of pods' },
+    miners = param.list { required = false, help = 'names of the miners (default: those of the testing environment)' },
   },
   needs = { kubectl = '>=1.27' },
   lock = 'teranode/environment',
@@ -20,7 +20,7 @@ local p = recipe {
 
 local its = services.find(p.service)
 if p.pods > 1 and not its.kubernetes.scales then
-  fail { ('%s keeps its state to itself: a second one would lose blocks'):format(its.name), exit = 2, final = true }
+  fail { ('%s is stateful: a second pod would lose blocks'):format(its.name), exit = 2, final = true }
 end
 local chosen = miner.choose(miner.find(miner.home(p)), p.miners)
 each('scale', chosen, { key = 'name', jobs = #chosen, timeout = '1h' }, function(one)

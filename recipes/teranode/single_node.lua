@@ -1,7 +1,7 @@
--- A Teranode node in containers, one for each service. What it writes works without runbook, too.
+-- Runs a Teranode node with one container per service. The generated files also work without runbook.
 --
---   runbook run recipes/teranode/single_node                        a chain of your own
---   runbook run recipes/teranode/single_node -p network=testnet     a node of the public test network, which listens
+--   runbook run recipes/teranode/single_node                        a private chain
+--   runbook run recipes/teranode/single_node -p network=testnet     a listen-only node on the public test network
 
 local containers = require 'containers'
 local node = require 'node'
@@ -11,20 +11,24 @@ local p = recipe {
   name = 'teranode/single_node',
   summary = 'Run a Teranode node in containers, one for each service',
   params = {
-    network = param.enum { values = services.NETWORKS, default = 'regtest', help = 'regtest is a chain of your own' },
-    image = param.string { default = services.IMAGE, may_change = true, help = 'of Teranode' },
-    images = param.path { required = false, help = 'a file of `docker save`, or a folder of them' },
-    services = param.list { of = 'string', required = false, help = 'those to run; all that it needs if absent' },
-    folder = param.path { default = 'teranode', help = 'where its files go' },
+    network = param.enum { values = services.NETWORKS, default = 'regtest', help = 'network to join; regtest is a '
+      .. 'private chain' },
+    image = param.string { default = services.IMAGE, may_change = true, help = 'Teranode image' },
+    images = param.path { required = false, help = '`docker save` archive to load, or a directory of archives' },
+    services = param.list { of = 'string', required = false, help = 'services to run (default: all that the network '
+      .. 'needs)' },
+    folder = param.path { default = 'teranode', help = "directory for the node's files" },
     blockchain_store = param.url {
-      env = 'BLOCKCHAIN_STORE', required = false, help = 'postgres://USER:PASSWORD@HOST:5432/NAME; its own if absent',
+      env = 'BLOCKCHAIN_STORE', required = false, help = 'postgres://USER:PASSWORD@HOST:5432/NAME (default: start a '
+        .. 'container)',
     },
     utxostore = param.url {
-      env = 'UTXOSTORE', required = false, help = 'aerospike://HOST:3000/utxo-store?…, postgres://…; its own if absent',
+      env = 'UTXOSTORE', required = false, help = 'aerospike://HOST:3000/utxo-store?… or postgres://… (default: start '
+        .. 'a container)',
     },
-    queue = param.string { required = false, help = 'HOST:9092 of a Kafka; its own if absent' },
-    ports = param.integer { default = 0, help = 'added to each port on this machine' },
-    patience = param.duration { default = '10m', may_change = true, help = 'how long services may take to get ready' },
+    queue = param.string { required = false, help = 'Kafka broker as HOST:9092 (default: start a container)' },
+    ports = param.integer { default = 0, help = 'offset added to each port on this machine' },
+    patience = param.duration { default = '10m', may_change = true, help = 'timeout for the services to become ready' },
   },
   needs = { docker = '*', compose = '>=2.22' },
   lock = function(p)

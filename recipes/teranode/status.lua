@@ -1,5 +1,5 @@
--- How the nodes are: state, height, progress, and what is not well. It fails where something is down, or where a node
--- stands still behind its peers: so a timer can watch it.
+-- Shows each node's state, height, progress and problems. It fails if a service is down, or if a node lags its peers
+-- and makes no progress, so it can serve as a periodic health check.
 --
 --   runbook run recipes/teranode/status
 
@@ -10,9 +10,9 @@ local p = recipe {
   name = 'teranode/status',
   summary = 'Show the state, the height and the services of each node',
   params = {
-    folder = param.path { default = 'teranode', help = 'where the nodes have their data' },
-    node = param.string { required = false, help = 'one of them; all if absent' },
-    patience = param.duration { default = '30m', help = 'how long a node may stand still behind its peers' },
+    folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
+    node = param.string { required = false, help = 'node name (default: all nodes)' },
+    patience = param.duration { default = '30m', help = 'how long a node may lag its peers without making progress' },
   },
   needs = { runbook = '*' }, -- no lock: it helps while `binary` waits
 }

@@ -1,4 +1,4 @@
--- Ends nodes with time to write what they have. Data stay: the recipe that has started them goes on from there.
+-- Stops nodes gracefully. Their data is kept, and the recipe that started them continues from it.
 --
 --   runbook run recipes/teranode/stop
 
@@ -9,8 +9,8 @@ local p = recipe {
   name = 'teranode/stop',
   summary = 'Stop the nodes, and keep their data',
   params = {
-    folder = param.path { default = 'teranode', help = 'where the nodes have their data' },
-    node = param.string { required = false, help = 'one of them; all if absent' },
+    folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
+    node = param.string { required = false, help = 'node name (default: all nodes)' },
   },
   needs = { runbook = '*' },
   lock = function(p)

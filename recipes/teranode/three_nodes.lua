@@ -1,4 +1,4 @@
--- Three Teranode nodes on a chain of their own, one container for each service: thirty-three of them. The first makes
+-- Runs three Teranode nodes on a private chain, with one container per service (33 in all). The first node generates
 -- blocks, and the others follow.
 --
 --   runbook run recipes/teranode/three_nodes
@@ -12,11 +12,12 @@ local p = recipe {
   name = 'teranode/three_nodes',
   summary = 'Run three Teranode nodes in containers, one for each service',
   params = {
-    image = param.string { default = services.IMAGE, may_change = true, help = 'of Teranode' },
-    images = param.path { required = false, help = 'a file of `docker save`, or a folder of them' },
-    folder = param.path { default = 'teranode', help = 'where their files go' },
-    ports = param.integer { default = 12000, help = 'added to each port on this machine; 2000 more for the next node' },
-    patience = param.duration { default = '15m', may_change = true, help = 'how long services may take to get ready' },
+    image = param.string { default = services.IMAGE, may_change = true, help = 'Teranode image' },
+    images = param.path { required = false, help = '`docker save` archive to load, or a directory of archives' },
+    folder = param.path { default = 'teranode', help = "directory for the nodes' files" },
+    ports = param.integer { default = 12000, help = 'offset added to each port on this machine; each further node adds '
+      .. '2000' },
+    patience = param.duration { default = '15m', may_change = true, help = 'timeout for the services to become ready' },
   },
   needs = { docker = '*', compose = '>=2.22' },
   lock = function(p)
@@ -27,7 +28,7 @@ local p = recipe {
 step('look at this machine', function()
   local has = machine.look('regtest', 3)
   if #has.lacks > 0 then
-    log('This may be too little: runbook run recipes/teranode/binary -p nodes=3 needs far less.' .. has.text)
+    log('This machine may be too small: runbook run recipes/teranode/binary -p nodes=3 needs far less.' .. has.text)
   end
 end)
 local chosen = services.choose(nil, 'regtest')

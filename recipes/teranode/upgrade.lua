@@ -1,5 +1,5 @@
--- Brings the miners of an environment to another version, one after another. One that does not get healthy goes back,
--- and the others are not touched.
+-- Upgrades the miners of an environment, one at a time. A miner that does not become healthy is rolled back, and the
+-- remaining miners are left unchanged.
 --
 --   runbook run recipes/teranode/upgrade -p image=ghcr.io/bsv-blockchain/teranode:v0.16.0
 
@@ -8,11 +8,12 @@ local upgrading = require 'upgrading'
 
 local p = recipe {
   name = 'teranode/upgrade',
-  summary = 'Bring miners on Kubernetes to another version, one after another',
+  summary = 'Upgrade miners on Kubernetes to another version, one at a time',
   params = miner.parameters {
-    image = param.string { help = 'what they are to run' },
-    miners = param.list { required = false, help = 'names; those of the testing environment if absent' },
-    together = param.boolean { default = false, help = 'all at once: for versions with other rules for blocks' },
+    image = param.string { help = 'image to upgrade to' },
+    miners = param.list { required = false, help = 'names of the miners (default: those of the testing environment)' },
+    together = param.boolean { default = false, help = 'upgrade all miners at once, for versions with different '
+      .. 'consensus rules' },
   },
   needs = { kubectl = '>=1.27' },
   lock = 'teranode/environment',

@@ -13,8 +13,8 @@ function administrators.check(account, admins)
     local user = caller:match '^arn:[%w-]+:iam::%d+:user/.-([^/]+)$' -- behind its path, if it has one
     if not user then
       fail {
-        ('you are %s, and vault lets in IAM users alone: no role, no single sign-on'):format(caller),
-        hint = 'aws configure --profile NAME, with an access key of an admin; then runbook resume', exit = 12,
+        ('you are %s, but vault accepts only IAM users, not roles or single sign-on'):format(caller),
+        hint = "aws configure --profile NAME, with an admin's access key; then runbook resume", exit = 12,
       }
     end
     for _, name in ipairs(admins) do
@@ -23,8 +23,8 @@ function administrators.check(account, admins)
       end
     end
     fail {
-      ('you are the IAM user %s, and the admins are %s'):format(user, table.concat(admins, ', ')),
-      hint = 'a new run with -p admins=… that names you, too; or with the -p profile=… of one of them', exit = 12,
+      ('you are the IAM user %s, but the admins are %s'):format(user, table.concat(admins, ', ')),
+      hint = "start a new run with your name in -p admins=…, or with an admin's -p profile=…", exit = 12,
     }
   end)
   step('see that vault can know the admins', function()
@@ -32,7 +32,7 @@ function administrators.check(account, admins)
       local there = account:call({ 'iam', 'get-user', input = { UserName = name }, reads = true }).value.User
       if there.Path ~= '/' then
         fail {
-          ('the IAM user %s has the path %s, with which vault does not know it'):format(name, there.Path),
+          ('the IAM user %s has the path %s, so vault cannot recognise that user'):format(name, there.Path),
           hint = ('aws iam update-user --profile %s --user-name %s --new-path /; then runbook resume')
             :format(account.env.AWS_PROFILE, name), exit = 12,
         }

@@ -116,7 +116,7 @@ function admins.make(account, p)
     git_ignore.add(p.keys, { '*.credentials' })
     local text = '[%s]\naws_access_key_id = %s\naws_secret_access_key = %s\n'
     fs.write(file, text:format(p.cluster, key.id, key.secret), { mode = '0600', parents = true })
-    log(('the login of %s is in %s: what stands there belongs into ~/.aws/credentials'):format(user, file))
+    log(("the credentials of %s are in %s: add that file's contents to ~/.aws/credentials"):format(user, file))
   end)
   return arns
 end

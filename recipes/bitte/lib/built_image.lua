@@ -50,7 +50,7 @@ local function build(p, kind)
     images[#images + 1] = image -- of clients, then of core nodes
   end
   if #images ~= 2 then
-    fail { p.bitte .. ' builds images in another way', hint = 'leave -p bitte= out', final = true }
+    fail { p.bitte .. ' builds its images in an unsupported way', hint = 'omit -p bitte=', final = true }
   end
   local image = images[kind == 'client' and 1 or 2]
   local info = json.decode(fs.read(image .. '/nix-support/image-info.json'))
@@ -88,8 +88,8 @@ local function snapshots_of(account, tasks)
     }).value.ImportSnapshotTasks[1].SnapshotTaskDetail
     if detail.Status == 'deleted' or detail.Status == 'deleting' then
       fail {
-        ('AWS has not read the image: %s'):format(detail.StatusMessage or 'it does not say why'), final = true,
-        hint = 'the same command brings it there again',
+        ('AWS could not import the image: %s'):format(detail.StatusMessage or 'no reason given'), final = true,
+        hint = 'run the same command again to retry the import',
       }
     elseif detail.Status ~= 'completed' then
       return nil, ('%s, %s%%'):format(detail.StatusMessage or detail.Status or 'pending', detail.Progress or 0)

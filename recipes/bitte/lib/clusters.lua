@@ -11,8 +11,8 @@ function clusters.check_region(key, region)
   local its = (key or ''):match '^arn:[%w-]+:kms:([%w-]+):'
   if its and its ~= region then
     fail {
-      ('the key of the cluster is in %s, and with it the cluster; this run is for %s'):format(its, region),
-      hint = ('a new run with -p region=%s'):format(its), exit = 2, final = true,
+      ('the cluster and its key are in %s, but this run is for %s'):format(its, region),
+      hint = ('start a new run with -p region=%s'):format(its), exit = 2, final = true,
     }
   end
 end

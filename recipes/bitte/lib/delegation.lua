@@ -29,8 +29,9 @@ local function zone_above(parent, domain)
     above = above:match '%.(.+)$'
   end
   fail {
-    ('the account %s has no zone above %s'):format(parent.id, domain),
-    hint = 'name the account that has it: -p parent_profile=…; without it a person writes the record', exit = 2,
+    ('the account %s has no parent zone for %s'):format(parent.id, domain),
+    hint = 'set -p parent_profile=… to the account that hosts the parent zone, or omit it to add the record '
+      .. 'manually', exit = 2,
     final = true,
   }
 end
@@ -105,7 +106,7 @@ local function write_by_hand(domain, servers)
   local seen = {}
   wait_until('the zone above names our servers', {
     timeout = '2h', every = '30s', why = function()
-      return ('for %s it names %s'):format(domain, seen[1] and table.concat(seen, ', ') or 'nobody')
+      return ('the parent zone delegates %s to %s'):format(domain, seen[1] and table.concat(seen, ', ') or 'no servers')
     end,
   }, function()
     seen = ask_above(domain)

@@ -65,13 +65,14 @@ function encrypted.cache_key(c)
       fs.copy(public, plain .. 'nix-public-key-file')
     elseif not is_ours() and is_used then
       fail {
-        'the cluster uses a key pair, and secrets/nix-secret-key-file is not it: it was made anew, or this is a clone',
-        hint = ('bring back %snix-secret-key-file and nix-public-key-file from where the cluster was begun, then '
-          .. 'runbook resume'):format(plain), exit = 12,
+        "secrets/nix-secret-key-file does not match the cluster's key pair: it was regenerated, or this is a fresh "
+          .. 'clone',
+        hint = ('restore %snix-secret-key-file and nix-public-key-file from the checkout that created the cluster, '
+          .. 'then runbook resume'):format(plain), exit = 12,
       }
     elseif not is_ours() and has(plain .. 'nix-secret-key-file') then
       fail {
-        'secrets/nix-public-key-file is missing, the other half of secrets/nix-secret-key-file',
+        'secrets/nix-public-key-file, the public key for secrets/nix-secret-key-file, is missing',
         hint = ('cd %s && nix key convert-secret-to-public <nix-secret-key-file >nix-public-key-file; then runbook '
           .. 'resume'):format(plain), exit = 12,
       }
@@ -81,7 +82,7 @@ function encrypted.cache_key(c)
     local name = fs.read(plain .. 'nix-public-key-file'):match '^(.-):'
     if not is_used and name ~= c.name .. '-0' then -- one that is in use works by any name
       fail {
-        ('the key pair of the nix cache is called %s, not %s-0: BITTE_CLUSTER was not set when it was made')
+        ('the key pair of the nix cache is named %s, not %s-0: BITTE_CLUSTER was not set when it was generated')
           :format(name, c.name),
         hint = ('rm %snix-*-key-file, then runbook resume'):format(plain), exit = 12,
       }
@@ -121,7 +122,7 @@ local function agree(c)
   local clients = is_kept(c, 'consul-clients.json')
     and sops.decrypt(folder .. 'consul-clients.json', { env = c.env() }).encrypt
   if clients ~= core then
-    log 'the clients of consul get the key of its servers'
+    log "copying the consul servers' gossip key to the clients"
     sops.encrypt(folder .. 'consul-clients.json', { encrypt = core }, { env = c.env(), kms = c.kms })
   end
 end
@@ -173,7 +174,7 @@ function encrypted.make(c, machines)
       local gap = fs.exists(file) and gap_in(sops.decrypt(file, { env = c.env() }))
       if gap then
         fail {
-          ('%s in encrypted/%s.json is empty: a program that makes it has failed'):format(gap, name),
+          ('%s in encrypted/%s.json is empty: the program that generates it failed'):format(gap, name),
           hint = ('rm %s; then runbook resume --rerun "make the secrets of"'):format(file),
           exit = 12,
         }
@@ -183,8 +184,8 @@ function encrypted.make(c, machines)
     local here = fs.read(c.folder .. '/secrets/ca.pem')
     if crypto.sha256(kept) ~= crypto.sha256(here) or not encrypted.is_signed(c, 'secrets/cert.pem') then
       fail {
-        'encrypted/ca.json, secrets/ca.pem and the certificate of the servers are not of one CA',
-        hint = ('git -C %s log encrypted/ca.json shows when it was replaced; bring the older one back, remove '
+        'encrypted/ca.json, secrets/ca.pem and the server certificate do not belong to the same CA',
+        hint = ('git -C %s log encrypted/ca.json shows when it was replaced; restore the older version, remove '
           .. 'secrets/ca*.pem, then runbook resume'):format(c.folder), exit = 12,
       }
     end
@@ -243,7 +244,7 @@ function encrypted.keep_root(c, server)
   step('keep the root token of vault', function()
     local found = server.host:run { 'cat', '/var/lib/vault/vault.enc.json', reads = true, check = false }
     if found.code ~= 0 then
-      skip(server.name .. ' has no /var/lib/vault/vault.enc.json: vault was begun in another way')
+      skip(server.name .. ' has no /var/lib/vault/vault.enc.json: vault was initialised in another way')
     end
     fs.write(c.folder .. '/encrypted/vault.enc.json', found.stdout)
   end)

@@ -73,7 +73,7 @@ function machines.meet(c, list)
   end
   for _, machine in ipairs(list) do
     local keys = wait_until(machine.name .. ' shows its key', {
-      timeout = '15m', why = function() return ('ssh does not answer at %s yet'):format(machine.ip) end,
+      timeout = '15m', why = function() return ('ssh at %s is not responding yet'):format(machine.ip) end,
     }, function()
       local shown = process.run { 'ssh-keyscan', '-T', '5', machine.ip, reads = true, check = false, quiet = true }.text
       return shown:find '%S' and shown or has_met(machine) and ''
@@ -86,7 +86,7 @@ function machines.meet(c, list)
   end
   for _, machine in ipairs(list) do
     wait_until(machine.name .. ' is ready', {
-      timeout = '15m', why = function() return 'what AWS gave it to do at its first start is not done' end,
+      timeout = '15m', why = function() return 'the first-boot setup (user data) has not finished' end,
     }, function()
       return machine.host:run({ 'grep', '-q', 'true', '/etc/ready', reads = true, check = false }).code == 0
     end)
@@ -127,7 +127,7 @@ local function switch(c, machine, system)
       == ('%s\n%s'):format(system, system)
   end
   if is_done() then
-    return log(machine.name .. ' is so already')
+    return log(machine.name .. ' is already up to date')
   end
   process.run {
     'nix', 'copy', '--substitute-on-destination', '--to', 'ssh://root@' .. machine.ip, system, idempotent = true,
@@ -142,8 +142,9 @@ local function switch(c, machine, system)
   end
   if not is_done() then
     fail {
-      ('%s is not what was built for it: its switch ended with %d'):format(machine.name, ended.code),
-      hint = 'see the last lines in its log, then runbook resume',
+      ('%s did not switch to the new NixOS system: switch-to-configuration exited with '
+        .. '%d'):format(machine.name, ended.code),
+      hint = "check the end of the step's log, then runbook resume",
     }
   end
 end

@@ -9,13 +9,13 @@ parameters.REGIONS = {
 }
 
 local known = {
-  cluster = param.string { help = 'its name in the repository: infra-production' },
-  domain = param.string { help = 'of the cluster: infra.aws.example.com' },
-  profile = param.string { env = 'AWS_PROFILE', help = 'of ~/.aws/config: the account of the cluster' },
+  cluster = param.string { help = 'name of the cluster in the repository, such as infra-production' },
+  domain = param.string { help = 'domain of the cluster, such as infra.aws.example.com' },
+  profile = param.string { env = 'AWS_PROFILE', help = "profile in ~/.aws/config for the cluster's account" },
   region = param.enum {
-    values = parameters.REGIONS, default = 'eu-central-1', help = 'where core nodes, key and bucket are',
+    values = parameters.REGIONS, default = 'eu-central-1', help = 'region of the core nodes, KMS key and bucket',
   },
-  admins = param.list { help = 'names of IAM users who may do everything: ada,grace' },
+  admins = param.list { help = 'IAM users with full access, such as ada,grace' },
 }
 
 --- Parameters by name from those above, and those that a recipe alone has.
@@ -41,7 +41,8 @@ function parameters.refuse_login(name, text, hint)
   local user, password = (text or ''):match '://([^/?#@:]*):?([^/?#@]*)@'
   if user and (password ~= '' or #user >= 20) then -- no name is that long
     fail {
-      ('the URL in %s= has a password, which everybody could read in the journal'):format(name), hint = hint, exit = 2,
+      ('the URL in %s= contains a password, which would be readable in the '
+        .. 'journal'):format(name), hint = hint, exit = 2,
       final = true,
     }
   end
@@ -52,17 +53,18 @@ end
 function parameters.check(p)
   local function check(is_right, problem, hint)
     if not is_right then
-      fail { problem, hint = 'a new run with -p ' .. hint, exit = 2, final = true }
+      fail { problem, hint = 'start a new run with -p ' .. hint, exit = 2, final = true }
     end
   end
-  check(p.cluster:find '^[%a_][%w_-]*$', ('"%s" is no name of a cluster'):format(p.cluster), 'cluster=infra-production')
-  check(p.domain:find '^[%w_][%w_.-]*%.%a[%w-]*%.?$', ('"%s" is no domain'):format(p.domain),
+  check(p.cluster:find '^[%a_][%w_-]*$', ('"%s" is not a valid cluster '
+    .. 'name'):format(p.cluster), 'cluster=infra-production')
+  check(p.domain:find '^[%w_][%w_.-]*%.%a[%w-]*%.?$', ('"%s" is not a valid domain'):format(p.domain),
     'domain=infra.aws.example.com')
-  check(p.admins[1], 'nobody is an admin', 'admins=ada,grace')
+  check(p.admins[1], 'at least one admin is required', 'admins=ada,grace')
   local seen = {}
   for _, name in ipairs(p.admins) do
-    check(name:find '^[%w+=.@_-]+$', ('"%s" is no name of an IAM user'):format(name), 'admins=ada,grace')
-    check(not seen[name], ('the admin %s is named twice'):format(name), 'admins=ada,grace')
+    check(name:find '^[%w+=.@_-]+$', ('"%s" is not a valid IAM user name'):format(name), 'admins=ada,grace')
+    check(not seen[name], ('the admin %s is listed twice'):format(name), 'admins=ada,grace')
     seen[name] = true
   end
 end

@@ -27,7 +27,7 @@ end
 function proof.wait(c, servers, at, clients, management)
   local reason
   local function is(name, found, wanted)
-    reason = found ~= wanted and ('%s: %s, and not %s'):format(name, tostring(found), tostring(wanted)) or nil
+    reason = found ~= wanted and ('%s: %s, expected %s'):format(name, tostring(found), tostring(wanted)) or nil
     return found == wanted
   end
   local ca_file = c.folder .. '/secrets/ca.pem'
@@ -51,12 +51,12 @@ function proof.wait(c, servers, at, clients, management)
     for _, node in ipairs(ask '/v1/nodes') do
       ready = ready + (node.Status == 'ready' and 1 or 0)
     end
-    return is('servers of consul that vote', #health.peers, #servers)
+    return is('voting consul servers', #health.peers, #servers)
       and is('consul has a leader', health.leader ~= '', true)
-      and is('servers of consul that have failed', failed, 0)
+      and is('failed consul servers', failed, 0)
       and is('vault', state == 'standby' and 'active' or state, 'active')
-      and is('servers of nomad', #ask '/v1/status/peers', #servers)
-      and is('machines that are ready for jobs', math.min(ready, clients), clients)
+      and is('nomad servers', #ask '/v1/status/peers', #servers)
+      and is('ready nomad clients', math.min(ready, clients), clients)
   end)
 end
 

@@ -56,8 +56,8 @@ local function generation(options, name)
   local found = clusters[name or #all == 1 and all[1]]
   if not found then
     fail {
-      ('the flake has the clusters %s; wanted is %s'):format(table.concat(all, ', '), name or 'a single one'),
-      hint = 'correct that, then runbook resume', exit = 12,
+      ('the flake has the clusters %s; expected %s'):format(table.concat(all, ', '), name or 'exactly one'),
+      hint = 'correct the flake, then runbook resume', exit = 12,
     }
   end
   local has = {}
@@ -66,9 +66,9 @@ local function generation(options, name)
   end
   if not has.network then
     fail {
-      ('%s is made by a newer bitte, with the workspaces %s'):format(name or all[1],
+      ('%s uses a newer version of bitte, with the workspaces %s'):format(name or all[1],
         table.concat(found.workspaces, ', ')),
-      hint = 'this recipe knows bitte until October 2021: name such a revision in inputs.bitte.url of flake.nix',
+      hint = 'this recipe supports bitte up to October 2021: pin such a revision in inputs.bitte.url of flake.nix',
       exit = 12, final = true,
     }
   end
@@ -99,8 +99,8 @@ local function file_of(folder, name)
     end
   end
   fail {
-    ('no clusters/**/default.nix says name = "%s"'):format(name),
-    hint = ('write it there as a plain text, in cluster = { … } of %s'):format(folder), exit = 12,
+    ('no clusters/**/default.nix contains name = "%s"'):format(name),
+    hint = ('set the name as a string literal in cluster = { … } in %s'):format(folder), exit = 12,
   }
 end
 
@@ -180,8 +180,9 @@ function repository.find(c, from, wanted)
     if missing[1] then
       table.sort(missing)
       fail {
-        ('there is no repository %s, and to make it I lack %s'):format(c.folder, table.concat(missing, ' ')),
-        hint = 'runbook run recipes/bitte/prepare makes all but the skeleton; then a new run', exit = 12, final = true,
+        ('the repository %s does not exist, and creating it requires %s'):format(c.folder, table.concat(missing, ' ')),
+        hint = 'runbook run recipes/bitte/prepare provides all of these except skeleton; then start a new '
+          .. 'run', exit = 12, final = true,
       }
     end
     if is_begun or fs.exists(from .. '/flake.nix') then
@@ -209,8 +210,9 @@ function repository.generation_of(c)
     local tracked = git.run({ 'ls-files', 'secrets', folder = c.folder, reads = true }).text
     if tracked ~= '' then
       fail {
-        'git tracks what only this machine may have: ' .. tracked:gsub('\n', ', '),
-        hint = ('git -C %s rm -r --cached secrets; then runbook resume. Whoever has the repository has them, too')
+        'git tracks secret files that must stay on this machine: ' .. tracked:gsub('\n', ', '),
+        hint = ('git -C %s rm -r --cached secrets; then runbook resume. Anyone with a copy of the repository has these '
+          .. 'secrets')
           :format(c.folder), exit = 12,
       }
     end
@@ -261,7 +263,7 @@ function repository.edit(c, copied, wanted)
     local found = skeleton.leftovers(texts_of(c.folder), copied.old, wanted)
     if found[1] then
       fail {
-        'the repository still names what belongs to others:\n' .. table.concat(found, '\n'),
+        "the repository still refers to resources of the skeleton's owners:\n" .. table.concat(found, '\n'),
         hint = ('change these lines in %s, then runbook resume'):format(c.folder), exit = 12,
       }
     end
@@ -289,9 +291,10 @@ local function facts_of(c)
     error(found, 0)
   end
   fail {
-    ('clients are to run in %s, and no image of them is named there'):format(region),
-    hint = ('runbook run recipes/bitte/prepare with -p regions=%s copies it there, and shows it; write it into amis = '
-      .. '{ … } of %s/%s/default.nix, then runbook resume'):format(region, c.folder, place_of(c.name)), exit = 12,
+    ('clients are configured in %s, but no client image is set for that region'):format(region),
+    hint = ('runbook run recipes/bitte/prepare with -p regions=%s copies the image and prints its id; add the id to '
+      .. 'amis = { … } in %s/%s/default.nix, then runbook '
+      .. 'resume'):format(region, c.folder, place_of(c.name)), exit = 12,
   }
 end
 
@@ -312,7 +315,7 @@ function repository.check(c, wanted)
     for name, address in pairs(found.machines) do
       servers = servers + (name:find '^core%-%d+$' and 1 or 0)
       if owners[address] then
-        wrong[#wrong + 1] = ('%s and %s have the address %s'):format(owners[address], name, address)
+        wrong[#wrong + 1] = ('%s and %s both have the address %s'):format(owners[address], name, address)
       end
       owners[address] = name
     end
@@ -322,7 +325,7 @@ function repository.check(c, wanted)
     if wrong[1] then
       table.sort(wrong)
       fail {
-        'nix sees another cluster: ' .. table.concat(wrong, '; '),
+        'the cluster that nix evaluates does not match the parameters: ' .. table.concat(wrong, '; '),
         hint = ('correct %s/%s/default.nix, then runbook resume'):format(c.folder, place_of(c.name)), exit = 12,
       }
     end

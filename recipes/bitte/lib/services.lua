@@ -80,7 +80,7 @@ function services.wait_for_upload(server)
     end
   end)
   wait_until(server.name .. ' has uploaded the repository', {
-    timeout = '15m', why = function() return ('its s3-upload is %s (%s)'):format(status.state, status.result) end,
+    timeout = '15m', why = function() return ('s3-upload is %s (%s)'):format(status.state, status.result) end,
   }, function()
     status = systemd.status { 's3-upload', host = server.host }
     local has_run = status.invocation ~= '' -- one that never ran is inactive, too
@@ -141,7 +141,7 @@ function services.failed(name, servers)
     end)
     quiet = starting and 0 or quiet + 1 -- some end a few seconds after their start: so all is looked at twice
     reason = starting and ('%s on %s is %s'):format(starting.service, starting.machine, starting.state)
-      or 'all run, and have to do so for ten seconds'
+      or 'all services are running; checking again in ten seconds'
     return (failed[1] or quiet == 2) and failed
   end)
 end

@@ -40,12 +40,12 @@ local function make(path, name, options, document)
   local status = type(made) == 'table' and made.detail and made.detail.status
   if status == 422 then
     fail {
-      ('Terraform Cloud refuses the name %s: somebody else has it, or it is not valid'):format(name),
-      hint = 'another one: a new run with -p organization=NAME', exit = 12,
+      ('Terraform Cloud rejected the name %s: it is taken or invalid'):format(name),
+      hint = 'start a new run with a different -p organization=NAME', exit = 12,
     }
   elseif status == 404 then
     fail {
-      'Terraform Cloud lets this token make nothing here: only the token of a person can',
+      'this Terraform Cloud token has no permission to create resources here: a user token is required',
       hint = 'terraform login, then runbook resume', exit = 12,
     }
   end
@@ -63,7 +63,7 @@ function cloud.token(given)
     }
     local login = found.code == 0 and found.value.credentials[HOST]
     return login and login.token or fail {
-      'terraform has no login to Terraform Cloud, which keeps the state',
+      'terraform has no credentials for Terraform Cloud, which stores the state',
       hint = 'terraform login; then runbook resume', exit = 12,
     }
   end)

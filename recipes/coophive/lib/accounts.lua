@@ -37,14 +37,16 @@ function accounts.of_env(file)
   return step('read the accounts', function()
     if not fs.exists(file) then
       fail {
-        ('there is no %s'):format(file), hint = 'runbook run recipes/coophive/install, then this again', exit = 40,
+        ('%s does not exist'):format(file), hint = 'runbook run recipes/coophive/install, then run this recipe '
+          .. 'again', exit = 40,
         final = true,
       }
     end
     local env, keep = { FILE = file, NAMES = table.concat(accounts.NAMES, ' ') }, {}
     local wrong = process.sh({ FIND_WRONG, env = env, reads = true, quiet = true }).text:gsub('\n', ', ')
     if wrong ~= '' then
-      fail { ('%s lacks keys of 64 hex digits: %s'):format(file, wrong), hint = 'add them; then runbook resume' }
+      fail { ('in %s, these keys are missing or are not 64 hex digits: '
+        .. '%s'):format(file, wrong), hint = 'add them; then runbook resume' }
     end
     for _, name in ipairs(accounts.NAMES) do
       keep[name .. ' key'] = ('/%s/key'):format(name)
@@ -56,7 +58,7 @@ function accounts.of_env(file)
       local address = eth.address_of(one.key)
       if one.address ~= '' and one.address:lower() ~= address:lower() then
         fail {
-          ('in %s, %s_PRIVATE_KEY is that of %s, not of %s_ADDRESS'):format(file, variable, address, variable),
+          ('in %s, %s_PRIVATE_KEY belongs to %s, not to %s_ADDRESS'):format(file, variable, address, variable),
           hint = 'correct one of them; then runbook resume',
         }
       end
@@ -89,8 +91,8 @@ function accounts.of_folder(folder, has_contracts)
         return
       elseif has_contracts then
         fail {
-          ('there is no %s, and the contracts stand that belong to these keys'):format(path),
-          hint = ('bring %s back from its safe place; then runbook resume'):format(folder), exit = 40,
+          ('%s is missing, but the deployed contracts depend on that key'):format(path),
+          hint = ('restore %s from your backup; then runbook resume'):format(folder), exit = 40,
         }
       end
       eth.random_key { path = path }

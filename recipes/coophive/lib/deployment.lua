@@ -145,7 +145,7 @@ local function note_created(chain, at, known)
       if code ~= '0x' and not known.contracts[name] then -- the first that is missing: no other can have been sent
         local artefact = json.decode(fs.read(('%s/artifacts/contracts/%s.sol/%s.json'):format(at.cwd, name, name)))
         if code == artefact.deployedBytecode then
-          log(('%s at %s was created when hardhat was cut off'):format(name, address))
+          log(('%s at %s was created just before hardhat was interrupted'):format(name, address))
           artefact.address, artefact.args = address, data.array {}
           fs.write(at.folder .. '/.chainId', tostring(at.chain_id), { parents = true })
           fs.write(('%s/%s.json'):format(at.folder, name), json.encode(artefact))
@@ -177,7 +177,7 @@ local function complete(chain, at, known)
     local missing, made = missing_contract(script, addresses), 0
     if missing then
       if done[script.id] then
-        log(('hardhat takes %s for done, and there is no %s: it deploys it now'):format(script.id, missing))
+        log(('hardhat recorded %s as done, but %s is missing: deploying it now'):format(script.id, missing))
         done[script.id] = nil
         fs.write(file, json.encode(done))
       end
@@ -232,7 +232,7 @@ function deployment.deploy(chain, at)
     probe = function()
       local open = chain:nonce(chain.sender, 'pending') - chain:nonce(chain.sender)
       if open > #noted(at).pending then
-        return outcome.in_progress(('%s transactions of the admin wait to be mined'):format(tostring(open)))
+        return outcome.in_progress(('%s transactions from the admin are still pending'):format(tostring(open)))
       end
       return outcome.not_done()
     end,
@@ -266,7 +266,7 @@ function deployment.put_old_aside(chain, at)
         '[ ! -e "$FROM" ] || mv -T --backup=numbered "$FROM" "$TO"', env = { FROM = at.folder, TO = aside },
         idempotent = true,
       }
-      log(('the chain has begun anew: it has no %s. What hardhat knew of the old one is in %s'):format(lost, aside))
+      log(("the chain was reset: it has no %s. Moved hardhat's old deployment records to %s"):format(lost, aside))
     end)
   end
 end
@@ -303,9 +303,9 @@ function deployment.known()
     if not known or not answers or not stand then
       fail {
         not known and 'no contracts are deployed yet'
-          or not answers and 'the chain does not answer: ' .. stand.message
-          or 'the chain has begun anew since the contracts were deployed',
-        hint = 'runbook run recipes/coophive/boot, then this again',
+          or not answers and 'the chain is not responding: ' .. stand.message
+          or 'the chain was reset after the contracts were deployed',
+        hint = 'runbook run recipes/coophive/boot, then run this recipe again',
         exit = 12,
         final = true,
       }
@@ -336,7 +336,8 @@ function deployment.check(chain, at, contracts, hint)
     end
   end
   if #wrong > 0 then
-    fail { table.concat(wrong, '; '), hint = 'somebody has changed it since; ' .. hint, exit = 12, final = true }
+    fail { table.concat(wrong, '; '), hint = 'the contracts were changed after '
+      .. 'deployment; ' .. hint, exit = 12, final = true }
   end
 end
 
@@ -348,16 +349,17 @@ function deployment.refuse_other(chain, at, has_contracts)
     local contracts = noted(at).contracts
     if has_contracts and not contracts.CoopHiveController then
       fail {
-        ('the contracts stand, and %s does not tell of them: they would be deployed again'):format(at.folder),
-        hint = 'bring that folder from the checkout that deployed them; then runbook resume',
+        ('the contracts are deployed, but %s has no record of them: they would be deployed again'):format(at.folder),
+        hint = 'copy that directory from the checkout that deployed them; then runbook resume',
         exit = 40,
       }
     end
     local name, address = lost_contract(chain, contracts)
     if name then
       fail {
-        ('the chain of %s has no %s at %s, where it was deployed'):format(at.url, name, address),
-        hint = ('type it again with the right -p rpc_url=…; if that chain is no more, move %s away first'):format(
+        ('the chain at %s has no %s at %s, where it was deployed'):format(at.url, name, address),
+        hint = ('start a new run with the correct -p rpc_url=…; if that chain no longer exists, move %s away '
+          .. 'first'):format(
           at.folder),
         exit = 12,
         final = true, -- the run keeps to the chain that it began with

@@ -160,7 +160,7 @@ function hosts.start(unit, solver, hint, provider)
       timeout = '2m',
       every = '2s',
       why = function()
-        return ('nothing is at port %d yet. %s; it said last: %s'):format(unit.port, hint,
+        return ('port %d is not open yet (%s); last log line: %s'):format(unit.port, hint,
           systemd.logs({ name, host = host, lines = 1 })[1] or 'nothing')
       end,
     }, function()
@@ -174,7 +174,7 @@ end
 --- Waits until programs that do not say that they work run on, without an end or a complaint.
 --- @param units table[]
 function hosts.wait_until_steady(units)
-  local before, calm, problem = {}, 0, 'they have just been started'
+  local before, calm, problem = {}, 0, 'the programs have just started'
   wait_until('the programs run on', {
     timeout = '2m',
     every = '3s',
@@ -191,7 +191,7 @@ function hosts.wait_until_steady(units)
       local complains = said:find('Reconnecting', 1, true) and not (was and was.said == said)
       if not status.active or not was or was.pid ~= status.pid or complains then
         calm = 0
-        problem = ('%s on %s is %s, and said last: %s'):format(unit.name, unit.host.name, status.state, said)
+        problem = ('%s on %s is %s; last log line: %s'):format(unit.name, unit.host.name, status.state, said)
       end
       before[unit.name] = { pid = status.pid, said = said }
     end
@@ -220,14 +220,14 @@ end
 --- @return fun() for the body of the step that ends it: fails if jobs have begun since, as in a run that is resumed the
 ---   next day; not if a person has skipped the wait
 function hosts.wait_for_jobs(host, folder, name)
-  local silent = 'the solver does not say which jobs run'
+  local silent = 'the solver does not report its running jobs'
   local seen = silent
   local title = ('no job runs that needs %s'):format(name)
   local has_waited = wait_until(title, {
     timeout = '12h',
     every = '10s',
     why = function()
-      return ("%s; to go on all the same: Ctrl-C, runbook skip @last '%s' --reason …, runbook resume"):format(
+      return ("%s; to continue anyway: Ctrl-C, runbook skip @last '%s' --reason …, runbook resume"):format(
         seen, title)
     end,
   }, function()
@@ -235,13 +235,13 @@ function hosts.wait_for_jobs(host, folder, name)
     if not answers and count.code ~= 'RB0613' then
       error(count, 0)
     end
-    seen = not answers and silent or count == 1 and 'one job runs' or count .. ' jobs run'
+    seen = not answers and silent or count == 1 and 'one job is running' or count .. ' jobs are running'
     return count == 0
   end)
   return function()
     if has_waited and count_jobs(host, folder) > 0 then
       fail {
-        ('jobs have begun that need %s'):format(name),
+        ('new jobs that need %s have started'):format(name),
         hint = ("runbook resume --rerun '%s' waits for them"):format(title),
       }
     end
@@ -266,7 +266,7 @@ local function has_left(old, new)
     error(status, 0)
   elseif status.active then
     fail {
-      ('%s still runs on %s, and now belongs on %s'):format(old.name, old.host, new),
+      ('%s is still running on %s, but is now assigned to %s'):format(old.name, old.host, new),
       hint = ('runbook run recipes/coophive/units -p action=stop -p unit=%s; then runbook resume'):format(old.name),
       exit = 12,
     }

@@ -11,7 +11,7 @@ local service = require 'service'
 local jobs = {}
 
 local SOLVER = 'http://127.0.0.1:8080'
-local LOOK = 'runbook run recipes/coophive/status shows where the logs of the programs are'
+local LOOK = "runbook run recipes/coophive/status shows the location of each program's log"
 
 --- A value of an input as text. What is none stays as it was typed, in JSON: Lua would round a long number.
 local function text_of(value)
@@ -31,7 +31,7 @@ local function ask_solver(path)
   local answers, found = pcall(http.get, ('%s/api/v1/%s'):format(SOLVER, path), { decode = 'json' })
   if not answers then
     fail {
-      'the solver does not answer: ' .. found.message,
+      'the solver is not responding: ' .. found.message,
       hint = 'runbook run recipes/coophive/services; then runbook resume',
     }
   end
@@ -64,11 +64,11 @@ function jobs.wait_for_turn(p)
       local is_left = deal.state ~= 1 and looks[stage] > 30 -- a job may take long; to agree and to accept takes seconds
       if deal.state == 0 and is_left then
         fail {
-          ('the deal %s is dead: nobody agrees to it, and it keeps its provider'):format(deal.id),
+          ('the deal %s is stuck: it was never agreed, and it blocks its provider'):format(deal.id),
           hint = 'runbook run recipes/coophive/services -p restart=solver; then runbook resume',
         }
       elseif deal.state < 3 and not is_left then
-        seen = ('the job of the deal %s runs'):format(deal.id)
+        seen = ('the job of deal %s is running'):format(deal.id)
         return false
       end
     end
@@ -89,14 +89,14 @@ end
 local function read_result(deal)
   local result = ask_solver(('deals/%s/result'):format(deal))
   if result.error and result.error ~= '' then
-    fail { 'the job has failed: ' .. result.error, hint = LOOK, final = true }
+    fail { 'the job failed: ' .. result.error, hint = LOOK, final = true }
   end
   local folder = ('%s/data/downloaded-files/%s'):format(programs.FOLDER, deal)
   local code = fs.exists(folder .. '/exitCode') and fs.read(folder .. '/exitCode'):match '%d+' or '0'
   if code ~= '0' then
     fail {
-      ('the job has ended with %s: %s'):format(code, read_bytes('tail', 1000, folder .. '/stderr')),
-      hint = 'what it has written is in ' .. folder, final = true,
+      ('the job exited with code %s: %s'):format(code, read_bytes('tail', 1000, folder .. '/stderr')),
+      hint = "the job's output is in " .. folder, final = true,
     }
   end
   local stdout, files = read_bytes('head', 10000, folder .. '/stdout'), fs.glob('*/**/*', { root = folder })
@@ -135,9 +135,9 @@ function jobs.run(p, people, known)
     why = function()
       local said = service.logs('job', { lines = 1 })[1] or ''
       return said:match 'Deal agreed.*%a' or said:match 'Results .*%a'
-        or said:find 'Reconnecting' and 'it has lost the solver, and connects again'
-        or 'no provider has agreed yet; one without tokens, or without the GPU that a module wants, never does: '
-        .. 'runbook run recipes/coophive/status'
+        or said:find 'Reconnecting' and 'lost the connection to the solver; reconnecting'
+        or 'no provider has agreed yet; a provider needs tokens, and a GPU if the module requires one: runbook run '
+          .. 'recipes/coophive/status'
     end,
   }, function()
     local lines = service.logs('job', { lines = 20 })
@@ -145,7 +145,7 @@ function jobs.run(p, people, known)
     local status = said:match 'ended with (%d+)$' -- what somebody typed may say so, too
     local deal = status == '0' and said:match 'downloaded%-files/(%w+)'
     if status and not deal then
-      local words = (lines[#lines - 1] or 'it said nothing'):gsub(' opts={.*', '') -- all that the program was told
+      local words = (lines[#lines - 1] or 'no output'):gsub(' opts={.*', '') -- all that the program was told
       fail {
         'the job did not run: ' .. words,
         hint = words:find 'module' and 'cowsay:v0.0.1 is the tag v0.0.1 of github.com/coophive/coophive-module-cowsay'
@@ -155,8 +155,8 @@ function jobs.run(p, people, known)
     end
     if not status and said:find 'Reconnecting' and has_no_offer(people.job_creator.address) then
       fail {
-        'the solver has begun anew, and has forgotten the job: it would never end',
-        hint = 'order it again: runbook run recipes/coophive/run_job', final = true,
+        'the solver restarted and lost the job, which will never finish',
+        hint = 'submit the job again: runbook run recipes/coophive/run_job', final = true,
       }
     end
     return deal
@@ -176,8 +176,8 @@ function jobs.run_on_chain(p, people, known)
     local deposit = chain:call { 'getRequiredDeposit() returns (uint256)', to = contracts.CoopHiveOnChainJobCreator }
     if deposit == 0 then
       fail {
-        'the job creator has never run on this chain, so nobody would do the job',
-        hint = 'runbook run recipes/coophive/services, then this again', final = true,
+        'the job creator has never run on this chain, so the job would not be processed',
+        hint = 'runbook run recipes/coophive/services, then run this recipe again', final = true,
       }
     end
     chain:send { 'approve(address,uint256)', { people.solver.address, deposit }, to = contracts.CoopHiveToken }
@@ -197,7 +197,7 @@ function jobs.run_on_chain(p, people, known)
     timeout = p.deadline,
     every = '1s',
     why = function()
-      return 'nobody has submitted it yet; what was ordered while the job creator did not run is never done: '
+      return 'no result has been submitted yet; jobs ordered while the job creator was down are never processed: '
         .. 'runbook run recipes/coophive/status'
     end,
   }, function()

@@ -27,9 +27,9 @@ function money.give_to_admin(chain, people, names, amount)
     if chain:balance(people.admin.address) < needed then
       if not rich then
         fail {
-          ('the admin %s needs %s ether, and the node has no unlocked account that could give it'):format(
+          ('the admin %s needs %s ether, and the node has no unlocked account to fund it from'):format(
             people.admin.address, needed:format 'ether'),
-          hint = 'send it that, then runbook resume',
+          hint = 'send that amount to the admin, then runbook resume',
         }
       end
       eth.top_up {
@@ -70,7 +70,7 @@ function money.wait(chain, people, wanted)
     timeout = '7d',
     every = '5s',
     why = function()
-      return ('ether is missing: %s; runbook logs has the addresses'):format(table.concat(lacking, ', '))
+      return ('waiting for ether: %s; runbook logs shows the addresses'):format(table.concat(lacking, ', '))
     end,
   }, function()
     local lines = {}
@@ -79,7 +79,7 @@ function money.wait(chain, people, wanted)
       local missing = wanted[name] and wanted[name] - chain:balance(people[name].address) or 0
       if missing > 0 then
         lacking[#lacking + 1] = ('%s %s'):format(name, missing:format 'ether')
-        lines[#lines + 1] = ('%s lacks %s ether: %s'):format(name, missing:format 'ether', people[name].address)
+        lines[#lines + 1] = ('%s needs another %s ether: %s'):format(name, missing:format 'ether', people[name].address)
       end
     end
     if table.concat(lines) ~= said then
@@ -116,7 +116,8 @@ function money.check(known, people)
   end
   if #lacking > 0 then
     fail {
-      table.concat(lacking, '; '), hint = 'runbook run recipes/coophive/boot fills them up; then this again',
+      table.concat(lacking, '; '), hint = 'top them up with runbook run recipes/coophive/boot; then run this recipe '
+        .. 'again',
       final = true,
     }
   end

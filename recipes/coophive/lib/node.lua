@@ -83,7 +83,7 @@ function node.start(p)
     timeout = '1m',
     every = '500ms',
     why = function()
-      return p.rpc_url .. ' does not answer'
+      return p.rpc_url .. ' is not responding'
     end,
   }, function()
     return jsonrpc.call { p.rpc_url, 'web3_clientVersion', reads = true }

@@ -5,7 +5,7 @@ local parameters = {}
 local known = {
   coophive = param.path { default = '../coophive', help = 'checkout of coophive' },
   rpc_url = param.url { default = 'http://127.0.0.1:8545', may_change = true, help = 'JSON-RPC endpoint of the chain' },
-  chain_id = param.integer { default = 1337, help = 'of the chain that rpc_url serves' },
+  chain_id = param.integer { default = 1337, help = 'expected chain ID of rpc_url' },
 }
 
 --- Parameters by name from those above, and those that a recipe alone has.

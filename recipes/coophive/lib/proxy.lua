@@ -61,8 +61,10 @@ function proxy.write(host, p)
     if tried.code ~= 0 then
       host:run { 'rm', '-f', FILE, idempotent = true }
       fail {
-        ('nginx on %s refuses the site: %s'):format(host.name, tried.stderr:match '%[emerg%] ([^\n]+)' or tried.stderr),
-        hint = 'certificate and certificate_key are files of that host; type it again when that is right', final = true,
+        ('nginx on %s rejected the site configuration: '
+          .. '%s'):format(host.name, tried.stderr:match '%[emerg%] ([^\n]+)' or tried.stderr),
+        hint = 'certificate and certificate_key must be files on that host; correct them, then start a new '
+          .. 'run', final = true,
       }
     end
     host:sh { 'nginx -s reload || systemctl start nginx.service', idempotent = true }
@@ -73,7 +75,7 @@ end
 --- @param p table parameters url, solver_port
 function proxy.check(p)
   proxy.wait('the solver answers by its public URL', p.url .. '/api/v1/deals', '2m',
-    ('the proxy has to pass everything to port %d'):format(p.solver_port))
+    ('the proxy must forward all requests to port %d'):format(p.solver_port))
   step('see that websockets get through', function()
     local said = process.run({
       'curl', '--silent', '--http1.1', '--max-time', '3', '--output', '/dev/null', '--write-out', '%{http_code}',
@@ -82,8 +84,8 @@ function proxy.check(p)
     }).text
     if said ~= '101' then
       fail {
-        ('the proxy of %s does not pass websockets: it answers with status %s'):format(p.url, said),
-        hint = 'in nginx: proxy_http_version 1.1, and the headers Upgrade and Connection; then runbook resume',
+        ('the proxy at %s does not forward websockets: it responded with status %s'):format(p.url, said),
+        hint = 'in nginx, set proxy_http_version 1.1 and the Upgrade and Connection headers; then runbook resume',
       }
     end
   end)

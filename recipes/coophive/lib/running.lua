@@ -38,7 +38,7 @@ local function stop(name, one)
   end
   process.run { 'runbook', 'services', 'stop', one.run, name, idempotent = true, check = false, quiet = true }
   if lives(one.run, name) then
-    fail { name .. ' does not end', hint = ('runbook services stop %s %s; then runbook resume'):format(one.run, name) }
+    fail { name .. ' did not stop', hint = ('runbook services stop %s %s; then runbook resume'):format(one.run, name) }
   end
 end
 
@@ -63,7 +63,7 @@ function running.up(program, hint, provider)
     local version = programs.version(program[1]) or {}
     local words = crypto.sha256(json.encode { { unpack(program) }, program.env or {}, version.hash })
     if before and before.value.words == words and lives(before.run, program.name) then
-      return log(program.name .. ' runs already')
+      return log(program.name .. ' is already running')
     elseif before then
       if provider then
         finish(provider)
@@ -104,7 +104,7 @@ local function describe(name, one)
   }
   local runs, at, words = lives(one.run, name), said.text:match '^(%d*)\n?(.*)'
   if runs and words:find 'Reconnecting' and now() - tonumber(at) > 10 then
-    words = 'it had lost the solver, and has connected again' -- of which it says nothing
+    words = 'reconnected to the solver after losing the connection' -- of which it says nothing
   end
   words = words:gsub('\27%[[%d;]*m', ''):gsub('="{.*', '') -- behind them may be a whole offer
   return runs, one.value.log, words
@@ -120,7 +120,7 @@ function running.look(names)
       local one = known(name)
       if one then
         local runs, log_of_it, said = describe(name, one)
-        lines[#lines + 1] = ('\n%-18s %-8s %s\n   %s'):format(name, runs and 'runs' or 'is gone', log_of_it, said)
+        lines[#lines + 1] = ('\n%-18s %-8s %s\n   %s'):format(name, runs and 'running' or 'exited', log_of_it, said)
       else
         lines[#lines + 1] = ('\n%-18s is not started'):format(name)
       end

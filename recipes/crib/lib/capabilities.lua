@@ -34,7 +34,7 @@ end
 function capabilities.parts(id)
   local name, version = id:match('^(.+)@([^@]+)$')
   if not name then
-    refuse('"%s" is no capability: write name@version', id)
+    refuse('"%s" is not a capability id: expected name@version', id)
   end
   return name, version
 end
@@ -53,7 +53,7 @@ end
 function capabilities.p2p_id(peer_id)
   local decoded, hex = pcall(crypto.base58_decode, (peer_id:gsub('^p2p_', '')))
   if not decoded or #hex ~= #PEER_ID_PREFIX + 64 or hex:sub(1, #PEER_ID_PREFIX) ~= PEER_ID_PREFIX then
-    refuse('"%s" is no peer id of an ed25519 key, which begins with 12D3KooW', peer_id)
+    refuse('"%s" is not an ed25519 peer id, which starts with 12D3KooW', peer_id)
   end
   return '0x' .. hex:sub(#PEER_ID_PREFIX + 1)
 end
@@ -64,7 +64,7 @@ end
 function capabilities.signer(onchain_public_key)
   local digits = onchain_public_key:gsub('^0[xX]', ''):lower()
   if #digits ~= 40 or digits:find('[^%x]') then
-    refuse('"%s" is no onchain public key of an EVM chain: it takes 20 bytes as hex', onchain_public_key)
+    refuse('"%s" is not an EVM onchain public key: expected 20 bytes as hex', onchain_public_key)
   end
   return '0x' .. digits .. ('0'):rep(24)
 end

@@ -24,9 +24,9 @@ function configuration.on_chain(chain, contract, multichain)
   }
   if #logs == 0 then
     fail {
-      ('%s has a configuration of block %d, of which the node has no log'):format(contract, block),
-      hint = ('is it a contract of %s? then runbook resume -p era=%s; else set rpc_url to a node that keeps logs of '
-        .. 'that age'):format(multichain and 'June 2024' or 'October 2024', multichain and '2024-06' or '2024-10'),
+      ('%s was configured in block %d, but the RPC node has no log of that event'):format(contract, block),
+      hint = ('if the contract is from %s: runbook resume -p era=%s; otherwise set rpc_url to a node that keeps logs '
+        .. 'that old'):format(multichain and 'June 2024' or 'October 2024', multichain and '2024-06' or '2024-10'),
     }
   end
   return { count = count, block = block, digest = details.configDigest, set = logs[#logs].arguments }
@@ -50,18 +50,19 @@ function configuration.compare(options)
   if on_chain.count == 0 then
     return { send = true, why = 'the contract has no configuration yet' }
   elseif digest_of(options, on_chain.count) == on_chain.digest then
-    return { send = false, why = ('the configuration of block %d is ours'):format(on_chain.block) }
+    return { send = false, why = ('the configuration from block %d is up to date'):format(on_chain.block) }
   end
   local difference = ocr3.difference(options.set_config, on_chain.set)
   local fields = table.concat(difference.fields, ', ')
   if difference.kept then
     return {
       send = false,
-      why = ('the configuration of block %d is kept: only %s differs, which every node can read'):format(
+      why = ('keeping the configuration from block %d: only %s differs, and every node can decrypt either '
+        .. 'value'):format(
         on_chain.block, fields),
     }
   end
-  return { send = true, why = ('the configuration of block %d has another %s'):format(on_chain.block, fields) }
+  return { send = true, why = ('the configuration from block %d differs in %s'):format(on_chain.block, fields) }
 end
 
 --- Sends our configuration, for the body of a step.
@@ -72,8 +73,8 @@ function configuration.send(chain, options)
   local on_chain = configuration.on_chain(chain, options.contract, options.multichain)
   if on_chain.count == 0 or digest_of(options, on_chain.count) ~= on_chain.digest then
     fail {
-      ('%s has another configuration than the one that was sent'):format(options.contract),
-      hint = 'somebody else configures it too: find out who, then run this again',
+      ('the configuration of %s differs from the one that was just sent'):format(options.contract),
+      hint = 'another user or process is also configuring the contract: find it, then run this recipe again',
     }
   end
   return on_chain

@@ -18,9 +18,10 @@ local function problem_of(chain, node, chain_id)
   for _, key in ipairs(nodes.api(node):eth_keys { chain_id = chain_id }) do
     local balance = chain:balance(key.address)
     if data.is_null(key.balance) or key.balance == nil then
-      return ('%s does not reach its chain'):format(node.name)
+      return ('%s cannot reach its chain'):format(node.name)
     elseif bigint(key.balance) == 0 and balance > 0 then
-      return ('%s uses another chain than rpc_url: there %s has nothing, here %s ether'):format(
+      return ('%s uses a different chain than rpc_url: it reports no balance for %s, but rpc_url reports %s '
+        .. 'ether'):format(
         node.name, key.address, balance:format 'ether')
     end
   end
@@ -84,7 +85,7 @@ function connections.check_ports(cluster, options)
       local all = { unpack(list) }
       look(table.remove(all, options.dons[1].bootstrap), all, options.capabilities_port)
     end
-    refuse(problems, 'mend it in the chart or the cluster, then resume')
+    refuse(problems, 'fix the chart or the cluster, then resume')
   end)
 end
 

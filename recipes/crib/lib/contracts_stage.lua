@@ -117,15 +117,15 @@ return function(p)
       funding.require_some(chain, transmitters)
     end)
   end
-  nodes.require_all(silent, found.on_chain.count == 0 and 'the configuration waits for it'
-    or 'whether the configuration is as it should be is not known without it')
+  nodes.require_all(silent, found.on_chain.count == 0 and 'the configuration cannot be set until all nodes respond'
+    or 'the configuration cannot be verified until all nodes respond')
 
   local made = 0
   for _, kind in ipairs(kinds) do
     made = made + (found[kind] and 0 or 1)
   end
   if made + sent + paid == 0 then
-    log 'nothing was to be done: contracts, configuration and funds are as they should be'
+    log 'nothing to do: contracts, configuration and funds are up to date'
   end
   return {
     ocr3_contract = ocr3.address,

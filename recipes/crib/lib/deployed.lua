@@ -77,8 +77,8 @@ end
 local function disagree(sentence, ...)
   fail {
     sentence:format(...),
-    hint = 'choose: put the file right or aside, or point rpc_url at the chain that was meant, and resume; or deploy '
-      .. 'anew: runbook resume -p fresh_contracts=true',
+    hint = 'correct or move the file, or point rpc_url at the intended chain, then resume; or deploy new contracts: '
+      .. 'runbook resume -p fresh_contracts=true',
     exit = 12,
   }
 end
@@ -88,9 +88,9 @@ local function check_recorded(chain, kind, recorded)
   local found = look_at(chain, recorded.address)
   local name = KINDS[kind].name
   if not found then
-    disagree('the %s %s has no code on this chain any more', name, recorded.address)
+    disagree('the %s %s no longer has code on this chain', name, recorded.address)
   elseif found.code_hash ~= recorded.code_hash or found.type ~= recorded.type then
-    disagree('%s is not the %s that was deployed: it says it is "%s", with code %s instead of "%s", %s',
+    disagree('%s is not the %s that was deployed: found type "%s" and code hash %s, expected "%s" and %s',
       recorded.address, name, found.type, found.code_hash, recorded.type, recorded.code_hash)
   end
   return recorded
@@ -113,7 +113,7 @@ local function settle(chain, place, kind, address)
   if not found or not is_kind(kind, found.type) or owner_of(place, kind, address) then
     return nil
   end
-  log(('the %s %s is of a run that was cut off'):format(KINDS[kind].name, address))
+  log(('found the %s %s, which an interrupted run deployed'):format(KINDS[kind].name, address))
   return state.put(place.prefix .. kind, found)
 end
 
@@ -122,12 +122,12 @@ local function take_over(chain, place, kind, file)
   local address, name = file[kind], KINDS[kind].name
   local found = look_at(chain, address)
   if not found then
-    disagree('%s names the %s %s, and this chain has no contract there: it is of another chain, or of one that began '
-      .. 'anew', file.path, name, address)
+    disagree('%s lists the %s %s, but this chain has no contract there: the file is for another chain, or the chain '
+      .. 'was reset', file.path, name, address)
   elseif not is_kind(kind, found.type) then
-    disagree('%s names the %s %s, which says it is "%s"', file.path, name, address, found.type)
+    disagree('%s lists the %s %s, but that contract reports type "%s"', file.path, name, address, found.type)
   end
-  log(('%s is taken over from %s'):format(address, file.path))
+  log(('importing %s from %s'):format(address, file.path))
   return state.put(place.prefix .. kind, found)
 end
 
@@ -144,11 +144,11 @@ function deployed.look_for(chain, place, kind, file)
   local named = file and file[kind]
   local owner = named and owner_of(place, kind, named)
   if owner then
-    log(('%s names the %s of namespace %s: that is not ours'):format(file.path, KINDS[kind].name, owner))
+    log(('%s lists the %s of another namespace, %s: ignoring it'):format(file.path, KINDS[kind].name, owner))
     named = nil
   end
   if recorded and named and named:lower() ~= recorded.address:lower() then
-    disagree('%s names the %s %s, and this project deployed %s', file.path, KINDS[kind].name, named, recorded.address)
+    disagree('%s lists the %s %s, but this project deployed %s', file.path, KINDS[kind].name, named, recorded.address)
   end
   if recorded then
     return check_recorded(chain, kind, recorded)
@@ -169,9 +169,9 @@ local function check_jobs(chain, place, folder, list)
     local found = look_at(chain, address)
     if found and is_kind('ocr3', found.type) and not owner_of(place, 'ocr3', address) then
       fail {
-        ('the nodes have jobs for the OCR3 contract %s, of which nothing here tells'):format(address),
-        hint = ('copy deployed_contracts.json to %s from where it was deployed, then resume; 01 and provision deploy '
-          .. 'another one with -p fresh_contracts=true'):format(folder),
+        ('the nodes have jobs for the OCR3 contract %s, which is unknown to this project'):format(address),
+        hint = ('copy deployed_contracts.json to %s from the project that deployed the contract, then resume; or '
+          .. 'deploy a new one with -p fresh_contracts=true (01 and provision)'):format(folder),
         exit = 12,
       }
     end
@@ -187,7 +187,7 @@ end
 function deployed.look(chain, place, folder, list, kinds)
   local file = artefact.read(folder)
   if file and file.unreadable then
-    disagree('%s is not what was written there: it is no JSON object', file.path)
+    disagree('%s is corrupt: it is not a JSON object', file.path)
   end
   local found = {}
   for _, kind in ipairs(kinds or NAMES) do
@@ -246,18 +246,21 @@ function deployed.check_bytecode(p, kind)
   local file, pinned = p[kind .. '_bytecode_file'], p[kind .. '_bytecode_sha256']
   if not file then
     fail {
-      ('the %s is to be deployed, and there is no bytecode for it'):format(KINDS[kind].name),
-      hint = ('-p %s_bytecode_file=FILE: its creation code as hex'):format(kind),
+      ('cannot deploy the %s: no bytecode was given'):format(KINDS[kind].name),
+      hint = ('pass its creation code as hex with -p %s_bytecode_file=FILE'):format(kind),
       exit = 2,
     }
   end
   local digits = fs.text(file):gsub('%s', ''):gsub('^0[xX]', '')
   if digits == '' or digits:find('[^%x]') then
-    fail { ('%s is no creation code as hex'):format(file), hint = 'one hex number, as compilers write it', exit = 2 }
+    fail { ('%s does not contain creation code as '
+      .. 'hex'):format(file), hint = 'expected a single hex string, as written by the '
+      .. 'compiler', exit = 2 }
   end
   local actual = crypto.sha256 { digits, hex = true }
   if pinned and actual ~= pinned:lower():gsub('^0x', '') then
-    fail { ('%s has sha256 %s, not %s'):format(file, actual, pinned), hint = 'the sha256 is of the bytes', exit = 2 }
+    fail { ('%s has sha256 %s, not %s'):format(file, actual, pinned), hint = 'the sha256 is computed over the decoded '
+      .. 'bytes', exit = 2 }
   end
 end
 
@@ -275,10 +278,10 @@ function deployed.deploy(chain, place, kind, bytecode_file, owner)
   }
   local found = look_at(chain, created.address) or fail {
     ('%s has no code, although its transaction succeeded in block %s'):format(created.address, tostring(created.block)),
-    hint = 'the nodes behind rpc_url are not of one mind: resume when they are',
+    hint = 'the RPC nodes that serve rpc_url are out of sync: resume when they agree',
   }
   if not is_kind(kind, found.type) then
-    log(('%s, deployed from %s, says it is "%s": is that the right file?'):format(
+    log(('%s, deployed from %s, reports type "%s": is that the right file?'):format(
       found.address, bytecode_file, found.type))
   end
   found.block = created.block

@@ -22,10 +22,10 @@ local OLD_PROVISIONER = { 'deploy-contracts', 'deploy-jobspecs', 'generate-crib'
 
 --- What devspace.yaml is told by the environment, as parameters: whatever is missing is named at once.
 local SETTINGS = {
-  DEVSPACE_IMAGE = { 'image', 'image of the nodes, without its tag' },
-  DEVSPACE_INGRESS_CIDRS = { 'ingress_cidrs', 'addresses that may reach the nodes' },
-  DEVSPACE_INGRESS_BASE_DOMAIN = { 'ingress_base_domain', 'domain of the nodes\' hosts' },
-  DEVSPACE_INGRESS_CERT_ARN = { 'ingress_cert_arn', 'certificate of that domain' },
+  DEVSPACE_IMAGE = { 'image', 'node image, without the tag' },
+  DEVSPACE_INGRESS_CIDRS = { 'ingress_cidrs', 'CIDR ranges that may reach the nodes' },
+  DEVSPACE_INGRESS_BASE_DOMAIN = { 'ingress_base_domain', "base domain of the nodes' host names" },
+  DEVSPACE_INGRESS_CERT_ARN = { 'ingress_cert_arn', 'ARN of the certificate for the base domain' },
   CHAINLINK_CLUSTER_HELM_CHART_URI = { 'chart', 'helm chart of the cluster' },
   KEYSTONE_ETH_WS_URL = { 'ws_url', 'WebSocket endpoint of the chain, for the nodes' },
 }
@@ -36,17 +36,17 @@ function deployment.parameters()
     ttl = param.string {
       required = false,
       may_change = true,
-      help = 'how long the namespace lives from now on: 72h, 7d; absent: as long as it does already',
+      help = 'namespace lifetime from now, such as 72h or 7d (default: keep the current expiry)',
     },
-    image_tag = param.string { required = false, help = 'of the image; that of devspace.yaml if absent' },
+    image_tag = param.string { required = false, help = 'image tag (default: the tag from devspace.yaml)' },
     pod_timeout = param.duration {
       default = '600s',
       env = 'DEVSPACE_K8S_POD_WAIT_TIMEOUT',
-      help = 'how long the pods may take',
+      help = 'timeout for the pods to become ready',
     },
     overrides = param.path {
       required = false,
-      help = 'values for the nodes, which devspace.yaml finds in $CRIB_CLUSTER_OVERRIDES: crib-preprovision.yaml',
+      help = 'helm values file for the nodes, such as crib-preprovision.yaml; passed as $CRIB_CLUSTER_OVERRIDES',
     },
   }
   for variable, setting in pairs(SETTINGS) do
@@ -83,9 +83,9 @@ local function refuse_provisioner(kind, name, text)
   for _, command in ipairs(OLD_PROVISIONER) do
     if text:find(command, 1, true) then
       fail {
-        ('%s %s of devspace.yaml runs %s: it would deploy and fund everything a second time, with the key in the '
+        ('%s %s in devspace.yaml runs %s, which would deploy and fund everything a second time, with the key on the '
           .. 'command line'):format(kind, name, command),
-        hint = 'take that out of it: 01, 02 and 03 of recipes/crib, or provision, do that work',
+        hint = 'remove that command: 01, 02 and 03 in recipes/crib, or provision, replace it',
         exit = 2,
       }
     end
@@ -112,8 +112,9 @@ function deployment.check_overrides(path, namespace)
     local owner = overrides.namespace(fs.text(path))
     if owner and owner ~= namespace then
       fail {
-        ('%s tells of the contracts of %s, not of %s'):format(path, owner, namespace),
-        hint = ('write it anew, then resume: runbook run recipes/crib/03_gen_crib -p namespace=%s; or provision')
+        ('%s refers to the contracts of %s, not of %s'):format(path, owner, namespace),
+        hint = ('regenerate the file, then resume: runbook run recipes/crib/03_gen_crib -p namespace=%s; or use '
+          .. 'provision')
           :format(namespace),
         exit = 2,
       }

@@ -53,14 +53,15 @@ local function problems_of(don)
       found[#found + 1] = ('DON %s: '):format(tostring(don.name)) .. sentence:format(...)
     end
   end
-  expect(type(don.name) == 'string' and don.name ~= '', 'it needs a name')
-  expect(type(don.prefix) == 'string', 'it needs a prefix, of the names of its nodes')
-  expect(is_whole(don.nodes, 2, 32), 'nodes is how many it has, the bootstrap node included: 2 to 32')
-  expect(is_whole(don.bootstrap, 1, don.nodes or 1), 'bootstrap is the position of its bootstrap node')
-  expect(is_whole(don.f, 1, ((don.nodes or 2) - 2) / 3), 'f is at least 1, with 3 f + 1 nodes and the bootstrap node')
-  expect(type(don.capabilities) == 'table' and #don.capabilities > 0, 'it needs capabilities')
+  expect(type(don.name) == 'string' and don.name ~= '', 'name is required')
+  expect(type(don.prefix) == 'string', 'prefix (for its node names) is required')
+  expect(is_whole(don.nodes, 2, 32), 'nodes must be from 2 to 32, including the bootstrap node')
+  expect(is_whole(don.bootstrap, 1, don.nodes or 1), 'bootstrap must be the position of its bootstrap node')
+  expect(is_whole(don.f, 1, ((don.nodes or 2) - 2) / 3), 'f must be at least 1, and requires 3 f + 1 nodes plus the '
+    .. 'bootstrap node')
+  expect(type(don.capabilities) == 'table' and #don.capabilities > 0, 'capabilities is required')
   for _, capability in ipairs(don.capabilities or {}) do
-    expect(capabilities.TYPES[capability.type], '%s is a trigger, an action, a consensus or a target',
+    expect(capabilities.TYPES[capability.type], 'the type of %s must be trigger, action, consensus or target',
       tostring(capability.id))
     capabilities.parts(tostring(capability.id))
   end
@@ -81,7 +82,7 @@ local function check(list)
   end
   if #list == 0 or #problems > 0 then
     fail {
-      #list == 0 and 'dons names no DON' or table.concat(problems, '; '),
+      #list == 0 and 'dons is empty' or table.concat(problems, '; '),
       hint = 'recipes/crib/README.md has an example',
       exit = 2,
     }
@@ -103,7 +104,7 @@ function dons.of(list, everybody)
   if #everybody < required then
     fail {
       ('not enough nodes to populate all DONs: required %d, got %d'):format(required, #everybody),
-      hint = 'say of each DON how many nodes it has: -P FILE.yaml, with dons in it',
+      hint = 'set the node count of each DON: -P FILE.yaml, with dons in that file',
       exit = 2,
     }
   end
@@ -149,7 +150,9 @@ function dons.workflow_don(list)
     found[#found + 1] = don.accepts_workflows and don or nil
   end
   if #found ~= 1 then
-    fail { ('%d DONs accept workflows: it takes one'):format(#found), hint = 'accepts_workflows says which', exit = 2 }
+    fail { ('%d DONs accept workflows: exactly one '
+      .. 'must'):format(#found), hint = 'set accepts_workflows on one '
+      .. 'DON', exit = 2 }
   end
   return found[1]
 end
@@ -291,9 +294,10 @@ local function check_jobs(folder, list)
   end
   if not is_one_don then
     fail {
-      'not all nodes have jobs for the same contract, as where there are several DONs, and nothing here tells which',
-      hint = ('copy deployed_contracts.json to %s from where the cluster was provisioned, then resume; or cancel '
-        .. 'this run and begin another with dons: recipes/crib/README.md has an example'):format(folder),
+      'the nodes do not all have jobs for the same contract, which suggests several DONs, but this project has no '
+        .. 'record of them',
+      hint = ('copy deployed_contracts.json to %s from the project that provisioned the cluster, then resume; or '
+        .. 'cancel this run and start a new one with dons (recipes/crib/README.md has an example)'):format(folder),
       exit = 12,
     }
   end

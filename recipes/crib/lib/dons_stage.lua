@@ -59,7 +59,7 @@ return function(p)
   local verifies = (found.verifier or p.verifier_bytecode_file)
     and (found.verifier_proxy or p.verifier_proxy_bytecode_file)
   if not verifies then
-    log 'no feed is configured: that takes verifier_proxy_bytecode_file and verifier_bytecode_file'
+    log 'skipping the feeds: they require verifier_proxy_bytecode_file and verifier_bytecode_file'
   end
 
   step('check what was asked for', function()
@@ -105,7 +105,7 @@ return function(p)
     return artefact.write(p.artefacts, addresses, found.on_chain.block or 0)
   end)
   transactions = transactions + funding.fill(chain, fund)
-  nodes.require_all(silent, 'what follows the contracts and funds waits for it')
+  nodes.require_all(silent, 'the steps after deployment and funding need all nodes')
 
   -- Who can do what, and with whom.
   local told = registry.fill(chain, addresses.registry,
@@ -194,7 +194,7 @@ return function(p)
   end)
 
   if transactions + written + put.replayed == 0 then
-    log 'nothing was to be done: contracts, registry, jobs and funds are as they should be'
+    log 'nothing to do: contracts, registry, jobs and funds are up to date'
   end
   return {
     contracts = addresses,

@@ -19,9 +19,9 @@ function funding.check(chain, options)
   local balance = chain:balance(chain.sender)
   if balance <= missing and (options.sends or missing > 0) then
     fail {
-      ('%s has %s, and needs %s for %d transmitters, and gas'):format(
+      ('%s has %s, but needs %s for %d transmitters, plus gas'):format(
         chain.sender, ether(balance), ether(missing), #options.addresses),
-      hint = ('send it %s and something for gas, then resume'):format(ether(missing - balance)),
+      hint = ('send the account %s plus gas, then resume'):format(ether(missing - balance)),
     }
   end
   return { missing = missing, balance = balance }
@@ -50,7 +50,7 @@ function funding.require_some(chain, addresses)
   end
   if #empty > 0 then
     fail {
-      ('these transmitters have nothing to pay with: %s'):format(table.concat(empty, ', ')),
+      ('these transmitters have no funds: %s'):format(table.concat(empty, ', ')),
       hint = 'fund them, or resume without skip_funding',
     }
   end

@@ -49,7 +49,7 @@ end
 function inspection.configuration(p, chain, place, list)
   local contract = deployed.address(place, p.artefacts, 'ocr3')
   if not contract then
-    return ('no OCR3 contract of %s is known here'):format(place.namespace)
+    return ('this project has no record of an OCR3 contract for %s'):format(place.namespace)
   end
   local multichain = not deployed.is_first_era(chain, place, p.artefacts)
   local on_chain = configuration.on_chain(chain, contract, multichain)
@@ -80,7 +80,7 @@ end
 function inspection.reports(p, chain, place)
   local forwarder = deployed.address(place, p.artefacts, 'forwarder')
   if not forwarder then
-    return ('no forwarder of %s is known here'):format(place.namespace)
+    return ('this project has no record of a forwarder for %s'):format(place.namespace)
   end
   local newest = chain:block().number:to_number()
   local list = reports.since(chain, forwarder, math.max(0, newest - p.blocks))
@@ -89,7 +89,7 @@ function inspection.reports(p, chain, place)
     taken = taken + (report.result and 1 or 0)
     last = (not last or report.block > last.block) and report or last
   end
-  return last and ('reports in the last %d blocks: %d, taken: %d; the last in block %s, for %s'):format(
+  return last and ('reports in the last %d blocks: %d, accepted: %d; the latest in block %s, for %s'):format(
     p.blocks, #list, taken, tostring(last.block), last.receiver)
     or ('no report has reached the forwarder %s in the last %d blocks'):format(forwarder, p.blocks)
 end

@@ -143,7 +143,7 @@ function jobs.everywhere(name, list, wanted_on, put)
       return results, written
     end
   end
-  fail { ('%s does not keep the job that it was given'):format(left[1].name), hint = 'look at its log' }
+  fail { ('%s keeps losing the job that was created on it'):format(left[1].name), hint = "check the node's log" }
 end
 
 --- Has the node look at the chain again from a block on, for the body of a step.

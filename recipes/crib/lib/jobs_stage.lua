@@ -27,8 +27,8 @@ return function(p)
     local on_chain = configuration.on_chain(chain, contracts.ocr3.address, multichain)
     if on_chain.count == 0 then
       fail {
-        ('%s has no configuration yet: nodes would have nothing to work with'):format(contracts.ocr3.address),
-        hint = 'runbook run recipes/crib/01_deploy_contracts sets it',
+        ('%s has no configuration yet, so the jobs could not run'):format(contracts.ocr3.address),
+        hint = 'set the configuration with runbook run recipes/crib/01_deploy_contracts',
         exit = 2,
       }
     end
@@ -43,7 +43,7 @@ return function(p)
     bundles = p.ocr2_bundles,
   })
   if not keys[boot.name] then
-    nodes.require_all(silent, 'the bootstrap node has to answer: the others find each other through it')
+    nodes.require_all(silent, 'the bootstrap node is required: the other nodes discover each other through it')
   end
 
   local era = one_of_several and 'late' or multichain and 'multichain' or 'seed'
@@ -62,10 +62,10 @@ return function(p)
     only_replay = p.only_replay,
   })
   local ailing = jobs.ailing(answering, found.contract)
-  nodes.require_all(silent, 'its job waits for it')
+  nodes.require_all(silent, 'the job for that node is still pending')
 
   if put.written + put.replayed == 0 then
-    log 'nothing was to be done: every node has its job, and has seen the configuration'
+    log 'nothing to do: every node has its job and has replayed the configuration logs'
   end
   return {
     jobs_written = put.written, logs_replayed = put.replayed, from_block = found.block, nodes_with_problems = ailing,

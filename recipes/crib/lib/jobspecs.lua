@@ -62,8 +62,8 @@ function jobspecs.render(template, values)
       end
       seen[name] = true
       return values[name] and tostring(values[name]) or fail {
-        ('the template has {{ %s }}, for which there is no value'):format(name),
-        hint = 'correct it, then resume',
+        ('the template uses {{ %s }}, which has no value'):format(name),
+        hint = 'correct the template, then resume',
         exit = 2,
       }
     end)
@@ -147,7 +147,7 @@ function jobspecs.posted(text, external_job_id)
     return ('%s\nexternalJobID = "%s"'):format(name, external_job_id)
   end, 1)
   if count == 0 then
-    fail { 'the job spec has no line that begins with name =', hint = 'look at its template', exit = 2 }
+    fail { 'the job spec has no line that begins with name =', hint = 'check the template', exit = 2 }
   end
   return posted:sub(2)
 end

@@ -17,15 +17,15 @@ local function eth_key(options)
     end
   end
   refuse(options, ('did not find an enabled ETH key for chain %s'):format(tostring(options.chain_id)),
-    'add the chain to the node\'s configuration: it then makes itself a key')
+    "add the chain to the node's configuration; the node then creates a key")
 end
 
 --- The peer id of a node, of which nothing else matters where it only boots the network.
 --- @param options table node, p2p: as those of select
 function keys.peer_id(options)
   if #options.p2p ~= 1 then
-    refuse(options, ('it must have a single p2p key, and has %d'):format(#options.p2p),
-      'delete those that its configuration does not name')
+    refuse(options, ('expected exactly one p2p key, found %d'):format(#options.p2p),
+      "delete the keys that the node's configuration does not use")
   end
   return options.p2p[1].peer_id
 end
@@ -70,28 +70,28 @@ local function bundle_of(options, chain_type, chosen_id)
     end
   end
   if chosen_id then
-    refuse(options, ('it has no OCR2 bundle %s for %s, but: %s'):format(chosen_id, chain_type, list_of(bundles)),
-      'name one of them', 2)
+    refuse(options, ('no OCR2 bundle %s for %s; available: %s'):format(chosen_id, chain_type, list_of(bundles)),
+      'choose one of the available bundles', 2)
   elseif #bundles <= 1 then
     return bundles[1]
   elseif #used == 1 then
     return used[1]
   end
-  refuse(options, ('it has %d OCR2 bundles for %s, and %s of them is in use: %s'):format(
+  refuse(options, ('found %d OCR2 bundles for %s, and %s of them is in use: %s'):format(
     #bundles, chain_type, #used == 0 and 'none' or 'more than one', list_of(bundles)),
-    ('name one: ocr2_bundles={"%s":"<id>"}'):format(options.node), 2)
+    ('choose one: ocr2_bundles={"%s":"<id>"}'):format(options.node), 2)
 end
 
 local function csa_key(options)
   if #options.csa == 0 then
-    refuse(options, 'did not find any CSA key', 'nodes make one when they start: look at its log')
+    refuse(options, 'did not find any CSA key', "nodes create one at startup: check the node's log")
   end
   return options.csa[1].public_key
 end
 
 local function add_aptos(options, entry, missing)
   if #options.aptos > 1 then
-    refuse(options, ('it must have a single Aptos key, and has %d'):format(#options.aptos))
+    refuse(options, ('expected exactly one Aptos key, found %d'):format(#options.aptos))
   end
   local bundle = bundle_of(options, 'aptos')
   if not options.aptos[1] then
@@ -136,7 +136,7 @@ function keys.select(options)
     entry.OCR2ConfigPublicKey = bundle.config_public_key
   else
     missing[1] = 'evm'
-    warnings[1] = ('%s has no OCR2 bundle for evm: one is created'):format(options.node)
+    warnings[1] = ('%s has no OCR2 bundle for evm: creating one'):format(options.node)
   end
   if options.aptos then
     add_aptos(options, entry, missing)

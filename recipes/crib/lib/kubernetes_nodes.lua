@@ -121,7 +121,7 @@ function kubernetes_nodes.find(cluster, namespace)
   for index, workload in ipairs(found) do
     local host, service = host_of(ingresses, workload.instance)
     if not host then
-      fail { ('could not find host for %s: no ingress leads to its service'):format(workload.name) }
+      fail { ('could not find host for %s: no ingress routes to its service'):format(workload.name) }
     end
     nodes[index] = { name = workload.instance, url = 'https://' .. host, host = service, workload = workload }
   end

@@ -22,8 +22,8 @@ end
 local function seconds_of(options)
   local ok, seconds = pcall(time.duration, options.ttl)
   return ok and seconds or fail {
-    ('%s is no duration'):format(options.ttl),
-    hint = ('write it as 72h or 7d: runbook resume -p %s=7d'):format(options.parameter or 'ttl'),
+    ('%s is not a duration'):format(options.ttl),
+    hint = ('use a value such as 72h or 7d: runbook resume -p %s=7d'):format(options.parameter or 'ttl'),
     exit = 2,
   }
 end
@@ -34,13 +34,13 @@ end
 function lifetime.typed(options)
   local ends = options.at and time.parse(options.at) or now() + seconds_of(options)
   if options.relative and not options.at then
-    log(('%s counts from when the namespace was created'):format(options.ttl))
+    log(('%s counts from the creation of the namespace'):format(options.ttl))
     return options.ttl
   end
   if ends <= now() then
     fail {
-      ('%s is past: the namespace would be removed at once'):format(time.format(ends, '%Y-%m-%dT%H:%M:%SZ')),
-      hint = 'runbook resume -p at=LATER; recipes/crib/purge removes a namespace, behind a gate',
+      ('%s is in the past: the namespace would be removed immediately'):format(time.format(ends, '%Y-%m-%dT%H:%M:%SZ')),
+      hint = 'runbook resume -p at=LATER; to remove a namespace, use recipes/crib/purge, which asks for approval',
       exit = 2,
     }
   end
@@ -57,7 +57,7 @@ function lifetime.choose(options, space)
   end
   local ends = space.lives_until and end_of(space.lives_until, space.created)
   if space.lives_until and (not ends or ends > now()) then
-    log(('the namespace lives until %s, as before'):format(space.lives_until))
+    log(('the namespace expires at %s (unchanged)'):format(space.lives_until))
     return space.lives_until
   end
   return lifetime.typed { ttl = options.usual_ttl, relative = options.relative, parameter = 'usual_ttl' }
@@ -67,7 +67,7 @@ end
 function lifetime.label(cluster, namespace, label)
   return step('label the namespace', function()
     cluster:label { 'namespace/' .. namespace, { [lifetime.LABEL] = label, network = 'crib' }, overwrite = true }
-    log(('the namespace lives until %s'):format(label))
+    log(('the namespace expires at %s'):format(label))
     return label
   end)
 end

@@ -58,7 +58,7 @@ function logins.check(p)
     local commands = missing(chart, image, p)
     if #commands > 0 then
       fail {
-        'AWS or its registry does not know this user, or not any more',
+        'the credentials for AWS or its registry are missing or have expired',
         hint = table.concat(commands, '; ') .. '; then runbook resume',
         exit = 40,
       }

@@ -9,7 +9,7 @@ local PREFIX = 'crib-'
 --- @param p table parameter any_namespace
 function namespaces.problem(p, name)
   if name:sub(1, #PREFIX) ~= PREFIX and not p.any_namespace then
-    return ('%s is no namespace of a CRIB cluster: their names begin with %s'):format(name, PREFIX)
+    return ('%s is not a CRIB namespace: the name must start with %s'):format(name, PREFIX)
   end
 end
 
@@ -18,7 +18,8 @@ end
 function namespaces.check(p)
   local problem = namespaces.problem(p, p.namespace)
   if problem then
-    fail { problem, hint = ('-p namespace=%sNAME; or -p any_namespace=yes, if it is yours'):format(PREFIX), exit = 2 }
+    fail { problem, hint = ('-p namespace=%sNAME; or -p any_namespace=yes if you own the '
+      .. 'namespace'):format(PREFIX), exit = 2 }
   end
 end
 

@@ -67,8 +67,8 @@ function node_keys.read(node, options)
     local kind = chosen.missing[1]
     if made[kind] then
       fail {
-        ('%s made a key (%s), and does not list it'):format(node.name, kind),
-        hint = 'look at its log; every further try would make another key',
+        ('%s created a key (%s) but does not list it'):format(node.name, kind),
+        hint = "check the node's log; each retry would create another key",
       }
     end
     make[kind](api)

@@ -23,8 +23,8 @@ local function check_address(url, position, path)
   if not named or named:find('@', 1, true) then
     fail {
       ('wrong nodes list format: the address of node %d of %s %s'):format(position, path,
-        named and 'holds a login' or 'names no machine'),
-      hint = 'an address is http://HOST:PORT; login and password are fields of their own',
+        named and 'contains credentials' or 'has no host'),
+      hint = 'an address is http://HOST:PORT; login and password are separate fields',
       exit = 2,
     }
   end
@@ -34,7 +34,7 @@ local function read_row(row, position, path)
   if #row ~= 3 and #row ~= 4 then
     fail {
       ('wrong nodes list format: node %d of %s has %d fields'):format(position, path, #row),
-      hint = 'a line is URL LOGIN PASSWORD or URL REMOTE_URL LOGIN PASSWORD, separated by blanks',
+      hint = 'a line is URL LOGIN PASSWORD or URL REMOTE_URL LOGIN PASSWORD, separated by spaces',
       exit = 2,
     }
   end
@@ -57,7 +57,7 @@ local function check(found, path)
     if index > 1 and node.url:find('boot', 1, true) then
       fail { ('the single boot node must come first: %s of %s'):format(node.name, path), exit = 2 }
     elseif seen[node.name] then
-      fail { ('%s is in %s twice'):format(node.name, path), exit = 2 }
+      fail { ('%s is listed in %s twice'):format(node.name, path), exit = 2 }
     end
     seen[node.name] = true
   end

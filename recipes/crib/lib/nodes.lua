@@ -13,8 +13,8 @@ local nodes = {}
 function nodes.check_place(p)
   if not p.node_list and not p.context then
     fail {
-      'nothing says where the nodes are',
-      hint = '-p node_list=FILE has a line for each node; -p context=NAME finds them in Kubernetes',
+      'either node_list or context is required to find the nodes',
+      hint = '-p node_list=FILE lists one node per line; -p context=NAME finds the nodes in Kubernetes',
       exit = 2,
     }
   end
@@ -102,7 +102,7 @@ function nodes.require_all(silent, left)
   if #silent > 0 then
     fail {
       ('%s; %s'):format(table.concat(silent, '; '), left),
-      hint = 'bring the node up again and resume: what is done stays done',
+      hint = 'start the node again, then resume: finished steps are not repeated',
     }
   end
 end

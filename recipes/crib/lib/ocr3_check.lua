@@ -28,10 +28,10 @@ local function check_faults(problems, config, nodes)
   if faulty < 0 then
     add(problems, 'MaxFaultyOracles = %s is not a number of nodes', tostring(config.MaxFaultyOracles))
   elseif 3 * faulty >= #nodes then
-    add(problems, 'MaxFaultyOracles = %d takes at least %d nodes, and there are %d', faulty, 3 * faulty + 1, #nodes)
+    add(problems, 'MaxFaultyOracles = %d requires at least %d nodes, but there are %d', faulty, 3 * faulty + 1, #nodes)
   end
   if #nodes > MOST_NODES then
-    add(problems, 'there are %d nodes: a contract takes %d at most', #nodes, MOST_NODES)
+    add(problems, 'there are %d nodes, but the contract allows at most %d', #nodes, MOST_NODES)
   end
 end
 
@@ -48,7 +48,7 @@ end
 local function check_times(problems, config, era)
   for name in pairs(config) do
     if tostring(name):find('Millis$') and number(config, name) < 0 then
-      add(problems, '%s = %s is no whole number of milliseconds', name, tostring(config[name]))
+      add(problems, '%s = %s is not a valid integer number of milliseconds', name, tostring(config[name]))
     end
   end
   check_less_than_progress(problems, config, { 'DeltaRoundMillis' })
@@ -69,22 +69,22 @@ end
 --- Returns a warning if not every node has its turn to transmit.
 local function check_schedule(problems, schedule, node_count)
   if type(schedule) ~= 'table' then
-    add(problems, 'TransmissionSchedule = %s: it takes a list of numbers of nodes, or "auto"', tostring(schedule))
+    add(problems, 'TransmissionSchedule = %s: expected a list of node counts, or "auto"', tostring(schedule))
     return nil
   end
   if #schedule >= MOST_STAGES then
-    add(problems, 'TransmissionSchedule has %d stages: it takes fewer than %d', #schedule, MOST_STAGES)
+    add(problems, 'TransmissionSchedule has %d stages: expected fewer than %d', #schedule, MOST_STAGES)
   end
   local sum = 0
   for index, count in ipairs(schedule) do
     local nodes = tonumber(tostring(count)) or -1
     if nodes < 0 or nodes > MOST_NODES or nodes % 1 ~= 0 then
-      add(problems, 'TransmissionSchedule[%d] = %s: it takes 0 to %d', index, tostring(count), MOST_NODES)
+      add(problems, 'TransmissionSchedule[%d] = %s: expected 0 to %d', index, tostring(count), MOST_NODES)
     end
     sum = sum + nodes
   end
   if sum ~= node_count then
-    return ('TransmissionSchedule is for %d nodes, and there are %d: "auto" is all of them at once')
+    return ('TransmissionSchedule covers %d nodes, but there are %d; "auto" puts all nodes in one stage')
       :format(sum, node_count)
   end
 end
@@ -94,7 +94,7 @@ local function check_unique(problems, name, values)
   for index, value in ipairs(values) do
     local owner = owners[value]
     if owner then
-      add(problems, '%s of node %d is that of node %d too: %s', name, index, owner, value)
+      add(problems, '%s of node %d is the same as for node %d: %s', name, index, owner, value)
     end
     owners[value] = owner or index
   end
@@ -117,8 +117,8 @@ function ocr3_check.check(options)
   check_unique(problems, 'OCR2OffchainPublicKey', nodes_of.offchain_keys(nodes))
   if #problems > 0 then
     fail {
-      'nodes would not work with this OCR3 config: ' .. table.concat(problems, '; '),
-      hint = 'change ocr_config.json or the choice of nodes',
+      'the nodes would reject this OCR3 config: ' .. table.concat(problems, '; '),
+      hint = 'change ocr_config.json or the set of nodes',
       exit = 2,
     }
   end

@@ -13,7 +13,7 @@ local EVM, APTOS = '01', '05'
 local function refuse(node, index, field, what)
   fail {
     ('%s of node %d (%s) %s'):format(field, index, tostring(node.P2PPeerID), what),
-    hint = 'look at its entry among the public keys',
+    hint = "check the node's public keys",
     exit = 2,
   }
 end
@@ -25,7 +25,7 @@ local function key(node, index, field, size)
   if not digits then
     refuse(node, index, field, 'is missing')
   elseif #digits ~= 2 * size or digits:find('[^%x]') then
-    refuse(node, index, field, ('is "%s": it takes %d bytes as hex'):format(text, size))
+    refuse(node, index, field, ('is "%s": expected %d bytes as hex'):format(text, size))
   end
   return digits
 end
@@ -73,7 +73,7 @@ function nodes_of.signers(nodes, multichain)
       entries[position] = entry(typed[1], typed[2])
       if owners[entries[position]] then
         refuse(node, index, typed[1] == EVM and 'OCR2OnchainPublicKey' or 'AptosOnchainPublicKey',
-          'is that of node ' .. owners[entries[position]] .. ' too: duplicate onchain public key')
+          'is the same as for node ' .. owners[entries[position]] .. ': duplicate onchain public key')
       end
       owners[entries[position]] = index
     end

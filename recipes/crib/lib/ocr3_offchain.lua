@@ -68,7 +68,7 @@ end
 local function nanoseconds(name, millis)
   local exact = bigint(millis) * 1000000
   if exact > MOST_NANOSECONDS then
-    fail { ('%s = %s is longer than a node can count'):format(name, tostring(millis)), exit = 2 }
+    fail { ('%s = %s exceeds the maximum duration that nodes support'):format(name, tostring(millis)), exit = 2 }
   end
   return exact
 end
@@ -89,7 +89,7 @@ end
 local function digits_of(hex)
   local digits = hex:gsub('^0[xX]', ''):lower()
   if digits:find('[^%x]') or #digits % 2 ~= 0 then
-    fail { ('"%s" is no hex'):format(hex), exit = 2 }
+    fail { ('"%s" is not valid hex'):format(hex), exit = 2 }
   end
   return digits
 end
@@ -150,7 +150,7 @@ function offchain.encode(options)
   values.MaxDurationInitialization = initialization(options.max_duration_initialization)
   local hex = protobuf.encode(OFFCHAIN_CONFIG, values)
   if #hex / 2 > MOST_BYTES then
-    fail { ('the offchain config has %d bytes: nodes take %d at most'):format(#hex / 2, MOST_BYTES), exit = 2 }
+    fail { ('the offchain config has %d bytes, but nodes accept at most %d'):format(#hex / 2, MOST_BYTES), exit = 2 }
   end
   return '0x' .. hex
 end

@@ -12,9 +12,9 @@ function ocr3_settings.read(path)
   local text = fs.text(path)
   local is_json, config = pcall(json.decode, text)
   if not is_json then
-    fail { ('%s is no JSON: %s'):format(path, config.message), hint = 'correct it, then resume', exit = 2 }
+    fail { ('%s is not valid JSON: %s'):format(path, config.message), hint = 'correct the file, then resume', exit = 2 }
   elseif type(config) ~= 'table' or type(config.OracleConfig or config) ~= 'table' then
-    fail { path .. ' is no JSON object', hint = 'it has { "OracleConfig": { … } }', exit = 2 }
+    fail { path .. ' is not a JSON object', hint = 'expected { "OracleConfig": { … } }', exit = 2 }
   end
   return config
 end
@@ -35,7 +35,7 @@ function ocr3_settings.secrets(p, contract)
   if p.ocr_seed then
     return ocr3.secrets { seed = p.ocr_seed, chain_id = p.chain_id, contract = contract }
   end
-  log 'without ocr_seed the secrets of the configuration are those that everybody knows'
+  log 'ocr_seed is not set, so the configuration uses the publicly known default secrets'
   return {}
 end
 

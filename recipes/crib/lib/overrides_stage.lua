@@ -15,7 +15,7 @@ local overrides_file = require 'overrides_file'
 --- @return table what it gives out
 return function(p)
   if p.redeploy and not p.context then
-    fail { 'redeploy takes the kube context to deploy to', hint = '-p context=NAME', exit = 2 }
+    fail { 'redeploy requires a kube context', hint = '-p context=NAME', exit = 2 }
   end
   local chain = eth.chain { url = p.rpc_url, chain_id = p.chain_id }
   local place = deployed.place(chain, p.namespace)
@@ -32,7 +32,9 @@ return function(p)
 
   local found = step('look at what is deployed', function()
     if not fs.exists(p.outpath) then
-      fail { ('there is no folder %s for the overrides'):format(p.outpath), hint = 'make it, then resume', exit = 2 }
+      fail { ('the directory %s for the overrides does not '
+        .. 'exist'):format(p.outpath), hint = 'create the directory, then '
+        .. 'resume', exit = 2 }
     end
     local kinds = late and { 'ocr3', 'forwarder', 'registry' } or nil
     return deployed.find(chain, place, p.artefacts, everybody, kinds)
@@ -54,6 +56,6 @@ return function(p)
   end
   local with_job = late and dons.workflow_don(list).nodes or everybody
   local ailing = to and jobs.ailing(with_job, found.ocr3.address) or 0
-  log(file.changed and 'the overrides are new' or 'the overrides are as they were')
+  log(file.changed and 'the overrides have changed' or 'the overrides are unchanged')
   return { overrides = file.path, changed = file.changed, deployed = p.redeploy, nodes_with_problems = ailing }
 end

@@ -13,98 +13,102 @@ parameters.kubectl = { version = '>=1.24', with = { context = 'context', kubecon
 local known = {
   namespace = param.string {
     env = 'DEVSPACE_NAMESPACE',
-    help = 'namespace of the cluster; what is deployed for it is remembered under this name',
+    help = 'namespace of the cluster; deployed contracts are recorded under this name',
   },
   any_namespace = param.string {
     required = false,
     env = 'CRIB_IGNORE_NAMESPACE_PREFIX',
-    help = 'yes: also a namespace whose name does not begin with crib-',
+    help = 'set to yes to allow a namespace whose name does not start with crib-',
   },
   rpc_url = param.url {
     env = 'KEYSTONE_ETH_HTTP_URL',
     may_change = true,
     help = 'JSON-RPC endpoint of the chain',
   },
-  chain_id = param.integer { default = 11155111, help = 'of the chain that rpc_url serves' },
-  key = param.secret { env = 'KEYSTONE_ACCOUNT_KEY', help = 'private key of the account that deploys and pays' },
+  chain_id = param.integer { default = 11155111, help = 'expected chain ID of rpc_url' },
+  key = param.secret { env = 'KEYSTONE_ACCOUNT_KEY', help = 'private key of the account that deploys the contracts and '
+    .. 'funds the nodes' },
   node_list = param.path {
     required = false,
     may_change = true,
-    help = 'file with a line for each node, bootstrap node first: URL [REMOTE_URL] LOGIN PASSWORD',
+    help = 'file with one node per line, bootstrap node first: URL [REMOTE_URL] LOGIN PASSWORD',
   },
   context = param.string {
     required = false,
-    help = 'without node_list: kube context of the cluster in which the nodes are found',
+    help = 'kube context in which to find the nodes, if node_list is not set',
   },
-  kubeconfig = param.path { required = false, help = 'instead of the usual one' },
+  kubeconfig = param.path { required = false, help = 'kubeconfig file to use instead of the default' },
   era = param.enum {
     '2024-06',
     '2024-10',
     default = '2024-06',
     may_change = true,
-    help = 'of the nodes and contracts: 2024-10 has signers on several chains',
+    help = 'version of the nodes and contracts; 2024-10 has multichain signers',
   },
-  artefacts = param.path { default = 'artefacts', help = 'folder of deployed_contracts.json' },
+  artefacts = param.path { default = 'artefacts', help = 'directory of deployed_contracts.json' },
   ocr2_bundles = param.json {
     required = false,
     may_change = true,
-    help = 'where a node has several OCR2 bundles, which to use: { "node name": "bundle id" }',
+    help = 'OCR2 bundle to use on nodes that have several: { "node name": "bundle id" }',
   },
-  p2p_port = param.integer { default = 6690, help = 'where the bootstrap node listens' },
-  capabilities_port = param.integer { default = 6691, help = 'where nodes of several DONs find each other' },
+  p2p_port = param.integer { default = 6690, help = 'peer-to-peer port of the bootstrap node' },
+  capabilities_port = param.integer { default = 6691, help = 'port for peering between DONs' },
   dons = param.json {
     required = false,
-    help = 'list of DONs (see the README); those of keystone if absent: workflow and streams-trigger, five nodes each',
+    help = 'list of DONs, see the README (default: workflow and streams-trigger, five nodes each)',
   },
   operator = param.string { default = 'MY_NODE_OPERATOR', help = 'name of the node operator in the registry' },
   ttl = param.string {
     default = '72h',
     env = 'NS_TTL',
     may_change = true,
-    help = 'how long the namespace lives from now on: 72h, 7d',
+    help = 'namespace lifetime from now, such as 72h or 7d',
   },
   usual_ttl = param.string {
     default = '72h',
     env = 'NS_TTL',
     may_change = true,
-    help = 'how long a namespace lives that has no end yet, from now on',
+    help = 'lifetime, from now, of a namespace that has no expiry yet',
   },
   at = param.string {
     required = false,
     may_change = true,
-    help = 'instead of ttl: until when the namespace lives, 2026-01-31T12:00:00Z',
+    help = 'expiry time of the namespace, instead of ttl: 2026-01-31T12:00:00Z',
   },
   relative = param.boolean {
     default = false,
-    help = 'true: label the namespace with ttl as it is, which counts from when it was created',
+    help = 'use ttl unchanged as the label, so that it counts from the creation of the namespace',
   },
-  devspace_folder = param.path { default = '../crib', help = 'folder of devspace.yaml' },
+  devspace_folder = param.path { default = '../crib', help = 'directory of devspace.yaml' },
   ocr_config = param.path { default = 'ocr_config.json', help = 'the OCR3 configuration: { "OracleConfig": { … } }' },
   ocr_seed = param.secret {
     required = false,
     env = 'KEYSTONE_OCR_SEED',
-    help = 'what the secrets of the configuration are made of; without it they are those that everybody knows',
+    help = 'seed for the secrets of the OCR3 configuration (default: publicly known secrets)',
   },
   fresh_contracts = param.boolean {
     default = false,
     may_change = true,
-    help = 'true: deploy anew, whatever is deployed already',
+    help = 'deploy new contracts even if some are already deployed',
   },
   receiver = param.boolean {
     default = false,
-    help = 'true: deploy a contract that takes all reports, to which workflows write if nothing else is said',
+    help = 'deploy a contract that accepts all reports, as the default target of workflows',
   },
   return_to = param.address {
     required = false,
     may_change = true,
-    help = 'where the coins of the nodes are sent before their keys are lost; nowhere if absent',
+    help = "address that receives the nodes' funds before their keys are deleted (default: none)",
   },
-  templates = param.path { required = false, help = 'folder of job specs; that of the era if absent' },
+  templates = param.path { required = false, help = 'directory of job spec templates (default: the built-in templates '
+    .. 'for era)' },
 }
 
 for _, kind in ipairs { 'ocr3', 'forwarder', 'registry', 'verifier', 'verifier_proxy' } do
-  known[kind .. '_bytecode_file'] = param.path { required = false, may_change = true, help = 'creation code as hex' }
-  known[kind .. '_bytecode_sha256'] = param.string { required = false, may_change = true, help = 'of its bytes' }
+  known[kind .. '_bytecode_file'] = param.path { required = false, may_change = true, help = "file with the contract's "
+    .. 'creation code as hex' }
+  known[kind .. '_bytecode_sha256'] = param.string { required = false, may_change = true, help = 'expected SHA-256 of '
+    .. 'the decoded bytecode' }
 end
 
 --- Parameters by name from those above, and those that a recipe alone has.

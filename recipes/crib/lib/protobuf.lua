@@ -20,7 +20,7 @@ local EXACT = 9007199254740992 -- 2^53: below it numbers are exact, and faster t
 
 local function invalid(name, value, kind)
   fail {
-    ('%s = %s: it takes a whole number from 0 to %s'):format(name, tostring(value), tostring(LIMITS[kind])),
+    ('%s = %s: expected an integer from 0 to %s'):format(name, tostring(value), tostring(LIMITS[kind])),
     exit = 2,
   }
 end
@@ -117,7 +117,7 @@ function protobuf.encode(schema, values)
   end
   for name in pairs(values) do
     if not known[name] then
-      fail { ('there is no field %s'):format(tostring(name)), hint = 'see how its name is written', exit = 2 }
+      fail { ('unknown field %s'):format(tostring(name)), hint = 'check the spelling', exit = 2 }
     end
   end
   return table.concat(fields)

@@ -110,10 +110,10 @@ local function service_problem(services, name, port)
           return nil
         end
       end
-      return ('the Service %s does not offer port %d, at which the other nodes look for it'):format(name, port)
+      return ('the Service %s does not expose port %d, which the other nodes connect to'):format(name, port)
     end
   end
-  return ('there is no Service %s, at which the other nodes look for port %d'):format(name, port)
+  return ('the Service %s does not exist, but the other nodes connect to it on port %d'):format(name, port)
 end
 
 --- What keeps nodes from the one that they find each other through.
@@ -134,9 +134,9 @@ function reachability.problems(options)
   for _, node in ipairs(options.others) do
     local labels = options.namespace_labels
     add(in_the_way(options.policies, 'Ingress', boot.labels, node.labels, port, labels),
-      'the network policy %s does not let other nodes reach %s at port %d', boot)
+      'the network policy %s blocks ingress from other nodes to %s on port %d', boot)
     add(in_the_way(options.policies, 'Egress', node.labels, boot.labels, port, labels),
-      'the network policy %s does not let %s out to port %d', node)
+      'the network policy %s blocks egress from %s to port %d', node)
   end
   return found
 end

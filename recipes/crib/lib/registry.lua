@@ -81,8 +81,7 @@ end
 local function differ(sentence, ...)
   fail {
     sentence:format(...),
-    hint = 'whoever owns the registry changes what it holds (updateNodes, updateDON); or deploy another one: '
-      .. '-p fresh_registry=true',
+    hint = "the registry's owner can update it (updateNodes, updateDON); or deploy a new one: -p fresh_registry=true",
     exit = 12,
   }
 end
@@ -112,7 +111,7 @@ local function missing_nodes(wanted, held)
     elseif known.signer:lower() ~= node.signer then
       differ('the registry has %s with the signer %s, not %s', node.name, known.signer, node.signer)
     elseif not same_set(node.hashedCapabilityIds, known.hashedCapabilityIds) then
-      differ('the registry has %s with other capabilities: %s', node.name,
+      differ('the registry has %s with different capabilities: %s', node.name,
         table.concat(known.hashedCapabilityIds, ', '))
     end
   end
@@ -129,10 +128,10 @@ end
 
 local function check_don(don, known)
   if bigint(known.f) ~= don.f or known.acceptsWorkflows ~= don.accepts_workflows then
-    differ('the registry has DON %s as %s with f = %s that %s workflows', don.name, tostring(known.id),
+    differ('the registry has DON %s with id %s and f = %s, and it %s workflows', don.name, tostring(known.id),
       tostring(known.f), known.acceptsWorkflows and 'accepts' or 'does not accept')
   elseif not same_set(config_texts(don.configs), config_texts(known.capabilityConfigurations)) then
-    differ('the registry has DON %s as %s with other capabilities', don.name, tostring(known.id))
+    differ('the registry has DON %s with id %s and different capabilities', don.name, tostring(known.id))
   end
 end
 

@@ -16,9 +16,9 @@ end
 local function check_name(p, name)
   local problem = namespaces.problem(p, name)
   if name == p.namespace then
-    refuse('%s cannot be the new namespace too: what AWS keeps of it would be in the way', name)
+    refuse('%s cannot also be the new namespace: its leftover AWS resources would conflict', name)
   elseif #name > 63 or not name:find '^[a-z0-9][a-z0-9-]*$' or name:find '-$' then
-    refuse('%s is no name of a namespace: it has small letters, digits and hyphens, 63 at most', name)
+    refuse('%s is not a valid namespace name: use at most 63 lowercase letters, digits and hyphens', name)
   elseif problem then
     refuse('%s', problem)
   end
@@ -35,16 +35,16 @@ function removal.check(p, to, options)
     check_name(p, name)
     local there = to.cluster:get('namespace/' .. name)
     if there and there.status and there.status.phase == 'Terminating' then
-      refuse('the namespace %s is just being deleted', name)
+      refuse('the namespace %s is being deleted', name)
     elseif there and options and options.is_free
       and #kubernetes_nodes.workloads(to.cluster:in_namespace(name)) > 0 then
-      refuse('a cluster runs in the namespace %s already', name)
+      refuse('a cluster is already running in the namespace %s', name)
     end
     for _, verb in ipairs { 'delete', 'create' } do
       if not to.cluster:can_i(verb, 'namespaces') then
         fail {
-          ('this user may not %s namespaces in the cluster'):format(verb),
-          hint = 'runbook resume, with a login that may',
+          ('this user has no permission to %s namespaces in the cluster'):format(verb),
+          hint = 'switch to credentials with that permission, then runbook resume',
           exit = 40,
         }
       end

@@ -18,10 +18,10 @@ return function(p)
   end)
 
   local put = workflows.put(place, answering, workflows.text(p, place, first_era))
-  nodes.require_all(silent, 'its workflow waits for it')
+  nodes.require_all(silent, 'the workflow for that node is still pending')
 
   if put.written == 0 then
-    log 'nothing was to be done: every node has the workflow'
+    log 'nothing to do: every node has the workflow'
   end
   return { jobs = put.jobs, jobs_written = put.written }
 end

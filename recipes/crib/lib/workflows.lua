@@ -18,17 +18,18 @@ function workflows.parameters()
   return {
     workflow = param.path {
       required = false,
-      help = 'a job spec in TOML; without it one that writes the prices of feeds to target_address',
+      help = 'job spec in TOML (default: a built-in workflow that writes feed prices to target_address)',
     },
-    workflow_owner = param.address { default = STAND_IN, help = 'of the workflow, without a file' },
+    workflow_owner = param.address { default = STAND_IN, help = 'owner of the built-in workflow' },
     feeds = param.list {
       required = false,
-      help = 'ids of the feeds, without a file; those of BTC, LINK and the chain\'s own coin if absent',
+      help = "feed ids for the built-in workflow (default: BTC, LINK and the chain's native coin)",
     },
-    write_target = param.string { default = 'write_geth-testnet@1.0.0', help = 'what writes, without a file' },
+    write_target = param.string { default = 'write_geth-testnet@1.0.0', help = 'write capability for the built-in '
+      .. 'workflow' },
     target_address = param.address {
       required = false,
-      help = 'contract that is written to, without a file; the one that receiver has deployed if absent',
+      help = 'contract that the built-in workflow writes to (default: the one deployed with receiver=true)',
     },
   }
 end
@@ -37,8 +38,8 @@ end
 local function target_of(p, place)
   local address = p.target_address or deployed.address(place, p.artefacts, 'receiver')
   if not address then
-    log('no contract takes the reports: -p target_address=0x… names one, 01 and provision deploy one with '
-      .. '-p receiver=true')
+    log('no contract will receive the reports: set -p target_address=0x…, or deploy one with -p receiver=true (01 and '
+      .. 'provision)')
   end
   return address or STAND_IN
 end
@@ -56,8 +57,8 @@ local function read(p, place, era)
   local job = jobs.wanted(text, '', 'workflow')
   if job.type ~= 'workflow' or not job.name then
     fail {
-      ('%s is no job spec of a workflow that has a name'):format(p.workflow or own),
-      hint = 'it begins with type = "workflow" and name = "…"',
+      ('%s is not a workflow job spec with a name'):format(p.workflow or own),
+      hint = 'the spec must have type = "workflow" and name = "…"',
       exit = 2,
     }
   end

@@ -36,8 +36,9 @@ function network.nodes(folder, count, range, is_there)
     end
     if lost[1] then
       fail {
-        ('%s lacks %s, and new ones would not fit'):format(folder, table.concat(lost, ', ')),
-        hint = 'put them back, then runbook resume; -p keys=FOLDER names another folder in a new run', exit = 12,
+        ('%s is missing %s, and new keys would not match the existing chain or '
+          .. 'keystore'):format(folder, table.concat(lost, ', ')),
+        hint = 'restore the files, then runbook resume; or start a new run with -p keys=FOLDER', exit = 12,
       }
     end
     return files

@@ -90,8 +90,9 @@ local function see_chain(cluster, p)
   end)
   if chain.count ~= p.nodes then
     fail {
-      ('the chain has %d nodes, and this recipe neither adds nor removes any'):format(chain.count),
-      hint = ('runbook resume -p nodes=%d goes on with it; %s'):format(chain.count, deletion_of(p)), exit = 12,
+      ('the chain has %d nodes, and this recipe cannot add or remove nodes'):format(chain.count),
+      hint = ('runbook resume -p nodes=%d continues with the existing chain; '
+        .. '%s'):format(chain.count, deletion_of(p)), exit = 12,
     }
   end
   return chain.list
@@ -111,8 +112,8 @@ function ours.up(cluster, p, range)
   end
   if there and there ~= network.files(nodes)['static-nodes.json'] then
     fail {
-      'the chain that is there was made with other keys than those in ' .. p.keys,
-      hint = 'a new run with -p keys=FOLDER takes theirs; ' .. deletion_of(p), exit = 12,
+      'the existing chain was created with different keys than those in ' .. p.keys,
+      hint = "start a new run with the chain's keys: -p keys=FOLDER; " .. deletion_of(p), exit = 12,
     }
   end
   step('hand over the keys', function()

@@ -88,14 +88,16 @@ function proof.of(cluster, names)
   wait_for_all('the nodes agree on a leader', '5m', urls, names, function(url)
     local heard = tonumber(ask(url, 'net_peerCount')) + 1
     if heard < #names then
-      return ('hears %d of %d nodes'):format(heard, #names)
+      return ('is connected to %d of %d nodes'):format(heard, #names)
     end
-    return ask(url, 'raft_role') == '' and 'knows no leader' or nil
+    return ask(url, 'raft_role') == '' and 'has no raft leader' or nil
   end)
   local block = send(urls[names[1]])
   wait_for_all('all nodes have this block', '1m', urls, names, function(url)
     local theirs = ask(url, 'eth_getBlockByNumber', block.number, false)
-    return not theirs and 'does not have it' or theirs.hash ~= block.hash and 'has another one: ' .. theirs.hash or nil
+    return not theirs and 'does not have the '
+      .. 'block' or theirs.hash ~= block.hash and 'has a different '
+      .. 'block: ' .. theirs.hash or nil
   end)
   return block.hash
 end

@@ -63,7 +63,7 @@ local function is_open(p, branch, own, onto)
   local merged = run(branch, { 'merge-tree', '--write-tree', onto, own, reads = true, check = false })
   if merged.code > 1 then
     fail {
-      ('this git cannot say whether %s is merged already'):format(branch.name),
+      ('this version of git cannot determine whether %s is already merged'):format(branch.name),
       hint = 'GITHUB_TOKEN=… runbook resume; or install git 2.38',
     }
   end
@@ -195,7 +195,7 @@ function branches.wait(p, branch, pull, is_there)
     timeout = '30d',
     every = '30s',
     why = function()
-      return 'merge it: ' .. pull.url
+      return 'waiting for the merge of ' .. pull.url
     end,
   }, function()
     local onto = newest({ folder = branch.folder, password = p.github_token }, branch.base)
@@ -206,7 +206,7 @@ function branches.wait(p, branch, pull, is_there)
     if state == 'merged' or is_there(read) then
       return true
     elseif state == 'closed' then
-      fail { ('somebody has closed %s'):format(pull.url), hint = 'open it again; then runbook resume' }
+      fail { ('%s was closed without being merged'):format(pull.url), hint = 'reopen the pull request; then runbook resume' }
     end
   end)
 end

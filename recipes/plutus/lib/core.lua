@@ -115,7 +115,7 @@ function core.deploy(p, cluster, branch, is_needed, what)
     local now = system_of(host)
     if now ~= next_one.before and now ~= next_one.path then
       fail {
-        'somebody else has deployed core-1 since this was approved',
+        'core-1 was deployed by another user after this approval',
         hint = "runbook resume --rerun 'build core-1' --rerun 'deploy core-1'",
       }
     end
@@ -126,8 +126,8 @@ function core.deploy(p, cluster, branch, is_needed, what)
     -- A unit that fails makes it end with an error, although the system is the new one.
     if system_of(host) ~= next_one.path then
       fail {
-        'core-1 has its old system still: ' .. switched.stderr:sub(-1000),
-        hint = 'mend that there; then runbook resume',
+        'core-1 is still running its old system: ' .. switched.stderr:sub(-1000),
+        hint = 'fix the problem on core-1; then runbook resume',
       }
     end
   end)
@@ -140,7 +140,8 @@ function core.wait(cluster, name)
   wait_until('nomad has the namespace', {
     timeout = '15m',
     why = function()
-      return 'core-1 makes it within a minute of its deployment: journalctl -u nomad-namespaces there'
+      return 'core-1 creates the namespace within a minute of its deployment: check journalctl -u nomad-namespaces '
+        .. 'there'
     end,
   }, function()
     return namespaces(cluster)[name]

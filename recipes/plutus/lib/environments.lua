@@ -42,7 +42,7 @@ function environments.of(file)
       local name, after = file.bare:match('^"?([%w_-]+)"?%s*:%s*%f[{]()', position)
       local _, ends = file.code:find('^%b{}', after or 0)
       if not name or not ends then
-        source.refuse(file, position, 'this is no environment as the others are')
+        source.refuse(file, position, 'cannot parse this environment entry')
       end
       found[#found + 1] = read_entry(file, name, position, ends)
       found[name] = found[#found]
@@ -64,7 +64,7 @@ function environments.find(file, name)
   end
   return all[name]
     or fail {
-      ('%s has no environment %s'):format(file.path, name), hint = 'there are ' .. table.concat(names, ', '),
+      ('%s has no environment %s'):format(file.path, name), hint = 'available: ' .. table.concat(names, ', '),
       final = true,
     }
 end
@@ -73,7 +73,8 @@ end
 local function put_once(file, entry, text, pattern, replacement)
   local changed, count = text:gsub(pattern, (replacement:gsub('%%', '%%%%')))
   if count ~= 1 then
-    source.refuse(file, entry.from, ('the entry has %s %d times'):format(replacement:match '^#?%w+', count))
+    source.refuse(file, entry.from, ('the entry contains %s %d times, expected '
+      .. 'once'):format(replacement:match '^#?%w+', count))
   end
   return changed
 end
@@ -84,7 +85,7 @@ local function next_port(file, all, like)
   for _, entry in ipairs(all) do
     local at = file.code:find('#portBase', entry.from, true)
     if at and at <= entry.to and not entry.port then
-      source.refuse(file, at, 'this is no number, so the next free port is not known')
+      source.refuse(file, at, 'the port is not a number literal, so the next free port is unknown')
     end
     highest = math.max(highest, entry.port or 0)
   end
@@ -104,10 +105,10 @@ function environments.add(file, like, new)
   end
   for _, entry in ipairs(all) do
     if entry.label == new.label then
-      source.refuse(file, entry.from, ('%s has the addresses of %s already'):format(entry.name, new.label),
+      source.refuse(file, entry.from, ('%s already uses the addresses of %s'):format(entry.name, new.label),
         'choose another name')
     elseif entry.revisions == new.revisions then
-      source.refuse(file, entry.from, ('%s has the folder revisions/%s already'):format(entry.name, new.revisions),
+      source.refuse(file, entry.from, ('%s already uses the directory revisions/%s'):format(entry.name, new.revisions),
         'choose another name')
     end
   end
@@ -124,7 +125,7 @@ function environments.add(file, like, new)
   local gap = before and file.text:sub(before.to + 1, last.from - 1):find '\n[ \t]*\r?\n' and '\n' or ''
   local added = source.add_below(file, last.to, gap .. indent .. text)
   if not environments.of(added)[new.name] then
-    source.refuse(file, last.to, 'a new entry finds no place below this line')
+    source.refuse(file, last.to, 'cannot insert a new entry below this line')
   end
   return added
 end
@@ -164,7 +165,7 @@ function environments.combine(file, like, folder)
     local list = select(kind, lines_of(file))
     if not list[like] then
       local what = kind == 1 and 'import' or 'field'
-      source.refuse(file, 1, ('it has no %s of %s in a line of its own'):format(what, like))
+      source.refuse(file, 1, ('expected the %s of %s on a line of its own'):format(what, like))
     end
     if not list[folder] then
       local line = list[like].text:gsub('%f[%w_]' .. like .. '%f[^%w_]', folder)
@@ -201,7 +202,7 @@ local function statements(file)
     end)
     local length = braces:find(';', 1, true)
     if not name or not length then
-      source.refuse(file, position, 'this is no namespace as the others are')
+      source.refuse(file, position, 'cannot parse this namespace entry')
     end
     found[#found + 1] = { name = name, from = position, to = position + length - 1 }
     found[name] = found[#found]
@@ -254,7 +255,9 @@ end
 function environments.repository(file, key)
   local pattern = 'github:([%%w_.-]+/[%%w_.-]+)%%?rev=\\%%(#revs%%.%s%%)'
   return file.bare:match(pattern:format(key))
-    or fail { 'no job has a revision ' .. key, hint = ('%s names them: #revs.marlowe'):format(file.path), final = true }
+    or fail { 'no job uses the '
+      .. 'revision ' .. key, hint = ('%s refers to revisions as in '
+      .. '#revs.marlowe'):format(file.path), final = true }
 end
 
 --- The commit in a file of revisions, and where it stands.
@@ -265,7 +268,7 @@ end
 function environments.revision(file, key)
   local from, commit = file.bare:match('%f[%w_]' .. key .. '"?%s*:%s*"()(%x*)"')
   if not from then
-    source.refuse(file, 1, ('it says no commit: %s: "…"'):format(key))
+    source.refuse(file, 1, ('expected a commit in the form %s: "…"'):format(key))
   end
   return commit, from
 end

@@ -8,9 +8,9 @@ local github = {}
 
 --- What helps, by the status of the answer.
 local MEANINGS = {
-  [401] = 'GITHUB_TOKEN=… with one that is valid; then runbook resume',
+  [401] = 'set GITHUB_TOKEN=… to a valid token; then runbook resume',
   [403] = 'the token lacks a permission: gh auth status; then runbook resume',
-  [404] = 'GitHub says so also to a token that may not look: gh auth status; then runbook resume',
+  [404] = 'GitHub also returns 404 if the token lacks read access: gh auth status; then runbook resume',
 }
 
 --- Sends a request to a path of the API. Returns false and the error if it fails.
@@ -100,7 +100,7 @@ end
 --- @return string "owner/name"
 function github.repository(url)
   return url:gsub('%.git/*$', ''):match '([%w_.-]+/[%w_.-]+)/*$'
-    or fail { url .. ' is no repository of GitHub', hint = 'git remote set-url origin git@github.com:OWNER/NAME.git' }
+    or fail { url .. ' is not a GitHub repository', hint = 'git remote set-url origin git@github.com:OWNER/NAME.git' }
 end
 
 --- The branch that a repository is merged into.
@@ -162,13 +162,13 @@ end
 function github.commit(p, repository, ref)
   if type(ref) ~= 'string' or ref == '' or ref:find('..', 1, true) then -- git has none with two dots
     fail {
-      ('%s is no branch, tag or commit of %s'):format(json.encode(ref), repository),
-      hint = [[-p revisions='{"marlowe": "feature/erin"}': each is a text]], final = true,
+      ('%s is not a branch, tag or commit of %s'):format(json.encode(ref), repository),
+      hint = [[-p revisions='{"marlowe": "feature/erin"}': each value must be a string]], final = true,
     }
   end
   local answer = ask(p, 'GET', repository, 'commits/' .. ref, { expect = { 200, 404, 422 } })
   if answer.status ~= 200 then
-    fail { ('%s has no commit %s'):format(repository, ref), hint = 'is it pushed? then runbook resume' }
+    fail { ('%s has no commit %s'):format(repository, ref), hint = 'push it if necessary; then runbook resume' }
   end
   local commit, open = answer.value.sha, {}
   local combined = ask(p, 'GET', repository, ('commits/%s/status'):format(commit)).value
@@ -204,7 +204,7 @@ function github.pull_request(p, repository, pull)
     found = answer.status == 201 and answer.value or find()
     if not found then
       local errors = answer.value.errors or {}
-      fail { ('GitHub opens no pull request: %s'):format((errors[1] or {}).message or answer.value.message) }
+      fail { ('GitHub rejected the pull request: %s'):format((errors[1] or {}).message or answer.value.message) }
     end
   end
   return { number = found.number, url = found.html_url }
@@ -240,11 +240,11 @@ function github.change(p, repository, file, change)
     elseif not said:find 'does not match' and not said:find 'but expected' then -- nobody else who writes, too
       error({
         code = 'RB0704', message = ('%s, %s: %s'):format(repository, file.branch, said),
-        detail = { protected = true }, hint = 'such a change needs a pull request',
+        detail = { protected = true }, hint = 'this change requires a pull request',
       }, 0)
     end
   end
-  fail { ('%s is changed by others all the time'):format(file.path), hint = 'runbook resume', transient = true }
+  fail { ('%s keeps being changed concurrently'):format(file.path), hint = 'runbook resume', transient = true }
 end
 
 return github

@@ -28,7 +28,7 @@ end
 local function compare(p)
   local known = git.run { 'cat-file', '-e', p.before .. '^{commit}', reads = true, check = false, folder = p.ops }
   if known.code ~= 0 then
-    skip(('the commit %s is not here: actions/checkout with fetch-depth: 0 brings it'):format(p.before))
+    skip(('the commit %s is not in this checkout: use actions/checkout with fetch-depth: 0'):format(p.before))
   end
   local words = { 'diff', '--name-only', p.before, 'HEAD', '--', '.', reads = true, folder = p.ops }
   for _, pattern in ipairs(OTHERS) do
@@ -74,7 +74,7 @@ local function plan(p, name)
     end)
   end)
   if not is_planned then
-    return 'terraform cannot plan here: ' .. result.message
+    return 'terraform plan failed: ' .. result.message
   end
   local lines = { ('%d to add, %d to change, %d to destroy'):format(result.add, result.change, result.destroy) }
   for _, change in ipairs(result.changes) do

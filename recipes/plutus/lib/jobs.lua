@@ -19,7 +19,7 @@ function jobs.tools(folder)
     local is_found, shell = pcall(nix.shell, { folder = folder })
     if not is_found then
       fail {
-        'there is neither cue 0.4 nor the dev shell that has it: ' .. shell.message,
+        'neither cue 0.4 nor the dev shell that provides it is available: ' .. shell.message,
         hint = 'go install cuelang.org/go/cmd/cue@v0.4.0; then runbook resume', exit = 40,
       }
     end
@@ -36,7 +36,7 @@ end
 function jobs.rendered(folder, env, remedy)
   local vet = process.run { 'cue', 'vet', '-c', './...', cwd = folder, env = env, reads = true, check = false }
   if vet.code ~= 0 then
-    remedy = remedy or { hint = 'correct what it names; then runbook resume' }
+    remedy = remedy or { hint = 'fix the reported problem; then runbook resume' }
     fail { 'cue vet: ' .. vet.stderr:gsub('%s+$', ''), hint = remedy.hint, final = remedy.final }
   end
   return process.run({
@@ -59,7 +59,7 @@ function jobs.of(folder, env, environment, name)
     end
     table.sort(names)
     if not from[key] then
-      fail { ('there is no %s %s'):format(what, key), hint = 'there are ' .. table.concat(names, ', '), final = true }
+      fail { ('there is no %s %s'):format(what, key), hint = 'available: ' .. table.concat(names, ', '), final = true }
     end
     return from[key]
   end
@@ -147,12 +147,12 @@ end
 local function explain(problem, job, again)
   local help
   if problem.code == 'RB3603' then
-    help = ("the token may not write in the namespace %s; a developer's may in plutus-* alone "
-      .. "(services.nomad.policies.developer). With an admin's: runbook resume"):format(job.Job.Namespace)
+    help = ('the token has no write permission in the namespace %s; developer tokens can write only to plutus-* '
+      .. '(services.nomad.policies.developer). With an admin token: runbook resume'):format(job.Job.Namespace)
   elseif problem.code == 'RB3604' then
-    help = 'core-1 makes the namespaces that it lists: runbook run recipes/plutus/adhoc_environment'
+    help = 'core-1 creates the namespaces listed in its configuration: runbook run recipes/plutus/adhoc_environment'
   elseif problem.code == 'RB3606' and again then
-    help = 'look at their change; then ' .. again
+    help = 'review the other change; then ' .. again
   end
   if help then -- of what fails in an `each`, the end of the run shows the message alone
     problem.message, problem.hint = ('%s; %s'):format(problem.message, help), help

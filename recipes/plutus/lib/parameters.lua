@@ -2,20 +2,24 @@
 
 local ALL = {
   ops = param.path { default = '../plutus-ops', help = 'checkout of plutus-ops' },
-  environment = param.string { help = 'its name in deploy.cue, such as staging' },
+  environment = param.string { help = 'name of the environment in deploy.cue, such as staging' },
   github = param.url {
     env = 'GITHUB_API_URL', default = 'https://api.github.com', may_change = true, help = "address of GitHub's API",
   },
   github_token = param.secret {
-    env = 'GITHUB_TOKEN', required = false, may_change = true, help = 'may write to plutus-ops, and open pull requests',
+    env = 'GITHUB_TOKEN', required = false, may_change = true, help = 'token with permission to write to plutus-ops '
+      .. 'and open pull requests',
   },
   nomad = param.url { env = 'NOMAD_ADDR', help = 'address of nomad, such as https://nomad.plutus.example' },
   nomad_token = param.secret {
-    env = 'NOMAD_TOKEN', required = false, may_change = true, help = 'vault read -field secret_id nomad/creds/admin',
+    env = 'NOMAD_TOKEN', required = false, may_change = true, help = 'ACL token, from: vault read -field secret_id '
+      .. 'nomad/creds/admin',
   },
   vault = param.url { env = 'VAULT_ADDR', required = false, help = 'address of vault' },
-  vault_token = param.secret { env = 'VAULT_TOKEN', required = false, may_change = true, help = 'vault print token' },
-  core = param.string { required = false, help = 'core-1 as ssh knows it: root@…; a person deploys it if absent' },
+  vault_token = param.secret { env = 'VAULT_TOKEN', required = false, may_change = true, help = 'Vault token, from: '
+    .. 'vault print token' },
+  core = param.string { required = false, help = 'ssh destination of core-1, such as root@… (default: deploy it '
+    .. 'manually)' },
 }
 
 local parameters = {}

@@ -33,7 +33,7 @@ function source.refuse(file, position, why, hint)
   local words = file.text:match('^[^\r\n]*', file.text:sub(1, position - 1):match '()[^\n]*$')
   fail {
     ('%s:%d: %s: %s'):format(file.path, line, why, words:match '^%s*(.-)%s*$'),
-    hint = hint or 'write this line as the others are, commit and push it; then runbook resume', final = true,
+    hint = hint or 'format this line like the others, commit and push it; then runbook resume', final = true,
   }
 end
 
@@ -62,7 +62,7 @@ local function comment_at(file, position, rules)
     if which(file.text, position, { opening }) then
       local from, to = file.text:find(closing, position, true)
       if not from and closing ~= '\n' then
-        source.refuse(file, position, 'a comment does not end')
+        source.refuse(file, position, 'unterminated comment')
       end
       return closing ~= '\n' and to or (from or #file.text + 1) - 1
     end
@@ -99,7 +99,7 @@ function source.of(path, text, language)
       around[#around] = nil
       take(position + #inner.quote - 1, #around > 0)
     elseif rules.in_one_line[inner.quote] and text:find('^[\r\n]', position) then
-      source.refuse(file, inner.from, 'a string does not end')
+      source.refuse(file, inner.from, 'unterminated string')
     else
       take(position, true)
     end
@@ -127,7 +127,7 @@ function source.of(path, text, language)
     read(inner)
   end
   if around[1] then
-    source.refuse(file, around[1].from, 'a string does not end')
+    source.refuse(file, around[1].from, 'unterminated string')
   end
   file.bare, file.code = table.concat(bare), table.concat(code)
   return file
@@ -168,7 +168,7 @@ function source.cut(file, from, to)
   local first = file.text:sub(1, from - 1):match '()[^\n]*$'
   local last = select(2, file.text:find('^[^\n]*\n?', to + 1))
   if (file.code:sub(first, from - 1) .. file.code:sub(to + 1, last)):find '[^%s,;]' then
-    source.refuse(file, from, 'something else stands in the same line')
+    source.refuse(file, from, 'the entry shares its line with other code')
   end
   return source.replace(file, file.text:sub(1, first - 1):match '\n()[ \t]*\r?\n$' or first, last, '')
 end

@@ -103,8 +103,8 @@ function upstream.run_for(file, ref)
   end
   local now = changed and pushes_of(changed.text)
   if not now or not has(now[kind], pattern) then
-    source.refuse(file, at or 1, ('"on: push: %s:" is no list that can be added to'):format(kind),
-      ('add %s there by hand, commit and push it; then runbook resume'):format(quoted))
+    source.refuse(file, at or 1, ('cannot add to "on: push: %s:", which is not a plain list'):format(kind),
+      ('add %s there manually, commit and push it; then runbook resume'):format(quoted))
   end
   return changed
 end
@@ -125,10 +125,10 @@ function upstream.key(file, ref)
   for from, line in file.text:gmatch '()([^\r\n]+)' do
     if line:find '^%s*declare %-A ref_env_mapping' then
       if ref == upstream.DATES and key:find '2021' then
-        source.refuse(file, from, 'each tag is looked up by a name of its own',
-          ('write above it: ref="${ref/%s/%s}"; commit and push it; then runbook resume'):format(DATE, ref))
+        source.refuse(file, from, 'the script looks up each date tag under a different key',
+          ('add above this line: ref="${ref/%s/%s}"; commit and push it; then runbook resume'):format(DATE, ref))
       elseif key == '' then -- bash would end at such an entry, for all other branches, too
-        source.refuse(file, from, ('of "%s" nothing is left to look up'):format(ref), 'choose a branch of another name')
+        source.refuse(file, from, ('the lookup key for "%s" is empty'):format(ref), 'choose a different branch name')
       end
       return key
     end
@@ -140,10 +140,10 @@ function upstream.key(file, ref)
         env = { KEY = key, PATTERN = pattern, REPLACEMENT = replacement },
       }).text
     elseif value and not value:find '^"?%${?GITHUB_REF_SLUG' then
-      source.refuse(file, from, 'this rule for the names of branches is not known')
+      source.refuse(file, from, 'unsupported rule for rewriting branch names')
     end
   end
-  source.refuse(file, 1, 'it has no ref_env_mapping')
+  source.refuse(file, 1, 'the script has no ref_env_mapping')
 end
 
 --- The key under which plutus-ops has the repository's commits.
@@ -152,14 +152,14 @@ end
 --- @return string
 function upstream.name(file)
   return file.text:match '\n[%a -]*%f[%w_]name=["\']?([%w_]+)'
-    or source.refuse(file, 1, 'it does not say what the repository is called in revisions/: readonly name="…"')
+    or source.refuse(file, 1, 'the script does not set the repository\'s name in revisions/: readonly name="…"')
 end
 
 --- The lines of the script's table, { environment, from, indent }, in order and by key.
 local function mapping(file)
   local from, to = file.text:match 'declare %-A ref_env_mapping=%(()[^\n]*\n.-()\n%s*%)'
   if not from then
-    source.refuse(file, file.text:find('ref_env_mapping', 1, true) or 1, 'this is no table with a line for each branch')
+    source.refuse(file, file.text:find('ref_env_mapping', 1, true) or 1, 'expected a table with one line per branch')
   end
   local entries = {}
   for at, line in file.text:sub(from, to - 1):gmatch '()([^\n]+)' do
@@ -169,10 +169,10 @@ local function mapping(file)
       entries[#entries + 1] = { environment = value, from = from + at - 1, indent = line:match '^%s*' }
       entries[key] = entries[#entries]
     elseif words ~= '' and not words:find '^#' then
-      source.refuse(file, from + at - 1, 'this is no entry as [branch]=environment')
+      source.refuse(file, from + at - 1, 'expected an entry of the form [branch]=environment')
     end
   end
-  return entries[1] and entries or source.refuse(file, from, 'this table has no entry')
+  return entries[1] and entries or source.refuse(file, from, 'the table is empty')
 end
 
 --- The script, which now knows to which environment a branch or tag belongs.
@@ -186,7 +186,7 @@ function upstream.map(file, key, folder)
   local found, last = entries[key], entries[#entries]
   if found and found.environment ~= folder then
     local why = 'the branch is looked up as %s, which belongs to %s'
-    source.refuse(file, found.from, why:format(key, found.environment), 'choose a branch of another name')
+    source.refuse(file, found.from, why:format(key, found.environment), 'choose a different branch name')
   elseif found then
     return file
   end

@@ -96,14 +96,14 @@ function builders.find(p, folder)
     for _, architecture in ipairs(builders.ARCHITECTURES) do
       local builder = found[architecture]
       if not fs.exists(builders.record(folder, architecture)) then
-        local problem = not builder and 'nobody builds for it' or problem_of(builder)
+        local problem = not builder and 'no builder is set' or problem_of(builder)
         missing[#missing + 1] = problem and ('%s: %s'):format(architecture, problem) or nil
       end
     end
     if missing[1] then
       fail {
-        'builders are missing, and nothing was built. ' .. table.concat(missing, '; '), exit = 40,
-        hint = "runbook resume -p arm64=ssh:HOST, or -p arm64='a command of this machine'",
+        'builders are missing, so nothing was built. ' .. table.concat(missing, '; '), exit = 40,
+        hint = "runbook resume -p arm64=ssh:HOST, or -p arm64='a local command'",
       }
     end
     return own
@@ -195,8 +195,9 @@ function builders.build(p, tag, builder, architecture, folder)
   local built = json.decode(fs.read(record))
   if built.commit ~= tag.commit then
     fail {
-      ('%s was built of %s, before the tag moved to %s'):format(folder, built.commit, tag.commit), exit = 12,
-      hint = ('a new version is a new tag. If nothing was published: rm -r %s; then runbook resume'):format(folder),
+      ('%s was built from %s, before the tag moved to %s'):format(folder, built.commit, tag.commit), exit = 12,
+      hint = ('use a new tag for a new version. If nothing was published: rm -r %s; then runbook '
+        .. 'resume'):format(folder),
     }
   end
   return built

@@ -154,8 +154,8 @@ local function refuse_localhost(url)
   local place = url:gsub('^%w+://', ''):gsub('^.*@', ''):match '^[^/]+'
   if place:find '^localhost' or place:find '^127%.' then
     fail {
-      ('containers cannot reach %s: there, localhost is each of them'):format(place),
-      hint = 'give the address that this machine has for others: hostname -I', exit = 2, final = true,
+      ('containers cannot reach %s: inside a container, localhost is the container itself'):format(place),
+      hint = "use this machine's network address: hostname -I", exit = 2, final = true,
     }
   end
 end
@@ -181,7 +181,8 @@ function containers.load_images(path)
   step('load the images', { timeout = '1h' }, function()
     local files = fs.stat(path).type == 'folder' and fs.glob('*.tar*', { root = path }) or { '' }
     if #files == 0 then
-      fail { 'there is no image in ' .. path, hint = 'docker save IMAGE | gzip >NAME.tar.gz writes one', exit = 40 }
+      fail { 'there is no image in ' .. path, hint = 'create one with docker save IMAGE | gzip '
+        .. '>NAME.tar.gz', exit = 40 }
     end
     for _, file in ipairs(files) do
       docker.command { 'load', '--input', file == '' and path or path .. '/' .. file, idempotent = true }

@@ -58,7 +58,7 @@ esac]==]
 function dependencies.given(p, schemes)
   local given = {}
   for _, one in ipairs {
-    { what = 'the store of headers', url = p.blockchain_store, schemes = schemes.blockchain_store, is_store = true },
+    { what = 'the blockchain store', url = p.blockchain_store, schemes = schemes.blockchain_store, is_store = true },
     { what = 'the UTXO store', url = p.utxostore, schemes = schemes.utxostore, is_store = true },
     { what = 'the queue', url = p.queue and 'kafka://' .. p.queue, schemes = 'kafka' },
   } do
@@ -78,10 +78,10 @@ function dependencies.check(one, client)
   if is_answered and looked.code == 0 then
     return
   end
-  local said = is_answered and looked.stderr:match '[^\n]+' or 'it does not answer'
+  local said = is_answered and looked.stderr:match '[^\n]+' or 'no response'
   fail {
     ('%s cannot be used: %s'):format(one.what, (said:gsub('^/dev/fd/%d+: ', ''))),
-    hint = 'start it, then runbook resume; or runbook cancel, and begin again with another address', exit = 40,
+    hint = 'start it, then runbook resume; or runbook cancel, and start a new run with another address', exit = 40,
   }
 end
 

@@ -17,7 +17,7 @@ function images.find(name)
       return nil
     end
     fail {
-      'the registry does not say what it has: ' .. (said.stderr:match '([^\n]+)%s*$' or 'crane failed'),
+      'cannot query the registry: ' .. (said.stderr:match '([^\n]+)%s*$' or 'crane failed'),
       hint = ('log in: docker login %s, or crane auth login; then runbook resume'):format(name:match '^[^/]+'),
       transient = true,
     }
@@ -42,14 +42,15 @@ end
 function images.check(archive, architecture, program)
   local config = read_from(archive, read_from(archive, 'manifest.json')[1].Config)
   if config.architecture ~= architecture then
-    fail { ('the image for %s is one for %s'):format(architecture, config.architecture) }
+    fail { ('the image for %s was built for %s'):format(architecture, config.architecture) }
   end
   local said = process.sh {
     [[sha256sum <"$PROGRAM"; crane export - - <"$IMAGE" | tar -xO --wildcards "*/${PROGRAM##*/}" | sha256sum]],
     env = { IMAGE = archive, PROGRAM = program }, reads = true, decode = 'lines', timeout = '10m',
   }
   if said.value[1] ~= said.value[2] then
-    fail { ('the image for %s has another %s than the files'):format(architecture, program:match '[^/]+$') }
+    fail { ('the image for %s contains a different %s than the release '
+      .. 'files'):format(architecture, program:match '[^/]+$') }
   end
 end
 
@@ -69,7 +70,7 @@ function images.tag(name, tag, digests)
   if not digests or not next(digests) then
     fail {
       ('%s:%s was not changed: the release is missing, or no longer an index of images'):format(name, tag), exit = 12,
-      hint = ('somebody else has changed the registry: crane ls %s shows its tags'):format(name),
+      hint = ('the registry was changed by another user: crane ls %s shows its tags'):format(name),
     }
   end
   local words = { 'crane', 'index', 'append', '--tag', ('%s:%s'):format(name, tag), idempotent = true, timeout = '5m' }
@@ -96,7 +97,7 @@ function images.publish(name, tag, built, folder)
   local function refuse(reason)
     fail {
       ('%s:%s %s'):format(name, tag, reason), exit = 12,
-      hint = 'somebody else has pushed it: a new version is a new tag',
+      hint = 'another user pushed this tag: use a new tag for a new version',
     }
   end
   local there, digests = images.find(('%s:%s'):format(name, tag)), {}
@@ -104,11 +105,11 @@ function images.publish(name, tag, built, folder)
     digests[architecture] = one.digest
   end
   if there and not next(there) then
-    refuse 'is there already, and is not an index of images by architecture'
+    refuse 'already exists, and is not a multi-architecture image index'
   end
   for architecture, digest in pairs(there or {}) do
     if digest ~= digests[architecture] then
-      refuse(('has another image for %s already'):format(architecture))
+      refuse(('already has a different image for %s'):format(architecture))
     end
   end
   for _, one in pairs(built) do

@@ -48,7 +48,7 @@ function looking.progress(one, patience)
     if count == 0 then
       return words, one.name .. ' has no peers', is_behind
     elseif best > blocks then
-      return words, ('the height of %s stands still at %d, and its peers have %d'):format(one.name, blocks, best), true
+      return words, ('the height of %s is stuck at %d, but its peers are at %d'):format(one.name, blocks, best), true
     end
   end
   return words, nil, is_behind
@@ -77,7 +77,7 @@ function looking.at(one, patience)
   end
   local is_known, words, problem = pcall(looking.progress, one, patience)
   if not is_known and one.rpc then
-    problem = ('%s does not tell its height: %s'):format(one.name, words.message)
+    problem = ('%s does not report its height: %s'):format(one.name, words.message)
   end
   if #unwell > 0 then
     problem = ('%s: %s not ready'):format(one.name, table.concat(unwell, ', '))

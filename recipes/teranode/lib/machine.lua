@@ -34,8 +34,8 @@ function machine.look(network, nodes)
       least, best = least * (nodes or 1), best * (nodes or 1)
     end
     local amount = tonumber(has[index])
-    local verdict = amount >= best and 'enough' or amount >= least and 'enough to begin with' or 'too little'
-    lines[index] = ('\n   %-7s %5d%-3s  wanted %d%s  %s'):format(what, amount, unit, best, unit, verdict)
+    local verdict = amount >= best and 'enough' or amount >= least and 'enough to start' or 'too little'
+    lines[index] = ('\n   %-7s %5d%-3s  recommended %d%s  %s'):format(what, amount, unit, best, unit, verdict)
     lacks[#lacks + 1] = amount < least and what or nil
   end
   return { text = table.concat(lines), lacks = lacks }

@@ -23,10 +23,11 @@ miner.HOME = 'teranode-operator'
 --- @return table
 function miner.parameters(more)
   more.patience = param.duration {
-    default = '10m', may_change = true, help = 'how long a service may take to be healthy',
+    default = '10m', may_change = true, help = 'timeout for a service to become healthy',
   }
-  more.kubeconfig = param.path { required = false, help = 'that of infrastructure, for one; yours if absent' }
-  more.context = param.string { required = false, help = 'of the kubeconfig; its current one if absent' }
+  more.kubeconfig = param.path { required = false, help = 'kubeconfig file, such as the one that infrastructure writes '
+    .. '(default: your kubeconfig)' }
+  more.context = param.string { required = false, help = 'kube context (default: the current context)' }
   return more
 end
 
@@ -57,9 +58,9 @@ local function call_rpc(one, method, params, options)
   if not is_json or said.error then -- not by fail, which would end a wait
     error({
       code = is_json and 'RB0711' or 'RB0712', transient = true,
-      message = ('%s did not answer %s: %s'):format(one.name, method, is_json and said.error.message
-        or answer.code == 6 and 'it does not accept the login of its Secret' or answer.stderr .. answer.stdout),
-      hint = 'it answers three clients at once, and nobody while it starts: runbook resume tries again',
+      message = ('%s did not respond to %s: %s'):format(one.name, method, is_json and said.error.message
+        or answer.code == 6 and 'the node rejected the credentials from its Secret' or answer.stderr .. answer.stdout),
+      hint = 'the node serves at most three clients at once, and none during startup: runbook resume retries',
     }, 0)
   end
   return said.result
@@ -134,11 +135,11 @@ function miner.choose(miners, names)
   end
   for index, name in ipairs(names or of_tests) do
     chosen[index] = by_name[name] or fail {
-      ('there is no miner "%s"'):format(name), hint = 'there are ' .. table.concat(there, ', '), exit = 2, final = true,
+      ('there is no miner "%s"'):format(name), hint = 'available: ' .. table.concat(there, ', '), exit = 2, final = true,
     }
   end
   return chosen[1] and chosen or fail {
-    'there is no testing environment here', hint = '-p miners= takes ' .. table.concat(there, ', '), exit = 2,
+    'this cluster has no testing environment', hint = '-p miners= takes ' .. table.concat(there, ', '), exit = 2,
     final = true,
   }
 end
@@ -158,7 +159,7 @@ function miner.image(home, names, wanted)
     if object and wanted and found ~= wanted then
       fail {
         ('%s runs %s'):format(name, found), exit = 2, final = true,
-        hint = ('runbook run recipes/teranode/upgrade -p image=%s changes that'):format(wanted),
+        hint = ('to change the image: runbook run recipes/teranode/upgrade -p image=%s'):format(wanted),
       }
     end
   end
@@ -175,7 +176,8 @@ function miner.write_settings(one, name, write)
   write()
   local after = one.place:get(name)
   if before and before.metadata.resourceVersion ~= after.metadata.resourceVersion then
-    log(('%s has new settings. They count after runbook run recipes/teranode/restart -p miner=%s -p service=blockchain')
+    log(('%s has new settings. They take effect after runbook run recipes/teranode/restart -p miner=%s -p '
+      .. 'service=blockchain')
       :format(one.name, one.name))
   end
 end
@@ -193,11 +195,11 @@ end
 local function difference(deployment, spec, its)
   local wanted = spec[its.kubernetes.spec].spec.deploymentOverrides or {}
   if not deployment then
-    return 'is not there'
+    return 'does not exist'
   elseif deployment.spec.template.spec.containers[1].image ~= spec.image then
-    return 'has another image'
+    return 'has a different image'
   elseif wanted.replicas and deployment.spec.replicas ~= wanted.replicas then
-    return 'has another number of pods'
+    return 'has a different number of pods'
   end
 end
 
@@ -229,8 +231,8 @@ local function wait_for_operator(one, list)
       local problem = difference(there[name], object.spec, its)
       if problem then
         local status = (object.status or {}).conditions or {}
-        reason = ('the deployment %s %s; the operator says: %s'):format(name, problem, status[1] and status[1].message
-          or 'nothing, so kubectl --namespace teranode-operator get pods')
+        reason = ('the deployment %s %s; operator status: %s'):format(name, problem, status[1] and status[1].message
+          or 'none; check kubectl --namespace teranode-operator get pods')
         return false
       end
       is_ready[name] = is_rolled_out(there[name]) or nil

@@ -54,7 +54,7 @@ end
 function node.addresses(one)
   return {
     dashboard = one.asset, api = one.asset and one.asset .. '/api/v1', transactions = one.propagation, rpc = one.rpc,
-    login = one.rpc and ('%s, and the password in %s/rpc_password'):format(node.USER, one.folder),
+    login = one.rpc and ('%s, with the password in %s/rpc_password'):format(node.USER, one.folder),
     next = 'runbook run recipes/teranode/status',
   }
 end
@@ -88,10 +88,10 @@ function node.find(folder, name)
     if #names == 0 then
       fail {
         'no node was started from ' .. folder, final = true,
-        hint = 'runbook run recipes/teranode/binary starts one; -p folder= says where others are',
+        hint = 'runbook run recipes/teranode/binary starts a node; -p folder= selects another directory',
       }
     elseif #found == 0 then
-      fail { ('there is no node "%s"'):format(name), hint = 'there are ' .. table.concat(names, ', '), final = true }
+      fail { ('there is no node "%s"'):format(name), hint = 'available: ' .. table.concat(names, ', '), final = true }
     end
     return found
   end)
@@ -111,7 +111,7 @@ function node.processes(one, service)
   end
   if #names == 0 then
     fail {
-      ('%s has no service "%s"'):format(one.name, service), hint = 'it has ' .. table.concat(one.services, ', '),
+      ('%s has no service "%s"'):format(one.name, service), hint = 'available: ' .. table.concat(one.services, ', '),
       final = true,
     }
   end
@@ -212,7 +212,7 @@ function node.leave_idle(one)
   end
   if not state or state == 'IDLE' then
     fail {
-      ('the state machine of %s stays in IDLE: %s'):format(one.name, said:match '([^\n]+)\n*$' or 'no reason'),
+      ('the state machine of %s did not leave IDLE: %s'):format(one.name, said:match '([^\n]+)\n*$' or 'no reason given'),
       hint = 'runbook run recipes/teranode/logs -p service=blockchain; then runbook resume',
     }
   end
@@ -292,7 +292,7 @@ end
 --- @param times { timeout: string, every: string }
 --- @param look fun(one: any): boolean, string whether it is, and why not
 function node.wait_for(list, title, times, look)
-  local reason, next_one = 'it has only begun', 1
+  local reason, next_one = 'not checked yet', 1
   wait_until(title, {
     timeout = times.timeout,
     every = times.every,

@@ -16,9 +16,10 @@ local RELEASE = 'teranode-operator'
 --- @param more table
 --- @return table
 function operator.parameters(more)
-  more.operator = param.string { default = operator.CHART, help = "chart of Teranode's operator: oci://…, or a folder" }
+  more.operator = param.string { default = operator.CHART, help = "chart of Teranode's operator: oci://…, or a "
+    .. 'directory' }
   more.operator_version = param.string {
-    required = false, help = 'of the chart; that which is there, or ' .. operator.VERSION,
+    required = false, help = 'chart version; default: the installed version, or ' .. operator.VERSION,
   }
   return more
 end
@@ -68,7 +69,7 @@ function operator.watch(home, releases, p, names)
     local wanted, seen = watched(home, there and there.values, names)
     local version = there and there.status == 'deployed' and there.chart:match '%-(%d[%w.+-]*)$'
     if version and wanted == seen and (p.operator_version or version) == version then
-      return log 'it does already'
+      return log 'the operator already watches these namespaces'
     end
     releases:upgrade {
       RELEASE, p.operator, version = p.operator_version or version or operator.VERSION, crds = true,

@@ -35,9 +35,9 @@ function ports.refuse_taken(stopped)
     for port, who in pairs(wanted_by(one.node, one.name)) do
       if is_taken[port] then
         fail {
-          ('%s of %s needs port %d, and something listens there already'):format(who, one.node.name, port), exit = 40,
-          hint = ("ss -ltnp 'sport = :%d' says what: end it, then runbook resume; or runbook cancel, and begin again "
-            .. 'with -p ports=1000, which is added to all ports'):format(port),
+          ('%s of %s needs port %d, which is already in use'):format(who, one.node.name, port), exit = 40,
+          hint = ("ss -ltnp 'sport = :%d' shows the process: stop it, then runbook resume; or runbook cancel, and "
+            .. 'start a new run with -p ports=1000, an offset for all ports'):format(port),
         }
       end
     end

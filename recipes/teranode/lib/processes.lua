@@ -24,7 +24,7 @@ local function known(one, name)
     return nil
   elseif found.value.folder ~= one.folder then
     fail {
-      ('%s runs from %s already'):format(full_name(one, name), found.value.folder), final = true,
+      ('%s is already running from %s'):format(full_name(one, name), found.value.folder), final = true,
       hint = ('runbook run recipes/teranode/stop -p folder=%s'):format(found.value.folder:match '^(.*)/'),
     }
   end
@@ -37,7 +37,7 @@ local function services_of(run)
   local found = {}
   local said = process.run { 'runbook', 'services', run, reads = true, quiet = true, check = false }
   if said.code ~= 0 and said.code ~= 2 then -- 2: the run was removed, and all that it had started
-    fail { ('nobody can tell what run %s has started: %s'):format(run, said.stderr), transient = true }
+    fail { ('cannot list the services that run %s started: %s'):format(run, said.stderr), transient = true }
   end
   for name, status, log_file in said.stdout:gmatch '([^%s]+) +([^\n]*)  log ([^\n]+)' do
     found[name] = { pid = status:match '^running +pid (%d+)', log = log_file }
@@ -76,7 +76,7 @@ function processes.start(one, name)
       one.folder .. '/start/' .. name, name = full_name(one, name), restart = 'always', grace = '1m',
     }
   elseif before.stamp ~= stamp then
-    log 'its settings or its program have changed: it starts anew'
+    log 'restarting: the settings or the program changed'
     process.run { -- the supervisor starts again what has ended
       'sh', '-c', 'kill "$0"; while kill -0 "$0" 2>/dev/null; do sleep 0.1; done', its.pid, idempotent = true,
       quiet = true, check = false, timeout = '2m',
@@ -84,7 +84,7 @@ function processes.start(one, name)
     before.stamp = stamp
     state.put(key, before)
   else
-    log 'it runs already'
+    log 'already running'
   end
 end
 

@@ -6,7 +6,7 @@ local process = require 'process'
 
 local program = {}
 
-local HINT = 'from= is a folder with the program, a source checkout, an archive of a release, or an image'
+local HINT = 'from= must be a directory with the program, a source checkout, a release archive, or an image'
 
 -- Both scripts end with the folder that has the program. A name may come to mean another program, so that what it means
 -- now is a part of the folder's. An image is read by what is there: docker and podman make a container that never runs,
@@ -90,8 +90,8 @@ function program.get(folder, from)
     local is_local = not is_url and (fs.exists(from) or from:find '^[./~]')
     if is_local and not fs.exists(from) then
       fail {
-        'there is no ' .. from, exit = 2, final = true,
-        hint = from:find '^~' and 'your shell has left the ~ as it is: write $HOME' or HINT,
+        'no such file or directory: ' .. from, exit = 2, final = true,
+        hint = from:find '^~' and 'your shell did not expand the ~: use $HOME' or HINT,
       }
     end
     local place = is_local and process.run({ 'realpath', from, reads = true, quiet = true }).text
@@ -115,8 +115,9 @@ function program.get(folder, from)
     }
     if said.code ~= 0 then -- a library is too old, or the processor another one
       fail {
-        'the program does not run on this machine: ' .. (said.stderr:match '([^\n]+)\n*$' or 'no reason'), exit = 40,
-        hint = 'take the release for this system, or build it: -p from=CHECKOUT', final = true,
+        'the program does not run on this machine: ' .. (said.stderr:match '([^\n]+)\n*$' or 'no reason '
+          .. 'given'), exit = 40,
+        hint = 'use the release for this system, or build from source: -p from=CHECKOUT', final = true,
       }
     end
     log(said.text)

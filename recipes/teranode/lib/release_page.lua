@@ -10,9 +10,9 @@ release_page.SUMS = 'SHA256SUMS'
 
 --- What helps, by the status of the answer.
 local MEANINGS = {
-  [401] = 'GITHUB_TOKEN=… with one that is valid; then runbook resume',
-  [403] = 'the token may not write to the contents of the repository: gh auth status',
-  [404] = 'GitHub says so also to a token that may not look: gh auth status; then runbook resume',
+  [401] = 'set GITHUB_TOKEN=… to a valid token; then runbook resume',
+  [403] = "the token has no write permission for the repository's contents: gh auth status",
+  [404] = 'GitHub also returns 404 if the token lacks read access: gh auth status; then runbook resume',
 }
 
 --- Sends a request to a path of the API. Returns false and the error if it fails.
@@ -140,7 +140,7 @@ local function upload_url(p, page)
   local url = page.upload_url:gsub('{.*$', '')
   local host, own = url:match '^https?://[^/]+', p.github:match '^https?://[^/]+'
   if host ~= own and host ~= own:gsub('//api%.', '//uploads.') then
-    fail { ('GitHub wants files to be sent to %s, which is not its own'):format(host or url) }
+    fail { ('the upload URL points to %s, which is not a GitHub host'):format(host or url) }
   end
   return url
 end
@@ -166,7 +166,7 @@ function release_page.upload(p, page, file)
     timeout = '1h',
   }
   if sent.value.name ~= file.name or sent.value.digest and sent.value.digest ~= 'sha256:' .. file.sha256 then
-    fail { ('%s has arrived as something else'):format(file.name), transient = true }
+    fail { ('the uploaded %s has a different name or checksum'):format(file.name), transient = true }
   end
 end
 

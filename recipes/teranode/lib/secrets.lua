@@ -63,8 +63,9 @@ function secrets.mask(one)
   local short = read(one, 'short', {})
   if #short > 0 then
     fail {
-      ('%s of %s has fewer than 6 letters: nobody can find it in the logs'):format(table.concat(short, ', '), one.name),
-      hint = 'choose a longer one in local.env; then runbook resume', exit = 40,
+      ('%s of %s is shorter than 6 characters, so it cannot be redacted from the '
+        .. 'logs'):format(table.concat(short, ', '), one.name),
+      hint = 'set a longer value in local.env; then runbook resume', exit = 40,
     }
   end
   read(one, 'secrets', { keep = { '' } })

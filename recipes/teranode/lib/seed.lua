@@ -97,11 +97,12 @@ function seed.plant(one, from, p)
   step('begin with the snapshot', { timeout = '3d' }, function()
     local data = one.folder .. '/data'
     if fs.exists(data) and #fs.list(data) > 0 then
-      return log 'the node has its data already'
+      return log 'the node already has data'
     end
     local place = bring(from, p.folder)
     local found = fs.glob('**/*.utxo-set', { root = place })[1] or fail {
-      ('there is no HASH.utxo-set in %s'):format(place), exit = 2, hint = 'teranode-cli bitcointoutxoset makes one',
+      ('there is no HASH.utxo-set in %s'):format(place), exit = 2, hint = 'create one with teranode-cli '
+        .. 'bitcointoutxoset',
     }
     local ports, is_given = one.ports[node.processes(one, 'blockchain')[1]], p.blockchain_store or p.utxostore
     local is_filled, problem = pcall(process.sh, {
@@ -111,9 +112,9 @@ function seed.plant(one, from, p)
       },
     })
     if not is_filled then
-      problem.message = 'the snapshot is not in the stores: ' .. reason_of(problem)
+      problem.message = 'cannot load the snapshot into the stores: ' .. reason_of(problem)
       if is_given then -- the next attempt would stumble over what is there
-        problem.hint = 'the stores that you gave may have a part of it: empty them, then runbook resume'
+        problem.hint = 'your stores may contain part of the snapshot: empty them, then runbook resume'
       end
       error(problem, 0)
     end

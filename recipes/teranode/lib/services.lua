@@ -209,7 +209,7 @@ function services.find(name)
       return one
     end
   end
-  return refuse(('there is no service "%s"'):format(name), 'there are ' .. names_of(services.all))
+  return refuse(('there is no service "%s"'):format(name), 'available: ' .. names_of(services.all))
 end
 
 --- Follows what a service needs, and ends the run where that leads back to it.
@@ -217,8 +217,8 @@ local function refuse_cycle(by_name, one, path, is_done)
   path[#path + 1] = one.name
   for index = 1, #path - 1 do
     if path[index] == one.name then
-      refuse('services wait for each other: ' .. table.concat(path, ' needs ', index),
-        'take one of these needs out of lib/services.lua')
+      refuse('dependency cycle between services: ' .. table.concat(path, ' needs ', index),
+        'remove one of these dependencies from lib/services.lua')
     end
   end
   if not is_done[one.name] then
@@ -239,11 +239,11 @@ end
 function services.check(list)
   local by_name, port_of, is_done = {}, {}, {}
   for use, port in pairs(services.COMMON.ports) do
-    port_of[port] = 'the page for ' .. use
+    port_of[port] = 'the endpoint for ' .. use
   end
   for _, one in ipairs(list) do
     if by_name[one.name] then
-      refuse(('the service "%s" is there twice'):format(one.name))
+      refuse(('the service "%s" is listed twice'):format(one.name))
     end
     by_name[one.name] = one
     for use, port in pairs(one.ports) do
@@ -256,8 +256,8 @@ function services.check(list)
   for _, one in ipairs(list) do
     for _, need in ipairs(one.needs) do
       if not by_name[need] and not services.DEPENDENCIES[need] then
-        refuse(('%s needs %s, which is not among the services'):format(one.name, need),
-          ('choose %s too, or leave %s out'):format(need, one.name))
+        refuse(('%s needs %s, which is not among the selected services'):format(one.name, need),
+          ('select %s too, or omit %s'):format(need, one.name))
       end
     end
     refuse_cycle(by_name, one, {}, is_done)

@@ -96,8 +96,9 @@ function settings.write(one, values)
   for key, value in pairs(values) do
     if value:find "['\n]" then
       fail {
-        ("the setting %s holds a ' or a line end, which no such file can"):format(key), exit = 2, final = true,
-        hint = "in an address, %27 stands for a '",
+        ("the setting %s contains a ' or a newline, which settings.env cannot "
+          .. 'represent'):format(key), exit = 2, final = true,
+        hint = "in a URL, write %27 for a '",
       }
     end
     lines[#lines + 1] = ("%s='%s'\n"):format(key, value)

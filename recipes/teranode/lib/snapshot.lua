@@ -80,8 +80,8 @@ function snapshot.check(url)
     }
     if looked.code ~= 0 then
       fail {
-        'the snapshot is to be the URL of a file HASH.utxo-set', exit = 2, final = true,
-        hint = 'HASH.utxo-headers has to be beside it, and a .sha256 of each; README.md says where they come from',
+        'the snapshot must be the URL of a HASH.utxo-set file', exit = 2, final = true,
+        hint = 'HASH.utxo-headers and a .sha256 file for each must be next to it; README.md explains how to get them',
       }
     end
   end)
@@ -95,7 +95,7 @@ function snapshot.plant(one, options, url)
   step('begin with the snapshot', { timeout = '3d' }, function()
     miner.make(one, options) -- the operator makes its disk
     if one.place:get(cluster.KIND .. '/' .. one.name).spec.blockchain.enabled then
-      return log 'the node has its data already'
+      return log 'the node already has data'
     end
     local _, has_failed = find_job(one, 'Failed')
     if has_failed then
@@ -114,8 +114,8 @@ function snapshot.expect_whole(one)
   local there, is_whole = find_job(one, 'Complete')
   if there and not is_whole then
     fail {
-      ('a snapshot has filled only a part of the stores of %s'):format(one.name), final = true,
-      hint = 'with the same seed, the same command goes on with it; else remove_miner, and empty the stores',
+      ('a snapshot was only partly loaded into the stores of %s'):format(one.name), final = true,
+      hint = 'run the same command with the same seed to continue; otherwise run remove_miner and empty the stores',
     }
   end
 end

@@ -22,8 +22,10 @@ function starting.refuse_others(nodes)
     for name, its in pairs(old and WAYS[old.way].look(old) or {}) do
       if its.runs and (old.way ~= one.way or not one.processes[name]) then
         fail {
-          ('%s.%s runs, and would be forgotten: the node is to run in another way'):format(one.name, name), exit = 12,
-          final = true, hint = ('runbook run recipes/teranode/stop -p folder=%s -p node=%s; then this again'):format(
+          ('%s.%s is running, and the new process layout or supervisor would lose track of '
+            .. 'it'):format(one.name, name), exit = 12,
+          final = true, hint = ('runbook run recipes/teranode/stop -p folder=%s -p node=%s; then run this recipe '
+            .. 'again'):format(
             one.folder:match '^(.*)/', one.name),
         }
       end
@@ -59,7 +61,7 @@ local function wait_for(one, name, patience, title, look)
   node.wait_for({ name }, title, { timeout = patience, every = '500ms' }, function()
     local is_there, why = look()
     local last = not is_there and WAYS[one.way].logs(one, name, 1)[1]
-    return is_there, ('%s.%s: %s. Its log ends: %s'):format(one.name, name, why, last or 'with nothing')
+    return is_there, ('%s.%s: %s. Last log line: %s'):format(one.name, name, why, last or 'none')
   end)
 end
 
@@ -91,7 +93,7 @@ function starting.all(nodes, stages, patience)
     local name = node.processes(one, 'blockchain')[1]
     WAYS[one.way].start(one, name)
     wait_for(one, name, patience, 'its state machine answers', function()
-      return node.state(one) ~= nil, 'its state machine does not answer'
+      return node.state(one) ~= nil, 'its state machine is not responding'
     end)
     log('the state machine is in ' .. node.leave_idle(one))
   end)
@@ -117,7 +119,7 @@ function starting.wait_for_blocks(nodes)
     return node.height(first)
   end)
   if not before or first.network == 'regtest' and not first.rpc then
-    return log 'without the service rpc nobody makes blocks here, or tells the height'
+    return log 'without the rpc service, this node cannot generate blocks or report its height'
   elseif first.network == 'regtest' then
     step('make a block', function()
       if node.height(first).blocks == before.blocks then
@@ -130,7 +132,7 @@ function starting.wait_for_blocks(nodes)
     timeout = '1h',
     every = '1s',
     why = function()
-      return ('%s stands at %d; runbook run recipes/teranode/status shows more'):format(first.name, seen.blocks)
+      return ('%s is at height %d; runbook run recipes/teranode/status shows details'):format(first.name, seen.blocks)
     end,
   }, function()
     seen = node.height(first)
@@ -146,7 +148,7 @@ function starting.wait_for_blocks(nodes)
       timeout = '5m',
       every = '500ms',
       why = function()
-        return ('its newest block is %s, and not that of %s'):format(hash, first.name)
+        return ('the newest block is %s, which differs from that of %s'):format(hash, first.name)
       end,
     }, function()
       hash = node.height(nodes[index]).hash

@@ -17,7 +17,7 @@ function storage.classes(home, given)
   local shared = given or default
   if not shared then
     fail {
-      'this cluster does not say where disks come from: it has no default StorageClass', exit = 2, final = true,
+      'this cluster has no default StorageClass', exit = 2, final = true,
       hint = #names > 0 and '-p storage_class= takes one of ' .. table.concat(names, ', ')
         or 'install a provisioner for ReadWriteMany volumes (NFS, EFS, CephFS)',
     }

@@ -88,9 +88,10 @@ function tags.refuse_moved(source, name, commit)
   local now = list(source)[name]
   if now ~= commit then
     fail {
-      ('the tag %s has moved: this release is made of %s, and the tag is %s'):format(name, commit,
+      ('the tag %s has moved: this release is built from %s, but the tag is %s'):format(name, commit,
         now and 'at ' .. now or 'gone'), exit = 12,
-      hint = ('git push --force origin %s:refs/tags/%s brings it back; or runbook cancel, and a new version'):format(
+      hint = ('git push --force origin %s:refs/tags/%s restores the tag; or runbook cancel, and release a new '
+        .. 'version'):format(
         commit, name),
     }
   end

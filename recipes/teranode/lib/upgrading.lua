@@ -101,15 +101,15 @@ local function upgrade(batch, all, image_of, p, was_well)
     end, p.patience)
   end)
   if still then
-    local anew = 'an older version may not read what a newer one has written. runbook run '
-      .. 'recipes/teranode/remove_miner -p miner=%s, then environment: it gets the chain from the others'
+    local anew = "an older version may be unable to read a newer version's data. runbook run "
+      .. 'recipes/teranode/remove_miner -p miner=%s, then environment: the new miner syncs from the others'
     local look = 'kubectl --namespace %s logs deployment/blockchain'
     fail {
-      ('%s did not get well with the new image (%s), nor with the old one: %s'):format(names, problem, still),
+      ('%s did not become healthy with the new image (%s), nor with the old one: %s'):format(names, problem, still),
       hint = (batch[1].network == 'regtest' and anew or look):format(batch[1].name), final = true,
     }
   end
-  return ('%s went back to %s'):format(names, batch[1].image), problem
+  return ('%s rolled back to %s'):format(names, batch[1].image), problem
 end
 
 --- Brings miners to other images.
@@ -126,10 +126,10 @@ function upgrading.run(all, chosen, image_of, p)
     end
   end
   if #waiting == 0 then
-    return log('nothing is to be done: they run it already')
+    return log('nothing to do: the miners already run this image')
   end
-  log('Stores are changed by newer versions, and an older one may not start with them again; versions with other rules '
-    .. 'for blocks need -p together=true: ' .. CHANGES)
+  log('Newer versions migrate the stores, and an older version may no longer start with them; versions with different '
+    .. 'consensus rules need -p together=true: ' .. CHANGES)
   local unwell = problem_of('before', function()
     compare_chains(waiting, all)
   end)
@@ -141,7 +141,7 @@ function upgrading.run(all, chosen, image_of, p)
     waiting = p.together and {} or waiting
     local outcome, problem = upgrade(batch, all, image_of, p, not unwell)
     if outcome then
-      local others = #waiting > 0 and ('; %s had no part in it'):format(names_of(waiting)) or ''
+      local others = #waiting > 0 and ('; %s left unchanged'):format(names_of(waiting)) or ''
       fail { ('%s%s: %s'):format(outcome, others, problem), final = true }
     end
   end

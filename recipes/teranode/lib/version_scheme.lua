@@ -26,8 +26,8 @@ function version_scheme.of(text)
   whole = whole or text
   if not whole:find '%u' or whole:find '[%[%]]' or preview and not preview:find '%u' then
     fail {
-      ('"%s" is no scheme of versions'):format(text), exit = 2, final = true,
-      hint = "words in capitals are numbers, brackets are for previews: -p scheme='vMAJOR.MINOR.PATCH[-beta-NUMBER]'",
+      ('"%s" is not a valid version scheme'):format(text), exit = 2, final = true,
+      hint = "uppercase words are numbers, and brackets mark prereleases: -p scheme='vMAJOR.MINOR.PATCH[-beta-NUMBER]'",
     }
   end
   return setmetatable({
