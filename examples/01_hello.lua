@@ -1,5 +1,5 @@
--- A recipe reads top to bottom. Each step is remembered: run it again after a crash, and what is
--- done stays done.
+-- A recipe runs from top to bottom. The result of each step is checkpointed, so resuming after a crash
+-- does not repeat finished steps.
 --
 --   runbook run examples/01_hello.lua
 

@@ -1,5 +1,5 @@
--- `each` makes one step per item and `parallel` one per function; both return their results by key.
--- When one fails the others are kept, and a resume tries only what is missing.
+-- `each` creates one step per item and `parallel` one per function; both return their results by key.
+-- If one step fails, finished results are kept, and a resume runs only the remaining steps.
 --
 --   runbook run examples/03_each_and_parallel.lua
 

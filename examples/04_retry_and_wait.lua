@@ -1,4 +1,4 @@
--- A step may be tried several times; `wait_until` looks again and again until something is true.
+-- `retry` gives a step several attempts; `wait_until` polls until a condition is true.
 --
 --   runbook run examples/04_retry_and_wait.lua
 
@@ -11,7 +11,7 @@ step('start clean', function()
   fs.remove(file)
 end)
 
--- Fails the first time, then works: `on` names the errors that are worth another try.
+-- Fails on the first attempt, then succeeds. `on` lists the error codes to retry.
 step('knock twice', { retry = { attempts = 3, initial = '10ms', on = { 'RB0612' } } }, function()
   process.run { 'sh', '-c', 'test -e "$0" || { touch "$0"; exit 1; }', file, idempotent = true }
 end)

@@ -1,5 +1,5 @@
--- A command without `reads`, `idempotent` or `creates` may harm when it happens twice. If this run
--- is killed while it is in flight, nobody knows whether it happened: the step's `probe` finds out.
+-- A command without `reads`, `idempotent` or `creates` is treated as non-idempotent. If the run is
+-- killed while such a command is in flight, its outcome is unknown: the step's `probe` checks it.
 --
 --   runbook run examples/05_once_and_probe.lua -p ledger=ledger.txt
 

@@ -1,5 +1,5 @@
--- A service is a background process that belongs to the run: it outlives a crash, is found again by
--- the resume, and is stopped by `finally`.
+-- A service is a background process that belongs to the run. It survives a crash of runbook, a resume
+-- reattaches to it, and `finally` stops it.
 --
 --   runbook run examples/06_service.lua
 

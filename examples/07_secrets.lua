@@ -1,5 +1,5 @@
--- A secret is a reference: the recipe can pass it on and join it to other text, but its value is
--- never in the journal, a log, an error or on the screen.
+-- A secret is a reference: the recipe can pass it on and concatenate it with strings, but its value
+-- never appears in the journal, logs, errors or on the screen.
 --
 --   EXAMPLE_TOKEN=correct-horse runbook run examples/07_secrets.lua
 
@@ -7,10 +7,10 @@ local process = require 'process'
 
 local p = recipe {
   name = 'examples/secrets',
-  params = { token = param.secret { env = 'EXAMPLE_TOKEN', help = 'any text of 6 characters or more' } },
+  params = { token = param.secret { env = 'EXAMPLE_TOKEN', help = 'any string of at least 6 characters' } },
 }
 
--- The child gets the value in its environment; what it prints is masked before anyone sees it.
+-- The child process receives the value as an environment variable; the value is redacted from its output.
 local said = step('use the token', function()
   local result = process.run {
     'sh', '-c', 'echo "length ${#TOKEN}, token $TOKEN"',

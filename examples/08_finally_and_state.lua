@@ -1,5 +1,5 @@
--- `state` keeps values for the next run of the project; `finally` runs once, when the run has ended
--- for good; `attach` keeps a file in the journal.
+-- `state` stores values for later runs of the project; `finally` runs once, when the run has ended
+-- permanently; `attach` stores a file in the journal.
 --
 --   runbook run examples/08_finally_and_state.lua; runbook state examples/count
 
@@ -7,8 +7,8 @@ local fs = require 'fs'
 local json = require 'json'
 local state = require 'state'
 
--- Reading and writing are two steps: were they one, a crash between the write and the end of the step
--- would make it read what it wrote itself, and count twice.
+-- Read and write in separate steps. In a single step, a crash just after the write would make the
+-- next attempt read the new value and count twice.
 local before = step('read the count', function()
   return state.get('examples/count') or 0
 end)

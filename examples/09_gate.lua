@@ -1,9 +1,9 @@
--- A gate waits for a person. On a terminal it asks there; elsewhere the run is saved and ends with
--- exit 10. Answering needs no terminal of the run: any other one of this machine will do.
+-- A gate waits for approval. On a terminal it prompts; otherwise the run is saved and exits with code
+-- 10. You can approve from any other terminal on this machine.
 --
 --   runbook run examples/09_gate.lua
 --   runbook approve @last go-live --comment 'looks good'      (from another terminal, any time)
---   runbook resume                                            (if the run had ended)
+--   runbook resume                                            (if the run has exited)
 
 local process = require 'process'
 
@@ -11,11 +11,11 @@ local plan = step('plan', function()
   return { version = '1.4.0', hosts = { 'a', 'b' } }
 end)
 
--- What is shown belongs to the question: if a resume would show something else, it is asked again.
+-- The approval covers the data in `show`: if that data differs on resume, the gate asks again.
 local yes = gate('go-live', {
   text = 'Roll the new version out to all hosts?',
   show = plan,
-  expires = '4h', -- by = '@ops' would let only members of that group answer
+  expires = '4h', -- by = '@ops' would restrict approval to that group
 })
 
 each('roll out', plan.hosts, function(host)

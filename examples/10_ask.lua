@@ -1,9 +1,9 @@
--- `ask` wants values from a person. They are typed like parameters, checked when they are given, and
--- recorded like any result: a resume does not ask again.
+-- `ask` prompts the operator for values. They are typed like parameters, validated on entry, and
+-- recorded like any step result, so a resume does not ask again.
 --
 --   runbook run examples/10_ask.lua
 --   runbook answer @last where region=eu      (from another terminal, any time)
---   runbook resume                            (if the run had ended)
+--   runbook resume                            (if the run has exited)
 --
 -- In a script: runbook run examples/10_ask.lua --answer where.region=eu
 

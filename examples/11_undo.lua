@@ -1,5 +1,5 @@
--- A step may say how it is undone. `runbook undo` runs these functions backwards, each as a step of
--- its own, with the result that its step had: killed in the middle, it goes on where it stopped.
+-- A step can declare an `undo` function. `runbook undo` runs these functions in reverse order, each as
+-- its own step that receives the original result. An interrupted undo can be resumed.
 --
 --   runbook run examples/11_undo.lua; runbook undo @last --yes
 

@@ -1,5 +1,5 @@
--- A finished step is never done again, and so a wrong result stays wrong. `rewind` forgets the
--- results from a step on, says which effects will happen again, and the next resume does them anew.
+-- A finished step never runs again, so a wrong result stays wrong. `rewind` discards the results from a
+-- given step onward and lists the side effects that the next resume will repeat.
 --
 --   echo 99 > size.txt; runbook run examples/12_rewind.lua     (fails: 99 is too many)
 --   echo 3 > size.txt; runbook rewind @last --to 'read the size' --yes; runbook resume

@@ -1,5 +1,5 @@
--- A run that failed or waits is unfinished, and what its `finally` would tear down is still needed.
--- `cancel` ends it for good: nothing else happens any more, and `finally` cleans up.
+-- A failed or waiting run is unfinished, so its `finally` cleanup has not run yet. `cancel` ends the
+-- run permanently: no further steps run, and `finally` cleans up.
 --
 --   runbook run examples/13_cancel.lua
 --   runbook cancel @last --reason 'not today'      (in another terminal, or after Ctrl-C)

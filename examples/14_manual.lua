@@ -1,9 +1,9 @@
--- What cannot be scripted yet stands in the recipe all the same: a person does it, says so, and types
--- what the next lines need.
+-- A manual step keeps work that is not automated yet in the recipe: the operator does the work,
+-- confirms it, and enters the values that later steps need.
 --
 --   runbook run examples/14_manual.lua
 --   runbook answer @last 'create the organisation' id=org-1234      (from another terminal, any time)
---   runbook resume                                                  (if the run had ended)
+--   runbook resume                                                  (if the run has exited)
 
 local process = require 'process'
 

@@ -1,9 +1,9 @@
--- A command that makes a secret says so with `keep`: what it prints is in no log, the value lies in
--- the run's own file of secrets, and the recipe goes on with a reference. Answers can be secret too.
+-- Use `keep` for a command that generates a secret. Its output is not logged, the value is stored in
+-- the run's secrets file, and the recipe receives a reference. Answers can be secret too.
 --
 --   runbook run examples/15_made_secrets.lua
 --   echo correct-horse > password.txt; runbook answer @last 'choose a password' password=@password.txt
---   runbook resume      (if the run had ended)
+--   runbook resume      (if the run has exited)
 
 local process = require 'process'
 

@@ -1,5 +1,5 @@
--- What several recipes share lies in lib/ beside them and is required by name. It may take steps too:
--- they belong to the run that called it. An edited lib file is drift that the next resume reports.
+-- Put shared code in lib/ next to the recipes, and `require` it by name. A library can define steps,
+-- which belong to the calling run. If you edit a library file, the next resume reports the change.
 --
 --   runbook run examples/16_lib.lua
 

@@ -1,11 +1,11 @@
--- Amounts on chain are bigints: whole numbers of 256 bits, computed exactly or refused, and recorded
--- as what they are. They compute and compare with whole numbers and with strings of digits.
+-- On-chain amounts are bigints: 256-bit integers with exact arithmetic (overflow is an error), recorded
+-- without loss. You can combine and compare them with integers and strings of digits.
 --
 --   runbook run examples/17_amounts.lua -p budget='0.5 ether'
 
 local p = recipe {
   name = 'examples/amounts',
-  summary = 'Shares a budget',
+  summary = 'Split a budget',
   params = {
     budget = param.bigint { help = 'digits, 0x…, or with a unit: wei, gwei, ether' },
     gas_price = param.bigint { default = bigint '30 gwei' },
@@ -17,10 +17,10 @@ local fee = step('estimate the fee', function()
 end)
 
 if p.budget <= fee then
-  fail('the budget does not even pay the fee of ' .. fee:format 'ether' .. ' ether')
+  fail('the budget does not cover the fee of ' .. fee:format 'ether' .. ' ether')
 end
 
-local share = (p.budget - fee) / 3 -- towards zero, as in Solidity
+local share = (p.budget - fee) / 3 -- rounds toward zero, as in Solidity
 
 output {
   fee = fee, -- in wei

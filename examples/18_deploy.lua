@@ -1,5 +1,5 @@
--- A contract is deployed once and its coins are paid once, whatever happens in between: kill it at any
--- instant, then `runbook resume`. Its functions are methods, to ask and to send.
+-- The contract is deployed once and each payment is sent once, even if you kill the run at any point
+-- and then `runbook resume`. Contract functions are Lua methods, for both calls and transactions.
 --
 --   DEPLOYER_KEY=0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80 \
 --     runbook run examples/18_deploy.lua
@@ -12,8 +12,8 @@ local eth = require 'eth'
 local p = recipe {
   summary = 'Deploy a coin and pay the team',
   params = {
-    key = param.secret { env = 'DEPLOYER_KEY', help = 'of the deploying account' },
-    artifact = param.path { default = 'tests/contracts/artifacts/Coin.json', help = 'what the compiler wrote' },
+    key = param.secret { env = 'DEPLOYER_KEY', help = 'private key of the deploying account' },
+    artifact = param.path { default = 'tests/contracts/artifacts/Coin.json', help = 'compiled contract artifact' },
     team = param.list { of = 'address', default = {
       '0x70997970C51812dc3A010C7d01b50e0d17dc79C8', '0x3C44CdDdB6a900fa2b585dd299e03d12FA4293BC',
     } },

@@ -1,5 +1,5 @@
--- Accounts are filled up to an amount, but only those that have too little: what is on its way counts
--- too, also that of other runs. Without a key: the node keeps the account unlocked.
+-- `top_up` funds only accounts whose balance is too low. Pending transfers count toward the balance,
+-- including those of other runs. No key is needed here, because the node has the account unlocked.
 --
 --   runbook run examples/19_top_up.lua
 
@@ -20,7 +20,7 @@ step('pay the first a little', function()
   return chain:transfer { to = nodes[1], value = eth.ether '0.4' }
 end)
 
--- Below a quarter of an ether they get what is missing to half of one.
+-- An account with less than 0.25 ether is topped up to 0.5 ether.
 local filled = each('fill', nodes, { jobs = 4 }, function(node)
   return chain:top_up { to = node, target = eth.ether '0.5', below = eth.ether '0.25' }
 end)

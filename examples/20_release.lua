@@ -1,4 +1,4 @@
--- A release with a health check and a way back. Its test, 20_release_test.lua, plays the servers.
+-- A release with a health check and a rollback. Its test, 20_release_test.lua, mocks the servers.
 --
 --   runbook test examples/20_release_test.lua; runbook test --crash examples/20_release_test.lua
 
@@ -6,7 +6,7 @@ local http = require 'http'
 local process = require 'process'
 
 local p = recipe {
-  summary = 'Publish the site, and take it back if it is not healthy',
+  summary = 'Publish the site, and roll back if it is not healthy',
   params = { host = param.string { default = 'web1' } },
 }
 local site = p.host .. ':/srv/site/'

@@ -1,4 +1,4 @@
--- A release of a helm chart, with a check from outside and a way back. Its test, 21_helm_test.lua, plays the cluster.
+-- Upgrades a helm release, with an external health check and a rollback. Its test, 21_helm_test.lua, mocks the cluster.
 --
 --   runbook test examples/21_helm_test.lua; runbook test --crash examples/21_helm_test.lua
 
@@ -7,14 +7,14 @@ local helm, http = require 'helm', require 'http'
 local p = recipe {
   summary = 'Upgrade the shop, and roll it back if customers cannot reach it',
   params = {
-    context = param.string { help = 'of the kubeconfig' },
-    image = param.string { help = 'such as shop:2' },
+    context = param.string { help = 'kube context' },
+    image = param.string { help = 'container image, such as shop:2' },
     url = param.url { default = 'https://shop.example' },
   },
 }
 local cluster = helm.cluster { context = p.context, namespace = 'shop' }
 
--- If its pods do not become ready, the error says why, and helm brings the old revision back by itself.
+-- If the pods do not become ready, the error gives the reason, and helm rolls back automatically.
 local new = step('upgrade', function()
   return cluster:upgrade { 'shop', 'charts/shop', values = { image = p.image }, rollback_on_failure = true }
 end)
@@ -24,12 +24,12 @@ local is_reached, problem = pcall(wait_until, 'the shop answers', { timeout = '2
 end)
 if not is_reached then
   if new.installed then
-    error(problem, 0) -- the first release has nothing to go back to: runbook resume looks again
+    error(problem, 0) -- a first install cannot be rolled back: runbook resume checks again
   end
   local back = step('roll back', function()
     return cluster:rollback('shop')
   end)
-  fail { ('revision %d is back: %s'):format(back.to, problem.message), final = true }
+  fail { ('rolled back to revision %d: %s'):format(back.to, problem.message), final = true }
 end
 
 output { revision = new.revision }

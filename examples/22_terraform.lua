@@ -1,16 +1,16 @@
--- Infrastructure by terraform: what would change is shown, a person approves it, and exactly that is done. Its test,
--- 22_terraform_test.lua, mocks terraform. The first run, which finds no state in infra/, needs -p create=true.
+-- Shows a terraform plan, waits for approval, and applies exactly that plan. Its test, 22_terraform_test.lua, mocks
+-- terraform. The first run finds no state in infra/ and needs -p create=true.
 --
 --   runbook test examples/22_terraform_test.lua; runbook test --crash examples/22_terraform_test.lua
 
 local terraform = require 'terraform'
 
 local p = recipe {
-  summary = 'Show what terraform would change, and do it once somebody has approved it',
+  summary = 'Show the terraform plan, and apply it after approval',
   params = {
     workspace = param.string { default = 'default' },
-    servers = param.integer { default = 2, min = 1, help = 'how many there are to be' },
-    create = param.boolean { default = false, may_change = true, help = 'the workspace or its state may be new' },
+    servers = param.integer { default = 2, min = 1, help = 'number of servers' },
+    create = param.boolean { default = false, may_change = true, help = 'allow a new workspace or state' },
   },
 }
 local infra = terraform.workspace {
@@ -21,11 +21,11 @@ local planned = step('plan', function()
   return infra:plan()
 end)
 
--- On a terminal it asks there; elsewhere the run is saved and ends with exit 10, and any terminal will do:
+-- On a terminal this prompts. Otherwise the run is saved and exits with code 10; approve from any terminal:
 --   runbook approve @last 'approve infrastructure'; runbook resume
-local approved = infra:approve(planned) -- (planned, { by = '@ops' }) would let only members of that group answer
+local approved = infra:approve(planned) -- (planned, { by = '@ops' }) would restrict approval to that group
 
--- If a provider refuses a change, the others stay: runbook resume does the rest.
+-- If a provider rejects a change, the other changes remain applied, and runbook resume applies the rest.
 step('apply', function()
   return infra:apply(approved)
 end)

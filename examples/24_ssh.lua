@@ -1,5 +1,5 @@
--- A service on another machine: copied there over ssh, started by systemd, and checked where it runs. Its test,
--- 24_ssh_test.lua, plays the machine.
+-- Deploys a service to a remote host: copies it over ssh, starts it with systemd, and checks its health on the host.
+-- Its test, 24_ssh_test.lua, mocks the host.
 --
 --   runbook test examples/24_ssh_test.lua; runbook test --crash examples/24_ssh_test.lua
 
@@ -7,11 +7,11 @@ local ssh, systemd = require 'ssh', require 'systemd'
 
 local p = recipe {
   summary = 'Run the shop on a host',
-  params = { host = param.string { help = 'as ssh knows it' }, version = param.string { help = 'such as 2.1' } },
+  params = { host = param.string { help = 'ssh destination' }, version = param.string { help = 'such as 2.1' } },
 }
 local web = ssh.host { p.host, sudo = true }
 
--- Each version has a folder of its own. So the unit changes with it, and systemd restarts what is new, and only that.
+-- Each version has its own directory, so the unit file changes, and the service restarts, only for a new version.
 local folder = '/opt/shop/' .. p.version
 local unit = ([[
 [Service]

@@ -1,5 +1,5 @@
--- A tool of one's own, which nobody else has heard of (parcel.sh), as a module: lib/parcel.lua. Killed wherever it may
--- be, this run sends each box once; 25_own_tool_test.lua proves it: runbook test --crash examples/25_own_tool_test.lua
+-- Wraps a custom tool (parcel.sh) as a module: lib/parcel.lua. The run sends each box exactly once, wherever it is
+-- killed. 25_own_tool_test.lua verifies that: runbook test --crash examples/25_own_tool_test.lua
 --
 --   runbook run examples/25_own_tool.lua
 

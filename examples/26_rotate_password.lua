@@ -1,10 +1,10 @@
--- Rotates a password. With `keep`, the random value is a secret: it is in no journal or log.
+-- Rotates a password. With `keep`, the random value is a secret, kept out of the journal and logs.
 --
 --   runbook run examples/26_rotate_password.lua
 
 local crypto, fs, process = require 'crypto', require 'fs', require 'process'
 
--- A step of its own: every later attempt and every resume gets the same password.
+-- Generate it in a separate step, so that every later attempt and resume uses the same password.
 local password = step('generate', function()
   return crypto.random { 24, keep = 'new password' }
 end)
@@ -14,7 +14,7 @@ step('store', function()
   fs.write('app.password', password, { mode = '0600' })
 end)
 
--- A real command reads it in the same way, from its environment or its input.
+-- A real command would read the password the same way, from an environment variable or stdin.
 step('set', function()
   process.sh { 'printf %s "$PASSWORD" | sha256sum > app.hash', env = { PASSWORD = password }, idempotent = true }
 end)

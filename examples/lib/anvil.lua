@@ -1,15 +1,15 @@
--- A chain of one's own on this machine, for as long as the run; `sh examples/setup.sh node` fetches it.
+-- Runs a local anvil chain for the duration of the run. `sh examples/setup.sh node` installs anvil.
 local fs = require 'fs'
 local service = require 'service'
 
 local M = {}
 
---- Starts it, or finds it again.
---- @param options? string[] of anvil: { '--block-time', '2' }
+--- Starts anvil, or reattaches to it on resume.
+--- @param options? string[] extra arguments for anvil: { '--block-time', '2' }
 --- @return string url
 function M.start(options)
   local chain = step('start the chain', function()
-    -- The platform's own package: killing npm's wrapper around it would leave it running.
+    -- Use the platform binary directly: killing npm's wrapper would leave anvil running.
     local binary = fs.glob('examples/node_modules/@foundry-rs/anvil-*/bin/anvil')[1]
     if not binary then
       fail { message = 'anvil is not installed', hint = 'sh examples/setup.sh node', exit = 40 }

@@ -1,5 +1,4 @@
--- Shared by recipes: what this project knows of its hosts. Not a recipe itself: it asks for nothing
--- when it is loaded.
+-- A library that recipes share, with this project's host inventory. It is not a recipe: loading it runs no steps.
 
 local process = require 'process'
 
@@ -9,7 +8,7 @@ function hosts.all(region)
   return { region .. '-1', region .. '-2' }
 end
 
---- A step for each host.
+--- Checks the hosts, with one step per host.
 function hosts.check(names)
   return each('check', names, { jobs = 2 }, function(name)
     return process.run { 'echo', name .. ' is fine', decode = 'lines', reads = true }.value[1]

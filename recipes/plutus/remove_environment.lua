@@ -26,7 +26,7 @@ local p = recipe {
 
 -- To nomad "" is the namespace default, where jobs of nobody's environment run, and * are all.
 if p.environment == 'default' or not p.environment:find '^[%w_-]+$' then
-  fail { ('"%s" is not an environment'):format(p.environment), hint = 'deploy.cue lists the environments', final = true }
+  fail { ('"%s" is not an environment'):format(p.environment), hint = 'see deploy.cue', final = true }
 end
 
 local cluster = jobs.cluster(p)

@@ -206,7 +206,7 @@ function branches.wait(p, branch, pull, is_there)
     if state == 'merged' or is_there(read) then
       return true
     elseif state == 'closed' then
-      fail { ('%s was closed without being merged'):format(pull.url), hint = 'reopen the pull request; then runbook resume' }
+      fail { ('%s was closed without being merged'):format(pull.url), hint = 'reopen it; then runbook resume' }
     end
   end)
 end

@@ -135,7 +135,8 @@ function miner.choose(miners, names)
   end
   for index, name in ipairs(names or of_tests) do
     chosen[index] = by_name[name] or fail {
-      ('there is no miner "%s"'):format(name), hint = 'available: ' .. table.concat(there, ', '), exit = 2, final = true,
+      ('there is no miner "%s"'):format(name), hint = 'available: ' .. table.concat(there, ', '),
+      exit = 2, final = true,
     }
   end
   return chosen[1] and chosen or fail {

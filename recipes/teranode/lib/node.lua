@@ -212,7 +212,7 @@ function node.leave_idle(one)
   end
   if not state or state == 'IDLE' then
     fail {
-      ('the state machine of %s did not leave IDLE: %s'):format(one.name, said:match '([^\n]+)\n*$' or 'no reason given'),
+      ('the state machine of %s did not leave IDLE: %s'):format(one.name, said:match '([^\n]+)\n*$' or 'no output'),
       hint = 'runbook run recipes/teranode/logs -p service=blockchain; then runbook resume',
     }
   end
