@@ -48,7 +48,7 @@ TEST_CASE("A name that stands for nothing is found, with the one that was meant"
            {"step('a', function() log(process.run { 'ls' }.stdot) end)",
             "47: RB0206 what process.run returns has no field \"stdot\"; did you mean stdout?"},
            {"step('a', function() io.open 'b' end)",
-            "22: RB0302 undefined variable \"io\": files are in require \"fs\""},
+            "22: RB0302 undefined variable \"io\": use require \"fs\" to access files"},
            {"local ok, e = pcall(step, 'a', function() end) if not ok and e.code == 'RB3690' then "
             "log "
             "'a' end",
@@ -196,11 +196,12 @@ TEST_CASE("A module in Lua is looked into, and its callers are held to its comme
         "recipe.lua:3:22: RB0308 shelf.put: option \"title\" is missing\n"
         "recipe.lua:3:34: RB0307 shelf.put has no option \"titel\"; did you mean title?\n"
         "recipe.lua:4:42: RB0307 shelf.put has no option \"onn\"; did you mean on?\n");
+  CHECK_THAT(check("onec", "put"),
+             ContainsSubstring("lib/shelf.lua:11:1: RB0207 shelf.put: \"Effect: onec\" must be "
+                               "pure, read, idempotent or once"));
   CHECK_THAT(
-      check("onec", "put"),
-      ContainsSubstring("lib/shelf.lua:11:1: RB0207 shelf.put: \"Effect: onec\" is none of"));
-  CHECK_THAT(check("once", "pot"),
-             ContainsSubstring("lib/shelf.lua:14:1: RB0207 shelf.probe.pot: there is no function"));
+      check("once", "pot"),
+      ContainsSubstring("lib/shelf.lua:14:1: RB0207 shelf.probe.pot: no function with this name"));
 }
 
 TEST_CASE("What a library is given, and what it gives out, is known in both", "[check]") {

@@ -55,7 +55,7 @@ test('a recipe without recipe{} runs, and names the parameters that it ignores',
 test('only a missing parameter gets the hint to give it', async (t) => {
   const project = new Project(t);
   project.write('r.lua', 'recipe { params = { count = param.integer {} } }');
-  assert.match(await exits(project, 2, 'runbook run r.lua'), /give them with -p/);
+  assert.match(await exits(project, 2, 'runbook run r.lua'), /pass them with -p/);
   assert.match(await exits(project, 2, 'runbook run r.lua -p count=many'), /correct the name or value/);
 });
 

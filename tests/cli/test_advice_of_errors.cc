@@ -190,7 +190,7 @@ TEST_CASE("a store that is damaged says what to do, and then the same command go
       type(folder.path(), "rm .runbook/state.db*; seq 9999 > .runbook/state.db; runbook resume");
   CHECK(refused.exit == 50);
   CHECK_THAT(refused.err,
-             ContainsSubstring("RB5002") && ContainsSubstring("put a backup in its place"));
+             ContainsSubstring("RB5002") && ContainsSubstring("restore it from a backup"));
   const Ran done = type(folder.path(), "cp backup/state.db* .runbook; runbook resume");
   INFO(done.err);
   CHECK(done.exit == 0);
@@ -216,9 +216,10 @@ TEST_CASE("a journal that is damaged says what to do, and then nothing that is d
   const Ran refused = type(folder.path(), "export LC_ALL=C; " + damage + "; runbook resume");
   INFO(refused.err);
   CHECK(refused.exit == 50);
-  CHECK_THAT(refused.err, ContainsSubstring("error RB5004: ") &&
-                              ContainsSubstring("restore state.db from a backup") &&
-                              ContainsSubstring("runbook skip RUN STEP"));
+  CHECK_THAT(refused.err,
+             ContainsSubstring("error RB5004: ") &&
+                 ContainsSubstring("restore state.db and its state.db-wal from a backup") &&
+                 ContainsSubstring("runbook skip RUN STEP"));
   type(folder.path(), "cp backup/state.db* .runbook; touch steady");
   if (is_old) {
     type(folder.path(), "for s in b c; do runbook skip @last $s --reason 'it is done'; done");

@@ -82,7 +82,7 @@ TEST_CASE("whoever ends the whole step is told what is left out, and can correct
   cut_off(folder, "taken from ada");
   const Ran ended = skips ? run_here(folder, {"skip", "@last", "move the money", "--reason", "no"})
                           : mark(folder, "done");
-  CHECK_THAT(ended.err, ContainsSubstring("What the step does behind process.run is left out. To "
+  CHECK_THAT(ended.err, ContainsSubstring("The rest of the step after process.run is skipped. To "
                                           "run the rest of the step instead: runbook mark ") &&
                             ContainsSubstring(" 'move the money' call-done"));
   mark(folder, "call-done");

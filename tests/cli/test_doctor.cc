@@ -82,7 +82,7 @@ TEST_CASE("doctor names the run and the event where a journal is damaged", "[cli
   CHECK_THAT(ran.out, ContainsSubstring("WRONG  journal    RB5004"));
   CHECK_THAT(ran.out, ContainsSubstring("7f3a-lucky-heron"));
   CHECK_THAT(ran.out, !ContainsSubstring("9b22"));
-  CHECK_THAT(ran.out, ContainsSubstring("-> restore state.db from a backup"));
+  CHECK_THAT(ran.out, ContainsSubstring("-> restore state.db and its state.db-wal from a backup"));
   CHECK_THAT(ran.out, ContainsSubstring("\n1 problem\n"));
 }
 
@@ -145,7 +145,7 @@ TEST_CASE("What needs a state folder that cannot be looked into says so", "[cli]
     const Ran ran = as_nobody(folder, command);
     INFO((command.empty() ? "" : command.front()) << "\n" << ran.out << ran.err);
     CHECK(ran.exit == 50);
-    CHECK_THAT(ran.err, ContainsSubstring("RB5002: cannot look into"));
+    CHECK_THAT(ran.err, ContainsSubstring("RB5002: cannot access"));
     CHECK_THAT(ran.err, ContainsSubstring("Permission denied\nhint: runbook doctor"));
   }
   CHECK_THAT(as_nobody(folder, {"doctor"}).out, !ContainsSubstring("not created yet"));

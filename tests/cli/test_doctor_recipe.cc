@@ -44,8 +44,8 @@ TEST_CASE("doctor of a recipe says of each tool where it is and which version it
              ContainsSubstring("ok     recipe     r.lua and all its required modules load"));
   CHECK_THAT(ran.out,
              ContainsSubstring("ok     test-cluster 1.30.2, " + cluster + " (required: >=1.27)\n"));
-  CHECK_THAT(ran.out,
-             ContainsSubstring("WRONG  test-old   RB1402: " + old + " is 1.9, and >=2 is needed"));
+  CHECK_THAT(ran.out, ContainsSubstring("WRONG  test-old   RB1402: " + old +
+                                        " is version 1.9, but >=2 is required"));
   CHECK_THAT(ran.out,
              ContainsSubstring("WRONG  test-absent RB1401: test-absent is not on PATH\n") &&
                  ContainsSubstring(" -> install test-absent, or add it to PATH\n"));
@@ -100,7 +100,7 @@ TEST_CASE("doctor of a recipe loads also what is required behind its header", "[
   CHECK(ran.exit == 40);
   CHECK_THAT(ran.out, ContainsSubstring("WRONG  recipe     RB0202: ") &&
                           ContainsSubstring("lib/broken.lua"));
-  CHECK_THAT(ran.out, ContainsSubstring("there is no module \"jsn\"; did you mean json?") &&
+  CHECK_THAT(ran.out, ContainsSubstring("module \"jsn\" not found; did you mean json?") &&
                           ContainsSubstring("r.lua:9"));
   CHECK_THAT(ran.out, ContainsSubstring("\n2 problems\n"));
 }
@@ -118,7 +118,7 @@ return M
   folder.write("r.lua", "recipe { needs = { 'test-absent' } }\nlocal parcel = require 'parcel'\n");
   const Ran ran = doctor_of_recipe(folder);
   CHECK(ran.exit == 40);
-  CHECK_THAT(ran.out, ContainsSubstring("parcel.probe.send: there is no function of this name"));
+  CHECK_THAT(ran.out, ContainsSubstring("parcel.probe.send: no function with this name"));
   CHECK_THAT(ran.out, ContainsSubstring("test-absent is not on PATH"));
 }
 

@@ -194,7 +194,7 @@ TEST_CASE("A resumed run waits for what is left of the killed one, naming the pi
   wait_for(killed);
   const int resumed = start_runbook({"resume", "@last"}, folder.path());
   const std::string named =
-      "waiting: ends processes of the previous session: pids " + std::to_string(child);
+      "waiting: stopping processes of the previous session: pids " + std::to_string(child);
   const bool waited =
       eventually([&] { return folder.read("background.out").find(named) != std::string::npos; });
   const bool acted_beside_it = access((folder.path() / "acted").c_str(), R_OK) == 0;

@@ -35,7 +35,8 @@ TEST_CASE("A recipe whose needs are not met does not begin, and says all of them
   CHECK(ran.out.empty());
   CHECK_THAT(ran.err, ContainsSubstring(
                           "error RB1401: this machine does not meet the recipe's prerequisites"));
-  CHECK_THAT(ran.err, ContainsSubstring("test-cluster is 1.20.0, and >=1.27 is needed\n"));
+  CHECK_THAT(ran.err,
+             ContainsSubstring("test-cluster is version 1.20.0, but >=1.27 is required\n"));
   CHECK_THAT(ran.err, ContainsSubstring("test-devbox is not on PATH\n"));
   CHECK_THAT(ran.err, ContainsSubstring("hint: runbook doctor r.lua checks all prerequisites"));
   CHECK_THAT(ran.err, ContainsSubstring("after installing: runbook run r.lua\n"));
@@ -53,8 +54,9 @@ TEST_CASE("Needs are looked at again on resume", "[cli][needs]") {
   const Ran refused = run_runbook({"resume"}, folder.path(), path_of(folder));
   CHECK(refused.exit == 40);
   CHECK_THAT(refused.err, ContainsSubstring("after installing: runbook resume "));
-  CHECK_THAT(refused.err, ContainsSubstring("error RB1402: ") &&
-                              ContainsSubstring("test-cluster is 1.26.9, and >=1.27 is needed"));
+  CHECK_THAT(refused.err,
+             ContainsSubstring("error RB1402: ") &&
+                 ContainsSubstring("test-cluster is version 1.26.9, but >=1.27 is required"));
   add_tool(folder, "test-cluster", "1.27.0");
   folder.write("go", "");
   CHECK(run_runbook({"resume"}, folder.path(), path_of(folder)).exit == 0);

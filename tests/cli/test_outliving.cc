@@ -74,7 +74,7 @@ TEST_CASE("A resume waits for a command whose engine and reaper were killed", "[
   kill_engine(folder, engine, true);
   const Ran resumed = run_runbook({"resume", "@last", "--no-input"}, folder.path());
   CHECK(resumed.exit == 11);
-  CHECK(resumed.err.find("waiting: ends processes of the previous session: pids " +
+  CHECK(resumed.err.find("waiting: stopping processes of the previous session: pids " +
                          folder.read("begun").substr(0, folder.read("begun").size() - 1)) !=
         std::string::npos);
   CHECK(folder.read("ledger") == "paid\n");  // whoever decides now can see it
@@ -155,7 +155,7 @@ TEST_CASE("The card of a command that was cut off names what ended with it", "[c
   INFO(resumed.err);
   CHECK(resumed.exit == 11);
   CHECK_FALSE(is_running(server));
-  const std::size_t told = resumed.err.find("ended with its session: pids ");
+  const std::size_t told = resumed.err.find("stopped with its session: pids ");
   REQUIRE(told != std::string::npos);
   CHECK(resumed.err.find(std::to_string(server) + " (sleep)", told) != std::string::npos);
 }

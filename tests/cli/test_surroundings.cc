@@ -71,12 +71,12 @@ TEST_CASE("A folder that cannot be looked into, or is gone, is no fault of the p
   const Folder folder;
   const Ran hidden = run_runbook({"status", "--state", std::string(300, 'x')}, folder.path());
   CHECK(hidden.exit == 50);
-  CHECK_THAT(hidden.err, ContainsSubstring("cannot look into"));
+  CHECK_THAT(hidden.err, ContainsSubstring("cannot access"));
   const Ran gone =
       shell_in(folder, "mkdir gone; cd gone; rmdir ../gone; exec " RUNBOOK_BINARY " status");
   INFO(gone.err);
   CHECK(gone.exit == 1);
-  CHECK_THAT(gone.err, ContainsSubstring("RB0802") && ContainsSubstring("the current folder"));
+  CHECK_THAT(gone.err, ContainsSubstring("RB0802") && ContainsSubstring("the current directory"));
 }
 
 TEST_CASE("The name of a recipe may be in another encoding", "[cli][surroundings]") {

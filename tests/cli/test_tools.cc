@@ -83,13 +83,15 @@ TEST_CASE("tools as JSON has all that is declared", "[cli][tools]") {
 TEST_CASE("explain and reference show the fields of a result", "[cli][tools]") {
   const Folder folder;
   const std::string page = runbook_in(folder, {"explain", "fs.stat"}).out;
-  CHECK_THAT(page, ContainsSubstring("\nreturns  a table or nil: nil if there is nothing\n") &&
-                       ContainsSubstring("\nResult\n  type      a string: file, ") &&
-                       ContainsSubstring("\n  target    a string or nil: "));
+  CHECK_THAT(page,
+             ContainsSubstring("\nreturns  a table or nil: nil if the path does not exist\n") &&
+                 ContainsSubstring("\nResult\n  type      a string: file, ") &&
+                 ContainsSubstring("\n  target    a string or nil: "));
   CHECK_THAT(runbook_in(folder, {"explain", "fs.csv"}).out,
              ContainsSubstring("\nreturns  a list of tables of strings keyed by name: "));
-  CHECK_THAT(runbook_in(folder, {"reference", "fs"}).out,
-             ContainsSubstring("\n| field of the result | |\n|---|---|\n| `type` | a string: "));
+  CHECK_THAT(
+      runbook_in(folder, {"reference", "fs"}).out,
+      ContainsSubstring("\n| result field | description |\n|---|---|\n| `type` | a string: "));
 }
 
 TEST_CASE("tools and reference of what there is not say what was meant", "[cli][tools]") {
@@ -121,9 +123,10 @@ TEST_CASE("reference has a page of each module, with options, errors and an exam
   const Folder folder;
   const std::string page = runbook_in(folder, {"reference", "json"}).out;
   CHECK(page.starts_with("# json\n"));
-  CHECK_THAT(page,
-             ContainsSubstring("\n## json.decode\n") && ContainsSubstring("- class: pure\n") &&
-                 ContainsSubstring("| option | type | |\n") && ContainsSubstring("\n```lua\n"));
+  CHECK_THAT(page, ContainsSubstring("\n## json.decode\n") &&
+                       ContainsSubstring("- effect class: pure\n") &&
+                       ContainsSubstring("| option | type | description |\n") &&
+                       ContainsSubstring("\n```lua\n"));
   CHECK_THAT(runbook_in(folder, {"reference", "eth"}).out, ContainsSubstring("\n## eth.chain\n"));
   const std::string all = runbook_in(folder, {"reference"}).out;
   CHECK_THAT(all, ContainsSubstring("| `eth.send` | once | checked by its probe |") &&

@@ -51,7 +51,7 @@ local name = step('get', function() return state.get('path')['$secret'] end)
 step('last', function() return { name = name, listed = all.path.value['$secret'] } end)
 )lua");
   CHECK(report.exit == 0);
-  const std::string refused = "RB1310 keep where it is found (a path, a name) instead";
+  const std::string refused = "RB1310 save the secret's location (a path or a name) instead";
   CHECK(project.result_of("put") == Json{refused, refused, refused, refused, refused, "kept"});
   CHECK(project.store->list_state("").size() == 1);
   CHECK(project.result_of("last") == Json{{"name", "key"}, {"listed", "key"}});

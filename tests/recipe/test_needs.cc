@@ -69,11 +69,11 @@ TEST_CASE("All needs that are not met are one error, with the versions and the w
         "    -> install test-absent, or add it to PATH\n"
         "  " +
             tools.path("test-cluster") +
-            " is 1.20.9, and >=1.27 is needed\n"
+            " is version 1.20.9, but >=1.27 is required\n"
             "    -> install test-cluster: https://example.com/cluster\n"
             "  " +
             tools.path("test-other") +
-            " is 1.0, and >=2 is needed\n"
+            " is version 1.0, but >=2 is required\n"
             "    -> install a matching version of test-other, or accept any version with \"*\" in "
             "needs");
   CHECK_THAT(error.hint, ContainsSubstring("runbook doctor 'recipes/a b.lua'"));

@@ -97,32 +97,32 @@ TEST_CASE("A file that cannot be read is named once, with the line and the reaso
     return message.substr(path.size() + 1);
   };
   CHECK(problem("latin1.yaml", "region: eu\nowner: Z\xFCrich\n") ==
-        "cannot be read: line 2 is not UTF-8; save it as UTF-8");
+        "cannot be read: line 2 is not UTF-8; save the file as UTF-8");
   CHECK(problem("merge.yaml", "base: &b { region: eu }\n<<: *b\n") ==
-        "is not valid YAML at line 2: merge keys (<<) are not part of YAML 1.2; write the fields "
-        "out");
+        "is not valid YAML at line 2: merge keys (<<) are not part of YAML 1.2; write out the "
+        "fields");
   CHECK(problem("tab.yaml", "region: eu\n\tsize: 3\n") ==
-        "is not valid YAML at line 2: a tab indents this line; YAML takes blanks only");
+        "is not valid YAML at line 2: this line is indented with a tab; YAML allows only spaces");
   CHECK(problem("blank.yaml", "region:\n  eu: 1\n\xC2\xA0\xC2\xA0size: 3\n") ==
-        "is not valid YAML at line 3: a no-break blank indents this line; YAML takes ordinary "
-        "blanks only");
+        "is not valid YAML at line 3: this line is indented with a non-breaking space; YAML allows "
+        "only regular spaces");
   CHECK(problem("comma.json", "{ \"region\": \"eu\", }\n") ==
-        "is not valid JSON at line 1: JSON takes no comma before }");
+        "is not valid JSON at line 1: JSON does not allow a comma before }");
   CHECK(problem("comment.json", "{\n// where\n\"region\": \"eu\" }\n") ==
-        "is not valid JSON at line 2: JSON takes no comments");
-  CHECK(problem("empty.json", "") == "is not valid JSON at line 1: it is empty");
+        "is not valid JSON at line 2: JSON does not allow comments");
+  CHECK(problem("empty.json", "") == "is not valid JSON at line 1: the input is empty");
   CHECK(problem("python.json", "{ \"region\": None }") ==
-        "is not valid JSON at line 1: JSON's own words are true, false and null; other text stands "
-        "in double quotes");
+        "is not valid JSON at line 1: strings must be in double quotes; only true, false and null "
+        "are unquoted");
   CHECK(problem("curly.json", "{\n“region”: \"eu\" }") ==
-        "is not valid JSON at line 2: a curly quote stands there; type a straight one");
+        "is not valid JSON at line 2: found a curly quote; use a straight quote");
   CHECK(problem("closing.json", "{ \"region\": ”eu” }") ==
-        "is not valid JSON at line 1: a curly quote stands there; type a straight one");
+        "is not valid JSON at line 1: found a curly quote; use a straight quote");
   for (const char* ending : {"json", "yaml", "toml"}) {
     CHECK_THAT(problem(std::string("fence.") + ending, "```\nregion\n```\n"),
-               ContainsSubstring("at line 1: ``` is the frame of a page, and no part of the data"));
+               ContainsSubstring("at line 1: ``` is a Markdown code fence, not part of the data"));
   }
-  const std::string blank = ": a no-break blank stands there; type an ordinary one";
+  const std::string blank = ": found a non-breaking space; use a regular space";
   CHECK(problem("page.json", "{\n\xC2\xA0\"region\": \"eu\" }") ==
         "is not valid JSON at line 2" + blank);
   CHECK(problem("page.yaml",
@@ -131,8 +131,8 @@ TEST_CASE("A file that cannot be read is named once, with the line and the reaso
   CHECK(problem("last.yaml",
                 "region: eu\nsize:\xC2\xA0"
                 "3\n") ==
-        "is not valid YAML at line 2: a no-break blank stands behind the colon; type an ordinary "
-        "one");
+        "is not valid YAML at line 2: found a non-breaking space after the colon; use a regular "
+        "space");
   CHECK(problem("page.toml",
                 "[a]\nsize =\xC2\xA0"
                 "3\n") == "is not valid TOML at line 2" + blank);

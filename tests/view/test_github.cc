@@ -117,7 +117,7 @@ TEST_CASE("the page of a GitHub job tells how the run ended and what to type", "
   const std::string summary = read_file(file);
   CHECK(
       summary.starts_with("# before\n### `deploy`: failed\n\n"
-                          "Run `7f3a-lucky-heron`, exit 1.\n\n```text\nRB0612  a command ended"));
+                          "Run `7f3a-lucky-heron`, exit 1.\n\n```text\nRB0612  a command failed"));
   CHECK_THAT(summary, ContainsSubstring("\nNext:  runbook resume 7f3a-lucky-heron "));
   CHECK(summary.ends_with("\n```\n\n"));
   CHECK_THAT(err.text, !ContainsSubstring("summary"));

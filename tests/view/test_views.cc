@@ -55,7 +55,7 @@ TEST_CASE("the failure card says what, where, why, the command, its last lines a
   told.tell(failing_script(), make_quiet_view, {RunPhase::failed, 1, command_failure("roll out")});
   CHECK(told.err.text ==
         "\n"
-        "RB0612  a command ended with an error\n"
+        "RB0612  a command failed\n"
         "  step     roll out    attempt 2\n"
         "  at       recipes/deploy.lua:3\n"
         "  why      kubectl exited with 1\n"
@@ -63,7 +63,7 @@ TEST_CASE("the failure card says what, where, why, the command, its last lines a
         "  last     2 lines\n"
         "    waiting\n"
         "    error: timed out\n"
-        "  hint     see its last lines above; runbook logs shows all of them\n"
+        "  hint     see the last lines of its output above; for the full output: runbook logs\n"
         "  more     runbook explain RB0612\n"
         "           runbook logs 7f3a-lucky-heron 'roll out'\n"
         "           runbook show 7f3a-lucky-heron 'roll out'\n"
@@ -119,7 +119,8 @@ TEST_CASE("a session that never began prints its error", "[view]") {
   const std::unique_ptr<View> view = make_plain_view({out, err, {}});
   view->end({RunPhase::running, 20, Error(Code::run_locked, "pid 7 drives it")});
   CHECK(err.text ==
-        "error RB2001: pid 7 drives it\nhint: wait for it, or see it with runbook status\n");
+        "error RB2001: pid 7 drives it\nhint: wait for it to finish, or check its progress with "
+        "runbook status\n");
 }
 
 TEST_CASE("a stop without an error says that nothing is lost", "[view]") {
@@ -206,8 +207,9 @@ TEST_CASE("an error of a recipe that never began says where it is", "[view]") {
   Error error(Code::recipe_syntax, "'end' expected");
   error.set_position("deploy.lua:12");
   CHECK(error_lines(error, StateOption()) ==
-        "error RB0202: 'end' expected\nat: deploy.lua:12\nhint: correct the line the message "
-        "names\n");
+        "error RB0202: 'end' expected\n"
+        "at: deploy.lua:12\n"
+        "hint: fix the line named in the message\n");
 }
 
 TEST_CASE("a question without a screen is written once, and what is typed after it, by every view",
@@ -258,7 +260,7 @@ TEST_CASE("an answer that was refused is a card that says why, and what would fi
   script.end(RunPhase::waiting, 2, refused.to_json());
   Told told;
   told.tell(script, make_quiet_view, {RunPhase::waiting, 2, refused});
-  for (const char* line : {"\nRB0116  an answer is missing, unknown or wrong\n",
+  for (const char* line : {"\nRB0116  missing or invalid answer fields\n",
                            "\n  why      where: region is one of eu, us, not \"mars\"\n",
                            "\n  answers  count  integer, at least 1, at most 5; default 2\n",
                            "\n           note  string; optional\n",
