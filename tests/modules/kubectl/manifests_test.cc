@@ -41,7 +41,7 @@ TEST_CASE("A manifest in an old code page is refused, since kubectl would take i
       const Error error = calls.error_of(function, in_web(options));
       CHECK(error.code == Code::encoding_invalid);
       CHECK_THAT(error.message,
-                 ContainsSubstring("latin1.yaml: line 2 is not UTF-8; save it as UTF-8"));
+                 ContainsSubstring("latin1.yaml: line 2 is not UTF-8; save the file as UTF-8"));
     }
   }
 }

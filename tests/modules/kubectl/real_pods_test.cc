@@ -141,7 +141,8 @@ end)
   CHECK_THAT(said,
              ContainsSubstring("waiting     wait pod " + pod +
                                ": cannot pull image \"web:none\" (ErrImagePull, tolerated for"));
-  CHECK_THAT(said, ContainsSubstring("RB3110  what was waited for will not happen by itself"));
+  CHECK_THAT(
+      said, ContainsSubstring("RB3110  a Kubernetes object will not recover without intervention"));
   CHECK_THAT(said, ContainsSubstring("describe pod " + pod));
 }
 
