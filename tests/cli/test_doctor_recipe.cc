@@ -100,7 +100,7 @@ TEST_CASE("doctor of a recipe loads also what is required behind its header", "[
   CHECK(ran.exit == 40);
   CHECK_THAT(ran.out, ContainsSubstring("WRONG  recipe     RB0202: ") &&
                           ContainsSubstring("lib/broken.lua"));
-  CHECK_THAT(ran.out, ContainsSubstring("module \"jsn\" not found; did you mean json?") &&
+  CHECK_THAT(ran.out, ContainsSubstring("there is no module \"jsn\"; did you mean json?") &&
                           ContainsSubstring("r.lua:9"));
   CHECK_THAT(ran.out, ContainsSubstring("\n2 problems\n"));
 }

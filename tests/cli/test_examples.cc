@@ -228,7 +228,7 @@ TEST_CASE("example 17 shares an amount exactly", "[examples]") {
         "tokens: 1500000\n");
   const Ran refused = run_runbook(
       {"run", "examples/17_amounts.lua", "-p", "budget=100000 gwei", "--fresh"}, folder.path());
-  CHECK_THAT(refused.err, ContainsSubstring("does not even pay the fee of 0.00063 ether"));
+  CHECK_THAT(refused.err, ContainsSubstring("does not cover the fee of 0.00063 ether"));
 }
 
 TEST_CASE("example 18 deploys a coin and pays the team", "[examples]") {

@@ -67,7 +67,7 @@ end)
   SECTION("it may have acted") {
     CHECK(said_by(folder, with(""), 1) == "before\ntry\n");
     CHECK_THAT(run_in(folder, {"status"}).out,
-               ContainsSubstring("not retried: process.run may have acted"));
+               ContainsSubstring("not retried: process.run may have taken effect"));
   }
   SECTION("the recipe catches its error") {
     std::string recipe = with(", idempotent = true");

@@ -51,7 +51,7 @@ TEST_CASE("A deleted journal beside the folders of runs is no new store", "[cli]
     const Ran ran = run_runbook(command, folder.path());
     INFO(ran.err << ran.out);
     CHECK(ran.exit == (command == std::vector<std::string>{"doctor"} ? 40 : 50));
-    CHECK_THAT(ran.err + ran.out, ContainsSubstring("state.db is gone"));
+    CHECK_THAT(ran.err + ran.out, ContainsSubstring("state.db is missing"));
   }
   CHECK(folder.read("ledger") == "paid\n");
   CHECK_THAT(run_runbook({"runs"}, folder.path()).err,

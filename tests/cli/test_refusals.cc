@@ -114,7 +114,7 @@ TEST_CASE("A command line tool that the recipe does not allow is not run", "[cli
       "step('look', function() require('kubectl').version { context = 'none' } "
       "end)\n";
   check_refusal({"recipe { allow = { run = { 'git' } } }\n" + read, "RB3001",
-                 "kubectl.version wants run access to \"kubectl\"", 30});
+                 "kubectl.version needs run access to \"kubectl\"", 30});
 }
 
 TEST_CASE("A redirect does not lead out of the recipe's net", "[cli][refusals]") {
@@ -127,7 +127,7 @@ TEST_CASE("A redirect does not lead out of the recipe's net", "[cli][refusals]")
   const std::string get = "step('a', function() return require('http').get { url = '" +
                           server.url("/a") + "', follow_redirects = true }.body end)\n";
   check_refusal({"recipe { allow = { net = { '127.0.0.1' } } }\n" + get, "RB3001",
-                 "http.get wants net access to \"localhost\"", 30});
+                 "http.get needs net access to \"localhost\"", 30});
   CHECK(server.seen().size() == 1);
   const Folder folder;
   folder.write("r.lua", "recipe { allow = { net = { '127.0.0.1', 'localhost' } } }\n" + get);
