@@ -80,7 +80,7 @@ TEST_CASE("A key that is not listed after two minutes is still not created again
   const int pid = start_runbook({"run", "r.lua"}, account.project.path(), account.environment);
   CHECK(eventually([&] {
     return std::filesystem::exists(account.project.path() / "background.out") &&
-           account.project.read("background.out").find("looking again") != std::string::npos;
+           account.project.read("background.out").find("checking again") != std::string::npos;
   }));
   CHECK(account.asked("kms create-key") == 1);
   account.skip_time(400);

@@ -213,6 +213,6 @@ TEST_CASE("A key that stands for another on its way is refused", "[consul]") {
   const Project project;
   const Ran ran = project.run(step_of("cluster:put('web/../login', 'x')"));
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.err, ContainsSubstring("has a part \".\" or \"..\""));
+  CHECK_THAT(ran.err, ContainsSubstring("must not contain a \".\" or \"..\" path segment"));
   CHECK(project.count("PUT") == 0);
 }

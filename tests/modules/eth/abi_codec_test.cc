@@ -119,7 +119,7 @@ TEST_CASE("A value that does not fit is named by position and name", "[eth]") {
   CHECK_THAT(encode_problem("(uint256)", {"1" + std::string(78, '0')}),
              ContainsSubstring("argument 1 (uint256): "));
   CHECK_THAT(encode_problem("(uint256)", {1.5}), ContainsSubstring("1.5 is not an integer"));
-  CHECK_THAT(encode_problem("(uint256)", {"ten"}), ContainsSubstring("no whole number"));
+  CHECK_THAT(encode_problem("(uint256)", {"ten"}), ContainsSubstring("\"ten\" is not an integer"));
   CHECK_THAT(encode_problem("(uint256)", {true}),
              ContainsSubstring("expected an integer, got boolean"));
   CHECK_THAT(encode_problem("(address a)", {"0xF39Fd6e51aad88F6F4ce6aB8827279cffFb92266"}),

@@ -250,8 +250,8 @@ TEST_CASE("What was mined before a run is begun anew counts as its payment, once
   mine(run.node);
   const Ran refused = run.type({"run", "r.lua"});
   CHECK(refused.exit == 12);
-  CHECK_THAT(refused.err, ContainsSubstring("a resume looks what became of eth.transfer in pay: "
-                                            "nonce 0"));
+  CHECK_THAT(refused.err,
+             ContainsSubstring("resuming checks the outcome of eth.transfer in pay: nonce 0"));
   const Ran fresh = run.type({"run", "r.lua", "--fresh"});
   INFO(fresh.err);
   CHECK(fresh.exit == 0);
