@@ -130,7 +130,8 @@ Task<void> Scheduler::run(Ref function, Scope& scope, Push arguments, Take take)
     }
     Operation operation = std::exchange(pending_, nullptr);
     if (!operation) {
-      refuse(Code::lua_error, "coroutine.yield outside a coroutine of the recipe");
+      refuse(Code::lua_error,
+             "coroutine.yield was called outside a coroutine created by the recipe");
     }
     lua_settop(L, 0);
     Push results;

@@ -129,7 +129,7 @@ TEST_CASE("Text that is no whole number is refused, and nothing is rounded", "[b
   CHECK_THAT(refused("1e18").message, ContainsSubstring("a unit as in \"1 ether\""));
   CHECK_THAT(refused("1.0000000005 gwei").message, ContainsSubstring("\"5\" would be lost"));
   CHECK_THAT(refused("0.5").message, ContainsSubstring("0 decimals"));
-  CHECK_THAT(refused("1 szabo").message, ContainsSubstring("wei, gwei and ether"));
+  CHECK_THAT(refused("1 szabo").message, ContainsSubstring("wei, gwei or ether"));
   expect_error(Code::bigint_invalid, [] { Bigint::parse("1", 78); });
 }
 

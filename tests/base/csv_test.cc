@@ -32,10 +32,11 @@ TEST_CASE("A table is the same whichever spreadsheet saved it", "[csv]") {
 }
 
 TEST_CASE("A table that cannot be read is refused with its line", "[csv]") {
-  CHECK(table_problem("a,a\n") == "a.csv:1: two columns are called a");
-  CHECK(table_problem("a,b\n\"x\ny\",1\n1,2,3\n") == "a.csv:4: 3 cells, and 2 columns have a name");
-  CHECK(table_problem("sep=;\na;a\n") == "a.csv:2: two columns are called a");
+  CHECK(table_problem("a,a\n") == "a.csv:1: two columns are named a");
+  CHECK(table_problem("a,b\n\"x\ny\",1\n1,2,3\n") ==
+        "a.csv:4: the row has 3 cells, but the header has 2 columns");
+  CHECK(table_problem("sep=;\na;a\n") == "a.csv:2: two columns are named a");
   CHECK(table_problem("\n,b\n") == "a.csv:2: column 1 has no name");
   CHECK(table_problem("a\n\"x\n") == "a.csv:2: a quote is not closed");
-  CHECK(table_problem("a,b\n\"x\"y,1\n") == "a.csv:2: there is text behind a closed quote");
+  CHECK(table_problem("a,b\n\"x\"y,1\n") == "a.csv:2: unexpected text after a closing quote");
 }

@@ -16,7 +16,7 @@ TEST_CASE("A step's name that breaks a rule is told which", "[path]") {
     return expect_error(Code::step_name_invalid, [&] { name_segment(name); }).message;
   };
   CHECK_THAT(message(""), ContainsSubstring("empty"));
-  CHECK_THAT(message("a/b"), ContainsSubstring("\"a/b\" holds a slash"));
+  CHECK_THAT(message("a/b"), ContainsSubstring("\"a/b\" contains a slash"));
   CHECK_THAT(message(" a"), ContainsSubstring("space"));
   CHECK_THAT(message("a "), ContainsSubstring("space"));
   CHECK_THAT(message("a\nb"), ContainsSubstring("control character"));

@@ -32,11 +32,11 @@ TEST_CASE("A text is the same whichever program saved it", "[text_file]") {
 
 TEST_CASE("What is in an old code page or no text is refused with the line and the way out",
           "[text_file]") {
-  CHECK(encoding_problem("a\nZ\xFCrich\n") == "a.txt: line 2 is not UTF-8; save it as UTF-8");
+  CHECK(encoding_problem("a\nZ\xFCrich\n") == "a.txt: line 2 is not UTF-8; save the file as UTF-8");
   CHECK_THAT(encoding_problem("a\0b\0"s), ContainsSubstring("UTF-16 without a byte-order mark"));
   CHECK_THAT(encoding_problem("\xFF\xFE"
                               "a"),
-             ContainsSubstring("save it as UTF-8"));
+             ContainsSubstring("save the file as UTF-8"));
 }
 
 TEST_CASE("A value in a file of its own has no line end, but several lines keep theirs",

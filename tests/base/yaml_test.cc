@@ -109,7 +109,8 @@ TEST_CASE("What programs read differently is refused, with line and column", "[y
   CHECK_THAT(refusal("a: &x [*x]"), ContainsSubstring("alias"));
   CHECK_THAT(refusal("a: *nobody"), ContainsSubstring("x.yaml:1:"));
   CHECK_THAT(refusal("a: \xff"), ContainsSubstring("x.yaml:1:4: these bytes are not UTF-8"));
-  CHECK_THAT(refusal("a: 1\nb: \x04\nc: 3"), ContainsSubstring("x.yaml:2:4: a control character"));
+  CHECK_THAT(refusal("a: 1\nb: \x04\nc: 3"),
+             ContainsSubstring("x.yaml:2:4: found a control character"));
   CHECK_THAT(refusal(std::string_view("a: 1\0b", 6)), ContainsSubstring("control character"));
 }
 
@@ -134,7 +135,7 @@ TEST_CASE(
   CHECK(refusal("\xef\xbb\xbf"
                 "\xc3\xa9: \"1\n") == "x.yaml:1:5: a quote is not closed");
   CHECK(refusal("a: \"1\nb: \"2\"\nc: 3\n") ==
-        "x.yaml:1:4: a quote is not closed, or text follows its end");
+        "x.yaml:1:4: a quote is not closed, or text follows the closing quote");
   CHECK(read("a: \"x\n  y\"\n") == Json{{"a", "x y"}});
   CHECK(read("'it''s'\n") == "it's");
   CHECK(read("a: 'x'  # it's\n...\n") == Json{{"a", "x"}});

@@ -154,7 +154,7 @@ for (const [probe, options] of [['module', `{ on_unknown = 'rerun' }`], ['step',
       project.env.P = value;
       const output = await expectClean(project, 11, 'resume');
       assert.match(output, /set P to the value that the secret "p" had/);
-      assert.doesNotMatch(output, /decides in advance/);
+      assert.doesNotMatch(output, /decide in advance/);
     }
     project.env.P = VALUE;
     await expectRecovered(project, 'resume');
@@ -165,7 +165,7 @@ for (const [kind, declaration] of Object.entries(TOP_LEVEL)) {
   cases[`${kind}: a call from before a rotation needs the former value`] = async (t) => {
     const project = await interrupted(t, `${declaration}\n${inStep('p', STEP_PROBE)}`);
     project.env.P = ROTATED;
-    assert.match(await expectClean(project, 11, 'resume', '--may-change', 'p'), /variable of any name/);
+    assert.match(await expectClean(project, 11, 'resume', '--may-change', 'p'), /set any environment variable/);
     await expectClean(project, 11, 'resume');
     project.env.FORMER = VALUE;
     await expectRecovered(project, 'resume');

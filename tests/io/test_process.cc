@@ -142,21 +142,21 @@ TEST_CASE_METHOD(ProcessFixture, "What cannot be started says why, and nothing h
       return error_of(*this, spec({program}));
     };
     const Error windows = refused("#!/bin/sh\r\necho hi\r\n");
-    CHECK_THAT(windows.message,
-               ContainsSubstring("its first line names \"/bin/sh\\r\": the script has Windows line "
-                                 "ends"));
+    CHECK_THAT(
+        windows.message,
+        ContainsSubstring("its #! line names \"/bin/sh\\r\": the script has Windows line endings"));
     CHECK(windows.hint == "sed -i 's/\\r$//' " + program);
     CHECK_THAT(refused("#!/no/such/shell -e\n").message,
-               ContainsSubstring("its first line names /no/such/shell, which is not there"));
-    CHECK_THAT(refused("echo hi\n").message, ContainsSubstring("has no first line like"));
+               ContainsSubstring("its #! line names /no/such/shell, which does not exist"));
+    CHECK_THAT(refused("echo hi\n").message, ContainsSubstring("does not start with a line like"));
     CHECK_THAT(refused(std::string("\x7f"
                                    "ELF\2\1\1\0",
                                    8) +
                        std::string(100, '\0'))
                    .message,
-               ContainsSubstring("another processor"));
+               ContainsSubstring("a different CPU architecture"));
     CHECK_THAT(error_of(*this, spec({folder.path().string()})).message,
-               ContainsSubstring("it is a folder"));
+               ContainsSubstring("it is a directory"));
   }
   SECTION("no such working directory") {
     ProcessSpec lost = spec({"true"});

@@ -307,7 +307,7 @@ TEST_CASE_METHOD(ReaperFixture, "A reaper whose lock cannot be made says why", "
   const std::string path = (folder.path() / "missing/children.lock").string();
   Reaper reaper(path, run_id, PROCESS_PROGRAM);
   CHECK(expect_error(Code::spawn_failed, [&] { reaper.socket(); }).message ==
-        "cannot start the reaper: locking " + path + ": No such file or directory");
+        "cannot start the reaper process: locking " + path + ": No such file or directory");
   collect_children();
 }
 

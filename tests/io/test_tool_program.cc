@@ -74,10 +74,10 @@ TEST_CASE("A tool that is not on PATH says how to get it", "[tool]") {
 TEST_CASE("A tool that does not say its version is refused with what it said", "[tool]") {
   ToolFolder failing("echo 'cannot load libcluster' >&2; exit 127");
   CHECK_THAT(expect_error(Code::tool_version, [&] { failing.find(); }).message,
-             ContainsSubstring("does not say its version: cannot load libcluster"));
+             ContainsSubstring("did not report its version: cannot load libcluster"));
   ToolFolder silent("echo unreleased");
   CHECK_THAT(expect_error(Code::tool_version, [&] { silent.find(); }).message,
-             ContainsSubstring("does not say its version: unreleased"));
+             ContainsSubstring("did not report its version: unreleased"));
 }
 
 TEST_CASE("A tool that is cancelled while it says its version is no missing one", "[tool]") {
@@ -93,6 +93,6 @@ TEST_CASE("A version outside the range names the tool, its version and the range
   require_version(kTool, installed, "<1.27");
   const Error error =
       expect_error(Code::tool_version, [&] { require_version(kTool, installed, ">=1.27, <2"); });
-  CHECK(error.message == "/opt/cluster is 1.26.3, and >=1.27, <2 is needed");
+  CHECK(error.message == "/opt/cluster is version 1.26.3, but >=1.27, <2 is required");
   CHECK_THAT(error.hint, ContainsSubstring("https://example.com/install"));
 }

@@ -98,7 +98,7 @@ TEST_CASE("No answer in time: the outcome is unknown", "[http]") {
   CHECK(error.code == Code::http_timed_out);
   CHECK(error.effect == EffectDone::unknown);
   CHECK(error.transient);
-  CHECK_THAT(error.message, ContainsSubstring("no complete answer within 500ms"));
+  CHECK_THAT(error.message, ContainsSubstring("no complete response within 500ms"));
 }
 
 TEST_CASE("The server closes before it answers: the outcome is unknown", "[http]") {

@@ -51,21 +51,21 @@ TEST_CASE("A bigint is compared exactly with numbers and strings too", "[lua][bi
 }
 
 TEST_CASE("What a bigint cannot be computed with is an error, never a double", "[lua][bigint]") {
-  CHECK(bigint_refusal("bigint(0.05)") == "0.05 is no whole number");
+  CHECK(bigint_refusal("bigint(0.05)") == "0.05 is not an integer");
   CHECK_THAT(bigint_refusal("bigint(1e18)"), ContainsSubstring("beyond 2^53"));
-  CHECK_THAT(bigint_refusal("bigint(1) == 0.5"), ContainsSubstring("0.5 is no whole number"));
+  CHECK_THAT(bigint_refusal("bigint(1) == 0.5"), ContainsSubstring("0.5 is not an integer"));
   CHECK_THAT(bigint_refusal("bigint(1) < 1/0"), ContainsSubstring("beyond 2^53"));
-  CHECK_THAT(bigint_refusal("bigint(1) + 0/0"), ContainsSubstring("no whole number"));
-  CHECK_THAT(bigint_refusal("bigint(1) == 'one'"), ContainsSubstring("\"one\" is no whole number"));
-  CHECK(bigint_refusal("bigint(1) + nil") == "a bigint cannot be computed or compared with nil");
-  CHECK(bigint_refusal("bigint(1) < {}") == "a bigint cannot be computed or compared with a table");
+  CHECK_THAT(bigint_refusal("bigint(1) + 0/0"), ContainsSubstring("not an integer"));
+  CHECK_THAT(bigint_refusal("bigint(1) == 'one'"), ContainsSubstring("\"one\" is not an integer"));
+  CHECK(bigint_refusal("bigint(1) + nil") == "a bigint cannot be combined or compared with nil");
+  CHECK(bigint_refusal("bigint(1) < {}") == "a bigint cannot be combined or compared with a table");
   CHECK(bigint_refusal("bigint(1) + 1LL") ==
-        "a bigint cannot be computed or compared with a C value");
+        "a bigint cannot be combined or compared with a C value");
   CHECK(bigint_refusal("bigint(1) == 1LL") ==
-        "a bigint cannot be computed or compared with a C value");
-  CHECK(bigint_refusal("bigint()") == "a bigint cannot be computed or compared with nil");
-  CHECK(bigint_refusal("'a' .. bigint(1) .. {}") == "a bigint cannot be joined with a table");
-  CHECK_THAT(bigint_refusal("bigint(1, 'eth')"), ContainsSubstring("wei, gwei and ether"));
+        "a bigint cannot be combined or compared with a C value");
+  CHECK(bigint_refusal("bigint()") == "a bigint cannot be combined or compared with nil");
+  CHECK(bigint_refusal("'a' .. bigint(1) .. {}") == "a bigint cannot be concatenated with a table");
+  CHECK_THAT(bigint_refusal("bigint(1, 'eth')"), ContainsSubstring("wei, gwei or ether"));
   CHECK_THAT(bigint_refusal("bigint(1, 1.5)"), ContainsSubstring("decimals from 0 to 77"));
 }
 
@@ -74,9 +74,9 @@ TEST_CASE("A result beyond 256 bits is an error that names the operation", "[lua
     return bigint_refusal(expression, Code::bigint_arithmetic);
   };
   CHECK(beyond("bigint(2)^256") ==
-        "2 ^ 256: the result is above 2^256 - 1, the largest of uint256");
+        "2 ^ 256: the result is above 2^256 - 1, the maximum of uint256");
   CHECK(beyond("bigint(1) % 0") == "1 % 0: division by zero");
-  CHECK(beyond("bigint(1) ^ -1") == "1 ^ -1: a negative exponent has no whole result");
+  CHECK(beyond("bigint(1) ^ -1") == "1 ^ -1: a negative exponent does not give an integer result");
   CHECK_THAT(beyond("(bigint(2)^53 + 1):to_number()"), ContainsSubstring("beyond 2^53"));
 }
 

@@ -89,8 +89,7 @@ TEST_CASE("Modules that require each other are an error that names the circle", 
                    {"recipes/lib/b.lua", "local a = require('a') return a"}});
   REQUIRE(result.error);
   CHECK(result.error->code == Code::module_not_found);
-  CHECK(result.message() ==
-        "recipes/lib/b.lua:1: modules require each other in a circle: a → b → a");
+  CHECK(result.message() == "recipes/lib/b.lua:1: circular require between modules: a → b → a");
 }
 
 TEST_CASE("A module that failed can be required again", "[lua]") {
@@ -116,7 +115,7 @@ TEST_CASE("A missing module is named with its line and the nearest one", "[lua]"
 TEST_CASE("A module that was not required is no variable, and the hint requires it", "[lua]") {
   const lua::Result result = run_project({{"recipes/main.lua", "process.run { 'ls' }"}});
   REQUIRE(result.error);
-  CHECK(result.message() == "recipes/main.lua:1: there is no variable \"process\"");
+  CHECK(result.message() == "recipes/main.lua:1: undefined variable \"process\"");
   CHECK(result.error->hint == "local process = require \"process\"");
 }
 
@@ -241,5 +240,5 @@ TEST_CASE("param makes declarations", "[lua]") {
              {"c", {{"type", "secret"}}}});
   state.compile(L, "return param.strng {}", "=test");
   CHECK_THROWS_WITH(state.call(L, 0, 1),
-                    ContainsSubstring("there is no param.strng; the types are"));
+                    ContainsSubstring("unknown parameter type param.strng; the types are"));
 }

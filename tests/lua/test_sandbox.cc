@@ -20,7 +20,7 @@ TEST_CASE("An unknown variable is named with its line and the nearest name", "[l
   const Error error = error_of("local x = 1\nreturn tostrng(x)");
   CHECK(error.code == Code::unknown_global);
   CHECK(error.message ==
-        "recipes/test.lua:2: there is no variable \"tostrng\"; did you mean tostring?");
+        "recipes/test.lua:2: undefined variable \"tostrng\"; did you mean tostring?");
   CHECK(error.detail == Json{{"file", "recipes/test.lua"}, {"line", 2}});
 }
 
@@ -28,7 +28,7 @@ TEST_CASE("Assigning a global is refused, also one that exists", "[lua]") {
   const Error error = error_of("local a = 1\n\ncount = a");
   CHECK(error.code == Code::global_write);
   CHECK(error.message ==
-        "recipes/test.lua:3: \"count\" is assigned, but no local of this name is in reach");
+        "recipes/test.lua:3: assignment to \"count\", which is not a local variable in scope");
   CHECK(error_of("print = nil").code == Code::global_write);
   CHECK(error_of("function helper() end").code == Code::global_write);
 }
@@ -113,7 +113,8 @@ TEST_CASE("Fields may be changed and removed while a table is walked", "[lua]") 
 TEST_CASE("A table with tables as keys has no order", "[lua]") {
   const Error error = error_of("for _ in pairs({ [{}] = 1, [{}] = 2 }) do end");
   CHECK_THAT(error.message,
-             ContainsSubstring("recipes/test.lua:1: a table that has a table as a key"));
+             ContainsSubstring(
+                 "recipes/test.lua:1: cannot iterate over a table that has a table as a key"));
 }
 
 TEST_CASE("An await passes through a coroutine of the recipe", "[lua]") {
@@ -156,7 +157,8 @@ TEST_CASE("xpcall gives the error to its handler, which may wait", "[lua]") {
 }
 
 TEST_CASE("coroutine.yield outside a coroutine of the recipe is refused", "[lua]") {
-  CHECK_THAT(error_of("coroutine.yield(1)").message, ContainsSubstring("coroutine.yield outside"));
+  CHECK_THAT(error_of("coroutine.yield(1)").message,
+             ContainsSubstring("coroutine.yield was called outside"));
   CHECK(value_of("return coroutine.isyieldable()") == false);
 }
 

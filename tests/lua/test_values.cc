@@ -118,7 +118,7 @@ TEST_CASE("What is no data is refused with the path of the field", "[lua]") {
   CHECK(refusal("{ x = 1/0 }") == "result.x is infinite");
   CHECK_THAT(refusal("{ x = '\\255' }"), ContainsSubstring("result.x is not valid UTF-8"));
   CHECK_THAT(refusal("{ ['\\255'] = 1 }"), ContainsSubstring("result has a key that is not valid"));
-  CHECK_THAT(refusal("{ x = { 1, nil, 3 } }"), ContainsSubstring("result.x has holes"));
+  CHECK_THAT(refusal("{ x = { 1, nil, 3 } }"), ContainsSubstring("result.x is a sparse list"));
   CHECK_THAT(refusal("{ x = { [2] = 'b' } }"), ContainsSubstring("result.x has"));
   CHECK_THAT(refusal("{ x = { 1, 2, name = 'c' } }"), ContainsSubstring("result.x mixes"));
   CHECK_THAT(refusal("{ [true] = 1 }"), ContainsSubstring("has a boolean as a key"));

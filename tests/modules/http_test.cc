@@ -172,7 +172,8 @@ TEST_CASE("A status that is not expected is an error that tells what it proves",
   CHECK(error.detail.at("body") == "because");
   CHECK(error.effect == effect);
   CHECK(error.transient == transient);
-  CHECK_THAT(error.message, ContainsSubstring("answered " + std::to_string(status) + ": because"));
+  CHECK_THAT(error.message,
+             ContainsSubstring("returned status " + std::to_string(status) + ": because"));
 }
 
 TEST_CASE("An error has the address, and the beginning of what the server said", "[http]") {
@@ -180,7 +181,7 @@ TEST_CASE("An error has the address, and the beginning of what the server said",
   const std::string url = fixture.server.url("/v1/teams");
   const Error error = fixture.failure(Code::http_status, "get", {{"url", url + "?token=abc"}});
   CHECK_THAT(error.message, ContainsSubstring("GET " + url +
-                                              "?token=… answered 409: {\"error\": "
+                                              "?token=… returned status 409: {\"error\": "
                                               "\"the name is taken\"}"));
   CHECK(error.message.size() < 300);
   CHECK_THAT(error.hint, ContainsSubstring("expect = 409"));

@@ -105,9 +105,9 @@ TEST_CASE("A function of a module in Lua takes what its comments declare", "[in_
       std::pair("shelf.put('Emma', { onn = 'a' })",
                 "shelf.put has no option \"onn\"; did you mean on?"),
       std::pair("shelf.put('Emma', { kind = 'novle' })", "did you mean novel?"),
-      std::pair("shelf.put('Emma', { for_days = 'two' })", "must be a whole number, not string"),
+      std::pair("shelf.put('Emma', { for_days = 'two' })", "must be an integer, not string"),
       std::pair("shelf.put()", "option \"title\" is missing: what it is called"),
-      std::pair("shelf.put('Emma', 'a', 'b')", "by position"));
+      std::pair("shelf.put('Emma', 'a', 'b')", "positional arguments"));
   const Ran ran = library.run("step('put', function() " + std::string(call) + " end)\n");
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.err, ContainsSubstring(said));
@@ -213,7 +213,7 @@ TEST_CASE("explain, check and doctor know a module in Lua", "[in_lua]") {
                                             ContainsSubstring("place"));
 
   const Ran looked = library.type({"doctor", "bad.lua"});
-  CHECK_THAT(looked.out + looked.err, ContainsSubstring("is 2.1, and >=3 is needed") &&
+  CHECK_THAT(looked.out + looked.err, ContainsSubstring("is version 2.1, but >=3 is required") &&
                                           ContainsSubstring("https://shelf.example/install"));
   library.folder.write("good.lua",
                        "recipe { name = 'r', needs = { shelf = '>=2' } }\n"
@@ -226,7 +226,8 @@ TEST_CASE("explain, check and doctor know a module in Lua", "[in_lua]") {
 TEST_CASE("A comment that declares what cannot be names itself", "[in_lua]") {
   const Folder folder;
   const auto [line, said] = GENERATE(
-      std::pair("--- Effect: twice\nfunction M.put() end\n", "\"Effect: twice\" is none of"),
+      std::pair("--- Effect: twice\nfunction M.put() end\n",
+                "\"Effect: twice\" must be pure, read, idempotent or once"),
       std::pair("--- Effect: once\n--- @param fn fun()\nfunction M.put(fn) end\n",
                 "\"fn\" is a function"),
       std::pair("--- Effect: read\nfunction M.look() end\nfunction M.probe.look(call) end\n",

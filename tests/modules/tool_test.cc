@@ -124,14 +124,14 @@ TEST_CASE("What a tool's words mean is said by its family, else by its last line
   CHECK(meant.transient);
   const Error other =
       refused(Code::tool_failed, "play", {{"script", "echo first; echo the reason >&2; exit 3"}});
-  CHECK(other.message == "sh play ended with exit status 3: the reason");
+  CHECK(other.message == "sh play exited with status 3: the reason");
 }
 
 TEST_CASE("A tool that prints JSON is decoded, and refused where it prints something else",
           "[tool]") {
   CHECK(called("play_json", {{"script", "echo '{\"a\": [1]}'"}}) == Json{{"a", {1}}});
   const Error error = refused(Code::tool_output, "play_json", {{"script", "echo no JSON"}});
-  CHECK_THAT(error.message, ContainsSubstring("what sh play printed"));
+  CHECK_THAT(error.message, ContainsSubstring("the output of sh play"));
 }
 
 TEST_CASE("A tool that does not end in time may be tried again", "[tool]") {

@@ -51,7 +51,7 @@ TEST_CASE("what is not understood is refused, with the nearest known name") {
   CHECK_THROWS_WITH(read_step_options(Json{{"timout", "1s"}}),
                     ContainsSubstring("did you mean timeout?"));
   CHECK_THROWS_WITH(read_step_options(Json{{"retries", 3}}),
-                    ContainsSubstring("; there are retry, timeout, "));
+                    ContainsSubstring("; available: retry, timeout, "));
 }
 
 TEST_CASE("the pause between attempts grows up to its limit, and jitter takes at most half of it") {

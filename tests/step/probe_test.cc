@@ -150,8 +150,8 @@ TEST_CASE("a step's own probe yields the step's result, and the primitive is not
     CHECK(run.world["pay"] == 1);
     CHECK(run.state().open_calls.empty());
     CHECK(run.attempts_of("s") == 1);
-    CHECK(run.notices == std::vector<std::string>{"s: its probe says that it is done. What the "
-                                                  "step does behind world.send is left out."});
+    CHECK(run.notices == std::vector<std::string>{"s: its probe reports that the step is done. The "
+                                                  "rest of the step after world.send is skipped."});
   }
   SECTION("not done") {
     const StepRun::Recipe recipe = cut_off(run, false, spec);
@@ -309,7 +309,8 @@ TEST_CASE("the author may say what an unknown outcome means") {
     run.session(recipe);
     CHECK(run.session(recipe).phase == RunPhase::failed);
     CHECK(run.world["pay"] == 1);
-    CHECK(run.notices == std::vector<std::string>{"s: its probe cannot tell: nobody looked"});
+    CHECK(run.notices ==
+          std::vector<std::string>{"s: its probe cannot determine the outcome: nobody looked"});
   }
 }
 

@@ -123,8 +123,8 @@ TEST_CASE("a once call is repeated only if it has surely done nothing, and the e
     const StepRun::End end =
         run.session(two_calls(run, retried("a", 3), Effect::once, exit_status()));
     CHECK(end.error.value_or(failure("")).message ==
-          "cp exited with status 12 (not retried: world.send may have acted; idempotent = true "
-          "allows it)");
+          "cp exited with status 12 (not retried: world.send may have taken effect; set idempotent "
+          "= true to allow retries)");
     CHECK(run.world["second"] == 1);
   }
   SECTION("the server refused it") {
