@@ -32,7 +32,7 @@ test('one that they do not reach is rolled back, and the run is over', function(
   local shop = cluster { 'shop:1' }
   local run = release(shop, 503)
   test.equal(run.status, 'cancelled')
-  assert(run.error.message:find('revision 1 is back', 1, true), run.error.message)
+  assert(run.error.message:find('rolled back to revision 1', 1, true), run.error.message)
   test.equal(shop.state(), { 'shop:1', 'shop:2', 'shop:1' })
 end)
 

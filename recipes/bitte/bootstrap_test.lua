@@ -109,7 +109,7 @@ test('a CA that somebody has made anew is replaced by the old one, as the messag
   fs.write(first.folder .. '/infra-ops/secrets/ca.pem', 'CA 9')
   first:cancel()
   local second = test.run('bootstrap.lua', { after = first, params = options.params, answers = {} })
-  test.equal(second.error.message:find 'are not of one CA' ~= nil, true)
+  test.equal(second.error.message:find 'do not belong to the same CA' ~= nil, true)
   fs.remove(second.folder .. '/infra-ops/secrets/ca.pem')
   test.equal({ second:resume().status, read(second, 'secrets/ca.pem') }, { 'waiting', 'CA 1' })
 end)
@@ -128,7 +128,7 @@ local function cut_off()
     return answer
   end
   local run = test.run('bootstrap.lua', options)
-  test.equal(run.error.message:find 'its switch ended with 124' ~= nil, true)
+  test.equal(run.error.message:find 'switch-to-configuration exited with 124' ~= nil, true)
   return run, options
 end
 
@@ -185,7 +185,7 @@ end
 
 test('private keys that git tracks are refused', function()
   local run = test.run('bootstrap.lua', there { tracked = 'secrets/ca-key.pem' })
-  test.equal(run.error.message, 'git tracks what only this machine may have: secrets/ca-key.pem')
+  test.equal(run.error.message, 'git tracks secret files that must stay on this machine: secrets/ca-key.pem')
 end)
 
 test('a key pair that was made without BITTE_CLUSTER is refused, and not committed', function()
@@ -220,7 +220,7 @@ test('a cluster whose key is in another region is not begun', function()
   local options = bitte.bootstrap()
   options.params.kms = 'arn:aws:kms:eu-west-3:123456789012:key/1'
   local run = test.run('bootstrap.lua', options)
-  test.equal({ run.status, run.error.hint }, { 'cancelled', 'a new run with -p region=eu-west-3' })
+  test.equal({ run.status, run.error.hint }, { 'cancelled', 'start a new run with -p region=eu-west-3' })
   test.equal({ options.calls[2].state(), fs.exists(run.folder .. '/infra-ops') }, { {}, false })
 end)
 
@@ -253,12 +253,12 @@ test('a cluster is not made in another account than it was prepared in', functio
   test.equal(run.error, nil)
   run = test.run('bootstrap.lua', { after = run, params = params, calls = options.calls })
   test.equal(run.error.message,
-    'infra-production was prepared in the account 111111111111, and infra leads to 123456789012')
+    'infra-production was prepared in the account 111111111111, but the profile infra is for the account 123456789012')
 end)
 
 test('only an IAM user among the admins begins', function()
   for arn, words in pairs {
-    ['arn:aws:sts::123456789012:assumed-role/Admin/ada'] = 'IAM users alone',
+    ['arn:aws:sts::123456789012:assumed-role/Admin/ada'] = 'only IAM users',
     ['arn:aws:iam::123456789012:user/mallory'] = 'the admins are ada, grace',
     ['arn:aws:iam::123456789012:user/infra/ada'] = 'the IAM user ada has the path /infra/',
   } do
@@ -270,7 +270,7 @@ end)
 test('the second generation keeps its state where it is told, and an apply that fails is no success', function()
   local options = bitte.bootstrap { repository = bitte.repository { backend = 'http' } }
   local refused = test.run('bootstrap.lua', options)
-  test.equal(refused.error.message:find 'host of its makers' ~= nil, true)
+  test.equal(refused.error.message:find 'private server of its developers' ~= nil, true)
   options = bitte.bootstrap { repository = bitte.repository { backend = 'http' } }
   options.params.state_url = 'https://state.example.org'
   options.calls['terraform.apply'] = test.failure('RB3508', '3 of 9 changes were made; the quota is used up')
@@ -354,5 +354,5 @@ test('a machine that terraform wants to replace, since its first start failed, i
   end
   local run = test.run('bootstrap.lua', options)
   test.equal({ run.status, kept['aws_instance.core-2'] }, { 'ok', 'untaint' })
-  assert(table.concat(run.log, '\n'):find('core-2 was to be replaced, and is kept', 1, true))
+  assert(table.concat(run.log, '\n'):find('core-2 was tainted: untainted it so that it is not replaced', 1, true))
 end)

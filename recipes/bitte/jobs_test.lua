@@ -83,7 +83,8 @@ test('a new job is written from a template, and one that is there is not', funct
   options = world { job = 'web', template = template, values = values }
   options.files[1] = template
   run = test.run('jobs.lua', options)
-  test.equal(run.error.hint, ('edit %s/ops/jobs/web.nomad.hcl; then leave template and values out'):format(run.folder))
+  test.equal(run.error.hint,
+    ('edit %s/ops/jobs/web.nomad.hcl; then run without template and values'):format(run.folder))
   test.equal(fs.read(run.folder .. '/ops/jobs/web.nomad.hcl'), web)
 end)
 
@@ -101,7 +102,7 @@ test('what has changed since it was approved is not run, here or on the cluster,
   run = run:resume { answers = { approve = true }, files = { ['ops/jobs/web.nomad.hcl'] = web .. '# theirs\n' } }
   test.equal({ run.error.message, run.error.hint, last(run, 'nomad.run_job') }, {
     run.folder .. '/ops/jobs/web.nomad.hcl has changed since it was planned',
-    'look at the change; then runbook resume --rerun plan --rerun approve',
+    'review the change; then runbook resume --rerun plan --rerun approve',
   })
   options = world { job = 'web' }
   options.calls['nomad.run_job'] = test.failure('RB3606', 'somebody else has changed job web')
@@ -110,7 +111,7 @@ end)
 
 test('a job that is not there is answered with those that are', function()
   test.equal(test.run('jobs.lua', (world { job = 'wbe' })).error.hint,
-    'there are api, staging/play, web; -p template=… makes a new one')
+    'available jobs: api, staging/play, web; -p template=… creates a new one')
 end)
 
 test('variables that are secrets reach nomad, and no journal', function()
@@ -131,6 +132,7 @@ test('a secret has no place among the variables that the journal has as they are
     store = 'postgres://ada:staple@db/web',
   } do
     test.equal({ pcall(test.run, 'jobs.lua', (world { job = 'web', variables = { [name] = value } })) }, { false,
-      ('the run did not begin: %s in variables= is a secret, which everybody could read in the journal'):format(name) })
+      ('the run did not begin: %s in variables= looks like a secret, and would be readable in the journal')
+        :format(name) })
   end
 end)

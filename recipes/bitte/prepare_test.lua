@@ -71,16 +71,16 @@ end)
 test('a region with two zones is refused before anything is made', function()
   local world = accounts()
   local run = test.run('prepare.lua', options(world, { regions = { plays.SMALL } }))
-  test.equal(run.error.message, 'us-west-1 has 2 zones for this account, and a cluster needs three')
+  test.equal(run.error.message, 'us-west-1 has 2 availability zones for this account, but a cluster needs three')
   test.equal(changes(run), 0)
 end)
 
 test('names that AWS or nix would refuse later are refused before anything is made', function()
   for problem, changed in pairs {
-    ['"infra production" is no name of a cluster'] = { cluster = 'infra production' },
-    ['"-x.example.com" is no domain'] = { domain = '-x.example.com' },
-    ['nobody is an admin'] = { admins = '' },
-    ['the admin ada is named twice'] = { admins = { 'ada', 'ada' } },
+    ['"infra production" is not a valid cluster name'] = { cluster = 'infra production' },
+    ['"-x.example.com" is not a valid domain'] = { domain = '-x.example.com' },
+    ['at least one admin is required'] = { admins = '' },
+    ['the admin ada is listed twice'] = { admins = { 'ada', 'ada' } },
   } do
     local run = test.run('prepare.lua', options(accounts(), changed))
     test.equal({ run.status, run.error.message, changes(run) }, { 'cancelled', problem, 0 })
@@ -148,7 +148,8 @@ end)
 test('an image of somebody else is not copied, and its account is named', function()
   local run = test.run('prepare.lua', options(accounts(), { image_profile = 'infra' }))
   test.equal(run.error.message,
-    'the account 111111111111 sees no image ami-c0 in eu-central-1: it was removed, or belongs to somebody else')
+    'the account 111111111111 cannot find the image ami-c0 in eu-central-1: '
+      .. 'it was removed, or belongs to another account')
   test.equal(changes(run), 0)
 end)
 
@@ -156,7 +157,7 @@ test('what AWS allows too little of is said with the command that asks for more'
   local world = accounts()
   world.state().addresses = '5'
   local said = table.concat(test.run('prepare.lua', options(world)).log, '\n')
-  test.equal(said:match 'need 5 public addresses, and AWS allows the account (%d)', '4')
+  test.equal(said:match 'need 5 public addresses, but the account\'s quota allows (%d)', '4')
   test.equal(said:match '%-%-profile (%S+)', 'infra')
   test.equal(said:match '%-%-quota%-code (%S+)', 'L-0263D0A3')
 end)
@@ -200,7 +201,7 @@ test('an image that AWS could not read is brought there again by a new run', fun
   world.state().cannot_read = true
   local building = building_in(world)
   local run = test.run('prepare.lua', building)
-  test.equal({ run.status, run.error.hint }, { 'cancelled', 'the same command brings it there again' })
+  test.equal({ run.status, run.error.hint }, { 'cancelled', 'run the same command again to retry the import' })
   world.state().cannot_read = nil
   run = test.run('prepare.lua', { after = run, params = building.params })
   test.equal({ run.error, run.outputs.core_image }, { nil, 'ami-b1' })

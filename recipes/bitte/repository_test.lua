@@ -50,7 +50,7 @@ test('a skeleton whose cluster is declared in another way is refused with a reas
   local file = 'old/clusters/old/playground/default.nix'
   options.files[file] = options.files[file]:gsub('  cluster = {\n    name', '  cluster.name')
   test.equal(test.run('bootstrap.lua', options).error.message,
-    'no clusters/**/default.nix says name = "old-playground"')
+    'no clusters/**/default.nix contains name = "old-playground"')
 end)
 
 test('the password of a skeleton is no argument of git', function()
@@ -75,7 +75,7 @@ test('a password has no place in a parameter that the journal has as it is', fun
   local options = bitte.bootstrap()
   for _, login in ipairs { 'ada:battery-staple', 'ghp_0123456789abcdefghij' } do
     options.params.skeleton = ('https://%s@git.example.org/ops.git'):format(login)
-    local expected = 'the run did not begin: the URL in skeleton= has a password, which everybody could read in the '
+    local expected = 'the run did not begin: the URL in skeleton= contains a password, which would be readable in the '
       .. 'journal'
     test.equal({ pcall(test.run, 'bootstrap.lua', options) }, { false, expected })
   end
@@ -99,7 +99,7 @@ test('a region where clients are to run without an image is named before anythin
   end
   local run = test.run('bootstrap.lua', options)
   test.equal({ run.exit, run.error.message, options.calls[4].state() },
-    { 12, 'clients are to run in us-east-2, and no image of them is named there', {} })
+    { 12, 'clients are configured in us-east-2, but no client image is set for that region', {} })
 end)
 
 test('images of clients in other regions are named in the repository', function()

@@ -37,7 +37,7 @@ test('what fails three times is shown to a person', function()
   local ended, restarted, options = run { ['vault 198.51.0.10'] = 9 }
   test.equal({ ended.status, #restarted }, { 'waiting', 3 })
   options.answers['help the services'] = true
-  test.equal(ended:resume(options).error.message, 'they still do not run')
+  test.equal(ended:resume(options).error.message, 'the services are still not running')
 end)
 
 test('machines of which none is a server are refused', function()

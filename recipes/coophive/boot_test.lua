@@ -73,5 +73,5 @@ test('a chain that has begun anew gets its contracts, and the old deployments ar
   local options = coophive.boot(chain)
   local again = test.run('boot.lua', { after = run, params = options.params, calls = options.calls })
   test.equal({ again.status, coophive.sent(chain) }, { 'ok', coophive.FIRST_BOOT })
-  assert(table.concat(again.log, '\n'):find('the chain has begun anew', 1, true))
+  assert(table.concat(again.log, '\n'):find('the chain was reset', 1, true))
 end)

@@ -37,13 +37,14 @@ end)
 test('a key that is not that of its address is refused', function()
   local run = install((accounts.of_development():gsub('SOLVER_ADDRESS=0x3C', 'SOLVER_ADDRESS=0x3D')))
   test.equal(run.status, 'failed')
-  assert(run.error.message:find('SOLVER_PRIVATE_KEY is that of 0x3C', 1, true), run.error.message)
+  assert(run.error.message:find('SOLVER_PRIVATE_KEY belongs to 0x3C', 1, true), run.error.message)
 end)
 
 test('a key that is missing is named, and so is what is no key', function()
   local text = accounts.of_development():gsub('export ADMIN_PRIVATE_KEY=%S+\n', '')
   local run = install((text:gsub('MEDIATOR_PRIVATE_KEY=%S+', 'MEDIATOR_PRIVATE_KEY=changeme')))
-  test.equal(run.error.message:match 'lacks.*', 'lacks keys of 64 hex digits: ADMIN_PRIVATE_KEY, MEDIATOR_PRIVATE_KEY')
+  test.equal(run.error.message:match 'these keys.*',
+    'these keys are missing or are not 64 hex digits: ADMIN_PRIVATE_KEY, MEDIATOR_PRIVATE_KEY')
 end)
 
 test('another bacalhau is refused, and once it is gone the right one is fetched', function()
@@ -57,7 +58,7 @@ test('another bacalhau is refused, and once it is gone the right one is fetched'
     files = { ['coophive/go.mod'] = 'module coophive\n' }, calls = calls, params = { coophive = 'coophive' },
   })
   test.equal({ run.exit, run.error.message },
-    { 40, 'CoopHive needs bacalhau 1.0.3, and this one says: Exec format error' })
+    { 40, 'CoopHive needs bacalhau 1.0.3, but the installed one reports: Exec format error' })
   calls['process.run'] = function(call)
     local words = table.concat(call.argv, ' ')
     fetch = fetch or words:find 'curl' and call.argv[3]

@@ -110,7 +110,7 @@ test('jobs that begin between the wait and what it was for are not lost', functi
   local run = test.run('production.lua', first)
   first.params.offer_gpu = true
   local changed = test.run('production.lua', { after = run, params = first.params })
-  test.equal({ changed.status, changed.error.message }, { 'failed', 'jobs have begun that need solver' })
+  test.equal({ changed.status, changed.error.message }, { 'failed', 'new jobs that need solver have started' })
   test.equal(machines.state().started, FIRST)
   test.equal(changed:resume().status, 'ok')
 end)
@@ -163,7 +163,8 @@ test('a program that moves to another host is stopped first, for two with one ke
   local run = test.run('production.lua', first)
   first.params.provider_host = 'vm3'
   local moved = test.run('production.lua', { after = run, params = first.params })
-  test.equal({ moved.exit, moved.error.message }, { 12, 'bacalhau still runs on vm2, and now belongs on vm3' })
+  test.equal({ moved.exit, moved.error.message },
+    { 12, 'bacalhau is still running on vm2, but is now assigned to vm3' })
   for _, unit in ipairs { 'bacalhau', 'resource-provider' } do
     local params = { action = 'stop', unit = unit }
     test.equal(test.run('units.lua', { after = moved, params = params }).status, 'ok')
@@ -263,7 +264,7 @@ test('a machine without bacalhau is told so first', function()
   local first = options(coophive.chain(), hosts())
   first.calls['process.run'] = { code = 127 }
   local run = test.run('production.lua', first)
-  test.equal({ run.exit, run.error.message, #run.calls }, { 40, 'there is no program bacalhau', 1 })
+  test.equal({ run.exit, run.error.message, #run.calls }, { 40, 'cannot find the program bacalhau', 1 })
 end)
 
 test('a certificate that has expired is named', function()
@@ -285,7 +286,8 @@ test('a site that nginx refuses does not stay: it would keep all sites of the ho
     return call.list[1] == 'nginx' and { code = 1, stderr = 'nginx: [emerg] cannot load it\n' } or run_there(call)
   end
   local run = test.run('production.lua', first)
-  test.equal({ run.status, run.error.message }, { 'cancelled', 'nginx on vm1 refuses the site: cannot load it' })
+  test.equal({ run.status, run.error.message },
+    { 'cancelled', 'nginx on vm1 rejected the site configuration: cannot load it' })
   test.equal(removed, '/etc/nginx/conf.d/coophive.conf')
   assert(machines.state().files['vm1:' .. removed]:find('ssl_certificate "/etc/my keys/a.pem";', 1, true))
 end)
@@ -300,7 +302,7 @@ test('a proxy that lets no websockets through is explained', function()
   end
   local run = test.run('production.lua', first)
   test.equal({ run.status, run.error.message },
-    { 'failed', 'the proxy of https://solver.test does not pass websockets: it answers with status 400' })
+    { 'failed', 'the proxy at https://solver.test does not forward websockets: it responded with status 400' })
 end)
 
 test('another chain than that of the contracts is refused', function()
@@ -367,7 +369,7 @@ test('the web application and the faucet get keys and passwords of their own', f
   test.equal(removed, { '/app/coophive/saas.new', '/app/coophive/eth-faucet.new' }) -- of a copy that was cut off
   local calls = { ['eth.balance'] = eth.ether(1) }
   local again = test.run('production.lua', { after = run, params = first.params, calls = calls })
-  assert(table.concat(again.log, '\n'):find('the faucet cannot give 1 ether: send 0.1 ether to 0x', 1, true))
+  assert(table.concat(again.log, '\n'):find('the faucet cannot pay out 1 ether: send 0.1 ether to 0x', 1, true))
 end)
 
 test('spaces, percent signs and backslashes in paths are escaped for systemd', function()

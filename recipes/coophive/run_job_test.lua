@@ -36,7 +36,7 @@ test('where the job creator has never run nothing is ordered', function()
     after = booted(chain), params = ON_CHAIN, calls = { ['http.get'] = solver() },
   })
   test.equal({ run.status, run.error.hint, coophive.sent(chain) },
-    { 'cancelled', 'runbook run recipes/coophive/services, then this again', coophive.FIRST_BOOT })
+    { 'cancelled', 'runbook run recipes/coophive/services, then run this recipe again', coophive.FIRST_BOOT })
 end)
 
 --- Runs a job that fails in the end.
@@ -70,7 +70,7 @@ test('inputs arrive as they were typed', function()
     '-i Seed=123456789012345 -i Sizes=[1,2] -i "Text=a ""b""",= -i "URL=x?a=b,c"')
   for _, wrong in ipairs { '"moo"', { 'moo' } } do
     local run = job(COMPLETED, solver(), nil, wrong)
-    test.equal({ run.exit, run.error.message }, { 2, 'inputs have names' })
+    test.equal({ run.exit, run.error.message }, { 2, 'inputs must be a JSON object' })
   end
 end)
 
@@ -94,11 +94,11 @@ test('a deal to which nobody agrees is named, and nothing is ordered', function(
     error 'it was ordered'
   end)
   test.equal({ run.status, run.error.message },
-    { 'failed', 'the deal Qm0 is dead: nobody agrees to it, and it keeps its provider' })
+    { 'failed', 'the deal Qm0 is stuck: it was never agreed, and it blocks its provider' })
 end)
 
 test('a job that has failed is a failure, although its program says that it is completed', function()
-  test.equal(job(COMPLETED, solver { error = 'no such image' }).error.message, 'the job has failed: no such image')
+  test.equal(job(COMPLETED, solver { error = 'no such image' }).error.message, 'the job failed: no such image')
 end)
 
 test('of a result as much is kept as a run can hold', function()
@@ -133,5 +133,5 @@ test('a job that the solver has forgotten is a failure, and is not waited for', 
     return { status = 200, value = is_old and {} or { { id = 'offer' } } }
   end)
   test.equal({ run.status, run.error.message },
-    { 'cancelled', 'the solver has begun anew, and has forgotten the job: it would never end' })
+    { 'cancelled', 'the solver restarted and lost the job, which will never finish' })
 end)

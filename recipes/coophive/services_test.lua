@@ -73,8 +73,8 @@ test('all programs are started in their order and stopped, through crashes', fun
   order[#order + 1] = 'solver'
   test.equal(programs.state().order, order)
   local shown = test.run('status.lua', { after = run }).outputs.programs
-  test.equal(shown:match 'solver +(runs.-)\nmediator', 'runs     solver.log\n   10:00 INF > SOL add resource offer')
-  test.equal(shown:match 'mediator.log\n +(.-)\n', 'it had lost the solver, and has connected again')
+  test.equal(shown:match 'solver +(runs.-)\nmediator', 'running  solver.log\n   10:00 INF > SOL add resource offer')
+  test.equal(shown:match 'mediator.log\n +(.-)\n', 'reconnected to the solver after losing the connection')
   test.equal(test.run('stop.lua', { after = run }).status, 'ok')
   test.equal(programs.state().runs, {})
 end)
@@ -103,7 +103,7 @@ test('a program that does not end gets no second one beside it', function()
   end
   params.restart = 'mediator'
   local again = test.run('services.lua', { after = run, params = params })
-  test.equal({ again.error.message, #programs.state().order }, { 'mediator does not end', order })
+  test.equal({ again.error.message, #programs.state().order }, { 'mediator did not stop', order })
 end)
 
 test('without contracts it says what to type', function()
@@ -112,5 +112,5 @@ test('without contracts it says what to type', function()
     calls = { ['process.sh'] = test.real },
   })
   test.equal({ run.exit, run.error.message, run.error.hint },
-    { 12, 'no contracts are deployed yet', 'runbook run recipes/coophive/boot, then this again' })
+    { 12, 'no contracts are deployed yet', 'runbook run recipes/coophive/boot, then run this recipe again' })
 end)

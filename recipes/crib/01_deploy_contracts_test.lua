@@ -29,7 +29,7 @@ crib.test('it deploys, configures and funds once, and a second run finds all don
   test.equal(at.files[ARTEFACT], artefact(at))
   at:set_balance(crib.ACCOUNT, 0)
   local second = at:run(CONTRACTS)
-  crib.says(second, 'nothing was to be done', 'the configuration of block 3 is ours')
+  crib.says(second, 'nothing to do', 'the configuration from block 3 is up to date')
   outputs.contracts_deployed, outputs.configurations_set, outputs.transmitters_funded = 0, 0, 0
   test.equal(second.outputs, outputs)
   test.equal(at:sent(), crib.FIRST_RUN)
@@ -46,17 +46,17 @@ crib.test('where file, state and chain disagree it stops, and deploys anew only 
     crib.says(at:run(CONTRACTS, {}, 12), sentence, 'fresh_contracts=true')
   end
   at.files[ARTEFACT] = ours:gsub('aa3"', 'aa4"')
-  refuses('and this project deployed ' .. crib.created(0))
+  refuses('but this project deployed ' .. crib.created(0))
   at.files[ARTEFACT] = '{'
-  refuses 'deployed_contracts.json is not what was written there'
+  refuses 'deployed_contracts.json is corrupt'
   at.files[ARTEFACT] = ours
   at.calls['eth.call'] = test.failure('RB0701', 'the chain does not answer now', { transient = true })
   crib.says(at:run(CONTRACTS, {}, 1), 'the chain does not answer now')
   at.calls = {}
   at:rpc('anvil_setCode', crib.created(1), '0x')
-  refuses(('the forwarder contract %s has no code'):format(crib.created(1)))
+  refuses(('the forwarder contract %s no longer has code'):format(crib.created(1)))
   at:rpc('anvil_setCode', crib.created(1), eth.code { crib.created(0), url = at.url })
-  refuses 'is not the forwarder contract that was deployed: it says it is "Keystone 0.0.0"'
+  refuses 'is not the forwarder contract that was deployed: found type "Keystone 0.0.0"'
   test.equal(at:sent(), crib.FIRST_RUN)
   at:run(CONTRACTS, { fresh_contracts = true })
   test.equal(at:sent(), crib.FIRST_RUN + 3)
@@ -66,10 +66,10 @@ end)
 crib.test('what only a file tells of is taken over, if the chain agrees and no other namespace has it', function(at)
   at:run(CONTRACTS)
   at:move()
-  crib.says(at:run(CONTRACTS), 'is taken over from')
+  crib.says(at:run(CONTRACTS), 'importing 0x')
   test.equal(at:sent(), crib.FIRST_RUN)
   local other = at:run(CONTRACTS, { namespace = 'crib-other' })
-  crib.says(other, 'namespace crib-test: that is not ours')
+  crib.says(other, 'another namespace, crib-test: ignoring it')
   test.equal(at:sent(), crib.FIRST_RUN + 3) -- the transmitters have funds
   at:run(CONTRACTS)
   at:run(CONTRACTS, { namespace = 'crib-other' })
@@ -82,24 +82,24 @@ end)
 crib.test('it configures anew when a field differs, and names it; a secret alone is kept', function(at)
   at:run(CONTRACTS)
   at.env.KEYSTONE_OCR_SEED = 'correct-horse-battery'
-  crib.says(at:run(CONTRACTS), 'is kept: only')
+  crib.says(at:run(CONTRACTS), 'keeping the configuration from block')
   test.equal(at:configured(), 1)
   at:edit('ocr_config.json', '"MaxRoundsPerEpoch": 10', '"MaxRoundsPerEpoch": 11')
-  crib.says(at:run(CONTRACTS), 'has another MaxRoundsPerEpoch')
+  crib.says(at:run(CONTRACTS), 'differs in MaxRoundsPerEpoch')
   test.equal(at:configured(), 2)
   test.equal(at.files[ARTEFACT], artefact(at))
-  crib.says(at:run(CONTRACTS), ('the configuration of block %d is ours'):format(select(2, at:configured())))
+  crib.says(at:run(CONTRACTS), ('the configuration from block %d is up to date'):format(select(2, at:configured())))
 end)
 
 crib.test('what nodes would not work with is refused, and read again by a resume', function(at)
   at:edit('ocr_config.json', '"MaxFaultyOracles": 1', '"MaxFaultyOracles": 2')
   local run = at:run(CONTRACTS, {}, 2)
-  crib.says(run, 'MaxFaultyOracles = 2 takes at least 7 nodes')
+  crib.says(run, 'MaxFaultyOracles = 2 requires at least 7 nodes')
   at:edit('ocr_config.json', '"MaxFaultyOracles": 2', '"MaxFaultyOracles": 1')
   local stage = '"DeltaStageMillis": 30000'
   for wrong, sentence in pairs {
-    ['"DeltaStageMillis": 1.5'] = 'DeltaStageMillis = 1.5 is no whole number',
-    ['"DeltaStageMillis":'] = 'ocr_config.json is no JSON',
+    ['"DeltaStageMillis": 1.5'] = 'DeltaStageMillis = 1.5 is not a valid integer',
+    ['"DeltaStageMillis":'] = 'ocr_config.json is not valid JSON',
   } do
     at:edit('ocr_config.json', stage, wrong)
     at:resume(run, {}, 2)
@@ -127,14 +127,14 @@ end)
 crib.test('bytecode that is not there, or not what was pinned, is refused', function(at)
   crib.says(at:run(CONTRACTS, { ocr3_bytecode_sha256 = ('a'):rep(64) }, 2), 'OCR3Capability.bin has sha256 ')
   crib.says(at:run(CONTRACTS, { ocr3_bytecode_file = crib.BYTECODE .. '/OCR3Capability.json' }, 2),
-    'OCR3Capability.json is no creation code as hex')
+    'OCR3Capability.json does not contain creation code as hex')
   test.equal(at:sent(), 0)
 end)
 
 crib.test('while a node is down there are contracts and funds, and a resume does the rest', function(at)
   at.nodes['http://node3'].down = true
   local run = at:run(CONTRACTS, {}, 1)
-  crib.says(run, 'does not answer', 'the configuration waits for it')
+  crib.says(run, 'does not answer', 'the configuration cannot be set until all nodes respond')
   test.equal(at.files[ARTEFACT], artefact(at))
   at:resume(run, {}, 1)
   test.equal({ at:sent(), (at:configured()) }, { 3, 0 })
@@ -148,7 +148,7 @@ crib.test('it says what the account lacks, and goes on once it has it', function
   at:fund_others '0 ether'
   at:set_balance(crib.ACCOUNT, '0.05 ether')
   local run = at:run(CONTRACTS, {}, 1)
-  crib.says(run, 'has 0.05 ether, and needs 0.2 ether for 4 transmitters')
+  crib.says(run, 'has 0.05 ether, but needs 0.2 ether for 4 transmitters')
   test.equal(at:sent(), 0)
   at:set_balance(crib.ACCOUNT, '1 ether')
   at:resume(run)
@@ -163,7 +163,7 @@ crib.test('transmitters are given what they lack, unless told not to; those with
   crib.says(run, poor .. ' has zero balance')
   test.equal(run.outputs.transmitters_funded, 0)
   test.equal(at:sent(), 3)
-  crib.says(at:run(CONTRACTS, { fund_to = '0 ether' }, 1), 'these transmitters have nothing to pay with: ' .. poor)
+  crib.says(at:run(CONTRACTS, { fund_to = '0 ether' }, 1), 'these transmitters have no funds: ' .. poor)
   at:set_balance(poor, '0.02 ether')
   at:set_balance(rich, '7 ether')
   crib.says(at:run(CONTRACTS), poor .. ' has zero balance')
@@ -213,7 +213,7 @@ crib.test('a contract that a run has deployed which was killed and cancelled is 
   at.calls = {}
   at:send(nil, '0x' .. fs.read(crib.BYTECODE .. '/OCR3Capability.bin'):match '%x+')
   at:set_balance(crib.ACCOUNT, 0)
-  crib.says(at:run(CONTRACTS, { skip_funding = true }, 1), 'is of a run that was cut off', 'has 0 ether, and needs')
+  crib.says(at:run(CONTRACTS, { skip_funding = true }, 1), 'an interrupted run deployed', 'has 0 ether, but needs')
   at:set_balance(crib.ACCOUNT, '1 ether')
   at:run(CONTRACTS)
   test.equal(at:sent(), crib.FIRST_RUN)
@@ -273,7 +273,7 @@ end
 crib.test('of two OCR2 bundles the one on chain is used, else the one that is named', function(at)
   local own, other = at.keys[3].OCR2BundleID, add_bundle(at)
   local run = at:run(CONTRACTS, {}, 2)
-  crib.says(run, 'it has 2 OCR2 bundles for evm, and none of them is in use', own, other, 'ocr2_bundles')
+  crib.says(run, 'found 2 OCR2 bundles for evm, and none of them is in use', own, other, 'ocr2_bundles')
   test.equal(at:sent(), 0)
   at:resume(run, { ocr2_bundles = { node3 = other } })
   at:run(CONTRACTS)
@@ -292,7 +292,7 @@ crib.test('a node without an OCR2 bundle is given one, once, also if it does not
     local found = at.stand_in['chainlink.ocr2_keys'](call)
     return call.node ~= 'node2' and found or data.array { lists and found[2] or nil }
   end
-  crib.says(at:run(CONTRACTS, {}, 1), 'made a key (evm), and does not list it')
+  crib.says(at:run(CONTRACTS, {}, 1), 'created a key (evm) but does not list it')
   test.equal({ made, at:sent() }, { 1, 0 })
   lists = true
   at:run(CONTRACTS)
@@ -322,7 +322,7 @@ crib.test('contracts of October 2024 are configured with signers of several chai
   local run = at:run(CONTRACTS, era)
   test.equal({ crib.count(run, 'chainlink.create_ocr2_key'), crib.count(run, 'chainlink.create_aptos_key') }, { 9, 9 })
   at:move()
-  crib.says(at:run(CONTRACTS, era), 'nothing was to be done')
+  crib.says(at:run(CONTRACTS, era), 'nothing to do')
   test.equal(at:sent(), crib.FIRST_RUN + 6) -- five transmitters more, and the forwarder's configuration
   at:run('02_deploy_jobspecs', { era = '2024-10' })
 end)

@@ -33,7 +33,7 @@ crib.test('each node has one job and replays once, and a second run changes noth
   test.equal(at:jobs(5).Keystone.p2pv2Bootstrappers, { at.keys[1].P2PPeerID .. '@node1:6690' })
   local second = at:run(JOBS)
   test.equal(done(second), '0 0 0 0')
-  crib.says(second, 'nothing was to be done')
+  crib.says(second, 'nothing to do')
   test.equal(done(at:run(JOBS, { only_replay = true })), '0 0 0 5')
   -- The job of another contract is replaced.
   at:run(CONTRACTS, { fresh_contracts = true })
@@ -61,7 +61,7 @@ crib.test('nodes that answer get their jobs, the one that is down is named, and 
   at:run(CONTRACTS)
   at.nodes['http://node3'].down = true
   local run = at:run(JOBS, {}, 1)
-  crib.says(run, 'does not answer', 'its job waits for it')
+  crib.says(run, 'does not answer', 'the job for that node is still pending')
   test.equal(done(run), '4 0 0 4')
   at.nodes['http://node3'].down = nil
   test.equal(done(at:resume(run)), '5 0 0 5')
@@ -100,7 +100,7 @@ crib.test('templates that make no job are refused before it acts; what was corre
   end
   at:edit('own/oracle.toml', '{{ chain_id }}', '{{ chain }}')
   local run = at:run(JOBS, { templates = 'own' }, 2)
-  crib.says(run, 'the template has {{ chain }}')
+  crib.says(run, 'the template uses {{ chain }}')
   test.equal(done(run), '0 0 0 0')
   at:edit('own/oracle.toml', '{{ chain }}', '{{ chain_id }}')
   at.nodes['http://node3'].down = true
@@ -140,7 +140,7 @@ crib.test('04 deletes the jobs of the contract and of our names, also without a 
   local run = at:run(DELETE, { rpc_url = at.url })
   crib.says(run, 'deleted job')
   test.equal({ done(run), run.outputs.deleted.node5 }, { '0 0 5 0', { 'Keystone' } })
-  crib.says(at:run(DELETE), 'nothing was to be done')
+  crib.says(at:run(DELETE), 'nothing to do')
   at.calls.eth = nil
   -- What was replayed for the old jobs, the new ones have not seen.
   test.equal(done(at:run(JOBS)), '5 0 0 5')

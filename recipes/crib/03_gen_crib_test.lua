@@ -18,7 +18,7 @@ local function overrides_test(name, work)
 end
 
 overrides_test('the overrides are written for their owner alone, and the same again', function(at)
-  crib.says(at:run(OVERRIDES, { outpath = 'out', redeploy = true }, 2), 'redeploy takes the kube context to deploy to')
+  crib.says(at:run(OVERRIDES, { outpath = 'out', redeploy = true }, 2), 'redeploy requires a kube context')
   local run = at:run(OVERRIDES, { outpath = 'out' })
   test.equal(fs.stat(run.folder .. '/' .. FILE).mode, '0600')
   local text = at.files[FILE]
@@ -29,7 +29,7 @@ overrides_test('the overrides are written for their owner alone, and the same ag
     assert(text:find(line, 1, true), line)
   end
   assert(text:sub(-1) == "'" and not text:find(at.keys[1].EthAddress, 1, true))
-  crib.says(at:run(OVERRIDES, { outpath = 'out' }), 'the overrides are as they were')
+  crib.says(at:run(OVERRIDES, { outpath = 'out' }), 'the overrides are unchanged')
   test.equal(at.files[FILE], text)
 end)
 

@@ -9,18 +9,18 @@ crib.test('the workflow is on all but the bootstrap node, and 07 deletes it', fu
   test.equal(at:run(DEPLOY).outputs.jobs_written, 4)
   test.equal({ at:job_names(1), at:job_names(5) }, { '', 'keystone_workflow' })
   assert(at:jobs(5).keystone_workflow.workflow:find('write_geth-testnet@1.0.0', 1, true))
-  crib.says(at:run(DEPLOY), 'nothing was to be done')
+  crib.says(at:run(DEPLOY), 'nothing to do')
   -- Another text takes the place of the job of this name.
   test.equal(crib.count(at:run(DEPLOY, { target_address = crib.OTHER }), 'chainlink.replace_job'), 4)
   test.equal(at:run(DELETE, { names = { 'another' } }).outputs.jobs_deleted, 0)
   test.equal(at:run(DELETE).outputs.jobs_deleted, 4)
   test.equal(at:job_names(5), '')
-  crib.says(at:run(DELETE), 'nothing was to be done')
+  crib.says(at:run(DELETE), 'nothing to do')
   test.equal(at:sent(), 0)
 end)
 
 crib.test('a workflow is taken from a file, if it is one; what was corrected is read again, for all nodes', function(at)
-  crib.says(at:run(DEPLOY, { workflow = 'ocr_config.json' }, 2), 'is no job spec of a workflow that has a name')
+  crib.says(at:run(DEPLOY, { workflow = 'ocr_config.json' }, 2), 'is not a workflow job spec with a name')
   at.files['mine.toml'] = MINE:gsub('schemaVersion = 1', 'schemaVersion = 2')
   local run = at:run(DEPLOY, { workflow = 'mine.toml' }, 1)
   at.files['mine.toml'] = MINE
@@ -49,7 +49,7 @@ end)
 crib.test('the node that is down is named, and a resume puts its workflow there', function(at)
   at.nodes['http://node3'].down = true
   local run = at:run(DEPLOY, {}, 1)
-  crib.says(run, 'does not answer', 'its workflow waits for it')
+  crib.says(run, 'does not answer', 'the workflow for that node is still pending')
   at.nodes['http://node3'].down = nil
   test.equal(crib.count(at:resume(run), 'chainlink.create_job'), 4)
 end)

@@ -30,7 +30,8 @@ test('the pods are deployed, the namespace is labelled, and the nodes\' addresse
   })
   test.equal(label_of(pods, 'crib-a'), UNTIL)
   -- Again: the namespace lives as long as before, also if a colleague deploys it.
-  crib.says(run('deploy', answers, { image_tag = 'v8', usual_ttl = '72h' }), ('until %s, as before'):format(UNTIL))
+  crib.says(run('deploy', answers, { image_tag = 'v8', usual_ttl = '72h' }),
+    ('expires at %s (unchanged)'):format(UNTIL))
   test.equal({ pods.deploys[2].tag, pods.deploys[2].env.NS_TTL }, { 'v8', UNTIL })
 end)
 
@@ -88,7 +89,7 @@ test('a pipeline that runs the old provisioner is refused, and nothing is deploy
   local answers, pods = pods_of.new()
   pods.line = 'deploy-contracts --accountkey=x'
   local refused = run('deploy', answers, { at = FAR })
-  crib.says(refused, 'the pipeline deploy of devspace.yaml runs deploy-contracts: it would deploy and fund')
+  crib.says(refused, 'the pipeline deploy in devspace.yaml runs deploy-contracts, which would deploy and fund')
   test.equal({ refused.exit, #pods.deploys }, { 2, 0 })
 end)
 
@@ -97,7 +98,7 @@ test('overrides that tell of another namespace\'s contracts are not deployed', f
   local refused = run('deploy', answers, { at = FAR, overrides = 'mine.yaml' }, {
     files = { ['mine.yaml'] = '# of the namespace crib-b\nhelm:\n' },
   })
-  crib.says(refused, 'tells of the contracts of crib-b, not of crib-a')
+  crib.says(refused, 'refers to the contracts of crib-b, not of crib-a')
   test.equal({ refused.exit, #pods.deploys }, { 2, 0 })
   local told = '# of the namespace crib-a\nhelm:\n'
   test.equal(refused:resume({ files = { ['mine.yaml'] = told } }).exit, 0)
@@ -119,7 +120,7 @@ test('a namespace lives until a time that is counted from now, or as it was said
   test.equal(run('ttl', answers, { ttl = '7d', relative = true }).outputs.lives_until, '7d')
   local past = run('ttl', answers, { at = '2020-01-31T12:00:00Z' })
   test.equal(past.exit, 2)
-  crib.says(past, '2020-01-31T12:00:00Z is past')
+  crib.says(past, '2020-01-31T12:00:00Z is in the past')
 end)
 
 test('only namespaces of CRIB clusters are acted on, unless somebody says so', function()
@@ -127,7 +128,7 @@ test('only namespaces of CRIB clusters are acted on, unless somebody says so', f
   for recipe, new_namespace in pairs { ttl = false, deploy = false, purge = 'crib-b', fresh = 'crib-b' } do
     local refused = run(recipe, answers, { namespace = 'monitoring', new_namespace = new_namespace or nil })
     test.equal(refused.exit, 2)
-    crib.says(refused, 'monitoring is no namespace of a CRIB cluster')
+    crib.says(refused, 'monitoring is not a CRIB namespace')
   end
   test.equal(run('ttl', answers, { namespace = 'monitoring', at = FAR, any_namespace = 'yes' }).exit, 0)
 end)

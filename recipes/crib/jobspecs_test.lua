@@ -119,7 +119,7 @@ end)
 
 test('templates that make no job are refused', function()
   crib.refused('no line that begins with name =', jobspecs.posted, 'type = "x"\nsurname = "y"', 'an id')
-  crib.refused('{{ nobody }}, for which there is no value', jobspecs.render, 'a = "{{ nobody }}"', {})
+  crib.refused('{{ nobody }}, which has no value', jobspecs.render, 'a = "{{ nobody }}"', {})
   -- Of each name the first in a line; what has other blanks is no place.
   assert(jobspecs.render('{{ a }}{{ b }}{{ a }}\n{{ a }}{{a}}\n', { a = 1, b = '%1' }) == '1%1{{ a }}\n1{{a}}')
 end)

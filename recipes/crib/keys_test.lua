@@ -43,8 +43,8 @@ test('those that the deployment uses are chosen, or somebody is asked', function
   assert(#usual.missing == 0 and #usual.warnings == 0 and not usual.empty)
 
   refused(1, 'did not find an enabled ETH key for chain 10', { chain_id = 10 })
-  refused(1, 'must have a single p2p key, and has 0', { p2p = {} })
-  refused(1, 'must have a single p2p key, and has 2', { p2p = { { peer_id = 'a' }, { peer_id = 'b' } } })
+  refused(1, 'expected exactly one p2p key, found 0', { p2p = {} })
+  refused(1, 'expected exactly one p2p key, found 2', { p2p = { { peer_id = 'a' }, { peer_id = 'b' } } })
   refused(1, 'did not find any CSA key', { csa = {} })
 
   -- Balances: nothing is a warning, and no answer from the chain is not nothing.
@@ -60,12 +60,12 @@ test('those that the deployment uses are chosen, or somebody is asked', function
   local none = select { ocr2 = {} }
   assert(none.missing[1] == 'evm' and none.keys.OCR2BundleID == nil)
   local two = { bundle('b1', 'evm', 'e1'), bundle('b2', 'evm', 'e2') }
-  refused(2, 'has 2 OCR2 bundles for evm, and none of them is in use: b1 (onchain key e1), b2 (onchain key e2)',
+  refused(2, 'found 2 OCR2 bundles for evm, and none of them is in use: b1 (onchain key e1), b2 (onchain key e2)',
     { ocr2 = two })
   assert(select({ ocr2 = two, signers = { '0xE2', '0xe3' } }).keys.OCR2BundleID == 'b2')
   assert(select({ ocr2 = two, job_bundle_id = 'b2' }).keys.OCR2BundleID == 'b2')
   assert(select({ ocr2 = two, bundle_id = 'b1', signers = { '0xe2' } }).keys.OCR2BundleID == 'b1')
-  refused(2, 'has no OCR2 bundle b7 for evm, but: b1 (onchain key e1)', { bundle_id = 'b7' })
+  refused(2, 'no OCR2 bundle b7 for evm; available: b1 (onchain key e1)', { bundle_id = 'b7' })
   refused(2, 'more than one of them is in use', { ocr2 = two, signers = { '0xe2' }, job_bundle_id = 'b1' })
 
   -- Aptos, where the era has it.
@@ -73,5 +73,5 @@ test('those that the deployment uses are chosen, or somebody is asked', function
   assert(select({ aptos = aptos }).keys.AptosOnchainPublicKey == 'a9')
   assert(select({ aptos = {} }).missing[1] == 'aptos_key')
   assert(select({ aptos = aptos, ocr2 = { bundle('b1', 'evm', 'e1') } }).missing[1] == 'aptos')
-  refused(1, 'single Aptos key, and has 2', { aptos = { aptos[1], aptos[1] } })
+  refused(1, 'exactly one Aptos key, found 2', { aptos = { aptos[1], aptos[1] } })
 end)

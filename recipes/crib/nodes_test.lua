@@ -55,8 +55,8 @@ test('a NodeList file that nodes cannot be told from is refused', function()
       'the single boot node must come first: boot of ',
     ['http://a u@chain.link first-secret\nhttp://a u@chain.link other-secret\n'] = 'a is in ',
     ['http:// u@chain.link first-secret\n'] = 'node 1 of',
-    ['http:///x u@chain.link first-secret\n'] = 'names no machine',
-    ['http://u:first-secret@a u@chain.link first-secret\n'] = 'holds a login',
+    ['http:///x u@chain.link first-secret\n'] = 'has no host',
+    ['http://u:first-secret@a u@chain.link first-secret\n'] = 'contains credentials',
     ['\n\n'] = 'nodes.txt has no nodes',
   } do
     local run = of_file(lines)
@@ -65,7 +65,7 @@ test('a NodeList file that nodes cannot be told from is refused', function()
   end
   local run = list { params = {} }
   test.equal(run.exit, 2)
-  crib.says(run, 'nothing says where the nodes are')
+  crib.says(run, 'either node_list or context is required')
 end)
 
 --- Finds the nodes of a cluster that has these objects.

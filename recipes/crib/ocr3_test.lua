@@ -96,7 +96,7 @@ end)
 test('what nodes would refuse is refused before it is on chain, by name', function()
   -- Warnings, and what passes.
   local warnings = check()
-  assert(#warnings == 1 and warnings[1]:find 'TransmissionSchedule is for 4 nodes, and there are 5')
+  assert(#warnings == 1 and warnings[1]:find 'TransmissionSchedule covers 4 nodes, but there are 5')
   for _, schedule in ipairs { 'auto', data.array { 5 }, data.array { 2, 3 } } do
     assert(#check { TransmissionSchedule = schedule } == 0)
   end
@@ -117,19 +117,19 @@ test('what nodes would refuse is refused before it is on chain, by name', functi
   end
   refused('DeltaProgressMillis = 99 must be at least 100', check, { DeltaProgressMillis = 99 })
   for _, millis in ipairs { -1, 1.5, 1e15, 'soon' } do
-    refused(('DeltaStageMillis = %s is no whole number of milliseconds'):format(tostring(millis)), check,
+    refused(('DeltaStageMillis = %s is not a valid integer number of milliseconds'):format(tostring(millis)), check,
       { DeltaStageMillis = millis })
   end
   refused('MaxRoundsPerEpoch = 0 must be greater than 0', check, { MaxRoundsPerEpoch = 0 })
 
   -- Faults and schedules.
-  refused('MaxFaultyOracles = 2 takes at least 7 nodes, and there are 5', check, { MaxFaultyOracles = 2 })
+  refused('MaxFaultyOracles = 2 requires at least 7 nodes, but there are 5', check, { MaxFaultyOracles = 2 })
   refused('MaxFaultyOracles = -1', check, { MaxFaultyOracles = -1 })
   refused('MaxFaultyOracles = 0.5', check, { MaxFaultyOracles = 0.5 })
-  refused('TransmissionSchedule = all: it takes a list', check, { TransmissionSchedule = 'all' })
-  refused('TransmissionSchedule = 4: it takes a list', check, { TransmissionSchedule = 4 })
-  refused('TransmissionSchedule[2] = 32: it takes 0 to 31', check, { TransmissionSchedule = data.array { 1, 32 } })
-  refused('TransmissionSchedule[1] = -1: it takes 0 to 31', check, { TransmissionSchedule = data.array { -1 } })
+  refused('TransmissionSchedule = all: expected a list', check, { TransmissionSchedule = 'all' })
+  refused('TransmissionSchedule = 4: expected a list', check, { TransmissionSchedule = 4 })
+  refused('TransmissionSchedule[2] = 32: expected 0 to 31', check, { TransmissionSchedule = data.array { 1, 32 } })
+  refused('TransmissionSchedule[1] = -1: expected 0 to 31', check, { TransmissionSchedule = data.array { -1 } })
   local stages = data.array {}
   for index = 1, 1000 do
     stages[index] = 0
@@ -145,7 +145,7 @@ test('what nodes would refuse is refused before it is on chain, by name', functi
   local fields = { 'EthAddress', 'P2PPeerID', 'OCR2OnchainPublicKey', 'OCR2OffchainPublicKey' }
   for _, field in ipairs(fields) do
     local twice = { nodes[1], nodes[2], nodes[3], with(nodes[4], { [field] = nodes[2][field] }) }
-    refused(field .. ' of node 4 is that of node 2 too', check, {}, { nodes = twice })
+    refused(field .. ' of node 4 is the same as for node 2', check, {}, { nodes = twice })
     local without = { nodes[1], nodes[2], with(nodes[3], { [field] = '' }), nodes[4] }
     refused(field .. ' of node 3', check, {}, { nodes = without })
   end
@@ -157,19 +157,19 @@ test('what nodes would refuse is refused before it is on chain, by name', functi
   end
   refused('OCR2ConfigPublicKey of node 2', set_config, with_second { OCR2ConfigPublicKey = ('0'):rep(64) })
   refused('low order', set_config, with_second { OCR2ConfigPublicKey = '0x01' .. ('0'):rep(62) })
-  refused('it takes 32 bytes as hex', set_config, with_second { OCR2OffchainPublicKey = 'abc' })
+  refused('expected 32 bytes as hex', set_config, with_second { OCR2OffchainPublicKey = 'abc' })
   local aptos = with_second { AptosOnchainPublicKey = ('ab'):rep(32) }
   aptos.nodes[4] = with(nodes[4], { AptosOnchainPublicKey = '0x' .. ('AB'):rep(32) })
   aptos.multichain = true
   refused('AptosOnchainPublicKey of node 4', set_config, aptos)
   refused('duplicate onchain public key', set_config, aptos)
-  refused('there is no field maxReportsCount', set_config, { reporting_plugin_config = { maxReportsCount = 1 } })
-  refused('maxReportCount = 4294967296: it takes a whole number from 0 to 4294967295', set_config,
+  refused('unknown field maxReportsCount', set_config, { reporting_plugin_config = { maxReportsCount = 1 } })
+  refused('maxReportCount = 4294967296: expected an integer from 0 to 4294967295', set_config,
     { reporting_plugin_config = { maxReportCount = 4294967296 } })
-  refused('it takes a whole number', set_config, { reporting_plugin_config = { outcomePruningThreshold = 2 ^ 53 } })
+  refused('expected an integer', set_config, { reporting_plugin_config = { outcomePruningThreshold = 2 ^ 53 } })
   local endless = with(config, { DeltaStageMillis = 9223372036855 })
-  refused('is longer than a node can count', set_config, { config = endless })
-  refused('nodes take 2000000 at most', set_config, { reporting_plugin_config = ('0'):rep(4000000) })
+  refused('exceeds the maximum duration', set_config, { config = endless })
+  refused('nodes accept at most 2000000', set_config, { reporting_plugin_config = ('0'):rep(4000000) })
   refused('shared_secret cannot be used', set_config, { shared_secret = 'ab' })
   refused('ephemeral_key cannot be used', set_config, { ephemeral_key = 'zz' })
 end)

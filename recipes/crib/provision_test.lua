@@ -63,7 +63,7 @@ provision_test('a cluster of two DONs is provisioned whole, and a second run cha
   end
 
   local second = at:run(PROVISION)
-  crib.says(second, 'nothing was to be done')
+  crib.says(second, 'nothing to do')
   test.equal({ at:sent(), done(second) }, { TRANSACTIONS, { jobs = 0, replays = 0 } })
 
   -- 01, 02 and 06 act on the DON that runs workflows, in other folders, too.
@@ -127,7 +127,7 @@ provision_test('without the verifiers\' bytecode feeds have bridges, and it says
   local params = bytecode()
   params.verifier_bytecode_file, params.verifier_proxy_bytecode_file = nil, nil
   local run = at:run(PROVISION, params)
-  crib.says(run, 'no feed is configured')
+  crib.says(run, 'skipping the feeds')
   test.equal({ at:sent(), at:job_names(10) }, { TRANSACTIONS - 6, '' })
   assert(at.files[ARTEFACT]:find(('"VerifierContract":"0x%s"'):format(('0'):rep(40)), 1, true))
   test.equal(crib.count(run, 'chainlink.put_bridge'), 15)

@@ -79,8 +79,8 @@ end)
 
 removal_test('the new namespace is another one, with a name that it can have', function(at)
   local run = begin(at, 'purge', { new_namespace = 'crib-a' }, 2)
-  crib.says(run, 'crib-a cannot be the new namespace too')
-  crib.says(at:resume(run, { new_namespace = 'Crib_B' }, 2), 'Crib_B is no name of a namespace')
+  crib.says(run, 'crib-a cannot also be the new namespace')
+  crib.says(at:resume(run, { new_namespace = 'Crib_B' }, 2), 'Crib_B is not a valid namespace name')
   at:resume(run, { new_namespace = 'crib-b' }, 10)
 end)
 
@@ -94,7 +94,7 @@ end)
 
 removal_test('fresh removes nothing before it is sure that the new cluster can be deployed', function(at, pods)
   local run = begin(at, 'fresh', { at = '2020-01-31T12:00:00Z' }, 2)
-  crib.says(run, '2020-01-31T12:00:00Z is past')
+  crib.says(run, '2020-01-31T12:00:00Z is in the past')
   at:resume(run, { at = '2130-01-31T12:00:00Z' }, 10)
   run = begin(at, 'fresh', { ttl = '3days' }, 2)
   crib.says(run, 'runbook resume -p ttl=7d')
@@ -103,6 +103,6 @@ removal_test('fresh removes nothing before it is sure that the new cluster can b
   pods.cluster['kubectl.create_namespace'] { context = 'x', name = 'crib-c' }
   pods.cluster['kubectl.apply'] { context = 'x', namespace = 'crib-c', objects = pods_of.node('node-1', 'crib-c') }
   run = begin(at, 'fresh', { new_namespace = 'crib-c' }, 2)
-  crib.says(run, 'a cluster runs in the namespace crib-c already')
+  crib.says(run, 'a cluster is already running in the namespace crib-c')
   test.equal(crib.count(at:resume(run, { new_namespace = 'crib-b' }, 10), 'devspace.purge'), 0)
 end)

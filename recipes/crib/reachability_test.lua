@@ -35,13 +35,13 @@ end
 test('a missing port and a network policy in the way are named', function()
   local services = { service('app-node1', 6688, 6690) }
   check(nil, services)
-  check('there is no Service app-node1, at which the other nodes look for port 6690', {})
-  check('the Service app-node1 does not offer port 6690, at which the other nodes look for it',
+  check('the Service app-node1 does not exist, but the other nodes connect to it on port 6690', {})
+  check('the Service app-node1 does not expose port 6690, which the other nodes connect to',
     { service('app-node1', 6688) })
 
   -- Policies: one that lets them through is enough, and those that are about other pods are not asked.
   local closed = policy('closed', { policyTypes = { 'Ingress' } })
-  local no_way_in = 'the network policy %s does not let other nodes reach node1 at port 6690'
+  local no_way_in = 'the network policy %s blocks ingress from other nodes to node1 on port 6690'
   check(no_way_in:format 'closed', services, closed)
   check(nil, services, closed, policy('among us', {
     ingress = { { from = { { podSelector = { matchLabels = { app = 'app' } } } } } },
@@ -63,7 +63,7 @@ test('a missing port and a network policy in the way are named', function()
       matchExpressions = { { key = 'network', operator = 'In', values = { 'crib' } } },
     } } } } },
   }))
-  check('the network policy no way out does not let node2 out to port 6690', services, policy('no way out', {
+  check('the network policy no way out blocks egress from node2 to port 6690', services, policy('no way out', {
     policyTypes = { 'Egress' },
     podSelector = { matchExpressions = { { key = 'instance', operator = 'NotIn', values = { 'node1' } } } },
   }))

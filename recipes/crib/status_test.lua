@@ -6,7 +6,8 @@ local crib = require 'for_tests'
 local pods_of = require 'pods_for_tests'
 
 crib.test('it says how a cluster is, and changes nothing', function(at)
-  crib.says(at:run 'status', 'no OCR3 contract of crib-test is known here', 'no forwarder of crib-test is known here')
+  crib.says(at:run 'status', 'this project has no record of an OCR3 contract for crib-test',
+    'this project has no record of a forwarder for crib-test')
   at:run('01_deploy_contracts', { receiver = true })
   crib.says(at:run 'status', 'no node has a job for the contract', 'no report has reached the forwarder')
   at:run '02_deploy_jobspecs'
@@ -19,9 +20,10 @@ crib.test('it says how a cluster is, and changes nothing', function(at)
   test.equal(found.nodes.node1.jobs, { 'Keystone boot' })
   test.equal(#found.nodes.node2.jobs, 2)
   test.equal(found.balances[at.keys[5].EthAddress], '0.05 ether')
-  assert(found.configuration:find 'is ours' and found.reports:find '^reports in the last 1000 blocks: 2, taken: 1')
+  assert(found.configuration:find 'is up to date'
+    and found.reports:find '^reports in the last 1000 blocks: 2, accepted: 1')
   at:edit('ocr_config.json', '"MaxRoundsPerEpoch": 10', '"MaxRoundsPerEpoch": 11')
-  crib.says(at:run 'status', 'has another MaxRoundsPerEpoch')
+  crib.says(at:run 'status', 'differs in MaxRoundsPerEpoch')
   test.equal({ at.stand_in.state(), at:sent() }, { before, sent })
 end)
 

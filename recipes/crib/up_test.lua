@@ -27,19 +27,19 @@ up_test('a cluster is brought up in one run, which waits for a report that someb
   local names = at:job_names(5)
   assert(names:find '^Keystone, ' and require('json').encode(at:jobs(5)):find(crib.created(2), 1, true), names)
   at:report_to(crib.OTHER)
-  crib.says(at:resume(run, {}, 1), 'did not take the report')
+  crib.says(at:resume(run, {}, 1), 'rejected the report')
   at:report_to(crib.created(2))
   test.equal(at:resume(run).outputs.first_report.receiver, crib.created(2))
 end)
 
 up_test('nodes that use another chain than the contracts are on are named', function(at)
   at:use_nodes(at.keys, { { balance = 0 }, { balance = 0 }, { balance = 0 }, { balance = 0 }, { balance = 0 } })
-  crib.says(up(at), 'uses another chain than rpc_url')
+  crib.says(up(at), 'uses a different chain than rpc_url')
 end)
 
 up_test('what keeps nodes from each other is named before there are contracts', function(at, pods)
   pods.offers_p2p = false
-  crib.says(up(at), 'the Service app-node-1 does not offer port 6690')
-  crib.says(up(at, 'late', { crib.workflow_don(5) }), 'the Service app-node-1 does not offer port 6691')
+  crib.says(up(at), 'the Service app-node-1 does not expose port 6690')
+  crib.says(up(at, 'late', { crib.workflow_don(5) }), 'the Service app-node-1 does not expose port 6691')
   test.equal(at:sent(), 0)
 end)

@@ -70,14 +70,14 @@ test('a password is not made anew for a keystore that is there', function()
   options.files['keys/kaleido/node-3.password'] = nil
   local run = test.run('cluster.lua', options)
   test.equal(run.exit, 12)
-  assert(run.error.message:find('lacks node-3.password, and', 1, true), run.error.message)
+  assert(run.error.message:find('is missing node-3.password, and', 1, true), run.error.message)
 end)
 
 test('keys of a chain that is there are not made anew', function()
   local run = test.run('cluster.lua', (world()))
   local again = test.run('cluster.lua', { after = run, params = { keys = 'elsewhere' } })
   test.equal(again.exit, 12)
-  assert(again.error.message:find('lacks node-1.key, node-1.password, node-1.json,', 1, true), again.error.message)
+  assert(again.error.message:find('is missing node-1.key, node-1.password, node-1.json,', 1, true), again.error.message)
   test.equal(fs.exists(run.folder .. '/elsewhere'), false)
 end)
 
@@ -88,8 +88,8 @@ test('a chain does not grow: said before anything is changed, with the way on', 
   local before = cluster.state()
   local more = test.run('cluster.lua', { after = run, params = { nodes = 7, profile = 'race' } })
   test.equal({ more.exit, more.error.message, more.error.hint }, {
-    12, 'the chain has 5 nodes, and this recipe neither adds nor removes any',
-    'runbook resume -p nodes=5 goes on with it; '
+    12, 'the chain has 5 nodes, and this recipe cannot add or remove nodes',
+    'runbook resume -p nodes=5 continues with the existing chain; '
       .. 'runbook run recipes/kaleido/down -p profile=race deletes the chain',
   })
   test.equal(cluster.state(), before)
@@ -105,7 +105,7 @@ test('a chain of other keys is not touched', function()
   end
   local again = test.run('cluster.lua', { after = run, files = other, params = { keys = 'other' } })
   test.equal(again.exit, 12)
-  assert(again.error.message:find 'made with other keys than those in .*/other$', again.error.message)
+  assert(again.error.message:find 'created with different keys than those in .*/other$', again.error.message)
 end)
 
 test('a node that does not find the others is named, and cannot be left out later', function()

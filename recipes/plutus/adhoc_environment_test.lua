@@ -99,7 +99,7 @@ test('a name whose folder belongs to another environment is refused, and the rev
   options.params.environment, options.params.revisions = 'erin-2', { marlowe = 'feature/erin' }
   local run = test.run('adhoc_environment.lua', options)
   test.equal({ run.status, run.error.message },
-    { 'cancelled', 'deploy.cue:29: erin2 has the folder revisions/erin2 already: "erin2": {' })
+    { 'cancelled', 'deploy.cue:29: erin2 already uses the directory revisions/erin2: "erin2": {' })
 end)
 
 test('a merged branch that stays is not taken up again, whatever GitHub made of its commits', function()
@@ -129,7 +129,7 @@ test('a job that somebody has deployed since is not taken back, unless it is the
   told.fails, told.changed = nil, true
   run = run:resume()
   test.equal(run.steps['deploy/play'].error.hint,
-    'look at their change; then runbook cancel, and start again: a new run takes what was merged since')
+    'review the other change; then runbook cancel, and start a new run, which picks up the later merges')
   local other, _, nomad
   other, _, nomad = world {
     nomad = { changed = true },
@@ -163,7 +163,7 @@ test('ports that were taken twice are corrected in what was merged, and the run 
     },
   }
   local run = test.run('adhoc_environment.lua', options)
-  test.equal(run.error.message, 'port 1820 of play belongs to play of production: see #portBase in deploy.cue')
+  test.equal(run.error.message, 'port 1820 of play is already used by play of production: see #portBase in deploy.cue')
   main(github)['deploy.cue'] = main(github)['deploy.cue']:gsub('(erin%-test"\n[^\n]*)1820', '%11831')
   test.equal(run:resume().status, 'ok')
 end)
@@ -259,7 +259,7 @@ test('what somebody else has brought to core-1 before the answer is not taken ba
   core.system = '/store/theirs'
   run = run:resume { answers = { ['deploy core-1'] = true } }
   test.equal({ run.error.message, core.system },
-    { 'somebody else has deployed core-1 since this was approved', '/store/theirs' })
+    { 'core-1 was deployed by another user after this approval', '/store/theirs' })
 end)
 
 test('without a token for GitHub a person opens the pull request', function()
@@ -279,7 +279,7 @@ test('without a token and with an old git nobody knows whether a branch is merge
     return call.list[1] == 'merge-tree' and { code = 129, text = '' } or git(call)
   end
   local run = test.run('adhoc_environment.lua', options)
-  test.equal(run.error.message, 'this git cannot say whether environment/erin-test is merged already')
+  test.equal(run.error.message, 'this version of git cannot determine whether environment/erin-test is already merged')
   test.equal(run:resume({ params = { github_token = 'correct horse token' } }).status, 'ok')
 end)
 
@@ -312,14 +312,14 @@ test('a merge is waited for also where the environment lacks nothing but its pla
   options.answers['make the secret pioneers github'] = options.answers['make the secret erin-test github']
   local run = test.run('adhoc_environment.lua', options)
   test.equal({ run.error and run.error.message, main(github)[path] },
-    { 'somebody has closed https://github.com/example/plutus-ops/pull/7', files[path] })
+    { 'https://github.com/example/plutus-ops/pull/7 was closed without being merged', files[path] })
 end)
 
 test('a pull request that somebody closes ends the wait, and a new run opens another one', function()
   local told = { closed = true }
   local options, github, nomad = world { github = told }
   local run = test.run('adhoc_environment.lua', options)
-  test.equal(run.error.message, 'somebody has closed https://github.com/example/plutus-ops/pull/7')
+  test.equal(run.error.message, 'https://github.com/example/plutus-ops/pull/7 was closed without being merged')
   test.equal(nomad.state().running, {})
   run:cancel()
   told.closed = false
@@ -331,5 +331,5 @@ test('a name that can be no host is refused', function()
   local options = world()
   options.params.environment = 'Erin_2'
   test.equal(test.run('adhoc_environment.lua', options).error.message,
-    'Erin_2 is no name for an environment: it becomes a part of host names')
+    'Erin_2 is not a valid environment name: the name becomes part of host names')
 end)

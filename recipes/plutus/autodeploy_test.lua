@@ -31,7 +31,7 @@ test('a branch is connected, and what it has is deployed, through crashes', func
     deployed = { 'marlowe' }, left_to_do = {
       ['marlowe-cardano'] = {
         'merge https://github.com/example/marlowe-cardano/pull/7',
-        'then bring it into feature/Pioneers2: git merge origin/main; git push',
+        'then merge the change into feature/Pioneers2: git merge origin/main; git push',
       },
     },
   })
@@ -53,8 +53,9 @@ test('an old branch is named as one that lacks the workflow, and deployed only b
   run = run:resume { answers = { ['deploy these commits'] = true } }
   test.equal(run.outputs.left_to_do['marlowe-cardano'], {
     'merge https://github.com/example/marlowe-cardano/pull/7',
-    'then bring it into old: git merge origin/main; git push',
-    'gh secret set PLUTUS_OPS_GITHUB_TOKEN --repo example/marlowe-cardano, with a token that may write to plutus-ops',
+    'then merge the change into old: git merge origin/main; git push',
+    'gh secret set PLUTUS_OPS_GITHUB_TOKEN --repo example/marlowe-cardano, '
+      .. 'with a token that has write access to plutus-ops',
   })
 end)
 
@@ -64,12 +65,13 @@ test('tags that are a date are connected where the script has one name for them'
   local _, script = edited(github)
   assert(script:find('    [vYYYY-MM-DD]=pioneers\n)', 1, true), script)
   local run = test.run('autodeploy.lua', (world('vYYYY-MM-DD', '')))
-  assert(run.error.message:find '^scripts/deploy%-bitte:6: each tag is looked up by a name of', run.error.message)
+  assert(run.error.message:find '^scripts/deploy%-bitte:6: the script looks up each date tag under a',
+    run.error.message)
 end)
 
 test('a branch whose name means another one to the script is refused', function()
   local run = test.run('autodeploy.lua', (world 'sprint-12'))
   assert(run.error.message:find('looked up as sprint-, which belongs to sprint', 1, true), run.error.message)
   run = test.run('autodeploy.lua', (world '2022'))
-  assert(run.error.message:find('of "2022" nothing is left to look up', 1, true), run.error.message)
+  assert(run.error.message:find('the lookup key for "2022" is empty', 1, true), run.error.message)
 end)

@@ -32,7 +32,7 @@ end)
 
 test('a change of somebody else is noticed, and the message says how to go on', function()
   local said = deploy({ changed = true }).error.message
-  assert(said:find("look at their change; then runbook resume --rerun 'plan/play' --rerun approve", 1, true), said)
+  assert(said:find("review the other change; then runbook resume --rerun 'plan/play' --rerun approve", 1, true), said)
 end)
 
 test('cue is looked for in each session: the dev shell that has it may be gone from the store', function()
@@ -48,7 +48,7 @@ test('cue is looked for in each session: the dev shell that has it may be gone f
 end)
 
 test('an environment or a job that is not there is answered with those that are', function()
-  test.equal(deploy(nil, { environment = 'stage' }).error.hint, 'there are pioneers, production, staging')
+  test.equal(deploy(nil, { environment = 'stage' }).error.hint, 'available: pioneers, production, staging')
   test.equal(deploy(nil, { job = 'plya' }).error.message, 'there is no job plya')
 end)
 

@@ -82,17 +82,17 @@ end
 
 test('what cannot be understood is named by its line', function()
   test.equal(message('deploy.cue', '#portBase: 1787', '#portBase: 1776 + 11'),
-    'deploy.cue:25: this is no number, so the next free port is not known: #portBase: 1776 + 11')
+    'deploy.cue:25: the port is not a number literal, so the next free port is unknown: #portBase: 1776 + 11')
   test.equal(message('deploy.cue', '"pioneers": {', '"pioneers": jobs: {'),
-    'deploy.cue:29: this is no environment as the others are: "pioneers": jobs: {')
+    'deploy.cue:29: cannot parse this environment entry: "pioneers": jobs: {')
   test.equal(message('deploy.cue', '"pioneers"}', '"erin"}'),
-    'deploy.cue:29: pioneers has the addresses of erin already: "pioneers": {')
-  test.equal(message('deploy.cue', '"prod"', '"prod'), 'deploy.cue:14: a string does not end: '
+    'deploy.cue:29: pioneers already uses the addresses of erin: "pioneers": {')
+  test.equal(message('deploy.cue', '"prod"', '"prod'), 'deploy.cue:14: unterminated string: '
     .. 'jobs: #jobs & {#namespace: "prod, #portBase: 1820}')
   test.equal(message('revisions/combined.cue', '"staging": staging', '"staging": staging & {}'),
-    'revisions/combined.cue:1: it has no field of staging in a line of its own: package revisions')
+    'revisions/combined.cue:1: expected the field of staging on a line of its own: package revisions')
   test.equal(message(LIST, 'pioneers.description', 'inherit (x) pioneers; more'),
-    LIST .. ':8: this is no namespace as the others are: inherit (x) pioneers; more = "Pioneers";')
+    LIST .. ':8: cannot parse this namespace entry: inherit (x) pioneers; more = "Pioneers";')
 end)
 
 local function workflow(text, ref)
@@ -112,7 +112,7 @@ test('a workflow runs for one more branch, or for tags', function()
     '"on":\n  push:\n    branches:\n    - main\n    - \'1.10\'\njobs: {}\n')
   local is_done, problem = pcall(workflow, 'name: x\non: push\n', 'erin')
   test.equal({ is_done, problem.message },
-    { false, 'deploy.yml:1: "on: push: branches:" is no list that can be added to: name: x' })
+    { false, 'deploy.yml:1: cannot add to "on: push: branches:", which is not a plain list: name: x' })
 end)
 
 test('a branch is mapped once, and not to two environments', function()

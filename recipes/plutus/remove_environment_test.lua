@@ -86,6 +86,6 @@ test('what nomad takes for other namespaces is no environment', function()
     nomad['nomad.run_job'] { job = { Job = { ID = 'proxy', Namespace = name } } }
     local run = test.run('remove_environment.lua', options)
     test.equal({ run.status, run.error and run.error.message },
-      { 'cancelled', ('"%s" is no environment'):format(name) })
+      { 'cancelled', ('"%s" is not an environment'):format(name) })
   end
 end)

@@ -62,10 +62,10 @@ test('a commit that is not built is asked about, and one that is not there refus
   options.params.revisions = { marlowe = 'nowhere' }
   test.equal(test.run('update_revisions.lua', options).error.message, 'example/marlowe-cardano has no commit nowhere')
   options.params.revisions = { marlow = 'main' }
-  test.equal(test.run('update_revisions.lua', options).error.message, 'no job has a revision marlow')
+  test.equal(test.run('update_revisions.lua', options).error.message, 'no job uses the revision marlow')
   for typed, shown in pairs { [1234567] = '1234567', [''] = '""', ['../pulls'] = '"../pulls"' } do
     options.params.revisions = { marlowe = typed }
     test.equal(test.run('update_revisions.lua', options).error.message,
-      shown .. ' is no branch, tag or commit of example/marlowe-cardano')
+      shown .. ' is not a branch, tag or commit of example/marlowe-cardano')
   end
 end)

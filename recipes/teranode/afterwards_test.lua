@@ -32,7 +32,7 @@ test('an upgrade that does not get healthy stops at the first miner, and is take
   local before = played.objects()
   local upgraded = test.run('upgrade.lua', { calls = played.calls, params = { image = NEW } })
   test.equal({ upgraded.status, images(played) }, { 'cancelled', { 'teranode:v1', 'teranode:v1' } })
-  local expected = '^miner1 went back to teranode:v1; miner2 had no part in it: .*cannot pull image'
+  local expected = '^miner1 rolled back to teranode:v1; miner2 left unchanged: .*cannot pull image'
   assert(upgraded.error.message:find(expected), upgraded.error.message)
   for name, object in pairs(played.objects()) do
     if name:find '^miner2/' then
@@ -57,7 +57,7 @@ test('versions with other rules for blocks come to all miners at once, and go ba
   local played = environment { NEW }
   local upgraded = test.run('upgrade.lua', { calls = played.calls, params = { image = NEW, together = true } })
   test.equal(images(played), { 'teranode:v1', 'teranode:v1' })
-  assert(upgraded.error.message:find '^miner1, miner2 went back to teranode:v1: ', upgraded.error.message)
+  assert(upgraded.error.message:find '^miner1, miner2 rolled back to teranode:v1: ', upgraded.error.message)
 end)
 
 test('while the cluster does not answer nobody is taken back, and resume goes on', function()
@@ -111,7 +111,7 @@ test('only a service whose pods know nothing of each other gets more of them', f
   test.equal(test.run('scale.lua', { calls = played.calls, params = params }).exit, 2)
   params.service, params.miners = 'asset', { 'miner9' }
   local run = test.run('scale.lua', { calls = played.calls, params = params })
-  test.equal(run.error.hint, 'there are miner1, miner2')
+  test.equal(run.error.hint, 'available: miner1, miner2')
 end)
 
 test('a miner is removed only when somebody says so', function()
@@ -128,11 +128,11 @@ end)
 test('what cannot be done says what can', function()
   local played = environment()
   local back = test.run('roll_back.lua', { calls = played.calls })
-  test.equal({ back.status, back.log }, { 'ok', { 'nothing is to be done: none of them has had another version' } })
+  test.equal({ back.status, back.log }, { 'ok', { 'nothing to do: no miner has a previous version' } })
   local missing = test.run('restart.lua', { after = back, params = { miner = 'miner1', service = 'asset' } })
   test.equal({ missing.error.message, missing.error.hint },
-    { 'miner1 does not run asset', 'it runs blockchain, blockvalidation, blockassembly, propagation, rpc' })
+    { 'miner1 is not running asset', 'running services: blockchain, blockvalidation, blockassembly, propagation, rpc' })
   played.change('miner1', { enabled = false })
   local stopped = test.run('restart.lua', { after = back, params = { miner = 'miner1', service = 'rpc' } })
-  test.equal(stopped.error.hint, 'the command that has made it starts it again')
+  test.equal(stopped.error.hint, 'to start the miner, rerun the command that created it')
 end)

@@ -132,7 +132,8 @@ test('a node that runs is not forgotten for another supervisor, or other process
   local other = test.run('binary.lua', { after = run, params = { from = 'program', supervisor = 'systemd' } })
   test.equal({ other.exit, fs.read(other.folder .. '/teranode/regtest/node.json'):match '"way":"(%w+)"' },
     { 12, 'processes' })
-  assert(other.error.message:find('regtest.teranode runs, and would be forgotten', 1, true), other.error.message)
+  assert(other.error.message:find('regtest.teranode is running, and the new process layout', 1, true),
+    other.error.message)
 end)
 
 test('a public network is left to older nodes, or fetched by newer versions', function()
@@ -159,7 +160,7 @@ test('a node that stands still behind its peers fails its status, once it has ha
   step = 0
   test.equal(test.run('status.lua', { after = run }).status, 'ok')
   local stands = test.run('status.lua', { after = run, params = { patience = '0s' } })
-  local expected = ('the height of testnet stands still at %d, and its peers have 100'):format(height)
+  local expected = ('the height of testnet is stuck at %d, but its peers are at 100'):format(height)
   test.equal({ stands.exit, stands.error.message }, { 1, expected })
 end)
 
@@ -180,7 +181,7 @@ test('a service that is not ready is named, with what its page and its log say',
   local its = machine { unwell = { ['8000'] = 'no such namespace' } }
   local run = test.run('binary.lua', options(its, { patience = '3s' }))
   assert(run.error.message:find(
-    'regtest.teranode: UTXOStore: no such namespace. Its log ends: the last line', 1, true), run.error.message)
+    'regtest.teranode: UTXOStore: no such namespace. Last log line: the last line', 1, true), run.error.message)
 end)
 
 test('what cannot work is refused before anything starts', function()
@@ -190,9 +191,9 @@ test('what cannot work is refused before anything starts', function()
     test.equal({ run.exit, its.state().started }, { 2, {} })
     return run.error.message
   end
-  test.equal(refusal { apart = true }, 'several processes cannot share the memory and the files of one')
-  test.equal(refusal { nodes = 3, network = 'mainnet' }, 'several nodes of one machine make sense on regtest alone')
-  test.equal(refusal { services = { 'asset' } }, 'asset needs blockchain, which is not among the services')
+  test.equal(refusal { apart = true }, 'separate processes cannot share an in-memory queue or a file store')
+  test.equal(refusal { nodes = 3, network = 'mainnet' }, 'several nodes on one machine are supported only on regtest')
+  test.equal(refusal { services = { 'asset' } }, 'asset needs blockchain, which is not among the selected services')
 end)
 
 test('a login has no place in a parameter that the journal has as it is', function()
@@ -200,7 +201,8 @@ test('a login has no place in a parameter that the journal has as it is', functi
     for _, url in ipairs { 'https://ada:correct-horse@example.com/a.zip', 'https://example.com/a?key=correct-horse' } do
       local its = options(machine())
       its.params[name] = url
-      local expected = 'the run did not begin: the URL in %s= has a login or a query, which everybody could read in '
+      local expected = 'the run did not begin: the URL in %s= contains credentials or a query, '
+        .. 'which would be readable in '
         .. 'the journal'
       test.equal({ pcall(test.run, 'binary.lua', its) }, { false, expected:format(name) })
     end
@@ -223,7 +225,7 @@ test('a snapshot is in only when the seeder says so, whatever its status is', fu
   given.params.from, given.files[('seed/%s.utxo-set'):format(hash)] = place, ''
   local run = test.run('binary.lua', given)
   test.equal({ run.error.message, its.state().started },
-    { 'the snapshot is not in the stores: Failed to process UTXOs: no space', {} })
+    { 'cannot load the snapshot into the stores: Failed to process UTXOs: no space', {} })
 
   program('teranode-cli', [[
 [ "$1" = seeder ] || exit 0

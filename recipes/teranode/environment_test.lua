@@ -47,5 +47,5 @@ test('unspent outputs are in aerospike where somebody says so, and stay there', 
   test.equal({ run.status, played.releases['miner1/dependencies'].values.aerospike }, { 'ok', { enabled = true } })
   params.utxo_store = 'postgres'
   local other = test.run('environment.lua', { after = run, params = params })
-  test.equal(other.error.message, 'miner1 keeps its unspent outputs in aerospike')
+  test.equal(other.error.message, 'miner1 already uses aerospike as its UTXO store')
 end)

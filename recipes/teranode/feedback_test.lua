@@ -48,6 +48,6 @@ end)
 
 test('a password that is too short to be found is named', function()
   local run = packed("rpc_pass='abc'\n", LOG)
-  assert(run.error.message:find('^rpc_pass of single%-regtest has fewer than 6 letters'), run.error.message)
+  assert(run.error.message:find('^rpc_pass of single%-regtest is shorter than 6 characters'), run.error.message)
   test.equal(fs.exists(run.folder .. '/teranode-feedback.txt'), false)
 end)

@@ -75,14 +75,14 @@ test('services do not start on a part of a snapshot, whoever leaves the seed out
   test.equal({ run.status, run.error.path }, { 'failed', 'begin with the snapshot' })
   test.equal(run:cancel().status, 'cancelled')
   local other = test.run('mainnet.lua', { after = run, params = options(played).params })
-  test.equal(other.error.message, 'a snapshot has filled only a part of the stores of mainnet')
+  test.equal(other.error.message, 'a snapshot was only partly loaded into the stores of mainnet')
   test.equal(played.objects()['mainnet/deployment.apps/blockchain'], nil)
 end)
 
 test('a snapshot is named by one of its files', function()
   local played = miners.cluster()
   local run = test.run('mainnet.lua', options(played, { seed = 'https://seeds.example.com/938000/' }))
-  test.equal({ run.exit, run.error.message }, { 2, 'the snapshot is to be the URL of a file HASH.utxo-set' })
+  test.equal({ run.exit, run.error.message }, { 2, 'the snapshot must be the URL of a HASH.utxo-set file' })
   test.equal(played.objects()['namespace/mainnet'], nil)
 end)
 

@@ -17,7 +17,7 @@ test('the second block says what somebody has chosen, through crashes', function
   local told = table.concat(run.log, '\n')
   for _, words in ipairs {
     'blockassembly puts transactions into subtrees', 'http://127.0.0.1:8090/viewer/block/?hash=of 2',
-    'Block 3 says "/ada was here/"',
+    'Block 3 contains "/ada was here/"',
   } do
     assert(told:find(words, 1, true), told)
   end
@@ -35,5 +35,5 @@ end)
 
 test('a text that no file of settings can hold is refused', function()
   local run = test.run('onboard.lua', options(teranode.docker(), "ada's"))
-  test.equal(run.error.message, "up to 40 letters on one line, without a '")
+  test.equal(run.error.message, "the text must be one line of at most 40 characters, without a '")
 end)

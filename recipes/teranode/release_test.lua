@@ -181,7 +181,7 @@ end)
 test('what is wrong with a build is said before anything is published', function()
   for said, line in pairs {
     ['does not call itself v0.2.0, but: teranode version v0.2.0-beta-1'] = 'GIT_VERSION=v0.2.0-beta-1\n',
-    ['the image for arm64 is one for amd64'] = 'IMAGE_FOR=amd64\n',
+    ['the image for arm64 was built for amd64'] = 'IMAGE_FOR=amd64\n',
     ['the build has left no '] = 'exit 0\n',
   } do
     local options, _, github = world { arm64 = line .. BUILD }
@@ -213,7 +213,7 @@ test('a tag that moves stops the release, before and after it is published', fun
   move_tag(place)
   local before = github.state()
   local again = test.run('release.lua', { after = run, params = options.params })
-  assert(again.error.message:find('is there, and not of the commit', 1, true), again.error.message)
+  assert(again.error.message:find('already exists, but is not the release of commit', 1, true), again.error.message)
   test.equal(github.state(), before)
 end)
 
@@ -244,7 +244,7 @@ test('files are sent to GitHub alone', function()
     id = 1, tag_name = 'v0.2.0', draft = true, upload_url = 'https://uploads.example.com/assets{?name}',
   })
   local run = test.run('release.lua', options)
-  assert(run.error.message:find('https://uploads.example.com, which is not its own', 1, true), run.error.message)
+  assert(run.error.message:find('https://uploads.example.com, which is not a GitHub host', 1, true), run.error.message)
 end)
 
 local FOREIGN_MANIFESTS = {
@@ -259,7 +259,7 @@ test('an image that others have pushed stays as it is', function()
     fs.write(place .. '/tag-v0.2.0', manifest)
     local run = test.run('release.lua', options)
     test.equal({ run.exit, run.steps['build/amd64'] }, { 12, nil })
-    assert(run.error.message:find('teranode:v0.2.0 is there already', 1, true), run.error.message)
+    assert(run.error.message:find('teranode:v0.2.0 already exists', 1, true), run.error.message)
   end
 end)
 
@@ -279,9 +279,9 @@ end)
 test('versions are written as a parameter says', function()
   local run = test.run('release.lua', (world { tag = 'v2026.12' }))
   test.equal({ run.exit, run.error.message },
-    { 2, 'v2026.12 is no version of the scheme vMAJOR.MINOR.PATCH[-beta-NUMBER]' })
+    { 2, 'v2026.12 does not match the version scheme vMAJOR.MINOR.PATCH[-beta-NUMBER]' })
   run = test.run('release.lua', (world { scheme = 'v1' }))
-  test.equal({ run.exit, run.error.message }, { 2, '"v1" is no scheme of versions' })
+  test.equal({ run.exit, run.error.message }, { 2, '"v1" is not a valid version scheme' })
   local options, place = world { tag = 'v2026.12', scheme = 'vYEAR.MONTH' }
   process.run { 'git', '-C', place .. '/bsv/teranode', 'tag', 'v2026.12', idempotent = true }
   test.equal(test.run('release.lua', options).status, 'ok')

@@ -37,19 +37,19 @@ test('people choose services by name, in any order', function()
   test.equal(names(chosen), 'blockchain blockassembly rpc')
   test.equal(refusal(services.choose, { 'blockchian' }, 'regtest'), 'there is no service "blockchian"')
   test.equal(refusal(services.choose, { 'asset' }, 'regtest'),
-    'asset needs blockchain, which is not among the services')
+    'asset needs blockchain, which is not among the selected services')
 end)
 
 test('a cycle, a port used twice, a name used twice and an unknown need are named', function()
   test.equal(refusal(services.check, { service('a', { 'b' }), service('b', { 'c' }), service('c', { 'b' }) }),
-    'services wait for each other: b needs c needs b')
+    'dependency cycle between services: b needs c needs b')
   test.equal(refusal(services.check, { service('a', {}, { grpc = 1 }), service('b', {}, { http = 1 }) }),
     'port 1 is used twice: by a (grpc), and by b (http)')
   test.equal(refusal(services.check, { service('a', {}, { http = 8000 }) }),
-    'port 8000 is used twice: by the page for health, and by a (http)')
-  test.equal(refusal(services.check, { service('a', {}), service('a', {}) }), 'the service "a" is there twice')
+    'port 8000 is used twice: by the endpoint for health, and by a (http)')
+  test.equal(refusal(services.check, { service('a', {}), service('a', {}) }), 'the service "a" is listed twice')
   test.equal(refusal(services.check, { service('a', { 'postgers' }) }),
-    'a needs postgers, which is not among the services')
+    'a needs postgers, which is not among the selected services')
 end)
 
 test('blockchain starts alone, then the state machine leaves IDLE', function()

@@ -73,7 +73,8 @@ test('dependencies that are given are asked first, and have no container', funct
   assert(not text:find 'postgres:17' and not text:find 'redpanda', text)
   for _, wrong in ipairs { { queue = 'localhost:9092' }, { utxostore = 'postgres://a:hunter2@127.0.0.1:5432/b' } } do
     local refused = test.run('single_node.lua', teranode.options(teranode.docker(), wrong))
-    assert(refused.error.message:find '^containers cannot reach .*: there, localhost is each of them$')
+    assert(refused.error.message:find(
+      '^containers cannot reach .*: inside a container, localhost is the container itself$'))
   end
 end)
 

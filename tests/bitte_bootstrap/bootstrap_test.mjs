@@ -216,7 +216,7 @@ test('a cluster of generation C is made by OpenTofu in a new account, with the l
   let run = bootstrap(site, behindHttp(site));
   await run.ended;
   assert.equal(run.exit, 12, run.out);
-  assert.match(run.out, /clients are to run in us-east-2, and no image of them is named there/);
+  assert.match(run.out, /clients are configured in us-east-2, but no client image is set for that region/);
   site.isOver = false;
   const file = '../ours/clusters/infra/production/default.nix';
   site.write(file, site.read(file).replace('amis = {', `amis = { us-east-2 = "${elsewhere}";`));
@@ -259,7 +259,7 @@ test('a newer bitte is refused before anything is made', async (t) => {
   const run = bootstrap(site, inCloud);
   await run.ended;
   assert.equal(run.exit, 12, run.out);
-  assert.match(run.out, /made by a newer bitte/);
+  assert.match(run.out, /uses a newer version of bitte/);
   assert.equal(existsSync(site.ours), false);
   assert.deepEqual(readdirSync(join(site.cloud, 'things')), []);
 });
@@ -284,7 +284,7 @@ test('the makefile of a skeleton behind a login replaces the key pair, and the r
   const skeleton = await keepBehindLogin(t, site);
   const refused = bootstrap(site, { ...behindHttp(site), skeleton });
   await refused.ended;
-  assert.match(refused.out, /the URL in skeleton= has a password.*SKELETON_URL/s);
+  assert.match(refused.out, /the URL in skeleton= contains a password.*SKELETON_URL/s);
   site.env.SKELETON_URL = skeleton;
   let run = bootstrap(site, { ...behindHttp(site), skeleton: undefined });
   await eventually('the plan of the network', () => run.exit !== undefined || run.out.includes('running     plan network'));

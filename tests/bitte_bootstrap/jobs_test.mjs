@@ -33,7 +33,7 @@ test('a job is made from a template, fails with its reason, and overwrites nobod
   site.write(file, `variable "db_password" {}\n\n${withPassword}`);
   const variables = JSON.stringify({ db_password: 'correct-horse' });
   const typed = await jobs(`-p job=api -p variables='${variables}'`);
-  assert.match(says(typed), /db_password in variables= is a secret.*SECRET_VARIABLES/s);
+  assert.match(says(typed), /db_password in variables= looks like a secret.*SECRET_VARIABLES/s);
   site.env.SECRET_VARIABLES = variables;
   const kept = await jobs('-p job=api --approve approve');
   delete site.env.SECRET_VARIABLES;
@@ -54,6 +54,6 @@ test('a job is made from a template, fails with its reason, and overwrites nobod
   await site.must(`sed 's/memory = 16/memory = 17/' ${file} >theirs.hcl && nomad job run -detach theirs.hcl`);
   const refused = await runbook('resume @last --approve approve');
   assert.notEqual(refused.exit, 0);
-  assert.match(says(refused), /somebody else has changed job api/);
+  assert.match(says(refused), /job api was modified after the plan/);
   assert.match(says(refused), /--rerun plan --rerun approve/);
 });

@@ -153,7 +153,7 @@ test('what cannot be is explained', async () => {
   aws.tell({ zones: { 'us-west-1': 2 } });
   const count = changes().length;
   const small = await ends(mary.prepare({ regions: 'us-west-1' }), 2);
-  assert.match(small, /us-west-1 has 2 zones for this account, and a cluster needs three/);
+  assert.match(small, /us-west-1 has 2 availability zones for this account, but a cluster needs three/);
   assert.equal(changes().length, count);
   const taken = await ends(mary.prepare({ bucket: 'strangers-open-bucket' }), 1);
   assert.match(taken, /the bucket strangers-open-bucket belongs to somebody else/);

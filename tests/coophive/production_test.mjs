@@ -199,7 +199,7 @@ async function takesNewVersion(site) {
   await eventually('the job runs', () => job.exit ?? job.out.includes('Deal agreed'));
   appendFileSync(join(site.folder, 'coophive'), '# a new version\n');
   const upgrade = site.produce();
-  await eventually('it waits for the job', () => upgrade.exit ?? upgrade.out.includes('one job runs'));
+  await eventually('it waits for the job', () => upgrade.exit ?? upgrade.out.includes('one job is running'));
   assert.deepEqual(site.started('vm1'), ['solver', 'nginx', 'mediator', 'job-creator']);
   site.signal('vm2', 'CONT', 'bacalhau');
   await ends(job);

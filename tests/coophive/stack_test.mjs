@@ -113,8 +113,8 @@ async function waitsForEach(machine) {
   assert.match(second, /keep .*start solver, start mediator, start job-creator/);
   assert.deepEqual(order(first + second), names);
   [, machine.solver] = /service +solver pid=(\d+)/.exec(first);
-  assert.equal((await machine.does('services')).match(/runs already/g).length, names.length);
-  assert.equal((await machine.does('status')).match(/ runs /g).length, names.length + 1);
+  assert.equal((await machine.does('services')).match(/is already running/g).length, names.length);
+  assert.equal((await machine.does('status')).match(/ running {2}\S/g).length, names.length + 1);
 }
 
 async function startsAgain(machine) {
@@ -136,18 +136,18 @@ async function doesJobs(machine) {
   assert.equal((await machine.ask(`${api}/deals`)).length, before + 1);
   await machine.kill(await machine.until('the job has its result', machine.recipe('run_job', '-p on_chain=true')));
   await machine.ends('runbook cancel @last');
-  assert.match(await machine.does('run_job'), /the job of the deal Qm\w+ runs[^]*< moo >/);
+  assert.match(await machine.does('run_job'), /the job of deal Qm\w+ is running[^]*< moo >/);
   machine.tell('bacalhau', { job_exit: 137, job_says: 'out of memory' });
-  assert.match(await machine.does('run_job', '', 1), /the job has ended with 137: out of memory/);
+  assert.match(await machine.does('run_job', '', 1), /the job exited with code 137: out of memory/);
   machine.tell('bacalhau', { job_fails: true });
-  assert.match(await machine.does('run_job', '', 1), /the job has failed: .* did not complete successfully/);
+  assert.match(await machine.does('run_job', '', 1), /the job failed: .* did not complete successfully/);
 }
 
 async function stops(machine) {
   await machine.does('stop');
   assert.equal((await machine.does('status')).match(/is not started/g).length, names.length + 2);
   assert.equal((await machine.ends('docker ps --format {{.Names}}')).trim(), 'geth');
-  assert.match(await machine.does('services', '', 12), /the chain does not answer[^]*recipes\/coophive\/boot/);
+  assert.match(await machine.does('services', '', 12), /the chain is not responding[^]*recipes\/coophive\/boot/);
   assert.match(await machine.does('boot'), new RegExp(`controller: ${controller}`));
   assert.equal(await machine.sent(), 6 + contracts + 6);
 }
@@ -163,7 +163,7 @@ async function givesUp(machine) {
 async function bootsGeth(machine) {
   await machine.does('stop');
   const said = await machine.does('boot', '-p node=geth');
-  assert.match(said, /the chain has begun anew: it has no CoopHive/);
+  assert.match(said, /the chain was reset: it has no CoopHive/);
   assert.match(said, new RegExp(`controller: ${controller}`));
   assert.equal(said.match(/ 1000 ether +100000 tokens/g).length, 6, said);
 }
@@ -177,7 +177,7 @@ async function deploysWhatWasSkipped(machine) {
   writeFileSync(join(folder, '.chainId'), '1337');
   writeFileSync(join(folder, '.migrations.json'), '{"deployUsers":1}');
   const said = await machine.does('boot', '-p node=anvil');
-  assert.match(said, /takes deployUsers for done, and there is no CoopHiveUsers/);
+  assert.match(said, /recorded deployUsers as done, but CoopHiveUsers is missing/);
   assert.equal(await machine.sent(), contracts + 6);
 }
 

@@ -111,7 +111,7 @@ test('a job that fails says why, and what somebody else has changed is not overw
   await site.nomad('/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job: job }) });
   const refused = site.runbook('resume', '@last', '--approve', 'approve');
   assert.notEqual(await refused.ended, 0);
-  assert.match(refused.out, /somebody else has changed job marlowe-website/);
+  assert.match(refused.out, /job marlowe-website was modified after the plan/);
 
   assert.match(refused.out, /--rerun 'plan\/marlowe-website' --rerun approve/);
   const asked = site.runbook('resume', '@last', '--rerun', 'plan/marlowe-website', '--rerun', 'approve');
@@ -132,7 +132,7 @@ test("the playground's login is in vault before the merge, and what nomad refuse
   const answers = ['CLIENT_ID=id-of-erin', 'CLIENT_SECRET=correct-horse'].flatMap((one) => ['--answer', `${title}.GITHUB_${one}`]);
   const { exit, out } = await site.run('adhoc_environment', { environment: 'erin' }, '--approve', 'publish it', ...answers);
   assert.notEqual(exit, 0);
-  assert.match(out, /the job is not valid: Vault not enabled/);
+  assert.match(out, /the job is invalid: Vault not enabled/);
   assert.doesNotMatch(out, /correct-horse/);
   const kept = JSON.parse(site.must(['vault', 'kv', 'get', '-format=json', 'kv/nomad-cluster/erin/marlowe/github']));
   assert.deepEqual(kept.data.data, { GITHUB_CLIENT_ID: 'id-of-erin', GITHUB_CLIENT_SECRET: 'correct-horse' });

@@ -39,7 +39,7 @@ test('thirty-three services: one is killed, one is never healthy, the engine is 
   );
   const [victim] = await eventually('a service', () => running(machine)['regtest1 subtreevalidation']);
   process.kill(victim, 'SIGKILL');
-  await machine.killed(cutOff, 'regtest2.asset: stand-in: was told never to be healthy. Its log ends: ');
+  await machine.killed(cutOff, 'regtest2.asset: stand-in: was told never to be healthy. Last log line: ');
   const before = running(machine);
 
   writeFileSync(local, '');
@@ -184,7 +184,7 @@ test('a node begins with a snapshot, whose login is nowhere to be read', async (
   const readers = () => filesWith(machine.folder, 'correct-horse');
 
   const refused = await machine.ends(machine.recipe('binary', `${words} -p seed=${url}`), 2);
-  assert.match(refused, /has a login.*SEED_URL/s);
+  assert.match(refused, /contains credentials.*SEED_URL/s);
   assert.deepEqual([refused.includes('correct-horse'), readers()], [false, []]);
 
   machine.environment.SEED_URL = url;
@@ -204,7 +204,7 @@ test('a snapshot that the seeder could not read is no beginning, and a folder wi
   writeFileSync(set, '');
   const words = `-p from=program -p network=testnet -p ports=${machine.ports} -p seed=seed`;
   const failed = await machine.ends(machine.recipe('binary', words), 1);
-  assert.match(failed, /the snapshot is not in the stores: Failed to process UTXOs: failed to read UTXO set header/);
+  assert.match(failed, /cannot load the snapshot into the stores: Failed to process UTXOs: failed to read UTXO set header/);
   assert.deepEqual([running(machine), readdirSync(join(machine.folder, 'teranode/testnet/data'))], [{}, []]);
   writeFileSync(set, whole);
   await machine.ends(machine.start('runbook resume'));

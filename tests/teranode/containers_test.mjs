@@ -167,7 +167,7 @@ async function teaches(host) {
   const found = await host.does(`curl -sS http://127.0.0.1:8090/api/v1/block/${shown}/json`);
   assert.equal(JSON.parse(found).hash, shown);
   const said = await host.does(['runbook', 'resume', '--answer', 'what shall your next block say.text=/ada/']);
-  assert.match(said, /Block \d+ says "\/ada\//);
+  assert.match(said, /Block \d+ contains "\/ada\//);
 }
 
 async function packs(host) {

@@ -52,7 +52,7 @@ test('an environment, and what a person does with it', async (t) => {
   await t.test('an upgrade that never becomes ready ends at the first miner, and is taken back', async () => {
     const before = miners.slice(1).map((name) => touched(cluster, name));
     const out = await does('upgrade', '-p image=teranode:v0.15.0-broken -p patience=1m', 1);
-    assert.match(out, /miner1 went back to teranode:v0.11.1; miner2, miner3 had no part in it: .* crashed/);
+    assert.match(out, /miner1 rolled back to teranode:v0.11.1; miner2, miner3 left unchanged: .* crashed/);
     assert.deepEqual(imagesOf(cluster, 'miner1'), ['teranode:v0.11.1']);
     assert.deepEqual(
       miners.slice(1).map((name) => touched(cluster, name)),
