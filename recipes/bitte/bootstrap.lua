@@ -23,10 +23,12 @@ local p = recipe {
   name = 'bitte/bootstrap',
   summary = 'Create a bitte cluster: repository, network, servers, certificates and clients',
   params = parameters.of({ 'cluster', 'domain', 'profile', 'region', 'admins' }, {
-    folder = param.path { default = 'infra-ops', help = "the cluster's repository; created from skeleton if it does "
-      .. 'not exist' },
-    skeleton = param.string { required = false, help = 'directory or git URL of another bitte repository to use as a '
-      .. 'template' },
+    folder = param.path {
+      default = 'infra-ops', help = "the cluster's repository; created from skeleton if it does not exist",
+    },
+    skeleton = param.string {
+      required = false, help = 'directory or git URL of another bitte repository to use as a template',
+    },
     skeleton_url = param.url {
       env = 'SKELETON_URL', required = false, may_change = true, help = 'git URL with credentials, instead of skeleton',
     },
@@ -35,10 +37,12 @@ local p = recipe {
     bucket = param.string { required = false, help = 'S3 bucket of the cluster (default: from prepare)' },
     core_image = param.string { required = false, help = 'AMI of the servers (default: from prepare)' },
     client_image = param.string { required = false, help = 'AMI of the clients (default: from prepare)' },
-    client_images = param.json { default = {}, help = 'client AMIs in other regions: {"us-east-2": "ami-…"} (default: '
-      .. 'from prepare)' },
-    ssh_keys = param.list { default = {}, help = 'public keys that may log in as root, in addition to the generated '
-      .. 'key' },
+    client_images = param.json {
+      default = {}, help = 'client AMIs in other regions: {"us-east-2": "ami-…"} (default: from prepare)',
+    },
+    ssh_keys = param.list {
+      default = {}, help = 'public keys that may log in as root, in addition to the generated key',
+    },
     settings = param.json {
       default = {}, help = 'extra attributes for cluster = { … } in default.nix: {"extraAcmeSANs": ["example.com"]}',
     },
@@ -46,12 +50,14 @@ local p = recipe {
       'remote', 'local', required = false,
       help = "terraform backend, overriding the repository's: remote (Terraform Cloud) or local (secrets/)",
     },
-    state_url = param.url { required = false, help = 'URL of a terraform HTTP backend; /CLUSTER/WORKSPACE is '
-      .. 'appended' },
+    state_url = param.url {
+      required = false, help = 'URL of a terraform HTTP backend; /CLUSTER/WORKSPACE is appended',
+    },
     state_user = param.string { required = false, env = 'TF_HTTP_USERNAME', help = 'user name for state_url' },
     state_password = param.secret { required = false, env = 'TF_HTTP_PASSWORD', help = 'password for state_url' },
-    organization = param.string { required = false, help = "Terraform Cloud organisation (default: the cluster's "
-      .. 'name)' },
+    organization = param.string {
+      required = false, help = "Terraform Cloud organisation (default: the cluster's name)",
+    },
     email = param.string { required = false, help = 'contact e-mail address of the Terraform Cloud organisation' },
     invite = param.list { default = {}, help = 'e-mail addresses to invite to the organisation' },
     terraform_token = param.secret {
@@ -74,8 +80,8 @@ local prepared = step('see what prepare has made', function()
   local found = state.get('bitte/' .. p.cluster) or {}
   if not p.kms and found.account and found.account ~= account.id then
     fail {
-      ('%s was prepared in the account %s, but the profile %s is for the account '
-        .. '%s'):format(p.cluster, found.account, p.profile, account.id),
+      ('%s was prepared in the account %s, but the profile %s is for the account %s')
+        :format(p.cluster, found.account, p.profile, account.id),
       hint = 'start a new run with the -p profile=… that prepare used', exit = 12, final = true,
     }
   end

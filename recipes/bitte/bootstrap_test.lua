@@ -128,7 +128,7 @@ local function cut_off()
     return answer
   end
   local run = test.run('bootstrap.lua', options)
-  test.equal(run.error.message:find 'switch-to-configuration exited with 124' ~= nil, true)
+  test.equal(run.error.message:find 'switch%-to%-configuration exited with 124' ~= nil, true)
   return run, options
 end
 

@@ -36,22 +36,25 @@ local p = recipe {
   params = {
     folder = param.path { default = 'infra-ops', help = "the cluster's repository" },
     job = param.string { required = false, help = 'job name; omit it to list the available jobs' },
-    template = param.path { required = false, help = 'template for a new job, such '
-      .. 'as ' .. recipe_file 'templates/service.nomad.hcl' },
+    template = param.path {
+      required = false, help = 'template for a new job, such as ' .. recipe_file 'templates/service.nomad.hcl',
+    },
     values = param.json { default = {}, help = 'values for the template: {"image": "web:2", "port": 8080, …}' },
-    variables = param.json { default = {}, help = 'values for the variables that the job file declares: {"image": '
-      .. '"web:2"}' },
+    variables = param.json {
+      default = {}, help = 'values for the variables that the job file declares: {"image": "web:2"}',
+    },
     secret_variables = param.secret {
-      env = 'SECRET_VARIABLES', required = false, help = 'like variables, for passwords and other secrets: '
-        .. '{"db_password": "…"}',
+      env = 'SECRET_VARIABLES', required = false,
+      help = 'like variables, for passwords and other secrets: {"db_password": "…"}',
     },
     nomad = param.url { env = 'NOMAD_ADDR', help = 'address of nomad, such as https://nomad.infra.example' },
     nomad_token = param.secret {
-      env = 'NOMAD_TOKEN', required = false, may_change = true, help = 'ACL token, from: vault read -field secret_id '
-        .. 'nomad/creds/admin',
+      env = 'NOMAD_TOKEN', required = false, may_change = true,
+      help = 'ACL token, from: vault read -field secret_id nomad/creds/admin',
     },
-    namespace = param.string { env = 'NOMAD_NAMESPACE', required = false, help = 'Nomad namespace (default: from the '
-      .. 'job file)' },
+    namespace = param.string {
+      env = 'NOMAD_NAMESPACE', required = false, help = 'Nomad namespace (default: from the job file)',
+    },
   },
   lock = function(p) -- it is asked before anything is written down
     local name = secret_in(p.variables)
@@ -151,9 +154,8 @@ local job = step('render', { timeout = '3h' }, function()
   end
   if not p.job:find '^%w[%w_./-]*$' or p.job:find('..', 1, true) then
     fail {
-      ('"%s" is not a valid name for a new job and its '
-        .. 'file'):format(p.job), hint = 'start a new run with a name such as -p '
-        .. 'job=web-shop',
+      ('"%s" is not a valid name for a new job and its file'):format(p.job),
+      hint = 'start a new run with a name such as -p job=web-shop',
       exit = 2, final = true,
     }
   end

@@ -18,32 +18,35 @@ local p = recipe {
   name = 'bitte/prepare',
   summary = 'Prepare an AWS account for a cluster: admins, key, bucket, zone, images',
   params = parameters.of({ 'cluster', 'domain', 'profile', 'region', 'admins' }, {
-    account = param.string { required = false, help = 'expected 12-digit account ID; credentials for another account '
-      .. 'are rejected' },
+    account = param.string {
+      required = false, help = 'expected 12-digit account ID; credentials for another account are rejected',
+    },
     regions = param.list {
       of = param.enum(parameters.REGIONS), default = {},
       help = 'additional regions for clients; the client image is copied to each',
     },
     core_nodes = param.enum { '3', '5', default = '3', help = 'number of core nodes' },
-    group = param.string { default = 'cluster-admins', help = 'IAM group of the admins; bitte reserves the name '
-      .. '"admins"' },
+    group = param.string {
+      default = 'cluster-admins', help = 'IAM group of the admins; bitte reserves the name "admins"',
+    },
     keys = param.path { default = 'keys/bitte', help = 'directory for the credentials of new admins' },
     role = param.string {
-      default = 'OrganizationAccountAccessRole', help = 'IAM role that the AWS organisation uses to access the '
-        .. 'account, if any',
+      default = 'OrganizationAccountAccessRole',
+      help = 'IAM role that the AWS organisation uses to access the account, if any',
     },
     bucket = param.string { required = false, help = 'S3 bucket name (default: CLUSTER-ACCOUNT)' },
     parent_profile = param.string {
-      required = false, help = 'profile of the account that hosts the parent zone of domain (default: add the NS '
-        .. 'record manually)',
+      required = false,
+      help = 'profile of the account that hosts the parent zone of domain (default: add the NS record manually)',
     },
     core_image = param.string { required = false, help = 'AMI of the core nodes, in any region (default: build one)' },
     client_image = param.string { required = false, help = 'AMI of the clients, with ZFS (default: build one)' },
     image_region = param.enum {
       values = parameters.REGIONS, default = 'eu-central-1', help = 'region of core_image and client_image',
     },
-    image_profile = param.string { required = false, help = 'profile of the account that owns the images (default: '
-      .. 'profile)' },
+    image_profile = param.string {
+      required = false, help = 'profile of the account that owns the images (default: profile)',
+    },
     bitte = param.string { default = built_image.BITTE, help = 'bitte flake used to build the images' },
   }),
   needs = {
@@ -51,8 +54,8 @@ local p = recipe {
     nix = { version = '*', unless = 'core_image' },
   },
   lock = function(p)
-    parameters.refuse_login('bitte', p.bitte, 'omit the credentials: nix reads them from ~/.netrc (nix.conf: '
-      .. 'netrc-file)')
+    parameters.refuse_login('bitte', p.bitte,
+      'omit the credentials: nix reads them from ~/.netrc (nix.conf: netrc-file)')
     return 'bitte/prepare'
   end,
 }

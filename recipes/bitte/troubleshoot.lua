@@ -14,8 +14,8 @@ local p = recipe {
   params = parameters.of({ 'cluster' }, {
     folder = param.path { default = 'infra-ops', help = "the cluster's repository, with its secrets/" },
     machines = param.json {
-      required = false, help = 'addresses by name, {"core-1": "192.0.2.1"} (default: the machines that bootstrap '
-        .. 'created)',
+      required = false,
+      help = 'addresses by name, {"core-1": "192.0.2.1"} (default: the machines that bootstrap created)',
     },
   }),
   needs = { ssh = '>=8.4' },

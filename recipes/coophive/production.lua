@@ -24,27 +24,32 @@ local p = recipe {
     rpc_url = param.url { may_change = true, help = 'JSON-RPC endpoint of the chain' },
     ws_url = param.url { help = 'WebSocket endpoint of the chain, as reachable from the hosts' },
     host = param.string { help = 'ssh host that runs the programs' },
-    provider_host = param.string { required = false, help = 'separate ssh host for bacalhau and the resource '
-      .. 'provider' },
+    provider_host = param.string {
+      required = false, help = 'separate ssh host for bacalhau and the resource provider',
+    },
     url = param.url { help = 'public https:// URL of the solver' },
-    certificate = param.string { required = false, help = 'path of the TLS certificate on the host; if set, the nginx '
-      .. 'site is written too' },
+    certificate = param.string {
+      required = false, help = 'path of the TLS certificate on the host; if set, the nginx site is written too',
+    },
     certificate_key = param.string { required = false, help = "path of the certificate's private key on the host" },
     solver_port = param.integer { default = 8080, help = 'port that the solver listens on, behind its proxy' },
     bacalhau = param.string {
       default = 'bacalhau', may_change = true, help = 'local bacalhau binary: a path, or a name on PATH',
     },
     offer_gpu = param.boolean { default = false, help = 'have the resource provider offer a GPU' },
-    keys = param.path { default = 'keys/coophive', help = 'directory of the keys; they are created once and never '
-      .. 'overwritten' },
+    keys = param.path {
+      default = 'keys/coophive', help = 'directory of the keys; they are created once and never overwritten',
+    },
     service_funds = param.bigint { default = '0.1 ether', help = 'minimum balance of each account, for gas' },
     app_folder = param.string { default = '/app/coophive', help = 'directory for settings and data on the hosts' },
     bin_folder = param.string { default = '/usr/bin', help = 'directory for the binaries on the hosts' },
-    saas_host = param.string { required = false, help = 'ssh host for the web application and the faucet (default: not '
-      .. 'deployed)' },
+    saas_host = param.string {
+      required = false, help = 'ssh host for the web application and the faucet (default: not deployed)',
+    },
     saas_url = param.url { required = false, help = 'public URL of the web application' },
-    faucet_ether = param.integer { default = 1, help = 'ether that the public faucet gives each requester, once a '
-      .. 'day' },
+    faucet_ether = param.integer {
+      default = 1, help = 'ether that the public faucet gives each requester, once a day',
+    },
     eth_faucet = param.path { default = '../eth-faucet', help = 'checkout of eth-faucet, for saas_host' },
   }),
   needs = { curl = '*', go = '*', node = '>=16', ssh = { version = '>=8.4', with = { host = 'host' } }, yarn = '*' },
@@ -62,9 +67,8 @@ end
 refuse(not p.url:find '^https://', p.url .. ' is not https: jobs would be sent unencrypted',
   '-p url=https://…')
 for _, url in ipairs { p.url, p.saas_url } do
-  refuse(not url:find '^%a+://[^/]+$', url .. ' must not have a path, because paths are appended to '
-    .. 'it', 'remove everything after '
-    .. 'the host and port')
+  refuse(not url:find '^%a+://[^/]+$', url .. ' must not have a path, because paths are appended to it',
+    'remove everything after the host and port')
 end
 refuse(not p.ws_url:find '^wss?://', p.ws_url .. ' is not a WebSocket URL', '-p ws_url=ws://…')
 refuse(p.certificate and not p.certificate_key or p.saas_host and not p.saas_url,

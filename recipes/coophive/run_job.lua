@@ -16,8 +16,9 @@ local p = recipe {
     module = param.string { default = 'cowsay:v0.0.1', help = 'name:version, or github.com/NAME/REPOSITORY:VERSION' },
     inputs = param.json { default = { Message = 'moo' }, help = 'module inputs, by name' },
     deadline = param.duration { default = '30m', may_change = true, help = 'timeout for the job' },
-    on_chain = param.boolean { default = false, help = 'order the job and receive its result through the contracts '
-      .. '(cowsay only)' },
+    on_chain = param.boolean {
+      default = false, help = 'order the job and receive its result through the contracts (cowsay only)',
+    },
   }),
   lock = 'coophive/job', -- two that begin in the same second would not see each other
 }

@@ -73,7 +73,7 @@ test('all programs are started in their order and stopped, through crashes', fun
   order[#order + 1] = 'solver'
   test.equal(programs.state().order, order)
   local shown = test.run('status.lua', { after = run }).outputs.programs
-  test.equal(shown:match 'solver +(runs.-)\nmediator', 'running  solver.log\n   10:00 INF > SOL add resource offer')
+  test.equal(shown:match 'solver +(running.-)\nmediator', 'running  solver.log\n   10:00 INF > SOL add resource offer')
   test.equal(shown:match 'mediator.log\n +(.-)\n', 'reconnected to the solver after losing the connection')
   test.equal(test.run('stop.lua', { after = run }).status, 'ok')
   test.equal(programs.state().runs, {})

@@ -6,7 +6,8 @@ local node = require 'node'
 local programs = require 'programs'
 local running = require 'running'
 
-recipe { name = 'coophive/status', summary = 'Show the state and last log line of each '
-  .. 'program', needs = { runbook = '*' } }
+recipe {
+  name = 'coophive/status', summary = 'Show the state and last log line of each program', needs = { runbook = '*' },
+}
 
 output { programs = running.look { node.NAME, 'faucet', unpack(programs.NAMES) } }

@@ -12,8 +12,8 @@ local p = recipe {
   params = {
     action = param.enum { 'status', 'logs', 'start', 'stop', 'restart', default = 'status' },
     unit = param.enum {
-      'solver', 'mediator', 'job-creator', 'bacalhau', 'resource-provider', required = false, help = 'program to act '
-        .. 'on (default: all)',
+      'solver', 'mediator', 'job-creator', 'bacalhau', 'resource-provider', required = false,
+      help = 'program to act on (default: all)',
     },
     host = param.string { required = false, help = 'only the programs on this host (default: all hosts)' },
     lines = param.integer { default = 20, min = 1, help = 'number of log lines to show' },
@@ -23,8 +23,8 @@ local p = recipe {
 
 local known = step('find the programs', function()
   return hosts.known() or fail {
-    'this project has not deployed programs to any '
-      .. 'host', hint = 'runbook run recipes/coophive/production', final = true,
+    'this project has not deployed programs to any host', hint = 'runbook run recipes/coophive/production',
+    final = true,
   }
 end)
 local chosen, solver = {}, nil
@@ -35,8 +35,10 @@ for _, one in ipairs(known.units) do
   end
 end
 if #chosen == 0 then
-  fail { 'no deployed program matches', hint = 'runbook run recipes/coophive/units shows the host of each '
-    .. 'program', final = true }
+  fail {
+    'no deployed program matches', hint = 'runbook run recipes/coophive/units shows the host of each program',
+    final = true,
+  }
 end
 
 local acts = {
@@ -83,9 +85,8 @@ local function act_on(one)
     end
     local found = systemd.status(one.name, place)
     local said = systemd.logs { one.name, host = place.host, lines = p.action == 'logs' and p.lines or 1 }
-    return ('\n%-18s %s on %s since %s, restarted automatically %d times\n   '
-      .. '%s'):format(one.name, found.state, one.host,
-      found.since, found.restarts, table.concat(said, '\n   '))
+    return ('\n%-18s %s on %s since %s, restarted automatically %d times\n   %s')
+      :format(one.name, found.state, one.host, found.since, found.restarts, table.concat(said, '\n   '))
   end)
 end
 

@@ -15,16 +15,18 @@ local p = recipe {
     'ocr_config', 'ocr_seed', 'ocr3_bytecode_file', 'ocr3_bytecode_sha256', 'forwarder_bytecode_file',
     'forwarder_bytecode_sha256', 'fresh_contracts', 'dons', 'receiver',
   }, {
-    only_set_config = param.boolean { default = false, help = 'only set the configuration; skip deployment and '
-      .. 'funding' },
+    only_set_config = param.boolean {
+      default = false, help = 'only set the configuration; skip deployment and funding',
+    },
     skip_funding = param.boolean { default = false, may_change = true, help = 'do not fund the transmitters' },
     fund_to = param.bigint { default = '0.05 ether', help = 'minimum balance of each transmitter after the run' },
     include_bootstrap = param.boolean {
       default = false,
       help = 'make the bootstrap node a signer and transmitter too, as in June 2024',
     },
-    set_forwarder_config = param.boolean { default = false, help = 'configure the forwarder with the signers whose '
-      .. 'reports it accepts' },
+    set_forwarder_config = param.boolean {
+      default = false, help = 'configure the forwarder with the signers whose reports it accepts',
+    },
     don_id = param.integer {
       required = false,
       help = 'DON ID for set_forwarder_config (default: the workflow DON)',

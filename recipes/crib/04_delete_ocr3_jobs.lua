@@ -15,8 +15,9 @@ local p = recipe {
   params = parameters.of({
     'namespace', 'chain_id', 'node_list', 'context', 'kubeconfig', 'artefacts',
   }, {
-    rpc_url = param.url { required = false, may_change = true, help = 'ignored: this recipe does not contact the '
-      .. 'chain' },
+    rpc_url = param.url {
+      required = false, may_change = true, help = 'ignored: this recipe does not contact the chain',
+    },
     contracts = param.list { of = 'address', default = {}, help = 'additional contracts whose jobs are deleted' },
     names = param.list {
       default = { 'Keystone boot', 'Keystone', 'ocr3_bootstrap', 'ocr3_oracle' },

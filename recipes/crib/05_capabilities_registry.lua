@@ -19,8 +19,9 @@ local p = recipe {
     'dons', 'operator', 'registry_bytecode_file', 'registry_bytecode_sha256',
   }, {
     registry = param.address { required = false, help = 'address of an existing registry' },
-    fresh_registry = param.boolean { default = false, may_change = true, help = 'deploy a new registry even if one '
-      .. 'exists' },
+    fresh_registry = param.boolean {
+      default = false, may_change = true, help = 'deploy a new registry even if one exists',
+    },
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },
   lock = function(p)

@@ -14,8 +14,7 @@ own.era = param.enum {
   '2024-10',
   'late',
   required = false,
-  help = "node version, for the built-in workflow; 2024-06 nodes need an id and a name (default: the contracts' "
-    .. 'version)',
+  help = "node version, for the built-in workflow; 2024-06 needs an id and a name (default: from the contracts)",
 }
 
 local p = recipe {

@@ -10,8 +10,9 @@ local parameters = require 'parameters'
 local workflows = require 'workflows'
 
 local own = workflows.parameters()
-own.fund_below = param.bigint { default = '0.05 ether', help = 'top up a transmitter whose balance is below this '
-  .. 'amount' }
+own.fund_below = param.bigint {
+  default = '0.05 ether', help = 'top up a transmitter whose balance is below this amount',
+}
 own.fund_to = param.bigint { default = '0.5 ether', help = 'balance of a transmitter after a top-up' }
 
 local p = recipe {

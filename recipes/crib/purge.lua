@@ -10,8 +10,7 @@ local removal = require 'removal'
 
 local p = recipe {
   name = 'crib/purge',
-  summary = 'Show the balances at stake, remove the cluster and its namespace after approval, and create a new '
-    .. 'namespace',
+  summary = 'Show the balances at stake, remove the cluster and namespace after approval, and create a new namespace',
   params = parameters.of({
     'namespace', 'any_namespace', 'kubeconfig', 'rpc_url', 'chain_id', 'devspace_folder', 'node_list', 'return_to',
   }, {

@@ -35,8 +35,9 @@ own.era = param.enum {
   may_change = true,
   help = 'version of the nodes and contracts; late has several DONs',
 }
-own.fund_below = param.bigint { default = '0.05 ether', help = 'top up a transmitter whose balance is below this '
-  .. 'amount' }
+own.fund_below = param.bigint {
+  default = '0.05 ether', help = 'top up a transmitter whose balance is below this amount',
+}
 own.fund_to = param.bigint { default = '0.05 ether', help = 'balance of a transmitter after a top-up' }
 own.report_timeout = param.duration {
   default = '10m',

@@ -14,19 +14,22 @@ local p = recipe {
   summary = 'Bring up a Quorum chain and its web application on minikube',
   params = {
     nodes = param.integer { default = 5, min = 3, max = 50, may_change = true, help = 'number of nodes in the chain' },
-    racecourse = param.path { required = false, help = 'checkout of the racecourse web application, with a '
-      .. 'Dockerfile' },
-    keys = param.path { default = 'keys/kaleido', help = 'directory of the keys; they are created once and never '
-      .. 'overwritten' },
+    racecourse = param.path {
+      required = false, help = 'checkout of the racecourse web application, with a Dockerfile',
+    },
+    keys = param.path {
+      default = 'keys/kaleido', help = 'directory of the keys; they are created once and never overwritten',
+    },
     profile = param.string { default = 'minikube', help = 'minikube profile' },
     cpus = param.integer { default = 4, may_change = true, help = 'CPUs of the cluster, when it is created' },
     memory = param.string { default = '4g', may_change = true, help = 'memory of the cluster, when it is created' },
     disk = param.string { default = '64g', may_change = true, help = 'disk size of the cluster, when it is created' },
-    manifests = param.path { required = false, help = 'directory of kaleido-project manifests to use instead of the '
-      .. 'built-in ones' },
+    manifests = param.path {
+      required = false, help = 'directory of kaleido-project manifests to use instead of the built-in ones',
+    },
     files = param.path {
-      default = '../quorum-tools/examples/tmp', help = 'with manifests: directory of the keys and genesis that '
-        .. 'setup.sh generated',
+      default = '../quorum-tools/examples/tmp',
+      help = 'with manifests: directory of the keys and genesis that setup.sh generated',
     },
     without = param.list {
       of = param.enum(given.CORRECTIONS), default = {}, may_change = true,

@@ -11,8 +11,8 @@ local p = recipe {
   summary = 'Redeploy the jobs that a commit has changed',
   params = parameters.of({ 'ops', 'nomad', 'nomad_token' }, {
     before = param.string {
-      default = 'HEAD~1', help = 'previous commit, such as ${{ github.event.before }}; used to detect terraform and '
-        .. 'machine changes',
+      default = 'HEAD~1',
+      help = 'previous commit, such as ${{ github.event.before }}; used to detect terraform and machine changes',
     },
   }),
   lock = 'plutus/redeploy_changed',

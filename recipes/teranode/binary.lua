@@ -19,8 +19,8 @@ end
 --- Ends the run where a parameter that the journal has as it is holds a login, or a query that may be one.
 local function refuse_login(name, text, hint)
   if text:find '^https?://[^/?#]*@' or text:find '^https?://[^#]*%?' then
-    refuse(('the URL in %s= contains credentials or a query, which would be readable in the '
-      .. 'journal'):format(name), hint)
+    refuse(('the URL in %s= contains credentials or a query, which would be readable in the journal'):format(name),
+      hint)
   end
 end
 
@@ -28,29 +28,32 @@ local p = recipe {
   name = 'teranode/binary',
   summary = 'Run Teranode as a local process, without containers',
   params = {
-    network = param.enum { values = services.NETWORKS, default = 'regtest', help = 'network to join; regtest is a '
-      .. 'private chain' },
+    network = param.enum {
+      values = services.NETWORKS, default = 'regtest', help = 'network to join; regtest is a private chain',
+    },
     from = param.string {
       default = services.IMAGE,
       help = 'source of the program: an image, a source checkout, a release archive, or a directory with teranode.run',
     },
-    services = param.list { of = 'string', required = false, help = 'services to run (default: all that the network '
-      .. 'needs)' },
-    supervisor = param.enum { 'runbook', 'systemd', default = 'runbook', help = 'supervisor that restarts processes '
-      .. 'when they exit' },
+    services = param.list {
+      of = 'string', required = false, help = 'services to run (default: all that the network needs)',
+    },
+    supervisor = param.enum {
+      'runbook', 'systemd', default = 'runbook', help = 'supervisor that restarts processes when they exit',
+    },
     folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
     blockchain_store = param.secret {
-      env = 'BLOCKCHAIN_STORE', required = false, help = 'postgres://USER:PASSWORD@HOST:5432/NAME (default: a local '
-        .. 'file)',
+      env = 'BLOCKCHAIN_STORE', required = false,
+      help = 'postgres://USER:PASSWORD@HOST:5432/NAME (default: a local file)',
     },
     utxostore = param.secret {
-      env = 'UTXOSTORE', required = false, help = 'aerospike://HOST:3000/utxo-store?… or postgres://… (default: a '
-        .. 'local file)',
+      env = 'UTXOSTORE', required = false,
+      help = 'aerospike://HOST:3000/utxo-store?… or postgres://… (default: a local file)',
     },
     queue = param.string { required = false, help = 'Kafka broker as HOST:9092 (default: an in-memory queue)' },
     seed = param.string {
-      required = false, help = 'snapshot to start from: a directory with HASH.utxo-set, or the URL of a .zip with that '
-        .. 'file',
+      required = false,
+      help = 'snapshot to start from: a directory with HASH.utxo-set, or the URL of a .zip with that file',
     },
     seed_url = param.url {
       env = 'SEED_URL', required = false, may_change = true,

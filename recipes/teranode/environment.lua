@@ -17,16 +17,17 @@ local p = recipe {
   summary = 'Bring up miners that share a chain, on Kubernetes',
   params = miner.parameters(operator.parameters {
     miners = param.integer { default = 3, min = 1, max = 50, may_change = true, help = 'number of miners' },
-    image = param.string { required = false, help = 'image of new miners; default: that of the existing miners, '
-      .. 'or ' .. services.IMAGE },
+    image = param.string {
+      required = false, help = 'image of new miners; default: that of the existing miners, or ' .. services.IMAGE,
+    },
     services = param.list { required = false, help = 'services of each miner (default: all)' },
     utxo_store = param.enum {
       'postgres', 'aerospike', required = false,
       help = 'UTXO store of new miners (default: postgres)',
     },
     storage_class = param.string {
-      required = false, help = "ReadWriteMany StorageClass of the disk that a miner's services share (default: the "
-        .. "cluster's default)",
+      required = false,
+      help = "ReadWriteMany StorageClass of the disk that a miner's services share (default: the cluster's default)",
     },
     storage = param.string { default = '10Gi', help = 'size of the shared disk' },
   }),

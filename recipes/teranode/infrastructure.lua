@@ -10,8 +10,9 @@ local p = recipe {
   summary = 'Create a Kubernetes cluster with your terraform modules',
   params = {
     modules = param.path { help = 'directory of the .tf files' },
-    environment = param.string { help = 'value of the terraform variable environment, and first part of the workspace '
-      .. 'name' },
+    environment = param.string {
+      help = 'value of the terraform variable environment, and first part of the workspace name',
+    },
     region = param.string { help = 'value of the terraform variable region, and second part of the workspace name' },
     vars = param.json { default = {}, may_change = true, help = 'additional terraform variables: {"node_count": 3}' },
     var_files = param.list { default = {}, may_change = true, help = 'terraform variable files' },

@@ -47,8 +47,8 @@ local p = recipe {
       help = 'snapshot to start from: https://HOST/…/HASH.utxo-set',
     },
     storage_class = param.string {
-      required = false, help = "ReadWriteMany StorageClass of the disk that the services share (default: the cluster's "
-        .. 'default)',
+      required = false,
+      help = "ReadWriteMany StorageClass of the disk that the services share (default: the cluster's default)",
     },
     storage = param.string { default = '2400Gi', help = 'size of the shared disk' },
   }),

@@ -81,8 +81,10 @@ containers.wait_until_healthy({ one }, p.patience, 'all services are healthy aga
 
 local second = dashboard.make_block(one, 'make a block with the new text')
 if not second.miner:find(told.text, 1, true) then
-  fail { ('the block contains "%s", expected "%s"'):format(second.miner, told.text), hint = 'check the settings '
-    .. 'in ' .. one.folder }
+  fail {
+    ('the block contains "%s", expected "%s"'):format(second.miner, told.text),
+    hint = 'check the settings in ' .. one.folder,
+  }
 end
 log(('Block %d contains "%s": %s'):format(second.height, second.miner, dashboard.page(one, second)))
 

@@ -26,30 +26,33 @@ local p = recipe {
       default = 'vMAJOR.MINOR.PATCH[-beta-NUMBER]', help = 'version format; the part in brackets marks prereleases',
     },
     amd64 = param.string {
-      required = false, may_change = true, help = 'builder for amd64: ssh:HOST, or a local command (default: this '
-        .. 'machine, if it is amd64)',
+      required = false, may_change = true,
+      help = 'builder for amd64: ssh:HOST, or a local command (default: this machine, if it is amd64)',
     },
     arm64 = param.string { required = false, may_change = true, help = 'builder for arm64, in the same form as amd64' },
     build = param.string {
-      required = false, may_change = true, help = 'build command that a host runs in the sources (default: docker '
-        .. 'build)',
+      required = false, may_change = true,
+      help = 'build command that a host runs in the sources (default: docker build)',
     },
     check = param.string {
-      default = './teranode.run --version', may_change = true, help = 'command that prints the version, run on the '
-        .. 'builder',
+      default = './teranode.run --version', may_change = true,
+      help = 'command that prints the version, run on the builder',
     },
     approve = param.string { required = false, help = 'command that fails unless this commit may be released' },
     signing_key = param.path { required = false, may_change = true, help = 'ssh key for signing the checksums' },
     image = param.string { default = 'ghcr.io/bsv-blockchain/teranode', help = 'name of the images, without a tag' },
-    repository = param.string { required = false, help = 'GitHub repository as OWNER/NAME (default: from the remote '
-      .. 'origin)' },
+    repository = param.string {
+      required = false, help = 'GitHub repository as OWNER/NAME (default: from the remote origin)',
+    },
     github = param.url { env = 'GITHUB_API_URL', default = 'https://api.github.com', help = "address of GitHub's API" },
-    github_token = param.secret { env = 'GITHUB_TOKEN', may_change = true, help = 'token with write permission for the '
-      .. "repository's contents" },
+    github_token = param.secret {
+      env = 'GITHUB_TOKEN', may_change = true, help = "token with write permission for the repository's contents",
+    },
     folder = param.path { default = 'releases', help = 'directory for the files of each release' },
     upgrade = param.boolean { default = true, help = 'upgrade the testing environment after publishing' },
-    together = param.boolean { default = false, help = 'upgrade all miners at once, for versions with different '
-      .. 'consensus rules' },
+    together = param.boolean {
+      default = false, help = 'upgrade all miners at once, for versions with different consensus rules',
+    },
   },
   needs = { crane = '*', curl = '>=7.76', git = '>=2.31' },
   lock = function(p)
@@ -86,8 +89,8 @@ local published = step('see what is published', function()
   end
   if release_page.is_complete(page) then
     if not (page.body or ''):find(tag.commit, 1, true) or not there then
-      refuse(('%s already exists, but is not the release of commit %s with '
-        .. '%s'):format(page.html_url, tag.commit, image),
+      refuse(('%s already exists, but is not the release of commit %s with %s')
+        :format(page.html_url, tag.commit, image),
         'the tag has moved, or another user created the release: use a new tag for a new version')
     end
     return page.html_url

@@ -27,9 +27,8 @@ if one.is_stopped or #list == 0 then
   end
   fail {
     ('%s is not running %s'):format(one.name, one.is_stopped and 'now' or p.service), exit = 2, final = true,
-    hint = one.is_stopped and 'to start the miner, rerun the command that created '
-      .. 'it' or 'running '
-      .. 'services: ' .. table.concat(names, ', '),
+    hint = one.is_stopped and 'to start the miner, rerun the command that created it'
+      or 'running services: ' .. table.concat(names, ', '),
   }
 end
 

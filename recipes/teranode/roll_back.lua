@@ -10,8 +10,9 @@ local p = recipe {
   summary = 'Roll miners on Kubernetes back to their previous version',
   params = miner.parameters {
     miners = param.list { required = false, help = 'names of the miners (default: those of the testing environment)' },
-    together = param.boolean { default = false, help = 'roll back all miners at once, for versions with different '
-      .. 'consensus rules' },
+    together = param.boolean {
+      default = false, help = 'roll back all miners at once, for versions with different consensus rules',
+    },
   },
   needs = { kubectl = '>=1.27' },
   lock = 'teranode/environment',

@@ -15,8 +15,9 @@ local p = recipe {
     image = param.string { default = services.IMAGE, may_change = true, help = 'Teranode image' },
     images = param.path { required = false, help = '`docker save` archive to load, or a directory of archives' },
     folder = param.path { default = 'teranode', help = "directory for the nodes' files" },
-    ports = param.integer { default = 12000, help = 'offset added to each port on this machine; each further node adds '
-      .. '2000' },
+    ports = param.integer {
+      default = 12000, help = 'offset added to each port on this machine; each further node adds 2000',
+    },
     patience = param.duration { default = '15m', may_change = true, help = 'timeout for the services to become ready' },
   },
   needs = { docker = '*', compose = '>=2.22' },

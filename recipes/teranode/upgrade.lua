@@ -12,8 +12,9 @@ local p = recipe {
   params = miner.parameters {
     image = param.string { help = 'image to upgrade to' },
     miners = param.list { required = false, help = 'names of the miners (default: those of the testing environment)' },
-    together = param.boolean { default = false, help = 'upgrade all miners at once, for versions with different '
-      .. 'consensus rules' },
+    together = param.boolean {
+      default = false, help = 'upgrade all miners at once, for versions with different consensus rules',
+    },
   },
   needs = { kubectl = '>=1.27' },
   lock = 'teranode/environment',

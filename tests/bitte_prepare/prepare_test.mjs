@@ -119,7 +119,7 @@ test('an account is prepared, though AWS hears late of a new user; run again not
   const ada = new Cluster('ada', 'eu-west-3', 'us-west-2');
   aws.tell({ takes: { iam: 3600 } });
   const first = ada.prepare();
-  const isExplained = () => /KMS has not heard yet of somebody who was just made/.test(first.out);
+  const isExplained = () => /a newly created principal is not visible to KMS yet/.test(first.out);
   while (first.exit === undefined && !isExplained()) await pause(100);
   assert.ok(isExplained(), first.out);
   aws.tell({});
@@ -156,5 +156,5 @@ test('what cannot be is explained', async () => {
   assert.match(small, /us-west-1 has 2 availability zones for this account, but a cluster needs three/);
   assert.equal(changes().length, count);
   const taken = await ends(mary.prepare({ bucket: 'strangers-open-bucket' }), 1);
-  assert.match(taken, /the bucket strangers-open-bucket belongs to somebody else/);
+  assert.match(taken, /the bucket strangers-open-bucket belongs to another account/);
 });

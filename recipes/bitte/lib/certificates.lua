@@ -65,8 +65,10 @@ function certificates.sign(c, address, user)
       local chain = issuing .. '\n' .. trimmed(fs.read(folder .. 'ca.pem'))
       ask('POST', 'pki/intermediate/set-signed', { certificate = chain })
       if not encrypted.is_signed(c, 'secrets/issuing.pem') then
-        fail { 'openssl cannot verify the certificate that cfssl '
-          .. 'signed', hint = 'see secrets/issuing.pem and secrets/ca.pem' }
+        fail {
+          'openssl cannot verify the certificate that cfssl signed',
+          hint = 'see secrets/issuing.pem and secrets/ca.pem',
+        }
       end
     end
 

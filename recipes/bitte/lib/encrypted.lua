@@ -65,8 +65,7 @@ function encrypted.cache_key(c)
       fs.copy(public, plain .. 'nix-public-key-file')
     elseif not is_ours() and is_used then
       fail {
-        "secrets/nix-secret-key-file does not match the cluster's key pair: it was regenerated, or this is a fresh "
-          .. 'clone',
+        "secrets/nix-secret-key-file does not match the cluster's key pair: it was regenerated, or this is a clone",
         hint = ('restore %snix-secret-key-file and nix-public-key-file from the checkout that created the cluster, '
           .. 'then runbook resume'):format(plain), exit = 12,
       }

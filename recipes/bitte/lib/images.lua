@@ -47,13 +47,12 @@ local function locate(account, owner, p, kind, region)
     return { snapshots = snapshots }
   end
   fail {
-    source and ('the image %s belongs to the account %s, and only that account can share '
-      .. 'it'):format(image, source.OwnerId)
-      or ('the account %s cannot find the image %s in %s: it was removed, or belongs to another '
-        .. 'account'):format(owner.id, image,
-        p.image_region),
-    hint = ('set -p image_profile= to a profile of the owning account, or omit %s_image to build the '
-      .. 'image'):format(kind), exit = 2,
+    source and ('the image %s belongs to the account %s, and only that account can share it')
+      :format(image, source.OwnerId)
+      or ('the account %s cannot find the image %s in %s: it was removed, or belongs to another account')
+        :format(owner.id, image, p.image_region),
+    hint = ('set -p image_profile= to a profile of the owning account, or omit %s_image to build the image')
+      :format(kind), exit = 2,
     final = true,
   }
 end

@@ -142,8 +142,8 @@ local function switch(c, machine, system)
   end
   if not is_done() then
     fail {
-      ('%s did not switch to the new NixOS system: switch-to-configuration exited with '
-        .. '%d'):format(machine.name, ended.code),
+      ('%s did not switch to the new NixOS system: switch-to-configuration exited with %d')
+        :format(machine.name, ended.code),
       hint = "check the end of the step's log, then runbook resume",
     }
   end

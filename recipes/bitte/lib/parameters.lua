@@ -41,8 +41,8 @@ function parameters.refuse_login(name, text, hint)
   local user, password = (text or ''):match '://([^/?#@:]*):?([^/?#@]*)@'
   if user and (password ~= '' or #user >= 20) then -- no name is that long
     fail {
-      ('the URL in %s= contains a password, which would be readable in the '
-        .. 'journal'):format(name), hint = hint, exit = 2,
+      ('the URL in %s= contains a password, which would be readable in the journal'):format(name), hint = hint,
+      exit = 2,
       final = true,
     }
   end
@@ -56,8 +56,8 @@ function parameters.check(p)
       fail { problem, hint = 'start a new run with -p ' .. hint, exit = 2, final = true }
     end
   end
-  check(p.cluster:find '^[%a_][%w_-]*$', ('"%s" is not a valid cluster '
-    .. 'name'):format(p.cluster), 'cluster=infra-production')
+  check(p.cluster:find '^[%a_][%w_-]*$', ('"%s" is not a valid cluster name'):format(p.cluster),
+    'cluster=infra-production')
   check(p.domain:find '^[%w_][%w_.-]*%.%a[%w-]*%.?$', ('"%s" is not a valid domain'):format(p.domain),
     'domain=infra.aws.example.com')
   check(p.admins[1], 'at least one admin is required', 'admins=ada,grace')

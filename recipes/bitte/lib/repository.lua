@@ -181,8 +181,8 @@ function repository.find(c, from, wanted)
       table.sort(missing)
       fail {
         ('the repository %s does not exist, and creating it requires %s'):format(c.folder, table.concat(missing, ' ')),
-        hint = 'runbook run recipes/bitte/prepare provides all of these except skeleton; then start a new '
-          .. 'run', exit = 12, final = true,
+        hint = 'runbook run recipes/bitte/prepare provides all of these except skeleton; then start a new run',
+        exit = 12, final = true,
       }
     end
     if is_begun or fs.exists(from .. '/flake.nix') then
@@ -211,8 +211,7 @@ function repository.generation_of(c)
     if tracked ~= '' then
       fail {
         'git tracks secret files that must stay on this machine: ' .. tracked:gsub('\n', ', '),
-        hint = ('git -C %s rm -r --cached secrets; then runbook resume. Anyone with a copy of the repository has these '
-          .. 'secrets')
+        hint = ('git -C %s rm -r --cached secrets; then runbook resume. Every clone of the repository has them too')
           :format(c.folder), exit = 12,
       }
     end

@@ -42,8 +42,8 @@ function workspaces.backend(c, p, own)
   if kind == 'http' and not p.state_url then
     fail {
       'this version of bitte stores its state on a private server of its developers',
-      hint = 'start a new run with -p backend=remote (Terraform Cloud), or with -p state_url=URL of an HTTP '
-        .. 'backend', exit = 12,
+      hint = 'start a new run with -p backend=remote (Terraform Cloud), or with -p state_url=URL of an HTTP backend',
+      exit = 12,
       final = true,
     }
   end

@@ -37,16 +37,18 @@ function accounts.of_env(file)
   return step('read the accounts', function()
     if not fs.exists(file) then
       fail {
-        ('%s does not exist'):format(file), hint = 'runbook run recipes/coophive/install, then run this recipe '
-          .. 'again', exit = 40,
+        ('%s does not exist'):format(file), hint = 'runbook run recipes/coophive/install, then run this recipe again',
+        exit = 40,
         final = true,
       }
     end
     local env, keep = { FILE = file, NAMES = table.concat(accounts.NAMES, ' ') }, {}
     local wrong = process.sh({ FIND_WRONG, env = env, reads = true, quiet = true }).text:gsub('\n', ', ')
     if wrong ~= '' then
-      fail { ('in %s, these keys are missing or are not 64 hex digits: '
-        .. '%s'):format(file, wrong), hint = 'add them; then runbook resume' }
+      fail {
+        ('in %s, these keys are missing or are not 64 hex digits: %s'):format(file, wrong),
+        hint = 'add them; then runbook resume',
+      }
     end
     for _, name in ipairs(accounts.NAMES) do
       keep[name .. ' key'] = ('/%s/key'):format(name)

@@ -336,8 +336,10 @@ function deployment.check(chain, at, contracts, hint)
     end
   end
   if #wrong > 0 then
-    fail { table.concat(wrong, '; '), hint = 'the contracts were changed after '
-      .. 'deployment; ' .. hint, exit = 12, final = true }
+    fail {
+      table.concat(wrong, '; '), hint = 'the contracts were changed after deployment; ' .. hint, exit = 12,
+      final = true,
+    }
   end
 end
 
@@ -358,9 +360,8 @@ function deployment.refuse_other(chain, at, has_contracts)
     if name then
       fail {
         ('the chain at %s has no %s at %s, where it was deployed'):format(at.url, name, address),
-        hint = ('start a new run with the correct -p rpc_url=…; if that chain no longer exists, move %s away '
-          .. 'first'):format(
-          at.folder),
+        hint = ('start a new run with the correct -p rpc_url=…; if that chain no longer exists, move %s away first')
+          :format(at.folder),
         exit = 12,
         final = true, -- the run keeps to the chain that it began with
       }

@@ -116,8 +116,8 @@ function money.check(known, people)
   end
   if #lacking > 0 then
     fail {
-      table.concat(lacking, '; '), hint = 'top them up with runbook run recipes/coophive/boot; then run this recipe '
-        .. 'again',
+      table.concat(lacking, '; '),
+      hint = 'top them up with runbook run recipes/coophive/boot; then run this recipe again',
       final = true,
     }
   end

@@ -39,8 +39,8 @@ function programs.has_bacalhau(program)
   local said = process.run { 'sh', '-c', '"$0" version --client', program, reads = true, check = false }
   if said.code ~= 127 and not said.stdout:find('v1.0.3', 1, true) then
     fail {
-      'CoopHive needs bacalhau 1.0.3, but the installed one '
-        .. 'reports: ' .. (said.text ~= '' and said.text or said.stderr),
+      'CoopHive needs bacalhau 1.0.3, but the installed one reports: '
+        .. (said.text ~= '' and said.text or said.stderr),
       hint = 'put that version first on PATH; then runbook resume', exit = 40,
     }
   end

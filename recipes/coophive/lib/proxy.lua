@@ -61,10 +61,10 @@ function proxy.write(host, p)
     if tried.code ~= 0 then
       host:run { 'rm', '-f', FILE, idempotent = true }
       fail {
-        ('nginx on %s rejected the site configuration: '
-          .. '%s'):format(host.name, tried.stderr:match '%[emerg%] ([^\n]+)' or tried.stderr),
-        hint = 'certificate and certificate_key must be files on that host; correct them, then start a new '
-          .. 'run', final = true,
+        ('nginx on %s rejected the site configuration: %s')
+          :format(host.name, tried.stderr:match '%[emerg%] ([^\n]+)' or tried.stderr),
+        hint = 'certificate and certificate_key must be files on that host; correct them, then start a new run',
+        final = true,
       }
     end
     host:sh { 'nginx -s reload || systemctl start nginx.service', idempotent = true }

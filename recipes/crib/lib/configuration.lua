@@ -57,9 +57,8 @@ function configuration.compare(options)
   if difference.kept then
     return {
       send = false,
-      why = ('keeping the configuration from block %d: only %s differs, and every node can decrypt either '
-        .. 'value'):format(
-        on_chain.block, fields),
+      why = ('keeping the configuration from block %d: only %s differs, and every node can decrypt either value')
+        :format(on_chain.block, fields),
     }
   end
   return { send = true, why = ('the configuration from block %d differs in %s'):format(on_chain.block, fields) }

@@ -253,14 +253,17 @@ function deployed.check_bytecode(p, kind)
   end
   local digits = fs.text(file):gsub('%s', ''):gsub('^0[xX]', '')
   if digits == '' or digits:find('[^%x]') then
-    fail { ('%s does not contain creation code as '
-      .. 'hex'):format(file), hint = 'expected a single hex string, as written by the '
-      .. 'compiler', exit = 2 }
+    fail {
+      ('%s does not contain creation code as hex'):format(file),
+      hint = 'expected a single hex string, as written by the compiler', exit = 2,
+    }
   end
   local actual = crypto.sha256 { digits, hex = true }
   if pinned and actual ~= pinned:lower():gsub('^0x', '') then
-    fail { ('%s has sha256 %s, not %s'):format(file, actual, pinned), hint = 'the sha256 is computed over the decoded '
-      .. 'bytes', exit = 2 }
+    fail {
+      ('%s has sha256 %s, not %s'):format(file, actual, pinned), hint = 'the sha256 is computed over the decoded bytes',
+      exit = 2,
+    }
   end
 end
 

@@ -113,8 +113,7 @@ function deployment.check_overrides(path, namespace)
     if owner and owner ~= namespace then
       fail {
         ('%s refers to the contracts of %s, not of %s'):format(path, owner, namespace),
-        hint = ('regenerate the file, then resume: runbook run recipes/crib/03_gen_crib -p namespace=%s; or use '
-          .. 'provision')
+        hint = ('regenerate the file, then resume: runbook run recipes/crib/03_gen_crib -p namespace=%s; or provision')
           :format(namespace),
         exit = 2,
       }

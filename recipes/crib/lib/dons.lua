@@ -57,8 +57,8 @@ local function problems_of(don)
   expect(type(don.prefix) == 'string', 'prefix (for its node names) is required')
   expect(is_whole(don.nodes, 2, 32), 'nodes must be from 2 to 32, including the bootstrap node')
   expect(is_whole(don.bootstrap, 1, don.nodes or 1), 'bootstrap must be the position of its bootstrap node')
-  expect(is_whole(don.f, 1, ((don.nodes or 2) - 2) / 3), 'f must be at least 1, and requires 3 f + 1 nodes plus the '
-    .. 'bootstrap node')
+  expect(is_whole(don.f, 1, ((don.nodes or 2) - 2) / 3),
+    'f must be at least 1, and requires 3 f + 1 nodes plus the bootstrap node')
   expect(type(don.capabilities) == 'table' and #don.capabilities > 0, 'capabilities is required')
   for _, capability in ipairs(don.capabilities or {}) do
     expect(capabilities.TYPES[capability.type], 'the type of %s must be trigger, action, consensus or target',
@@ -150,9 +150,10 @@ function dons.workflow_don(list)
     found[#found + 1] = don.accepts_workflows and don or nil
   end
   if #found ~= 1 then
-    fail { ('%d DONs accept workflows: exactly one '
-      .. 'must'):format(#found), hint = 'set accepts_workflows on one '
-      .. 'DON', exit = 2 }
+    fail {
+      ('%d DONs accept workflows: exactly one must'):format(#found), hint = 'set accepts_workflows on one DON',
+      exit = 2,
+    }
   end
   return found[1]
 end

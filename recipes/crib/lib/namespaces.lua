@@ -18,8 +18,10 @@ end
 function namespaces.check(p)
   local problem = namespaces.problem(p, p.namespace)
   if problem then
-    fail { problem, hint = ('-p namespace=%sNAME; or -p any_namespace=yes if you own the '
-      .. 'namespace'):format(PREFIX), exit = 2 }
+    fail {
+      problem, hint = ('-p namespace=%sNAME; or -p any_namespace=yes if you own the namespace'):format(PREFIX),
+      exit = 2,
+    }
   end
 end
 

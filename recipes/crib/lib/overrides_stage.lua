@@ -32,9 +32,10 @@ return function(p)
 
   local found = step('look at what is deployed', function()
     if not fs.exists(p.outpath) then
-      fail { ('the directory %s for the overrides does not '
-        .. 'exist'):format(p.outpath), hint = 'create the directory, then '
-        .. 'resume', exit = 2 }
+      fail {
+        ('the directory %s for the overrides does not exist'):format(p.outpath),
+        hint = 'create the directory, then resume', exit = 2,
+      }
     end
     local kinds = late and { 'ocr3', 'forwarder', 'registry' } or nil
     return deployed.find(chain, place, p.artefacts, everybody, kinds)

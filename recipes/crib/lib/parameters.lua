@@ -26,8 +26,9 @@ local known = {
     help = 'JSON-RPC endpoint of the chain',
   },
   chain_id = param.integer { default = 11155111, help = 'expected chain ID of rpc_url' },
-  key = param.secret { env = 'KEYSTONE_ACCOUNT_KEY', help = 'private key of the account that deploys the contracts and '
-    .. 'funds the nodes' },
+  key = param.secret {
+    env = 'KEYSTONE_ACCOUNT_KEY', help = 'private key of the account that deploys the contracts and funds the nodes',
+  },
   node_list = param.path {
     required = false,
     may_change = true,
@@ -100,15 +101,18 @@ local known = {
     may_change = true,
     help = "address that receives the nodes' funds before their keys are deleted (default: none)",
   },
-  templates = param.path { required = false, help = 'directory of job spec templates (default: the built-in templates '
-    .. 'for era)' },
+  templates = param.path {
+    required = false, help = 'directory of job spec templates (default: the built-in templates for era)',
+  },
 }
 
 for _, kind in ipairs { 'ocr3', 'forwarder', 'registry', 'verifier', 'verifier_proxy' } do
-  known[kind .. '_bytecode_file'] = param.path { required = false, may_change = true, help = "file with the contract's "
-    .. 'creation code as hex' }
-  known[kind .. '_bytecode_sha256'] = param.string { required = false, may_change = true, help = 'expected SHA-256 of '
-    .. 'the decoded bytecode' }
+  known[kind .. '_bytecode_file'] = param.path {
+    required = false, may_change = true, help = "file with the contract's creation code as hex",
+  }
+  known[kind .. '_bytecode_sha256'] = param.string {
+    required = false, may_change = true, help = 'expected SHA-256 of the decoded bytecode',
+  }
 end
 
 --- Parameters by name from those above, and those that a recipe alone has.

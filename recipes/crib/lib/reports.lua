@@ -31,8 +31,8 @@ function reports.wait(chain, options)
     every = '2s',
     why = function()
       if refused then
-        return ('%s rejected the report from the forwarder; target_address must be a contract that receives '
-          .. 'reports'):format(refused)
+        return ('%s rejected the report from the forwarder; target_address must be a contract that receives reports')
+          :format(refused)
       end
       return ('no report has reached the forwarder %s since block %s'):format(
         options.forwarder, tostring(options.since))

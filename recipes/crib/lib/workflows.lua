@@ -25,8 +25,9 @@ function workflows.parameters()
       required = false,
       help = "feed ids for the built-in workflow (default: BTC, LINK and the chain's native coin)",
     },
-    write_target = param.string { default = 'write_geth-testnet@1.0.0', help = 'write capability for the built-in '
-      .. 'workflow' },
+    write_target = param.string {
+      default = 'write_geth-testnet@1.0.0', help = 'write capability for the built-in workflow',
+    },
     target_address = param.address {
       required = false,
       help = 'contract that the built-in workflow writes to (default: the one deployed with receiver=true)',

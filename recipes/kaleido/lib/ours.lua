@@ -91,8 +91,8 @@ local function see_chain(cluster, p)
   if chain.count ~= p.nodes then
     fail {
       ('the chain has %d nodes, and this recipe cannot add or remove nodes'):format(chain.count),
-      hint = ('runbook resume -p nodes=%d continues with the existing chain; '
-        .. '%s'):format(chain.count, deletion_of(p)), exit = 12,
+      hint = ('runbook resume -p nodes=%d continues with the existing chain; %s'):format(chain.count, deletion_of(p)),
+      exit = 12,
     }
   end
   return chain.list

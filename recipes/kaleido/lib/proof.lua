@@ -95,9 +95,8 @@ function proof.of(cluster, names)
   local block = send(urls[names[1]])
   wait_for_all('all nodes have this block', '1m', urls, names, function(url)
     local theirs = ask(url, 'eth_getBlockByNumber', block.number, false)
-    return not theirs and 'does not have the '
-      .. 'block' or theirs.hash ~= block.hash and 'has a different '
-      .. 'block: ' .. theirs.hash or nil
+    return not theirs and 'does not have the block'
+      or theirs.hash ~= block.hash and 'has a different block: ' .. theirs.hash or nil
   end)
   return block.hash
 end

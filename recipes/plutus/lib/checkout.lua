@@ -35,8 +35,8 @@ function checkout.cluster(folder)
   end
   if #found ~= 1 then
     fail {
-      ('%d files under clusters/ set services.nomad.namespaces = { … }; expected exactly '
-        .. 'one'):format(#found), final = true,
+      ('%d files under clusters/ set services.nomad.namespaces = { … }; expected exactly one'):format(#found),
+      final = true,
     }
   end
   return found[1], found[1].bare:match '%f[%w]name%s*=%s*"([%w_-]+)"' or found[1].path:match '([^/]+/[^/]+)/'

@@ -140,8 +140,7 @@ function core.wait(cluster, name)
   wait_until('nomad has the namespace', {
     timeout = '15m',
     why = function()
-      return 'core-1 creates the namespace within a minute of its deployment: check journalctl -u nomad-namespaces '
-        .. 'there'
+      return 'core-1 creates the namespace within a minute of its deployment: see its journalctl -u nomad-namespaces'
     end,
   }, function()
     return namespaces(cluster)[name]

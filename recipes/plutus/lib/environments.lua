@@ -73,8 +73,8 @@ end
 local function put_once(file, entry, text, pattern, replacement)
   local changed, count = text:gsub(pattern, (replacement:gsub('%%', '%%%%')))
   if count ~= 1 then
-    source.refuse(file, entry.from, ('the entry contains %s %d times, expected '
-      .. 'once'):format(replacement:match '^#?%w+', count))
+    source.refuse(file, entry.from,
+      ('the entry contains %s %d times, expected once'):format(replacement:match '^#?%w+', count))
   end
   return changed
 end
@@ -255,9 +255,10 @@ end
 function environments.repository(file, key)
   local pattern = 'github:([%%w_.-]+/[%%w_.-]+)%%?rev=\\%%(#revs%%.%s%%)'
   return file.bare:match(pattern:format(key))
-    or fail { 'no job uses the '
-      .. 'revision ' .. key, hint = ('%s refers to revisions as in '
-      .. '#revs.marlowe'):format(file.path), final = true }
+    or fail {
+      'no job uses the revision ' .. key, hint = ('%s refers to revisions as in #revs.marlowe'):format(file.path),
+      final = true,
+    }
 end
 
 --- The commit in a file of revisions, and where it stands.

@@ -7,19 +7,21 @@ local ALL = {
     env = 'GITHUB_API_URL', default = 'https://api.github.com', may_change = true, help = "address of GitHub's API",
   },
   github_token = param.secret {
-    env = 'GITHUB_TOKEN', required = false, may_change = true, help = 'token with permission to write to plutus-ops '
-      .. 'and open pull requests',
+    env = 'GITHUB_TOKEN', required = false, may_change = true,
+    help = 'token with permission to write to plutus-ops and open pull requests',
   },
   nomad = param.url { env = 'NOMAD_ADDR', help = 'address of nomad, such as https://nomad.plutus.example' },
   nomad_token = param.secret {
-    env = 'NOMAD_TOKEN', required = false, may_change = true, help = 'ACL token, from: vault read -field secret_id '
-      .. 'nomad/creds/admin',
+    env = 'NOMAD_TOKEN', required = false, may_change = true,
+    help = 'ACL token, from: vault read -field secret_id nomad/creds/admin',
   },
   vault = param.url { env = 'VAULT_ADDR', required = false, help = 'address of vault' },
-  vault_token = param.secret { env = 'VAULT_TOKEN', required = false, may_change = true, help = 'Vault token, from: '
-    .. 'vault print token' },
-  core = param.string { required = false, help = 'ssh destination of core-1, such as root@… (default: deploy it '
-    .. 'manually)' },
+  vault_token = param.secret {
+    env = 'VAULT_TOKEN', required = false, may_change = true, help = 'Vault token, from: vault print token',
+  },
+  core = param.string {
+    required = false, help = 'ssh destination of core-1, such as root@… (default: deploy it manually)',
+  },
 }
 
 local parameters = {}

@@ -39,8 +39,9 @@ end
 --- @return vault.Server?
 function secrets.server(p, needed)
   if next(needed) and not p.vault then
-    fail { 'the jobs read secrets, but the vault parameter is not '
-      .. 'set', hint = 'runbook resume -p vault=https://…', exit = 2 }
+    fail {
+      'the jobs read secrets, but the vault parameter is not set', hint = 'runbook resume -p vault=https://…', exit = 2,
+    }
   end
   return next(needed) and vault.server { address = p.vault, token = p.vault_token }
 end

@@ -196,8 +196,8 @@ function builders.build(p, tag, builder, architecture, folder)
   if built.commit ~= tag.commit then
     fail {
       ('%s was built from %s, before the tag moved to %s'):format(folder, built.commit, tag.commit), exit = 12,
-      hint = ('use a new tag for a new version. If nothing was published: rm -r %s; then runbook '
-        .. 'resume'):format(folder),
+      hint = ('use a new tag for a new version. If nothing was published: rm -r %s; then runbook resume')
+        :format(folder),
     }
   end
   return built

@@ -181,8 +181,9 @@ function containers.load_images(path)
   step('load the images', { timeout = '1h' }, function()
     local files = fs.stat(path).type == 'folder' and fs.glob('*.tar*', { root = path }) or { '' }
     if #files == 0 then
-      fail { 'there is no image in ' .. path, hint = 'create one with docker save IMAGE | gzip '
-        .. '>NAME.tar.gz', exit = 40 }
+      fail {
+        'there is no image in ' .. path, hint = 'create one with docker save IMAGE | gzip >NAME.tar.gz', exit = 40,
+      }
     end
     for _, file in ipairs(files) do
       docker.command { 'load', '--input', file == '' and path or path .. '/' .. file, idempotent = true }

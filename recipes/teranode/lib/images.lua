@@ -49,8 +49,9 @@ function images.check(archive, architecture, program)
     env = { IMAGE = archive, PROGRAM = program }, reads = true, decode = 'lines', timeout = '10m',
   }
   if said.value[1] ~= said.value[2] then
-    fail { ('the image for %s contains a different %s than the release '
-      .. 'files'):format(architecture, program:match '[^/]+$') }
+    fail {
+      ('the image for %s contains a different %s than the release files'):format(architecture, program:match '[^/]+$'),
+    }
   end
 end
 

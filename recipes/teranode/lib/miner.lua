@@ -25,8 +25,9 @@ function miner.parameters(more)
   more.patience = param.duration {
     default = '10m', may_change = true, help = 'timeout for a service to become healthy',
   }
-  more.kubeconfig = param.path { required = false, help = 'kubeconfig file, such as the one that infrastructure writes '
-    .. '(default: your kubeconfig)' }
+  more.kubeconfig = param.path {
+    required = false, help = 'kubeconfig file, such as the one that infrastructure writes (default: your kubeconfig)',
+  }
   more.context = param.string { required = false, help = 'kube context (default: the current context)' }
   return more
 end

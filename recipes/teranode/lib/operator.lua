@@ -16,8 +16,9 @@ local RELEASE = 'teranode-operator'
 --- @param more table
 --- @return table
 function operator.parameters(more)
-  more.operator = param.string { default = operator.CHART, help = "chart of Teranode's operator: oci://…, or a "
-    .. 'directory' }
+  more.operator = param.string {
+    default = operator.CHART, help = "chart of Teranode's operator: oci://…, or a directory",
+  }
   more.operator_version = param.string {
     required = false, help = 'chart version; default: the installed version, or ' .. operator.VERSION,
   }

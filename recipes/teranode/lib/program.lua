@@ -115,8 +115,8 @@ function program.get(folder, from)
     }
     if said.code ~= 0 then -- a library is too old, or the processor another one
       fail {
-        'the program does not run on this machine: ' .. (said.stderr:match '([^\n]+)\n*$' or 'no reason '
-          .. 'given'), exit = 40,
+        'the program does not run on this machine: ' .. (said.stderr:match '([^\n]+)\n*$' or 'no reason given'),
+        exit = 40,
         hint = 'use the release for this system, or build from source: -p from=CHECKOUT', final = true,
       }
     end

@@ -63,8 +63,8 @@ function secrets.mask(one)
   local short = read(one, 'short', {})
   if #short > 0 then
     fail {
-      ('%s of %s is shorter than 6 characters, so it cannot be redacted from the '
-        .. 'logs'):format(table.concat(short, ', '), one.name),
+      ('%s of %s is shorter than 6 characters, so it cannot be redacted from the logs')
+        :format(table.concat(short, ', '), one.name),
       hint = 'set a longer value in local.env; then runbook resume', exit = 40,
     }
   end

@@ -96,8 +96,8 @@ function settings.write(one, values)
   for key, value in pairs(values) do
     if value:find "['\n]" then
       fail {
-        ("the setting %s contains a ' or a newline, which settings.env cannot "
-          .. 'represent'):format(key), exit = 2, final = true,
+        ("the setting %s contains a ' or a newline, which settings.env cannot represent"):format(key), exit = 2,
+        final = true,
         hint = "in a URL, write %27 for a '",
       }
     end

@@ -22,10 +22,10 @@ function starting.refuse_others(nodes)
     for name, its in pairs(old and WAYS[old.way].look(old) or {}) do
       if its.runs and (old.way ~= one.way or not one.processes[name]) then
         fail {
-          ('%s.%s is running, and the new process layout or supervisor would lose track of '
-            .. 'it'):format(one.name, name), exit = 12,
-          final = true, hint = ('runbook run recipes/teranode/stop -p folder=%s -p node=%s; then run this recipe '
-            .. 'again'):format(
+          ('%s.%s is running, and the new process layout or supervisor would lose track of it'):format(one.name, name),
+          exit = 12,
+          final = true,
+            hint = ('runbook run recipes/teranode/stop -p folder=%s -p node=%s; then run this recipe again'):format(
             one.folder:match '^(.*)/', one.name),
         }
       end
