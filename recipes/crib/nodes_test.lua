@@ -53,7 +53,7 @@ test('a NodeList file that nodes cannot be told from is refused', function()
     ['http://a u@chain.link first-secret\nhttp://b u@chain.link\n'] = 'wrong nodes list format: node 2 of ',
     ['http://a u@chain.link first-secret\nhttp://boot u@chain.link other-secret\n'] =
       'the single boot node must come first: boot of ',
-    ['http://a u@chain.link first-secret\nhttp://a u@chain.link other-secret\n'] = 'a is in ',
+    ['http://a u@chain.link first-secret\nhttp://a u@chain.link other-secret\n'] = 'a is listed in ',
     ['http:// u@chain.link first-secret\n'] = 'node 1 of',
     ['http:///x u@chain.link first-secret\n'] = 'has no host',
     ['http://u:first-secret@a u@chain.link first-secret\n'] = 'contains credentials',

@@ -110,7 +110,7 @@ end)
 
 test('a node that does not find the others is named, and cannot be left out later', function()
   local run = test.run('cluster.lua', (world(1)))
-  assert(run.error.message:find('node-1 hears 2 of 5 nodes', 1, true), run.error.message)
+  assert(run.error.message:find('node-1 is connected to 2 of 5 nodes', 1, true), run.error.message)
   local fewer = run:resume({ params = { nodes = 3 } })
   assert(fewer.error.message:find('the chain has 5 nodes', 1, true), fewer.error.message)
 end)
