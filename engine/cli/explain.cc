@@ -1,4 +1,4 @@
-// runbook explain RBnnnn | WORD | MODULE | MODULE.FUNCTION: the offline manual.
+// runbook explain RBnnnn | WORD | TERM | MODULE | MODULE.FUNCTION: the offline manual.
 
 #include <fmt/format.h>
 
@@ -8,6 +8,7 @@
 #include "engine/base/error_pages.h"
 #include "engine/base/suggestion.h"
 #include "engine/cli/command.h"
+#include "engine/cli/glossary.h"
 #include "engine/cli/language.h"
 #include "engine/cli/lua_functions.h"
 #include "engine/cli/primitives.h"
@@ -35,7 +36,7 @@ Not available, and what to use instead
   a // b                   math.floor(a / b)
   & | ~ << >>              bit.band, bit.bor, bit.bxor, bit.bnot, bit.lshift, bit.rshift
   integers, math.type      numbers are doubles, exact up to 2^53; bigint for larger amounts
-  <const>, <close>         plain local variables; finally for clean-up
+  <const>, <close>         plain local variables; finally for cleanup
   table.pack, table.move   { n = select('#', ...), ... }; a for loop
   string.pack, utf8        string.byte, string.char and string patterns
   io, os                   require 'fs', require 'process', now(), env()
@@ -43,6 +44,8 @@ Not available, and what to use instead
   global variables         local variables
   dofile, package          require 'NAME' loads lib/NAME.lua
   debug, ffi, jit          no replacement
+
+Manual: docs/writing-recipes.md#lua-51-and-luajit
 
 Example
 local half = math.floor(7 / 2)
@@ -96,6 +99,22 @@ std::string function_text(const Module& module, const Function& function) {
   return text;
 }
 
+/// Lists the terms, separated by commas, in lines of at most 80 columns.
+std::string glossary_term_lines() {
+  constexpr std::size_t kColumns = 80;
+  std::string text;
+  std::string line = " ";
+  for (const GlossaryEntry& entry : glossary()) {
+    if (line.size() + entry.term.size() + 2 > kColumns) {
+      text += line + "\n";
+      line = " ";
+    }
+    line += " " + entry.term + ",";
+  }
+  line.back() = '\n';
+  return text + line;
+}
+
 std::string everything(const std::vector<Module>& modules) {
   std::string text = "The recipe language (runbook explain NAME)\n";
   text += fmt::format("  {:<12} {}\n", "lua", "The Lua version, and what the sandbox provides.");
@@ -106,6 +125,7 @@ std::string everything(const std::vector<Module>& modules) {
   for (const Module& module : modules) {
     text += fmt::format("  {:<12} {}\n", module.name, module.summary);
   }
+  text += "\nGlossary (runbook explain TERM)\n" + glossary_term_lines();
   text += "\nErrors (runbook explain RBnnnn)\n";
   for (const CodeInfo& info : all_codes()) {
     text += code_line(info);
@@ -149,13 +169,17 @@ std::string explanation(const std::string& topic, const std::vector<Module>& mod
       }
     }
   }
+  if (const std::optional<std::string> page = glossary_page(topic)) {
+    return *page;
+  }
+  for (const GlossaryEntry& entry : glossary()) {
+    names.push_back(entry.term);
+  }
   for (const CodeInfo& info : all_codes()) {
     names.push_back(code_text(info.code));
   }
-  throw Error(Code::usage,
-              fmt::format("there is no error number, word, module or function \"{}\"{}", topic,
-                          did_you_mean(topic, names)),
-              "runbook explain lists them all");
+  throw Error(Code::usage, fmt::format("unknown topic \"{}\"{}", topic, did_you_mean(topic, names)),
+              "runbook explain lists all topics");
 }
 
 int explain(Context& context) {
@@ -179,13 +203,14 @@ int explain(Context& context) {
 
 Command explain_command() {
   using enum CommandParameter::Count;
-  return {
-      "Everyday",
-      "explain",
-      "how to write a recipe (explain step), and what an error number means; offline",
-      {{"topic", "", "RBnnnn, a word such as each, a module or module.function (default: list all)",
-        optional}},
-      explain};
+  return {"Everyday",
+          "explain",
+          "show offline help for an error number, a function, a module or a term",
+          {{"topic", "",
+            "an error number (RB1207), a function (step, fs.read), a module or a term such as "
+            "timeout (default: list all topics)",
+            optional}},
+          explain};
 }
 
 }  // namespace runbook

@@ -1,4 +1,4 @@
-// runbook reference [FAMILY]: the pages of the modules, in Markdown.
+// runbook reference [FAMILY]: print the module reference as Markdown.
 
 #include <fmt/format.h>
 
@@ -15,7 +15,7 @@ std::string options_table(const Function& function) {
   if (function.options.empty()) {
     return "";
   }
-  std::string table = "\n| option | type | |\n|---|---|---|\n";
+  std::string table = "\n| option | type | description |\n|---|---|---|\n";
   for (const Option& option : function.options) {
     table += fmt::format("| `{}` | {} | {} |\n", option.name, table_cell(option_type_text(option)),
                          table_cell(option.help));
@@ -27,7 +27,7 @@ std::string fields_table(const Result& result) {
   if (result.fields.empty()) {
     return "";
   }
-  std::string table = "\n| field of the result | |\n|---|---|\n";
+  std::string table = "\n| result field | description |\n|---|---|\n";
   for (const Field& field : result.fields) {
     table += fmt::format("| `{}` | {} |\n", field.name, table_cell(field_text(field)));
   }
@@ -45,8 +45,8 @@ std::string errors_list(const Function& function) {
 std::string section(const Module& module, const Function& function) {
   std::string text =
       fmt::format("\n## {}\n\n{}\n\n", Primitive{&module, &function}.name(), function.summary);
-  text += fmt::format("- class: {}\n", effect_text(function));
-  text += fmt::format("- after it was cut off: {}\n", settled_text(function));
+  text += fmt::format("- effect class: {}\n", effect_text(function));
+  text += fmt::format("- after an interruption: {}\n", settled_text(function));
   text += fmt::format("- returns: {}\n", result_text(function.returns));
   text += options_table(function) + fields_table(function.returns) + errors_list(function);
   text += function.example.empty() ? "" : fmt::format("\n```lua\n{}\n```\n", function.example);
@@ -56,7 +56,7 @@ std::string section(const Module& module, const Function& function) {
 std::string reference_page(const Module& module) {
   std::string page = fmt::format("# {}\n\n{}\n", module.name, module.summary);
   for (const ToolProgram& tool : module.tools) {
-    page += fmt::format("\nIt runs `{}`: {}\n", tool.name, tool.install);
+    page += fmt::format("\nRequires `{}`. To install it: {}\n", tool.name, tool.install);
   }
   for (const LuaFunction& function : lua_functions(module)) {
     page += fmt::format("\n## {}.{}\n\n```\n{}```\n", module.name, function.name, function.text);
@@ -85,9 +85,8 @@ int reference(Context& context) {
     }
     names.push_back(module.name);
   }
-  refuse(Code::usage,
-         fmt::format("there is no family \"{}\"{}", family, did_you_mean(family, names)),
-         "runbook explain lists them all");
+  refuse(Code::usage, fmt::format("unknown module \"{}\"{}", family, did_you_mean(family, names)),
+         "runbook explain lists all modules");
 }
 
 }  // namespace
@@ -97,7 +96,7 @@ Command reference_command() {
   return {"Look",
           "reference",
           "the pages of the modules, in Markdown",
-          {{"family", "", "the page of one module: kubectl (default: all)", optional}},
+          {{"family", "", "a module name, such as kubectl (default: all modules)", optional}},
           reference};
 }
 
