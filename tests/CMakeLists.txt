@@ -84,6 +84,12 @@ foreach(suite once secrets resumed_secrets limits replay)
   set_tests_properties("conformance: ${suite}" PROPERTIES TIMEOUT 600 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
 endforeach()
 
+# The manual.
+foreach(suite examples links reference)
+  add_test(NAME "docs: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/docs/${suite}_test.mjs)
+  set_tests_properties("docs: ${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
+endforeach()
+
 # Stand-ins for services that cannot be had, each tested apart.
 add_test(NAME "stand-ins: bitte"
   COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/bitte/units_test.mjs ${CMAKE_CURRENT_SOURCE_DIR}/bitte/checkouts_test.mjs)

@@ -8,11 +8,9 @@
 #include <set>
 #include <sstream>
 
-#include "engine/base/shown_text.h"
 #include "tests/catch.h"
 #include "tests/cli/markdown.h"
 #include "tests/cli/program.h"
-#include "tests/tmux.h"
 
 using namespace runbook;
 using namespace runbook::test;
@@ -134,7 +132,7 @@ TEST_CASE("Shell commands of a README work in the order in which they are writte
     for (const std::string& command : commands_of(snippet)) {
       if (kNotRun.contains(command)) {
         left_out.insert(command);
-      } else {
+      } else if (command.find("runbook demo") == std::string::npos) {  // tests/demo runs the demos
         script += command + "\n";
       }
     }
@@ -144,7 +142,10 @@ TEST_CASE("Shell commands of a README work in the order in which they are writte
       CHECK(ran.exit == 0);
     }
   }
-  CHECK(left_out.size() == kNotRun.size());
+  for (const auto& entry : kNotRun) {
+    INFO("no README has this command any more: " << entry.first);
+    CHECK(left_out.contains(entry.first));
+  }
 }
 
 TEST_CASE("Scripts that only people and the second tier start are valid shell", "[readme]") {
@@ -154,62 +155,6 @@ TEST_CASE("Scripts that only people and the second tier start are valid shell", 
       CHECK(run_program({"/bin/sh", "-n", command.substr(3)}, SOURCE_FOLDER).exit == 0);
     }
   }
-}
-
-/// The words of a line that are the same whenever it is printed: without the ids of runs, times,
-/// and what the edge of the terminal cuts off.
-std::vector<std::string> lasting_words(const std::string& line) {
-  std::vector<std::string> words = words_of(line.substr(0, line.find(" # ")));
-  if (words.size() > 1 && words.back().ends_with("…")) {
-    words.pop_back();
-  }
-  std::erase_if(words, [](const std::string& word) {
-    const bool is_id = std::ranges::count(word, '-') == 2 && word.find('-') == 4;
-    return is_id || (word.front() >= '0' && word.front() <= '9' && word.ends_with('s'));
-  });
-  return words;
-}
-
-std::vector<std::string> split_lines(const std::string& text) {
-  std::istringstream stream(text);
-  std::vector<std::string> lines;
-  for (std::string line; std::getline(stream, line);) {
-    lines.push_back(line);
-  }
-  return lines;
-}
-
-/// The first line of `expected` that does not follow in `printed`, where others may stand between;
-/// empty if all do.
-std::string missing_line(const std::string& expected, const std::string& printed) {
-  const std::vector<std::string> lines = split_lines(printed);
-  auto next = lines.begin();
-  for (const std::string& line : split_lines(expected)) {
-    next = std::find_if(next, lines.end(), [&](const std::string& one) {
-      return lasting_words(one) == lasting_words(line);
-    });
-    if (next == lines.end()) {
-      return line;
-    }
-    ++next;
-  }
-  return {};
-}
-
-TEST_CASE("The first example of the README prints what stands there", "[readme]") {
-  const Checkout checkout;
-  const Folder& folder = checkout.folder();
-  folder.write("release.lua", snippets_in({"lua"}).at(0).text);
-  const Snippet console = snippets_in({"console"}).at(0);
-  std::string script = "cd '" + folder.path().string() + "'\n";
-  for (const std::string& command : commands_of(console)) {
-    script += "echo " + shell_word("$ " + command) + "; " + command + "\n";
-  }
-  const fs::path played = folder.write("play.sh", script + "echo THE END\n");
-  const Tmux terminal("sh " + played.string(), 100, 80, "PATH='" + checkout.path() + "'");
-  CHECK(terminal.shows("THE END", 60));
-  INFO(terminal.shown());
-  CHECK(missing_line(console.text, terminal.shown()).empty());
 }
 
 TEST_CASE("What `runbook explain` has for a beginner to paste runs to its end", "[readme]") {
@@ -225,31 +170,15 @@ TEST_CASE("What `runbook explain` has for a beginner to paste runs to its end", 
   }
 }
 
-/// What the commands of a "console" snippet print, each followed by "== " and its exit code.
-std::string typed(const Checkout& checkout, const Snippet& snippet) {
-  std::string script;
-  for (const std::string& command : commands_of(snippet)) {
-    script += command + "; echo \"== $?\"\n";
-  }
-  return checkout.shell("exec 2>&1; set +e\n" + script).out;
-}
-
-TEST_CASE("The killed quick start of the README ends with a run that is done", "[readme]") {
-  const auto console = snippets_in({"console"});
-  REQUIRE(console.size() == 2);
-  const std::string out = typed(Checkout(), console[1]);
-  INFO(out);
-  CHECK_THAT(out, ContainsSubstring("interrupted"));
-  CHECK_THAT(out, ContainsSubstring("funded: 6"));
-  CHECK(out.rfind(" ok") > out.find("funded: 6"));
-}
-
 /// Of a family whose calls need a cluster, a project or a node: its tests run each of them.
 bool needs_others(const Snippet& snippet) {
   const std::set<std::string> families = {
       "aws",  "chainlink", "compose", "consul",    "devspace", "docker",
       "git",  "helm",      "kubectl", "minikube",  "nix",      "nomad",
       "sops", "ssh",       "systemd", "terraform", "vault"};
+  if (snippet.place.starts_with("README.md:")) {
+    return true;  // its recipe uses these modules
+  }
   return std::ranges::any_of(families, [&](const std::string& family) {
     return snippet.place.starts_with("modules/" + family + "/");
   });
@@ -264,9 +193,6 @@ TEST_CASE("Recipes of a README run to their end, and once more", "[readme]") {
     }
     const Checkout checkout;
     checkout.folder().write("recipe.lua", snippet.text);
-    for (const char* site : {"www", "new"}) {  // which the first recipe of README.md publishes
-      checkout.folder().write(std::string(site) + "/index.html", "<title>site</title>");
-    }
     if (needs_others(snippet)) {
       const Ran ran = checkout.shell("runbook doctor recipe.lua");
       INFO(snippet.place << "\n" << snippet.text << ran.out << ran.err);

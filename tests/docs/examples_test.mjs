@@ -1,0 +1,129 @@
+// Follows each page of the manual from top to bottom in a scratch directory. README.md has the conventions.
+import assert from 'node:assert/strict';
+import { execFile, spawnSync } from 'node:child_process';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { describe, test } from 'node:test';
+import { promisify } from 'node:util';
+
+import { runbook, top, waitUntil } from '../conformance/project.mjs';
+import { markdownFiles, parse, read, updating, write } from './pages.mjs';
+import { missingLines } from './transcript.mjs';
+
+const run = promisify(execFile);
+const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
+const IN_TERMINAL = '<!-- The tests run this page in a terminal. -->';
+const IN_CHECKOUT = '<!-- The tests run this page in a checkout. -->';
+
+/** Saves a Lua block under the name in its first line and checks it. A block without a name is also run. */
+function luaCommands({ lines, start, notRun }) {
+  const name = /^-- (\S+\.lua)$/.exec(lines[0])?.[1];
+  const file = name ?? `snippet_${start}.lua`;
+  const save = `mkdir -p ${dirname(file)} && printf '%s\\n' ${quoted(lines.join('\n'))} > ${file}`;
+  if (file.startsWith('lib/')) return [{ text: save, line: start, exit: 0, shown: [] }]; // checked with its recipes
+  const use = name || notRun ? '' : ` && runbook run ${file} --no-input`;
+  return [{ text: `${save} && runbook check ${file}${use}`, line: start, exit: 0, shown: [] }];
+}
+
+function shellCommands({ language, lines, start }) {
+  const commands = [];
+  lines.forEach((line, index) => {
+    if (language === 'console' && !line.startsWith('$ ')) {
+      commands.at(-1).shown.push(line);
+    } else {
+      const exit = Number(/# .*exit code (\d+)/.exec(line)?.[1] ?? 0);
+      commands.push({ text: line.replace(/^\$ /, ''), line: start + index, exit, shown: [] });
+    }
+  });
+  return commands;
+}
+
+/** The commands of a block: { text, line (its index in the page), exit (the expected code), shown (its output) }. */
+function commandsOf(block) {
+  if (block.language === 'lua') return luaCommands(block);
+  if (block.notRun) {
+    if (block.language === 'sh') assert.equal(spawnSync('sh', ['-n'], { input: block.lines.join('\n') }).status, 0);
+    return [];
+  }
+  assert.match(block.language, /^(sh|console)$/, `line ${block.start}: this block needs a "not run" comment`);
+  return shellCommands(block);
+}
+
+/** Creates an empty project. Its environment has no variable of the caller except PATH. */
+function scratch(t) {
+  const home = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'runbook-docs-')));
+  t.after(() => fs.rmSync(home, { recursive: true }));
+  const cwd = join(home, 'project');
+  fs.mkdirSync(join(cwd, '.git'), { recursive: true });
+  fs.mkdirSync(join(home, 'bin'));
+  fs.symlinkSync(runbook, join(home, 'bin/runbook'));
+  return { cwd, env: { HOME: home, PATH: `${home}/bin:${process.env.PATH}`, LC_ALL: 'C.UTF-8' } };
+}
+
+/** Runs a script in tmux and returns the contents of the screen. */
+async function screenOf(script, place) {
+  const tmux = (...args) => run('tmux', ['-S', join(place.env.HOME, 'tmux'), '-f', '/dev/null', ...args], place);
+  await tmux('new-session', '-d', '-x', '100', '-y', '300', 'sh', '-c', `sh ${quoted(script)}; echo @@end; exec sleep 600`);
+  try {
+    let screen = '';
+    await waitUntil(async () => (screen = (await tmux('capture-pane', '-p')).stdout).includes('@@end'));
+    return screen;
+  } finally {
+    await tmux('kill-server');
+  }
+}
+
+/** Runs the commands in one shell, and returns { exit, printed } for each. */
+async function execute(commands, place, inTerminal) {
+  const script = join(place.env.HOME, 'page.sh');
+  fs.writeFileSync(script, `exec 2>&1\n${commands.map(({ text }) => `${text}\necho "@@exit $?"\n`).join('')}`);
+  const output = inTerminal ? await screenOf(script, place) : (await run('sh', [script], { ...place, timeout: 240_000 })).stdout;
+  const results = [...output.matchAll(/([^]*?)@@exit (\d+)\n/g)];
+  assert.equal(results.length, commands.length, output);
+  return results.map(([, printed, exit]) => ({ exit: Number(exit), printed: printed.split('\n') }));
+}
+
+async function followPage(t, path) {
+  const text = read(path);
+  const commands = parse(text).blocks.flatMap(commandsOf);
+  assert.ok(commands.length > 0, 'the page has no example that runs');
+  const place = scratch(t);
+  if (text.includes(IN_CHECKOUT)) {
+    const filter = (source) => !source.endsWith('node_modules');
+    for (const name of ['examples', 'recipes']) fs.cpSync(join(top, name), join(place.cwd, name), { recursive: true, filter });
+  }
+  const results = await execute(commands, place, text.includes(IN_TERMINAL));
+
+  const lines = text.split('\n');
+  const problems = [];
+  commands.forEach(({ line, exit, shown }, number) => {
+    const result = results[number];
+    const report = (problem) => problems.push(`${path}:${line + 1}: ${problem}. The output was:\n${result.printed.join('\n')}`);
+    if (result.exit !== exit) report(`exit code ${result.exit}, expected ${exit}`);
+    for (const { index, closest } of missingLines(shown, result.printed)) {
+      if (updating && closest !== undefined) lines[line + 1 + index] = closest;
+      else report(`"${shown[index]}" was not printed (UPDATE_DOCS=1 replaces it with the closest line)`);
+    }
+  });
+  assert.ok(problems.length === 0, problems.join('\n'));
+  if (updating) write(path, lines.join('\n'));
+}
+
+describe('the examples of the manual run as shown', { concurrency: 4 }, () => {
+  for (const path of markdownFiles('docs')) test(path, (t) => followPage(t, path));
+});
+
+test('the Lua in the README passes runbook check', async (t) => {
+  const blocks = parse(read('README.md')).blocks.filter((block) => block.language === 'lua');
+  assert.ok(blocks.length > 0);
+  const commands = blocks.flatMap((block) => luaCommands({ ...block, notRun: 'it acts on real systems' }));
+  for (const { exit, printed } of await execute(commands, scratch(t), false)) assert.equal(exit, 0, printed.join('\n'));
+});
+
+test('shown output may omit lines and differ in times, but not in words or order', () => {
+  const printed = ['10:00:01 running copy', '10:00:02 ok copy 15ms', 'run 7f3a-lucky-heron failed'];
+  assert.deepEqual(missingLines(['09:30:00 ok   copy 1.2s', 'run 0000-quick-snail failed'], printed), []);
+  assert.deepEqual(missingLines(['ok copied'], printed), [{ index: 0, closest: printed[1] }]);
+  assert.deepEqual(missingLines(['ok copy', 'running copy'], printed), [{ index: 1, closest: undefined }]);
+});

@@ -1,0 +1,108 @@
+// Readers can find every page: by following links, by searching for the usual terms, and with `runbook explain`.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import test from 'node:test';
+
+import { runbook, top } from '../conformance/project.mjs';
+import { anchors, links, markdownFiles, parse, read } from './pages.mjs';
+
+/** The page that explains each term that readers search for. */
+const SEARCH_TERMS = {
+  'approvals.md': ['approval'],
+  'recovery.md': ['rollback'],
+  'retries.md': ['concurrent', 'in parallel', 'backoff', 'rate limit', 'polling', 'timeout'],
+  'secrets.md': ['credentials', 'redact'],
+  'steps.md': ['side effect', 'resumable', 'checkpoint'],
+  'testing.md': ['mock', 'stub', 'dry run', 'unit test', 'integration test', 'end to end'],
+  'writing-recipes.md': ['directory', 'environment variable', 'LuaJIT', '5.1', 'allow'],
+};
+
+/** Resolves a link on the page `from`. A link to a directory leads to its README, if it has one. */
+function resolve(from, link) {
+  const [file, anchor] = link.split('#');
+  const path = file === '' ? from : join(dirname(from), file);
+  const readme = join(path, 'README.md');
+  return { path: fs.existsSync(join(top, readme)) ? readme : path, anchor };
+}
+
+function isBroken({ path, anchor }) {
+  if (!fs.existsSync(join(top, path))) return true;
+  return anchor !== undefined && path.endsWith('.md') && !anchors(read(path)).includes(anchor);
+}
+
+function explain(topic, cwd = tmpdir()) {
+  return spawnSync(runbook, ['explain', topic], { cwd, encoding: 'utf8' });
+}
+
+test('no link or anchor is broken', () => {
+  const broken = markdownFiles().flatMap((page) =>
+    links(read(page)).filter((link) => isBroken(resolve(page, link))).map((link) => `${page}: ${link}`));
+  assert.deepEqual(broken, []);
+});
+
+test('a missing file and a missing heading count as broken', () => {
+  const found = links('[a](steps.md#checkpoints) [b](stepz.md) [c](steps.md#nowhere) `[d](code)` [e](https://example.com)');
+  assert.deepEqual(found.map((link) => isBroken(resolve('docs/README.md', link))), [false, true, true]);
+});
+
+test('every page is reachable from the README', () => {
+  const pages = markdownFiles();
+  const reached = new Set(['README.md']);
+  for (const page of reached) {
+    const targets = links(read(page)).map((link) => resolve(page, link).path);
+    targets.filter((path) => pages.includes(path)).forEach((path) => reached.add(path));
+  }
+  assert.deepEqual(pages.filter((page) => !reached.has(page)), [], 'link these pages, for example in docs/development.md');
+});
+
+test('the index lists every page of the manual', () => {
+  const listed = links(read('docs/README.md')).map((link) => resolve('docs/README.md', link).path);
+  assert.deepEqual(markdownFiles('docs').filter((page) => page !== 'docs/README.md' && !listed.includes(page)), []);
+});
+
+test('each search term finds its page, in the text and with runbook explain', () => {
+  for (const [page, terms] of Object.entries(SEARCH_TERMS)) {
+    const prose = parse(read(`docs/${page}`)).prose.toLowerCase();
+    for (const term of terms) {
+      assert.ok(prose.includes(term.toLowerCase()), `docs/${page} does not mention "${term}"`);
+      const { status, stdout } = explain(term);
+      assert.equal(status, 0, term);
+      // `rollback` has a page of its own in the recipe language.
+      if (term !== 'rollback') assert.ok(stdout.includes(`\nManual: docs/${page}`), `${term}: ${stdout}`);
+    }
+  }
+});
+
+test('runbook explain prints every glossary entry with its manual page', () => {
+  const entries = read('docs/glossary.md').split(/^## /m).slice(1);
+  assert.ok(entries.length > 30);
+  for (const entry of entries) {
+    const [, term, definition, page] = /^(.+)\n\n([^]+?)\n\n(?:- Related terms: .+\n)?- Manual: \[.+\]\((.+)\)\n+$/.exec(entry) ?? [];
+    assert.ok(term, `malformed entry: ${entry}`);
+    const { stdout } = explain(term);
+    const isLanguageOrModule = stdout.startsWith(`${term}  `);
+    if (!isLanguageOrModule) assert.equal(stdout, `${term}\n\n${definition}\n\nManual: docs/${page}\n`);
+  }
+});
+
+test('runbook explain accepts other spellings of a term, and suggests one for a typo', () => {
+  for (const spelling of ['dry-run', 'dry_run', 'DryRun', 'dry runs']) assert.match(explain(spelling).stdout, /^dry run\n/);
+  assert.match(explain('lua').stdout, /\nManual: docs\/writing-recipes.md#lua-51-and-luajit\n/);
+  const typo = explain('backof');
+  assert.equal(typo.status, 2);
+  assert.match(typo.stderr, /did you mean backoff/);
+});
+
+test('functions and modules take priority over the glossary', (t) => {
+  assert.match(explain('step').stdout, /^step {2}.*\nExample\n/s);
+  assert.match(explain('service').stdout, /\n {2}service\.start /);
+  const project = fs.mkdtempSync(join(tmpdir(), 'runbook-docs-'));
+  t.after(() => fs.rmSync(project, { recursive: true }));
+  fs.mkdirSync(join(project, 'lib'));
+  fs.mkdirSync(join(project, '.git'));
+  fs.writeFileSync(join(project, 'lib/journal.lua'), read('examples/lib/parcel.lua').replaceAll('parcel', 'journal'));
+  assert.match(explain('journal', project).stdout, /\n {2}journal\.send /);
+});
