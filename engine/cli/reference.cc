@@ -93,7 +93,7 @@ int reference(Context& context) {
 
 Command reference_command() {
   using enum CommandParameter::Count;
-  return {"Look",
+  return {"Inspect",
           "reference",
           "the pages of the modules, in Markdown",
           {{"family", "", "a module name, such as kubectl (default: all modules)", optional}},

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import test from 'node:test';
+import { after, test } from 'node:test';
 
 import { runbook, top } from '../conformance/project.mjs';
 import { anchors, links, markdownFiles, parse, read } from './pages.mjs';
@@ -33,8 +33,12 @@ function isBroken({ path, anchor }) {
   return anchor !== undefined && path.endsWith('.md') && !anchors(read(path)).includes(anchor);
 }
 
-function explain(topic, cwd = tmpdir()) {
-  return spawnSync(runbook, ['explain', topic], { cwd, encoding: 'utf8' });
+const project = fs.mkdtempSync(join(tmpdir(), 'runbook-docs-'));
+fs.mkdirSync(join(project, '.git'));
+after(() => fs.rmSync(project, { recursive: true }));
+
+function explain(topic) {
+  return spawnSync(runbook, ['explain', topic], { cwd: project, encoding: 'utf8' });
 }
 
 test('no link or anchor is broken', () => {
@@ -96,13 +100,10 @@ test('runbook explain accepts other spellings of a term, and suggests one for a 
   assert.match(typo.stderr, /did you mean backoff/);
 });
 
-test('functions and modules take priority over the glossary', (t) => {
+test('functions and modules take priority over the glossary', () => {
   assert.match(explain('step').stdout, /^step {2}.*\nExample\n/s);
   assert.match(explain('service').stdout, /\n {2}service\.start /);
-  const project = fs.mkdtempSync(join(tmpdir(), 'runbook-docs-'));
-  t.after(() => fs.rmSync(project, { recursive: true }));
   fs.mkdirSync(join(project, 'lib'));
-  fs.mkdirSync(join(project, '.git'));
   fs.writeFileSync(join(project, 'lib/journal.lua'), read('examples/lib/parcel.lua').replaceAll('parcel', 'journal'));
-  assert.match(explain('journal', project).stdout, /\n {2}journal\.send /);
+  assert.match(explain('journal').stdout, /\n {2}journal\.send /);
 });
