@@ -1,0 +1,100 @@
+-- Mocks for the tests of recipes/bitte and its demo: the machines of a cluster, with vault, consul and nomad on them.
+
+local repository = require 'repository_for_tests'
+
+local M = {}
+
+--- The machines. Their services fail so often before they run, or are stopped until somebody starts them.
+--- @param failures? table<string, integer|string> "consul 198.51.1.10" = 2, or = "stopped"
+--- @param there? table<string, string> addresses of those that are set up already
+function M.machines(failures, there)
+  local systems, switched, files, restarted, fails = {}, {}, {}, {}, failures or {}
+  for _, ip in pairs(there or {}) do
+    systems[ip], switched[ip] = '/nix/store/there', '/nix/store/there'
+  end
+  local function host_of(call)
+    return type(call.host) == 'table' and call.host.name or call.host
+  end
+  local function status(call)
+    local host = host_of(call)
+    local left = fails[('%s %s'):format(call.name, host)] or 0
+    local exists = systems[host] ~= nil and call.name ~= 's3-upload'
+    if exists and (not switched[host] or left == 'stopped') then -- it was cut off before it started them, or by hand
+      return { exists = true, active = false, state = 'inactive', sub = 'dead', result = 'success' }
+    end
+    return {
+      exists = exists, active = exists and left == 0, state = left == 0 and 'active' or 'activating',
+      sub = left == 0 and 'running' or 'auto-restart', result = left == 0 and 'success' or 'exit-code',
+    }
+  end
+  return {
+    ['ssh.run'] = function(call)
+      local words, host = call.list, host_of(call)
+      if words[1] == 'systemctl' and words[2] == 'show' then
+        local shown = {}
+        for index = 4, #words do
+          local is = status { name = words[index]:match '^[^.]+', host = host }
+          shown[#shown + 1] = ('LoadState=%s\nActiveState=%s\nSubState=%s\n')
+            :format(is.exists and 'loaded' or 'not-found', is.state, is.sub)
+        end
+        return { stdout = table.concat(shown, '\n') }
+      elseif words[1] == 'readlink' then
+        return { text = ('%s\n%s'):format(systems[host] or '/nix/store/image', switched[host] or words[4]) }
+      elseif words[1] == 'test' and words[3]:find 'switched' then
+        return { code = switched[host] and 0 or 1 }
+      elseif words[1] == 'ln' then
+        switched[host] = words[3]
+      elseif words[1]:find 'switch%-to%-configuration$' then
+        systems[host] = words[1]:match '^(.*)/bin/'
+        files[host .. '/etc/ssl/certs/full.pem'] = repository.certificate(call)
+        return { code = 4 } -- some service always fails at the first start
+      elseif words[1] == 'cat' and words[2]:find 'vault' then
+        return { stdout = '{"root_token":"encrypted"}' }
+      elseif words[1] == 'cat' then
+        return { text = 'correct-horse', stdout = 'correct-horse\n' }
+      elseif words[1] == 'curl' then
+        return { text = '"172.16.0.10:8300"' }
+      end
+      return {}
+    end,
+    ['ssh.read'] = function(call) return files[host_of(call) .. call.path] end,
+    ['ssh.write'] = function(call) return call.path end,
+    ['ssh.forward'] = function(call) return { address = '127.0.0.1:' .. call.remote_port, name = call.name } end,
+    ['service.stop'] = {},
+    ['systemd.status'] = status,
+    ['systemd.restart'] = function(call)
+      local name = ('%s %s'):format(call.name, host_of(call))
+      restarted[#restarted + 1] = name
+      fails[name] = math.max((tonumber(fails[name]) or 0) - 1, 0)
+      return status(call)
+    end,
+    ['systemd.logs'] = { 'no leader' },
+    state = function() return { systems = systems, restarted = restarted } end,
+  }
+end
+
+--- Vault, consul and nomad, which are well. `state` has the authorities that vault was given.
+function M.hashicorp()
+  local signed = {}
+  return {
+    ['vault.login'] = 'correct-horse',
+    ['vault.health'] = { state = 'standby', leader = 'https://172.16.1.10:8200' },
+    ['vault.run'] = function(call)
+      if call.path:find 'generate' then
+        return { value = { data = { csr = 'request' } } }
+      elseif call.path:find 'set%-signed' then
+        signed[#signed + 1] = call.json.certificate
+        return { value = {} }
+      end
+      return { value = { data = { certificate = (signed[#signed] or ''):match '^[^\n]*' } } }
+    end,
+    ['consul.health'] = { leader = '172.16.0.10:8300', peers = { 'a', 'b', 'c' } },
+    ['consul.run'] = { value = { { Status = 1 } } },
+    ['nomad.run'] = function(call)
+      return { value = call.path == '/v1/nodes' and { { Status = 'ready' }, { Status = 'ready' } } or { 1, 2, 3 } }
+    end,
+    state = function() return signed end,
+  }
+end
+
+return M
