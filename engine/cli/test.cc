@@ -41,8 +41,8 @@ class TestFolder {
     std::string name = (parent / "runbook-XXXXXX").string();
     if (missing || ::mkdtemp(name.data()) == nullptr) {
       refuse(Code::file_unwritable,
-             missing ? "TMPDIR names no folder"
-                     : fmt::format("no folder can be made in {}", parent.string()));
+             missing ? "TMPDIR is not a directory"
+                     : fmt::format("cannot create a directory in {}", parent.string()));
     }
     path_ = name;
   }
@@ -117,8 +117,8 @@ class TestReporter {
   int end() {
     if (untried_ > 0) {
       context_.err.write(
-          "hint: --timeout 10m gives --crash more time; --cuts 3 kills each test at 3 places, "
-          "however long that takes\n");
+          "hint: use --timeout 10m to give --crash more time, or --cuts 3 to kill each test at 3 "
+          "crash points with no time limit\n");
     }
     if (!is_json_) {
       context_.out.write(
@@ -146,12 +146,12 @@ class TestReporter {
       return "";
     }
     if (result.value("untried", false)) {
-      return "       not killed at any place: the time was over\n";
+      return "       no crash point was tested: the time limit was reached\n";
     }
     const int tried = result.value("tried", 0);
     const int cuts = result.value("cuts", 0);
-    std::string text = fmt::format("       killed at {} of {} places{}\n", tried, cuts,
-                                   tried < cuts ? "; --cuts all takes every one" : "");
+    std::string text = fmt::format("       killed at {} of {} crash points{}\n", tried, cuts,
+                                   tried < cuts ? "; --cuts all tests all of them" : "");
     std::vector<std::string> ignored = result.value("ignored", std::vector<std::string>());
     constexpr std::size_t kShown = 5;
     if (ignored.size() > kShown) {
@@ -160,8 +160,8 @@ class TestReporter {
       ignored.push_back(fmt::format("and {} more", more));
     }
     if (!ignored.empty()) {
-      text += fmt::format("       not compared, since it differs from run to run: {}\n",
-                          fmt::join(ignored, ", "));
+      text +=
+          fmt::format("       not compared (varies between runs): {}\n", fmt::join(ignored, ", "));
     }
     for (const std::string& note : result.value("notes", std::vector<std::string>())) {
       text += fmt::format("       note: {}\n", note);
@@ -196,7 +196,7 @@ int number_of(const Arguments& arguments, const char* name, int otherwise) {
   if (text.empty() || text.size() > 9 ||
       text.find_first_not_of("0123456789") != std::string::npos) {
     refuse(Code::usage,
-           fmt::format("--{} takes a number of up to nine digits, not \"{}\"", name, text));
+           fmt::format("--{} must be an integer of at most nine digits, not \"{}\"", name, text));
   }
   return std::stoi(text);
 }
@@ -223,7 +223,7 @@ Json settings_of(Context& context, const Project& project, const std::vector<Mod
     const bool all = arguments.text("cuts") == "all";
     settings["cuts"] = all ? Json("all") : Json(number_of(arguments, "cuts", 0));
     if (settings["cuts"] == 0) {
-      refuse(Code::usage, "--cuts takes a number from 1 on, or all");
+      refuse(Code::usage, "--cuts must be a positive integer or \"all\"");
     }
   }
   const bool says_where = arguments.has("cuts") || arguments.has("cut");
@@ -241,7 +241,8 @@ std::string told_text(const Json& told) {
   try {
     return dump_json(told);
   } catch (const Error& error) {
-    refuse(Code::encoding_invalid, "a path of the tests: " + error.message, "rename it");
+    refuse(Code::encoding_invalid, "invalid test path: " + error.message,
+           "rename the file or directory");
   }
 }
 
@@ -258,7 +259,7 @@ fs::path make_test(const fs::path& folder, const fs::path& recipe, const Argumen
   for (const std::string& parameter : arguments.all("param")) {
     const std::size_t equals = parameter.find('=');
     if (equals == std::string::npos) {
-      refuse(Code::usage, fmt::format("-p is written NAME=VALUE, not \"{}\"", parameter));
+      refuse(Code::usage, fmt::format("-p expects NAME=VALUE, not \"{}\"", parameter));
     }
     params += fmt::format("[{}] = {}, ", quoted(parameter.substr(0, equals)),
                           quoted(parameter.substr(equals + 1)));
@@ -312,9 +313,9 @@ int test(Context& context) {
   TestReporter reporter(context);
   const std::vector<TestFile> files = chosen_files(context, project, folder.path());
   if (files.empty()) {
-    refuse(Code::recipe_not_found, fmt::format("no tests below {}", project.root.string()),
-           "a test is a file NAME_test.lua beside its recipe; runbook explain test.run says what "
-           "it can say");
+    refuse(Code::recipe_not_found, fmt::format("no tests found in {}", project.root.string()),
+           "create a file NAME_test.lua next to the recipe; runbook explain test.run describes the "
+           "test API");
   }
   int number = 0;
   for (const TestFile& file : files) {
@@ -352,22 +353,22 @@ Command test_command() {
   return {
       "Everyday",
       "test",
-      "run the tests of recipes, also through crashes",
+      "run recipe tests, optionally with simulated crashes",
       {{"file", "",
-        "files NAME_test.lua, or a recipe that has none; default: all tests of the project", many},
-       {"-p,--param", "NAME=VALUE", "a parameter of a recipe that has no tests", many},
-       {"-P,--params-file", "FILE", "a file of such parameters", many},
-       {"--filter", "TEXT", "only tests whose name has this in it", optional},
-       {"--crash", "", "kill each run at many places, resume it, and compare how it ends",
+        "NAME_test.lua files, or a recipe without tests; default: all tests in the project", many},
+       {"-p,--param", "NAME=VALUE", "parameter for a recipe that has no tests", many},
+       {"-P,--params-file", "FILE", "parameter file for a recipe that has no tests", many},
+       {"--filter", "TEXT", "run only tests whose name contains TEXT", optional},
+       {"--crash", "", "kill each run at many points, resume it, and compare the results",
         optional},
-       {"--cuts", "N", "how many places of each test, or all; default: what a minute allows",
+       {"--cuts", "N", "crash points per test, or all; default: as many as fit in a minute",
         optional},
-       {"--seed", "N", "another choice of them", optional},
-       {"--cut", "N", "only this one", optional},
-       {"--timeout", "DURATION", "how long --crash may take; default: 1m, or with --cuts no limit",
+       {"--seed", "N", "seed for the random choice of crash points; default: 1", optional},
+       {"--cut", "N", "test only crash point number N", optional},
+       {"--timeout", "DURATION", "time limit for --crash; default: 1m, or no limit with --cuts",
         optional},
-       {"--jobs", "N", "how many at once; default: one for each processor", optional},
-       {"--record", "", "make calls of test.recorded() with the real tools, and keep their results",
+       {"--jobs", "N", "number of tests to run concurrently; default: one per CPU", optional},
+       {"--record", "", "run the calls of test.recorded() with the real tools and save the results",
         optional},
        kStateParameter,
        kOutputParameter},

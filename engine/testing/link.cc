@@ -13,7 +13,7 @@ namespace runbook::testing {
 namespace {
 
 [[noreturn]] void fail_to_reach() {
-  throw Error(Code::internal, "the test of this run is gone");
+  throw Error(Code::internal, "lost the connection to the test that started this run");
 }
 
 }  // namespace
@@ -53,7 +53,7 @@ Json Link::hear() {
     heard_.append(buffer.data(), static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
     end = heard_.find('\n', before);
   }
-  Json message = parse_json(heard_.substr(0, end), "what the test says");
+  Json message = parse_json(heard_.substr(0, end), "the message from the test");
   heard_.erase(0, end + 1);
   return message;
 }

@@ -83,12 +83,12 @@ Task<int> RunningTests::start(Host& host, const Json& told,
   co_await run->acceptor.async_accept(run->socket, asio::redirect_error(asio::use_awaitable, gone));
   if (gone) {
     co_await run->over.wait(nullptr);
-    throw Error(Code::internal, "the tested run did not start: " + run->last_words);
+    throw Error(Code::internal, "the run under test did not start: " + run->last_words);
   }
   runs_[number] = run;
   const Json first = co_await next(number);
   if (!first.contains("pid")) {
-    throw Error(Code::internal, "the tested run did not start: " + run->last_words);
+    throw Error(Code::internal, "the run under test did not start: " + run->last_words);
   }
   run->pid = first.at("pid").get<int>();
   // Its test is over, and with it whoever would answer.
@@ -108,7 +108,8 @@ Task<Json> RunningTests::next(int number) {
     runs_.erase(number);
     co_return Json{{"kind", "died"}, {"said", run->last_words}};
   }
-  Json message = parse_json(run->heard.substr(0, length - 1), "what a tested run says");
+  Json message =
+      parse_json(run->heard.substr(0, length - 1), "the message from the run under test");
   run->heard.erase(0, length);
   if (message.value("kind", "") == "ended") {
     co_await run->over.wait(nullptr);

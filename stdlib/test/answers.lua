@@ -79,7 +79,7 @@ function M.of(calls, earlier)
     else
       local meant = methods(name)
       if #meant == 0 then
-        error(('no call that reaches outside is named %q'):format(name), 0)
+        error(('cannot mock %q: no external call has this name'):format(name), 0)
       end
       for _, primitive in ipairs(meant) do
         own.methods[primitive] = answer
@@ -265,7 +265,7 @@ local function response(call, given, name)
   local result = filled({ status = 200, headers = {}, ms = 0 }, given)
   if not is_expected(result.status, call.expect) then
     local what = (call.method or name:match '%w+$'):upper() .. ' ' .. call.url
-    return failure.new('RB0704', ('%s answered %d'):format(what, result.status),
+    return failure.new('RB0704', ('%s returned status %d'):format(what, result.status),
       { transient = passing[result.status], detail = { status = result.status, body = result.body } })
   end
   result.body = result.body or result.value ~= nil and json.encode(result.value) or ''
@@ -343,7 +343,7 @@ end
 --- @param missing table calls that nobody answered
 --- @return string what to add to `calls`
 function M.advice(missing)
-  local lines, seen = { 'nobody answers these calls; add to calls = { … }' }, {}
+  local lines, seen = { 'these calls have no mock; add them to calls = { … }' }, {}
   for _, one in ipairs(missing) do
     if not seen[one.name] then
       seen[one.name] = true

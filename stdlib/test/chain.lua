@@ -31,10 +31,11 @@ return function(options)
 
   local function sender_of(call)
     if not (call.key or call.keystore or call.account) then
-      data.refuse('RB0306', 'nobody sends: give key, keystore and password, or account')
+      data.refuse('RB0306', 'no sender: specify key, keystore and password, or account')
     end
     local address = call.sender or call.account or options.sender -- a test is not told keys
-    return eth.to_checksum_address(address or error('whose key is it? test.chain { sender = "0x…" }', 0))
+    return eth.to_checksum_address(address or error('the mock chain cannot derive an address from a secret key: set '
+      .. 'test.chain { sender = "0x…" }', 0))
   end
 
   -- An artefact or ABI, which may be the path of one.
@@ -42,7 +43,7 @@ return function(options)
     if type(artifact) ~= 'string' then
       return artifact
     end
-    local text = files.read(call, artifact) or data.refuse('RB0801', ('there is no file %s'):format(artifact))
+    local text = files.read(call, artifact) or data.refuse('RB0801', ('file %s does not exist'):format(artifact))
     return text:match '^%s*[{%[]' and helpers.json.decode(text) or { bytecode = text }
   end
 
@@ -55,8 +56,9 @@ return function(options)
   end
 
   local function subject_of(signature, call)
-    local what = signature and signature.canonical or ('a call of %d bytes'):format(#(call.data or '0x') / 2 - 1)
-    return ('%s of %s'):format(what, eth.to_checksum_address(call.to))
+    local what = signature and signature.canonical or ('a call with %d bytes of '
+      .. 'data'):format(#(call.data or '0x') / 2 - 1)
+    return ('%s on %s'):format(what, eth.to_checksum_address(call.to))
   end
 
   local function reverted(subject, reason, more)
@@ -80,15 +82,15 @@ return function(options)
   function M.verify(call)
     local found, recorded = M.connect(call), call.recorded
     if recorded.genesis ~= found.genesis or bigint(recorded.chain_id) ~= found.chain_id then
-      return { message = ('the run began on chain %s (genesis %s), and the node serves chain %d (genesis %s)'):format(
+      return { message = ('the run started on chain %s (genesis %s), but the node serves chain %d (genesis %s)'):format(
         tostring(recorded.chain_id), tostring(recorded.genesis), found.chain_id, found.genesis) }
     elseif recorded.sender ~= found.sender then
-      return { message = ('the run began with the sender %s, now it is %s'):format(
-        recorded.sender or 'nobody', found.sender or 'nobody') }
+      return { message = ('the run started with sender %s, but the sender is now %s'):format(
+        recorded.sender or 'none', found.sender or 'none') }
     end
     local gone = first_gone(call.calls)
-    return not gone or { step = gone.step, message = ('transaction %s of step "%s" is not on the chain any more: it '
-      .. 'was in block %s'):format(gone.hash, gone.step, tostring(gone.block)) }
+    return not gone or { step = gone.step, message = ('transaction %s of step "%s" is no longer on the chain: it was '
+      .. 'in block %s'):format(gone.hash, gone.step, tostring(gone.block)) }
   end
 
   function M.balance(call)
@@ -128,7 +130,8 @@ return function(options)
   function M.wait(call)
     local receipt = ledger.receipts[call.hash:lower()]
     if not receipt then
-      data.refuse('RB1206', ('transaction %s is not %d blocks deep: it is in no block; the newest is %d'):format(
+      data.refuse('RB1206', ('transaction %s does not have %d confirmation(s): not mined; the latest block is '
+        .. '%d'):format(
         call.hash, call.confirmations or 1, ledger.head))
     elseif receipt.status == 0 then
       data.refuse('RB1010', ('transaction %s reverted'):format(call.hash), nil, { hash = call.hash })
@@ -152,8 +155,8 @@ return function(options)
     local subject = subject_of(signature, call)
     if not ledger:contract(call.to) then
       if signature and signature.outputs[1] then
-        data.refuse('RB1005', ('%s: the answer is empty'):format(subject),
-          'there is no contract at the address, or it has no such function')
+        data.refuse('RB1005', ('%s: the call returned no data'):format(subject),
+          'check that the address is a contract and that the contract has this function')
       end
       return not signature and '0x' or nil
     end
@@ -194,8 +197,8 @@ return function(options)
     local signature, arguments = called(call)
     local subject = subject_of(signature, call)
     if signature and not ledger:contract(call.to) then
-      data.refuse('RB1011', ('%s: there is no contract at this address of chain %d'):format(subject, ledger.chain_id),
-        'correct the address or the URL; what is for an account without code is sent as data')
+      data.refuse('RB1011', ('%s: there is no contract at this address on chain %d'):format(subject, ledger.chain_id),
+        'correct the address or the URL; to send calldata to an account without code, use the data option')
     end
     return send(call, subject, { to = call.to, value = call.value, signature = signature, arguments = arguments,
       data = call.data, gas = (signature or call.data) and call_gas or transfer_gas })
@@ -210,7 +213,7 @@ return function(options)
     local to, target, has = eth.to_checksum_address(call.to), bigint(call.target), M.balance { address = call.to }
     local below = call.below and bigint(call.below) or target / 2
     if below > target then
-      data.refuse('RB0306', ('below = %s is above target = %s'):format(tostring(below), tostring(target)))
+      data.refuse('RB0306', ('below = %s is greater than target = %s'):format(tostring(below), tostring(target)))
     elseif has >= below then
       return { to = to, sent = false, value = bigint(0), balance = has }
     end
@@ -225,8 +228,8 @@ return function(options)
       file = call.artifact
     end
     if not artifact.bytecode then
-      data.refuse('RB1015', file .. ': it has no "bytecode"',
-        'give what the compiler wrote: a JSON file with abi and bytecode, or plain hex')
+      data.refuse('RB1015', file .. ': the artifact has no "bytecode"',
+        'pass the compiler output: a JSON file with abi and bytecode, or plain hex')
     end
     local arguments = call.args or data.list()
     for _, entry in ipairs(signatures.abi_of(read_artifact(call, call.abi) or artifact.abi)) do

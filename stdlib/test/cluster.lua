@@ -16,7 +16,7 @@ local function add_given(world, options)
   for _, object in ipairs(options.objects or {}) do
     local kind = world.kinds:of(object)
     if not kind then
-      error(('test.cluster: there is no kind %s in %s; kinds = { "%s.GROUP" } adds one'):format(
+      error(('test.cluster: unknown kind %s in %s; add it with kinds = { "%s.GROUP" }'):format(
         tostring(object.kind), tostring(object.apiVersion), tostring(object.kind)), 0)
     end
     local given = data.copy(object)
@@ -45,7 +45,7 @@ local function reads(asking, options)
 
   local function pointers(call)
     if call.keep ~= nil and (type(call.keep) ~= 'table' or data.is_list(call.keep)) then
-      data.refuse('RB0306', 'keep: which value of the object becomes a secret is not said', 'keep = { password = '
+      data.refuse('RB0306', 'keep: must be a table that maps secret names to JSON pointers', 'keep = { password = '
         .. '"/data/password" }')
     end
     return call.keep
@@ -54,7 +54,7 @@ local function reads(asking, options)
   function M.get(call)
     local keep, record = pointers(call), asking:find(call, 'get')
     if not record and keep then
-      data.refuse('RB3104', ('kubectl get: there is no %s to keep'):format(call.object))
+      data.refuse('RB3104', ('kubectl get: %s does not exist, so keep has no value to store'):format(call.object))
     end
     return record and redaction.shown(world:shown(record), keep)
   end

@@ -96,8 +96,8 @@ local function add_cuts(cuts, number, looked)
 end
 
 local function cut_text(cut)
-  return cut.change and ('killed after its change %d of the world'):format(cut.change)
-    or ('killed %s event %d of its journal was on the disk'):format(cut.point, cut.event)
+  return cut.change and ('killed after side effect %d'):format(cut.change)
+    or ('killed %s journal event %d was written'):format(cut.point, cut.event)
 end
 
 -- A step that was cut off may have another result: an apply made again says "unchanged".
@@ -120,8 +120,8 @@ local function check(reference, looked, cut, ignored)
   if found.status == 'unknown' then
     local problem = looked.error or {}
     local lines = may_ask.unmatched(reference.run.may_ask, reference.run.steps)
-    table.insert(lines, 1, ('%s: a person must decide: %s\n  Give the step a probe. If a person is to decide, may_ask '
-      .. 'names the step; only if twice is the same as once, say idempotent = true'):format(cut_text(cut),
+    table.insert(lines, 1, ('%s: an operator must decide: %s\n  Add a probe to the step, or list the step in may_ask '
+      .. 'if an operator should decide. Set idempotent = true only if the call is safe to repeat'):format(cut_text(cut),
       tostring(problem.message)))
     error(table.concat(lines, '\n  '), 0)
   end
@@ -131,7 +131,7 @@ local function check(reference, looked, cut, ignored)
   local expected = without_cut_results(reference, looked)
   local path, wanted, is = compare.find(expected, without_cut_results(looked, reference), ignored)
   if path then
-    error(('%s and resumed, it ends otherwise\n  %s: expected %s, found %s\n  %s'):format(cut_text(cut), path,
+    error(('%s: the resumed run gave a different result\n  %s: expected %s, found %s\n  %s'):format(cut_text(cut), path,
       compare.shown(wanted), compare.shown(is), suspects.why(reference.calls, looked.calls)), 0)
   end
 end
@@ -157,7 +157,8 @@ end
 
 local function chosen(cuts, settings)
   if settings.cut then
-    return { cuts[settings.cut] or error(('there is no cut %d: there are %d'):format(settings.cut, #cuts), 0) }
+    return { cuts[settings.cut] or error(('crash point %d does not exist: the test has '
+      .. '%d'):format(settings.cut, #cuts), 0) }
   end
   shuffled(cuts, settings.seed)
   while type(settings.cuts) == 'number' and #cuts > settings.cuts do
@@ -205,12 +206,12 @@ local function notes_of(references, settings)
       end
     end
     if reference.summarise_files then
-      notes['files whose names differ from run to run were compared by number and content'] = true
+      notes['files whose names vary between runs were compared by count and content'] = true
     end
   end
   if settings.is_generated then
-    notes['commands and requests were mocked, so a wrong idempotent, reads or probe cannot be detected; to check '
-      .. 'those, write a test with test.real or a stateful fake'] = true
+    notes['commands and requests were mocked, so an incorrect idempotent, reads or probe option cannot be detected; to '
+      .. 'check these options, write a test with test.real or a stateful mock'] = true
   end
   local list = data.array {}
   for note in pairs(notes) do
@@ -224,8 +225,8 @@ local function differing(reference, other)
   local paths = compare.differing(reference.ending, other.ending)
   local _, same = compare.differing(results_of(reference.ending), results_of(other.ending))
   if next(paths) and same == 0 then
-    error('two runs that nobody killed have nothing in common but how their steps ended: there is nothing to compare\n'
-      .. '  state = function(run) … end, beside calls, returns what a crash must not change', 0)
+    error('there is nothing to compare: the two baseline runs have only their step states in common\n  add state = '
+      .. 'function(run) … end next to calls, and return the values that a crash must not change', 0)
   end
   for _, path in ipairs(reference.run.options.may_differ or {}) do
     paths[path] = true
@@ -274,7 +275,7 @@ function M.test(perform, fn, settings, ends)
     end)
     if not ok then
       local text = type(problem) == 'table' and problem.message or problem
-      wrong = wrong or ('%s\n  again: --cut %s'):format(text, cut.name)
+      wrong = wrong or ('%s\n  to reproduce: --cut %s'):format(text, cut.name)
     end
   end)
   if wrong then

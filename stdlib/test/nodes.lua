@@ -10,12 +10,12 @@ end
 
 -- A node's own refusal of a request.
 local function refused(node, request, status, words, code)
-  data.refuse(code or 'RB3404', ('%s answered %s with %d: %s'):format(node.called, request, status, words), nil,
+  data.refuse(code or 'RB3404', ('%s responded to %s with %d: %s'):format(node.called, request, status, words), nil,
     { status = status, said = words })
 end
 
 local function unreachable(called, why)
-  data.refuse('RB3401', ('%s does not answer: %s'):format(called, why), nil, nil, true)
+  data.refuse('RB3401', ('%s is unreachable: %s'):format(called, why), nil, nil, true)
 end
 
 local required = {
@@ -56,16 +56,16 @@ end
 local function read_spec(node, call)
   local read, spec = pcall(toml.decode, call.toml)
   if not read then
-    data.refuse('RB3404', 'the job spec is no TOML: ' .. (type(spec) == 'table' and spec.message or spec))
+    data.refuse('RB3404', 'the job spec is not valid TOML: ' .. (type(spec) == 'table' and spec.message or spec))
   end
   local own, given = spec.externalJobID, call.external_id
   for name, id in pairs { externalJobID = own, external_id = given } do
     if not id:match '^%x+%-%x+%-%x+%-%x+%-%x+$' or #id ~= 36 then
-      data.refuse('RB0306', ('%s "%s" is no UUID'):format(name, id))
+      data.refuse('RB0306', ('%s "%s" is not a UUID'):format(name, id))
     end
   end
   if own and given and own:lower() ~= given:lower() then
-    data.refuse('RB0306', ('the job spec has externalJobID %s, and option "external_id" is %s'):format(own, given))
+    data.refuse('RB0306', ('the job spec has externalJobID %s, but option "external_id" is %s'):format(own, given))
   end
   return spec, (own or given or data.uuid(node.url .. call.toml)):lower()
 end
@@ -101,7 +101,7 @@ end
 local function selected(node, call)
   local given = (call.id ~= nil and 1 or 0) + (call.external_id and 1 or 0) + (call.name and 1 or 0)
   if given ~= 1 then
-    data.refuse('RB0306', 'say which job: one of id, external_id and name')
+    data.refuse('RB0306', 'specify exactly one of id, external_id and name')
   end
   return find_job(node, 'id', call.id ~= nil and tostring(call.id) or nil)
     or find_job(node, 'external_id', call.external_id and call.external_id:lower())
@@ -109,7 +109,7 @@ local function selected(node, call)
 end
 
 local function taken(node, job, what)
-  data.refuse('RB3406', ('%s has another job of this %s: job %s, "%s" of type %s'):format(
+  data.refuse('RB3406', ('%s already has a job with this %s: job %s, "%s" of type %s'):format(
     node.called, what, job.id, job.spec.name or '', job.spec.type), nil, { id = job.id, external_id = job.external_id })
 end
 
@@ -226,7 +226,7 @@ function M.replace_job(node, call)
   local made, job = pcall(add_job, node, request, spec, external_id, id)
   if not made then
     if type(job) == 'table' then
-      job.message = ('%s; the node had deleted job %s before that'):format(job.message, id)
+      job.message = ('%s; the node had already deleted job %s'):format(job.message, id)
       job.hint = 'correct the spec, then runbook resume, which creates the job'
     end
     error(job, 0)
@@ -248,7 +248,7 @@ end
 function M.replay(node, call)
   local block, chain = tostring(call.block), tostring(call.chain_id)
   if bigint(block) < 1 then
-    data.refuse('RB0306', 'block must be 1 or more: the block to replay from')
+    data.refuse('RB0306', 'block (the block to replay from) must be at least 1')
   elseif not node.keys:has_chain(chain) then
     refused(node, ('POST /v2/replay_from_block/%s?evmChainID=%s&force=false'):format(block, chain), 422,
       'chain id does not match any local chains: ' .. chain)
@@ -275,7 +275,7 @@ end
 
 function M.put_bridge(node, call)
   if not call.name:match '^[%w_-]+$' then
-    data.refuse('RB0306', ('"%s" is no name of a bridge: letters, digits, - and _'):format(call.name))
+    data.refuse('RB0306', ('"%s" is not a valid bridge name: use letters, digits, - and _'):format(call.name))
   end
   local is_changed = node.bridges[call.name] ~= call.bridge_url
   node.bridges[call.name] = call.bridge_url
@@ -297,7 +297,8 @@ end
 local function check_login(node, call)
   local ways = ((call.api_key or call.api_secret) and 1 or 0) + (call.email and 1 or 0) + (call.credentials and 1 or 0)
   if ways ~= 1 then
-    data.refuse('RB0306', node.called .. ': give one of email and password, credentials, or api_key and api_secret')
+    data.refuse('RB0306', node.called .. ': specify exactly one of: email and password, credentials, or api_key and '
+      .. 'api_secret')
   end
   if node.options.refuses then
     refused(node, 'POST /sessions', 401, node.options.refuses, 'RB3402')
@@ -326,7 +327,7 @@ return function(options)
     end
     local address = data.shown_address(url)
     local called = call.node and ('%s (%s)'):format(call.node, address) or address
-    local node = nodes[url] or unreachable(called, 'the test has no node there')
+    local node = nodes[url] or unreachable(called, 'test.nodes has no node at this URL')
     node.now = math.max(node.now or 0, call.at or 0)
     node.began, node.called = node.began or node.now, called
     local down = node.options.down

@@ -51,8 +51,8 @@ function M.new(file, is_recorded, is_in_lua)
         local key = key_of(call.run, call.step, name, call, call.folder)
         local list = results[key]
         if not list then
-          error(('%s has no answer to %s: runbook test --record makes the call with the real tool, and keeps what '
-            .. 'it says'):format(file, key), 0)
+          error(('%s has no recorded result for %s: use runbook test --record to make the call with the real tool and '
+            .. 'save its result'):format(file, key), 0)
         end
         next_ones[key] = math.min((next_ones[key] or 0) + 1, #list)
         return list[next_ones[key]].result

@@ -136,24 +136,24 @@ end
 local function why_of_one(suspect)
   local text = call_text(suspect)
   if suspect.call.step:find '^on_fail/' and suspect.made > suspect.wanted then
-    return text .. ' was made again: on_fail runs in each session that fails. If that is meant, may_differ leaves out '
-      .. 'what it does'
+    return text .. ' was repeated, because on_fail runs in every session that fails. If this is intended, list its '
+      .. 'effects in may_differ'
   elseif suspect.wanted == 0 then
-    return text .. ' was made, and the run that nobody killed does not make it'
+    return text .. ' was made, but the baseline run does not make this call'
   elseif suspect.made < suspect.wanted then
-    return text .. ' was not made. If its step has a probe, that says "done" where it was not'
+    return text .. ' was not made. If the step has a probe, the probe wrongly reported "done"'
   elseif suspect.call.changed_file then
-    return text .. (' was made again because it has reads = true, but it changes %s. Remove reads = true')
+    return text .. (' was repeated because it has reads = true, but it changes %s. Remove reads = true')
       :format(suspect.call.changed_file)
   elseif suspect.call.is_local then
-    return text .. ' was made again. What it writes must not depend on what it has written before: read that in a step '
-      .. 'of its own'
+    return text .. ' was repeated. The value that it writes must not depend on its own earlier write: read the old '
+      .. 'value in a separate step'
   elseif suspect.call.options.idempotent then
-    return text .. ' was made again, since it says idempotent = true. If twice is not the same as once, leave that '
-      .. 'out, and give the step a probe that finds out whether it happened'
+    return text .. ' was repeated because it has idempotent = true. If the call is not safe to repeat, remove that '
+      .. 'option and add a probe that checks whether the call took effect'
   end
-  return text .. ' was made again. If its step has a probe, that says "not done" where it was done; else the step '
-    .. 'needs one, or the call a mark by which a second one is recognised'
+  return text .. ' was repeated. If the step has a probe, the probe wrongly reported "not done". Otherwise add a '
+    .. 'probe, or give the call an idempotency key'
 end
 
 --- @param expected table { of = the run that nobody killed, last = how many of its calls count }
@@ -162,11 +162,11 @@ end
 function M.why(expected, found)
   local suspects = all_unequal(expected, found)
   if #suspects == 0 then
-    return 'no call was made more or less often: a step has a result that it does not get back after a crash'
+    return 'both runs made the same calls, so a step probably returns a value that is not restored after a crash'
   elseif #suspects == 1 then
     return why_of_one(suspects[1])
   end
-  local lines = { 'one of these calls, or several, were not made as often as in the run that nobody killed:' }
+  local lines = { 'at least one of these calls was made more or less often than in the baseline run:' }
   for index, suspect in ipairs(suspects) do
     if index > MOST_NAMED then
       lines[#lines + 1] = ('  and %d more'):format(#suspects - MOST_NAMED)
@@ -175,8 +175,8 @@ function M.why(expected, found)
     lines[#lines + 1] = '  ' .. call_text(suspect)
       .. (suspect.is_unclear and '' or (': %d times instead of %d'):format(suspect.made, suspect.wanted))
   end
-  lines[#lines + 1] = 'Where twice is not the same as once, the call must not say idempotent = true, and its step '
-    .. 'needs a probe that tells the truth'
+  lines[#lines + 1] = 'A call that is not safe to repeat must not have idempotent = true, and its step needs an '
+    .. 'accurate probe'
   return table.concat(lines, '\n  ')
 end
 

@@ -99,13 +99,14 @@ end)
 step('a call that reverts says why, and changes nothing', function()
   local chain = chain_with { contracts = { [coin] = functions } }
   local call = { signature = 'transfer(address,uint256)', args = { bob, 5 }, to = coin }
-  test.failed(chain.send(call), 'RB1010', 'transfer(address,uint256) of ' .. coin .. ' reverted: too little')
+  test.failed(chain.send(call), 'RB1010', 'transfer(address,uint256) on ' .. coin .. ' reverted: too little')
   test.equal(chain.nonce { address = alice }, 0)
   call.gas = 100000
   test.failed(chain.send(call), 'RB1010', 'reverted: too little (transaction 0x')
   test.equal(chain.nonce { address = alice }, 1)
   test.failed(chain.send { signature = 'pause()', to = bob }, 'RB1011', 'there is no contract at this address')
-  test.failed(chain.call { signature = 'balanceOf(address)', args = { bob }, to = coin }, 'RB1005', 'returns nothing')
+  test.failed(chain.call { signature = 'balanceOf(address)', args = { bob }, to = coin }, 'RB1005',
+    'has no return type')
   test.failed(chain.call { signature = 'balanceOf(address)', args = { 'x' }, to = coin }, 'RB1004')
   test.equal(chain.estimate { to = bob, value = 1 }, bigint(21000))
 end)

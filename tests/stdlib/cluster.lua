@@ -61,7 +61,7 @@ step('an image that cannot be pulled is given up, and the old pods stay', functi
   cluster.apply { objects = { with_image 'site/web:2.0' }, namespace = 'default' }
   local failed = cluster.rollout_status { object = 'deployment/web', namespace = 'default' }
   test.failed(failed, 'RB3110', 'gave up waiting for the rollout of deployment/web: pod web-')
-  test.failed(failed, 'RB3110', 'cannot pull image "site/web:2.0" (ImagePullBackOff, which may last 2m00s)')
+  test.failed(failed, 'RB3110', 'cannot pull image "site/web:2.0" (ImagePullBackOff, tolerated for 2m00s)')
   test.failed(cluster.rollout_status { object = 'deployment/web', namespace = 'default', timeout = '30s' }, 'RB3109',
     'waited 30.0s for the rollout of deployment/web: pod web-')
   test.equal(cluster.get { object = 'deployment/web', namespace = 'default' }.status.readyReplicas, 2)
@@ -93,7 +93,7 @@ step('a job completes, and one that crashes fails in the end', function()
   test.failed(cluster.wait { object = 'job/fail', condition = 'Complete' }, 'RB3110',
     'gave up waiting for job/fail to be Complete: the job has failed: Failed: BackoffLimitExceeded')
   test.failed(cluster.apply { objects = { job('migrate', 'other') } }, 'RB3106',
-    'kubectl apply: spec.template of the Job migrate cannot be changed')
+    'kubectl apply: spec.template of the Job migrate is immutable')
 end)
 
 step('a restart makes new pods, and an undo takes a template back', function()
@@ -107,7 +107,7 @@ step('a restart makes new pods, and an undo takes a template back', function()
   test.equal(cluster.rollout_undo { object = 'deployment/web', revision = 1 }.to, 1)
   test.equal(cluster.get { object = 'deploy/web' }.spec.template.spec.containers[1].image, 'site/web:1')
   test.failed(cluster.rollout_undo { object = 'deployment/web', revision = 9 }, 'RB3104', 'has no revision 9')
-  test.failed(cluster.rollout_restart { object = 'pod/web' }, 'RB3104', 'there is no pod/web in namespace web')
+  test.failed(cluster.rollout_restart { object = 'pod/web' }, 'RB3104', 'pod/web does not exist in namespace web')
 end)
 
 step('a folder is applied, and what lies deeper only if that is said', function()
@@ -217,7 +217,7 @@ step('a namespace that is being deleted is refused until it is gone', function()
   local cluster = cluster_with()
   cluster.apply { objects = { web } }
   cluster.delete { object = 'namespace/web', wait = false }
-  test.failed(cluster.create_namespace { name = 'web' }, 'RB3111', 'namespace web is being deleted since 2026-')
+  test.failed(cluster.create_namespace { name = 'web' }, 'RB3111', 'namespace web has been terminating since 2026-')
   test.failed(cluster.apply { objects = { web } }, 'RB3111', 'the namespace is being deleted')
   test.equal(cluster.wait { object = 'namespace/web', deleted = true }, require('json').decode '[]')
   test.equal(cluster.create_namespace { name = 'web' }.outcome, 'created')
@@ -238,9 +238,9 @@ step('containers print, run commands and take files', function()
   end
   test.equal(cluster.logs(here { tail = 1 }).lines, { 'more' })
   test.equal(cluster.logs(here { follow = true, until_line = 'listening' }).ended, 'line')
-  test.failed(cluster.logs(here { follow = true, until_line = 'nothing' }), 'RB3109', 'no line held "nothing"')
+  test.failed(cluster.logs(here { follow = true, until_line = 'nothing' }), 'RB3109', 'no line contained "nothing"')
   test.equal(cluster.exec(here { argv = { 'df' }, decode = 'json', reads = true }).value.free, 7)
-  test.failed(cluster.exec(here { argv = { 'false' } }), 'RB3113', 'in deployment/web, false ended with exit status 1')
+  test.failed(cluster.exec(here { argv = { 'false' } }), 'RB3113', 'in deployment/web, false exited with status 1')
   test.equal(cluster.state().commands, { ['default/deployment/web: false'] = 1 })
   local pod = 'pod/' .. cluster.list { kind = 'pods', namespace = 'default' }[1].metadata.name
   fs.write('web.conf', 'port 80')
@@ -271,8 +271,8 @@ step('other controllers, other kinds and the cluster itself are as the test says
   test.equal(cluster.can_i { verb = 'get', kind = 'deployments' }, true)
   test.equal(cluster.connect { context = 'other' }.context, 'other')
   test.failed(cluster.connect { context = 'nope' }, 'RB3108')
-  test.failed(cluster.get { object = 'pod/a', context = false }, 'RB0308', 'does not say of which cluster')
-  test.failed(cluster.get { object = 'pod/a', namespace = false }, 'RB0308', 'does not say in which namespace')
+  test.failed(cluster.get { object = 'pod/a', context = false }, 'RB0308', 'does not specify a context')
+  test.failed(cluster.get { object = 'pod/a', namespace = false }, 'RB0308', 'does not specify a namespace')
 end)
 
 step('what happened twice is in the state, what was only said twice is not', function()

@@ -22,8 +22,10 @@ step('a job is created once, found, replaced and deleted', function()
   local nodes = nodes_with()
   local made = nodes.create_job { toml = spec 'boot' }
   test.equal({ made.id, made.name, made.type, made.contract_id }, { '1', 'boot', 'bootstrap', '0x01' })
-  test.failed(nodes.create_job { toml = spec 'boot' }, 'RB3406', 'has another job of this externalJobID: job 1, "boot"')
-  test.failed(nodes.create_job { toml = spec('boot', '# other\n') }, 'RB3406', 'has another job of this name: job 1')
+  test.failed(nodes.create_job { toml = spec 'boot' }, 'RB3406',
+    'already has a job with this externalJobID: job 1, "boot"')
+  test.failed(nodes.create_job { toml = spec('boot', '# other\n') }, 'RB3406',
+    'already has a job with this name: job 1')
   test.equal(nodes.job { name = 'boot' }.schema_version, 1)
   test.equal(nodes.job { external_id = made.external_id:upper() }.id, '1')
   test.equal(nodes.replace_job { id = 1, toml = spec 'other' }.name, 'other')
@@ -35,14 +37,14 @@ end)
 
 step('specs are refused in the words of a node', function()
   local nodes = nodes_with()
-  test.failed(nodes.create_job { toml = 'name = ' }, 'RB3404', 'the job spec is no TOML')
+  test.failed(nodes.create_job { toml = 'name = ' }, 'RB3404', 'the job spec is not valid TOML')
   test.failed(nodes.create_job { toml = 'type = "bootstrap"\nschemaVersion = 1' }, 'RB3404',
-    url .. '/… answered POST /v2/jobs with 400: missing required key contractID')
+    url .. '/… responded to POST /v2/jobs with 400: missing required key contractID')
   local oracle = 'type = "offchainreporting2"\nschemaVersion = 1\ncontractID = "0x1"\nrelay = "evm"\n'
     .. 'pluginType = "plugin"\nocrKeyBundleID = "none"\n[relayConfig]\n[pluginConfig]\n'
   test.failed(nodes.create_job { toml = oracle }, 'RB3408', 'no such key bundle exists')
   nodes.create_job { toml = spec 'boot' }
-  test.failed(nodes.replace_job { id = 1, toml = oracle }, 'RB3408', 'the node had deleted job 1 before that')
+  test.failed(nodes.replace_job { id = 1, toml = oracle }, 'RB3408', 'the node had already deleted job 1')
   test.equal(nodes.jobs {}, none)
 end)
 
@@ -82,9 +84,9 @@ step('a node may be down, not ready yet, or refuse the login', function()
   test.failed(nodes.jobs {}, 'RB3402', 'answered POST /sessions with 401: Invalid password')
   test.equal(nodes.health {}.ready, false)
   test.equal(nodes.health { at = 1790000020 }.ready, true)
-  test.failed(nodes.health { url = 'http://node2/' }, 'RB3401', 'http://node2/… does not answer')
+  test.failed(nodes.health { url = 'http://node2/' }, 'RB3401', 'http://node2/… is unreachable')
   test.equal(nodes.health { url = 'http://node2/', at = 1790000030 }.ready, true)
-  test.failed(nodes.jobs { url = 'http://node3', node = 'third' }, 'RB3401', 'third (http://node3/…) does not answer')
+  test.failed(nodes.jobs { url = 'http://node3', node = 'third' }, 'RB3401', 'third (http://node3/…) is unreachable')
   test.failed(nodes.jobs { url = 'http://node4' }, 'RB3401')
 end)
 

@@ -31,12 +31,12 @@ step('name the calls', function()
 
   -- Ports are others in each run.
   local usual = { 'pay/pay at:1', 'pay/tell at:1', 'end/pay at:1' }
-  named(usual, { 'pay/pay at:2', 'pay/tell at:2', 'end/pay at:2' }, 'no call was made more or less often')
+  named(usual, { 'pay/pay at:2', 'pay/tell at:2', 'end/pay at:2' }, 'both runs made the same calls')
   local said = named(usual, { 'pay/pay at:2', 'pay/pay at:2', 'pay/tell at:2', 'end/pay at:2' },
-    '"pay at:1"', 'in step "pay" was made again')
+    '"pay at:1"', 'in step "pay" was repeated')
   assert(not said:find('tell', 1, true), said)
   named(usual, { 'pay/pay at:2', 'end/pay at:2' }, '"tell at:1"', 'was not made')
-  named(usual, { 'pay/pay at:2', 'pay/tell at:2', 'end/pay at:2', 'mend/mend' }, 'in step "mend" was made, and')
+  named(usual, { 'pay/pay at:2', 'pay/tell at:2', 'end/pay at:2', 'mend/mend' }, 'in step "mend" was made, but')
 
   -- Only what is another in each run tells them apart.
   local twins = { 'pay/pay 5', 'pay/pay 6' }

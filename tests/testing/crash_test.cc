@@ -43,7 +43,7 @@ TEST_CASE(
       "step('tell', function() ask '/told' end)\n");
   INFO(ran.out << ran.err);
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.out, ContainsSubstring("/pay\"") && ContainsSubstring("was made again") &&
+  CHECK_THAT(ran.out, ContainsSubstring("/pay\"") && ContainsSubstring("was repeated") &&
                           !ContainsSubstring("/health") && !ContainsSubstring("/told"));
 }
 
@@ -51,7 +51,7 @@ TEST_CASE("A crash test names all calls that may be meant, where several were ma
   const Ran ran = crash_with_port("step('pay', function() ask '/health' ask('/pay', pay) end)\n");
   INFO(ran.out << ran.err);
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.out, ContainsSubstring("one of these calls, or several") &&
+  CHECK_THAT(ran.out, ContainsSubstring("at least one of these calls") &&
                           ContainsSubstring("/health\"") && ContainsSubstring("/pay\"") &&
                           ContainsSubstring(": 2 times instead of 1"));
 }

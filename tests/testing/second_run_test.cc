@@ -99,8 +99,9 @@ end)
                             {"--jobs", "1"});
   INFO(ran.out << ran.err);
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.out, ContainsSubstring("after is the run before this one") &&
-                          ContainsSubstring("that run is gone, since its test is over"));
+  CHECK_THAT(ran.out,
+             ContainsSubstring("after must be a run returned by test.run") &&
+                 ContainsSubstring("that run no longer exists, because its test has ended"));
 }
 
 TEST_CASE("A crash test kills the second run, and makes the first anew for it") {
@@ -118,6 +119,6 @@ end)
   INFO(ran.out << ran.err);
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.out, ContainsSubstring("FAILED  deploy_test.lua: the first alone") &&
-                          ContainsSubstring("a person must decide") &&
+                          ContainsSubstring("an operator must decide") &&
                           ContainsSubstring("ok      deploy_test.lua: an update"));
 }

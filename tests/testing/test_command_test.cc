@@ -67,9 +67,10 @@ TEST_CASE("A test answers the calls of its recipe, and says what it expected") {
   const Ran ran = run_runbook({"test"}, folder.path());
   INFO(ran.out << ran.err);
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.out, ContainsSubstring("site_test.lua:12: expected \"ok\", found \"failed\"") &&
-                          ContainsSubstring("the run: RB0704 GET http://site.test/ answered 404") &&
-                          ContainsSubstring("2 passed, 1 failed, 0 skipped"));
+  CHECK_THAT(ran.out,
+             ContainsSubstring("site_test.lua:12: expected \"ok\", found \"failed\"") &&
+                 ContainsSubstring("run error: RB0704 GET http://site.test/ returned status 404") &&
+                 ContainsSubstring("2 passed, 1 failed, 0 skipped"));
   const Ran some = run_runbook({"test", "--filter", "is there", "--output", "json"}, folder.path());
   CHECK(some.exit == 0);
   CHECK(parse_json(some.out, "the output").at("test") == "it is there");
@@ -102,7 +103,7 @@ TEST_CASE("A call that nobody answers is named, with the entry to add") {
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.out,
              ContainsSubstring("['kubectl.get'] = {") && ContainsSubstring("deployment/web") &&
-                 ContainsSubstring("no call that reaches outside is named \"kubectl.gat\""));
+                 ContainsSubstring("cannot mock \"kubectl.gat\": no external call has this name"));
 }
 
 TEST_CASE("A command whose output is decoded may succeed without any") {
@@ -180,7 +181,8 @@ TEST_CASE("A tested run changes no file of the project") {
                "test('it cleans', function() test.run('clean.lua') error 'over' end)\n");
   const Ran ran = run_runbook({"test"}, folder.path());
   INFO(ran.out << ran.err);
-  CHECK_THAT(ran.out, ContainsSubstring("RB3001") && ContainsSubstring("no file of the test"));
+  CHECK_THAT(ran.out,
+             ContainsSubstring("RB3001") && ContainsSubstring("outside the test's directory"));
   CHECK(folder.read("kept") == "as it was");
 }
 
@@ -198,18 +200,18 @@ TEST_CASE("A command that is wrongly idempotent is found by --crash") {
                    "end)"));
   INFO(ran.out << ran.err);
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.out, ContainsSubstring("was made again, since it says idempotent = true"));
+  CHECK_THAT(ran.out, ContainsSubstring("was repeated because it has idempotent = true"));
 }
 
 TEST_CASE("A probe that always says the same is found by --crash") {
   const Ran done = crash(probed("outcome.done()"));
   INFO(done.out << done.err);
   CHECK(done.exit == 1);
-  CHECK_THAT(done.out, ContainsSubstring("that says \"done\" where it was not"));
+  CHECK_THAT(done.out, ContainsSubstring("the probe wrongly reported \"done\""));
   const Ran never = crash(probed("outcome.not_done()"));
   INFO(never.out << never.err);
   CHECK(never.exit == 1);
-  CHECK_THAT(never.out, ContainsSubstring("that says \"not done\" where it was done"));
+  CHECK_THAT(never.out, ContainsSubstring("the probe wrongly reported \"not done\""));
 }
 
 TEST_CASE("A step at which a person must decide is named by --crash") {
@@ -218,7 +220,7 @@ TEST_CASE("A step at which a person must decide is named by --crash") {
   const Ran ran = crash(paying(step));
   INFO(ran.out << ran.err);
   CHECK(ran.exit == 1);
-  CHECK_THAT(ran.out, ContainsSubstring("a person must decide: pay was cut off") &&
+  CHECK_THAT(ran.out, ContainsSubstring("an operator must decide: pay was interrupted") &&
                           ContainsSubstring("may_ask"));
 }
 
@@ -245,7 +247,7 @@ TEST_CASE("A call that nothing can settle asks a person in a crash test, as in r
     const Ran ran = crash_answered(call, "");
     INFO(call << ": " << ran.out << ran.err);
     CHECK(ran.exit == 1);
-    CHECK_THAT(ran.out, ContainsSubstring("a person must decide: act was cut off"));
+    CHECK_THAT(ran.out, ContainsSubstring("an operator must decide: act was interrupted"));
     const Ran asked = crash_answered(call, "may_ask = { 'act' }, ");
     INFO(asked.out << asked.err);
     CHECK(asked.exit == 0);

@@ -60,7 +60,7 @@ TEST_CASE("A crash test compares files with random names by number and content")
       crash_everywhere("step('a', function() fs.write('user-' .. uuid(), 'x') end)", "");
   INFO(right.out << right.err);
   CHECK(right.exit == 0);
-  CHECK_THAT(right.out, ContainsSubstring("compared by number and content"));
+  CHECK_THAT(right.out, ContainsSubstring("compared by count and content"));
   const Ran wrong = crash_everywhere(
       "step('a', function() process.run { 'mktemp', 'user-XXXXXX', idempotent = true } end)",
       kRealCommands);
@@ -83,7 +83,8 @@ TEST_CASE("A crash test of a recipe without a test says what it cannot detect") 
   folder.write("r.lua", "step('a', function() end)");
   const Ran ran = run_runbook({"test", "--crash", "--cuts", "1", "r.lua"}, folder.path());
   CHECK(ran.exit == 0);
-  CHECK_THAT(ran.out, ContainsSubstring("a wrong idempotent, reads or probe cannot be detected"));
+  CHECK_THAT(ran.out, ContainsSubstring(
+                          "an incorrect idempotent, reads or probe option cannot be detected"));
 }
 
 TEST_CASE("may_ask takes a prefix or a pattern, and reports an entry that matches nothing") {

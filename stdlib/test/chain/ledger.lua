@@ -84,7 +84,7 @@ local function run(ledger, contract, transaction)
   local name = transaction.name and 'constructor' or signature and signature.name or 'receive'
   local answer = contract.functions[name]
   if not answer and signature then
-    error(('the test\'s contract %s has no function %s: %s = function(state, call, …) … end adds it'):format(
+    error(('the mock contract %s has no function %s: add %s = function(state, call, …) … end'):format(
       contract.name or transaction.to, name, name), 0)
   elseif not answer then
     return done
@@ -98,7 +98,7 @@ local function run(ledger, contract, transaction)
     at = ledger.now,
     require = function(condition, reason)
       if not condition then
-        done.reason = reason or 'it gave no reason'
+        done.reason = reason or 'no reason given'
         error('reverted: ' .. done.reason, 0)
       end
       return condition
@@ -106,8 +106,8 @@ local function run(ledger, contract, transaction)
     pay = function(to, wei)
       done.left = done.left - bigint(wei)
       if done.left < 0 then
-        done.reason = 'it gave no reason'
-        error('the contract has too little ether', 0)
+        done.reason = 'no reason given'
+        error("the contract's balance is insufficient", 0)
       end
       done.payments[#done.payments + 1] = { to = to, value = bigint(wei) }
     end,

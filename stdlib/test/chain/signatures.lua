@@ -69,7 +69,7 @@ end
 function M.read(text)
   local name, inputs, rest = text:match '([%w_$]+)%s*(%b())(.*)$'
   if not name then
-    data.refuse('RB1002', ('"%s" is no signature'):format(text))
+    data.refuse('RB1002', ('"%s" is not a function signature'):format(text))
   end
   local outputs = rest:match 'returns%s*(%b())'
   return {
@@ -135,8 +135,9 @@ end
 function M.result(signature, ...)
   if not signature.outputs[1] then
     if select('#', ...) > 0 and (...) ~= nil then
-      data.refuse('RB1005', ('%s: it returns nothing, and the answer has 32 bytes'):format(signature.canonical),
-        'say what it returns: "balanceOf(address) returns (uint256)"')
+      data.refuse('RB1005', ('%s: the signature has no return type, but the call returned 32 '
+        .. 'bytes'):format(signature.canonical),
+        'add the return type: "balanceOf(address) returns (uint256)"')
     end
     return nil
   end

@@ -8,10 +8,10 @@ local selection = helpers.part 'cluster/selection'
 local Asking = {}
 Asking.__index = Asking
 
-local cluster_hint = 'local cluster = kubectl.cluster { namespace = "…" } and cluster:…, or context = "…" (kubectl '
-  .. 'config get-contexts lists them)'
-local namespace_hint = 'namespace = "…", here or in kubectl.cluster { }; all_namespaces = true for all, and for kinds '
-  .. 'that have none'
+local cluster_hint = 'use local cluster = kubectl.cluster { namespace = "…" } and cluster:…, or set context = "…" '
+  .. '(kubectl config get-contexts lists the contexts)'
+local namespace_hint = 'set namespace = "…" here or in kubectl.cluster { }; for all namespaces or a cluster-scoped '
+  .. 'kind, set all_namespaces = true'
 
 --- Fails where the kubeconfig has no such context.
 function Asking:check_context(context, verb)
@@ -27,11 +27,11 @@ end
 --- Fails where a recipe does not say of which cluster, or in which namespace a kind (nil: any) is meant.
 function Asking:check_place(call, verb, kind)
   if not call.context then
-    data.refuse('RB0308', ('kubectl %s: the recipe does not say of which cluster'):format(verb), cluster_hint)
+    data.refuse('RB0308', ('kubectl %s: the recipe does not specify a context'):format(verb), cluster_hint)
   end
   self:check_context(call.context, verb)
   if not call.namespace and not call.all_namespaces and not (kind and kind.wide) then
-    data.refuse('RB0308', ('kubectl %s: the recipe does not say in which namespace'):format(verb), namespace_hint)
+    data.refuse('RB0308', ('kubectl %s: the recipe does not specify a namespace'):format(verb), namespace_hint)
   end
 end
 
@@ -39,7 +39,8 @@ end
 function Asking:named(call, verb)
   local word, name = (call.object or ''):match '^([^-/][^/]*)/(.+)$'
   if not word then
-    data.refuse('RB0306', ('object: "%s" is not a kind and a name'):format(call.object), 'such as "deployment/web"')
+    data.refuse('RB0306', ('object: "%s" is not in the form kind/name'):format(call.object), 'for example, '
+      .. '"deployment/web"')
   end
   local kind = self.world.kinds:find(word, verb)
   self:check_place(call, verb, kind)
@@ -47,7 +48,7 @@ function Asking:named(call, verb)
 end
 
 function Asking.refuse_missing(verb, kind, name)
-  data.refuse('RB3104', ('kubectl %s: the cluster does not have it: %s "%s" not found'):format(verb, kind.plural, name))
+  data.refuse('RB3104', ('kubectl %s: not found in the cluster: %s "%s" not found'):format(verb, kind.plural, name))
 end
 
 --- The object that the option `object` names; nil if there is none.
@@ -84,10 +85,10 @@ end
 --- Those that `object`, or `kind` with `selector`, mean.
 function Asking:chosen(call, verb)
   if (call.object == nil) == (call.kind == nil) then
-    data.refuse('RB0308', 'which objects are meant is not said',
-      'object = "deployment/web", or kind = "pods" and selector = "app=web"')
+    data.refuse('RB0308', 'specify either object or kind',
+      'set object = "deployment/web", or kind = "pods" and selector = "app=web"')
   elseif call.kind and not call.selector then
-    data.refuse('RB0308', 'kind: which of them is not said', 'selector = "app=web" beside it')
+    data.refuse('RB0308', 'kind: a selector is required', 'add a selector, such as selector = "app=web"')
   end
   return call.object and { self:one(call, verb) } or self:all(call, verb)
 end
@@ -122,7 +123,7 @@ local function add_objects(found, source, value)
     return
   end
   if type(value.kind) ~= 'string' or type(value.apiVersion) ~= 'string' then
-    data.refuse('RB3106', ('kubectl apply: the manifest is not valid: error validating "%s": error validating data: %s '
+    data.refuse('RB3106', ('kubectl apply: the manifest is invalid: error validating "%s": error validating data: %s '
       .. 'not set'):format(source, value.kind and 'apiVersion' or 'kind'))
   elseif value.kind == 'List' then
     for _, item in ipairs(value.items or {}) do
@@ -142,7 +143,7 @@ local function add_text(found, source, text)
   local read, documents = pcall(helpers.yaml.decode_all, text)
   if not read then
     local why = type(documents) == 'table' and documents.message or documents
-    data.refuse('RB3106', ('kubectl apply: the manifest cannot be read: error parsing %s: %s'):format(source, why))
+    data.refuse('RB3106', ('kubectl apply: the manifest cannot be parsed: error parsing %s: %s'):format(source, why))
   end
   for _, document in ipairs(documents) do
     add_objects(found, source, document)
@@ -170,7 +171,7 @@ function Asking.has_manifests(call)
     given = given + (call[option] and 1 or 0)
   end
   if given > 1 then
-    data.refuse('RB0306', 'file, url, text and objects exclude each other')
+    data.refuse('RB0306', 'file, url, text and objects are mutually exclusive')
   end
   return given == 1
 end
@@ -178,22 +179,22 @@ end
 --- What `file`, `url`, `text` or `objects` hold: a list of { source, object }.
 function Asking:manifests(call, verb)
   if not self.has_manifests(call) then
-    data.refuse('RB0308', 'there is no manifest',
-      'file = "web.yaml", url =, text = or objects = { { apiVersion = "v1", … } }')
+    data.refuse('RB0308', 'no manifest is specified',
+      'set file = "web.yaml", url, text, or objects = { { apiVersion = "v1", … } }')
   end
   local found = {}
   if call.file then
     add_file(found, call)
   elseif call.url then
     add_text(found, call.url, (self.urls or {})[call.url]
-      or error('the test has nothing for this address: test.cluster { urls = { ["' .. call.url .. '"] = … } }', 0))
+      or error('this URL has no mock; add test.cluster { urls = { ["' .. call.url .. '"] = … } }', 0))
   elseif call.text then
     add_text(found, 'STDIN', call.text)
   else
     add_objects(found, 'STDIN', { kind = 'List', apiVersion = 'v1', items = call.objects })
   end
   if not found[1] then
-    data.refuse('RB3106', ('kubectl %s: there is no manifest in it: no objects passed to %s'):format(verb, verb))
+    data.refuse('RB3106', ('kubectl %s: the input contains no manifest: no objects passed to %s'):format(verb, verb))
   end
   return found
 end

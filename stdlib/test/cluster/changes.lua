@@ -20,10 +20,11 @@ return function(asking)
     if kind.wide then
       return nil
     elseif own and call.namespace and not call.all_namespaces and own ~= call.namespace then
-      data.refuse('RB3106', ('kubectl apply: a manifest names another namespace: the namespace from the provided '
-        .. 'object "%s" does not match the namespace "%s". You must pass \'--namespace=%s\' to perform this '
+      data.refuse('RB3106', ('kubectl apply: a manifest specifies a different namespace: the namespace from the '
+        .. 'provided object "%s" does not match the namespace "%s". You must pass \'--namespace=%s\' to perform this '
         .. 'operation.'):format(
-        own, call.namespace, own), 'cluster:in_namespace("…"), or all_namespaces = true: each goes where it says')
+        own, call.namespace, own), 'use cluster:in_namespace("…"), or set all_namespaces = true to use the namespace '
+          .. 'in each manifest')
     end
     return own or call.namespace or 'default'
   end
@@ -31,8 +32,8 @@ return function(asking)
   local function check_namespace(kind, name, namespace, source)
     local found = kind.wide or world:record(world.kinds.by_kind.Namespace, nil, namespace)
     if not found then
-      data.refuse('RB3104', ('kubectl apply: the cluster does not have it: error when creating "%s": namespaces "%s" '
-        .. 'not found'):format(source, namespace))
+      data.refuse('RB3104', ('kubectl apply: not found in the cluster: error when creating "%s": namespaces "%s" not '
+        .. 'found'):format(source, namespace))
     elseif found ~= true and found.gone_at then
       data.refuse('RB3111', ('kubectl apply: the namespace is being deleted: error when creating "%s": %s "%s" is '
         .. 'forbidden: unable to create new content in namespace %s because it is being terminated'):format(
@@ -49,7 +50,7 @@ return function(asking)
   local function create(call, source, kind, manifest)
     local refusal = quotas.refusal(world, kind, manifest)
     if refusal then
-      data.refuse('RB3103', ('kubectl apply: the cluster does not allow it: error when creating "%s": %s'):format(
+      data.refuse('RB3103', ('kubectl apply: permission denied: error when creating "%s": %s'):format(
         source, refusal))
     elseif call.server_side then
       local record = world:insert(kind, manifest)
@@ -96,11 +97,11 @@ return function(asking)
   local function checked(call, source, object)
     local kind = world.kinds:of(object)
     if not kind then
-      data.refuse('RB3112', ('kubectl apply: the cluster does not know this kind of object: resource mapping not found '
-        .. 'for name: "%s" namespace: "%s" from "%s": no matches for kind "%s" in version "%s"'):format(
+      data.refuse('RB3112', ('kubectl apply: the cluster has no such resource type: resource mapping not found for '
+        .. 'name: "%s" namespace: "%s" from "%s": no matches for kind "%s" in version "%s"'):format(
         object.metadata.name, object.metadata.namespace or '', source, object.kind, object.apiVersion),
-        'apply the CustomResourceDefinition first, or correct apiVersion and kind; a test has more kinds by '
-        .. 'test.cluster { kinds = { "Widget.example.com" } }')
+        'apply the CustomResourceDefinition first, or correct apiVersion and kind; to add a kind to the mock, use '
+          .. 'test.cluster { kinds = { "Widget.example.com" } }')
     end
     object.metadata, object.status = object.metadata or {}, nil -- a status is the cluster's to say
     object.metadata.namespace = namespace_of(call, kind, object)
@@ -171,7 +172,7 @@ return function(asking)
     local encoded = {}
     for _, key in ipairs(data.keys(call.data)) do
       if type(call.data[key]) ~= 'string' then
-        data.refuse('RB0306', ('data: the value of %s is not text'):format(key))
+        data.refuse('RB0306', ('data: the value of %s is not a string'):format(key))
       end
       encoded[key] = crypto.base64_encode(call.data[key])
     end
@@ -191,7 +192,7 @@ return function(asking)
       world:insert(kind, object)
       outcome = 'created'
     elseif record.gone_at then
-      data.refuse('RB3111', ('namespace %s is being deleted since %s'):format(
+      data.refuse('RB3111', ('namespace %s has been terminating since %s'):format(
         call.name, record.object.metadata.deletionTimestamp))
     elseif world:change(record, merging.merge(record.object, { metadata = metadata_of(call) })) then
       outcome = 'configured'
@@ -213,8 +214,8 @@ return function(asking)
     elseif call.object then
       return { asking:find(call, 'delete') }
     elseif not call.kind or not call.selector then
-      data.refuse('RB0308', 'kubectl delete: what is to be deleted is not said',
-        'object = "deployment/web", or kind = and selector =, or file =, text =, objects =')
+      data.refuse('RB0308', 'kubectl delete: no objects are specified',
+        'set object = "deployment/web", both kind and selector, or one of file, text and objects')
     end
     return asking:all(call, 'delete')
   end
@@ -227,7 +228,7 @@ return function(asking)
     end
     for _, record in ipairs(call.wait and records or {}) do
       if record.gone_at > world.now + data.seconds(call.timeout) then
-        data.refuse('RB3109', ('kubectl delete: it did not happen in time: timed out waiting for the condition on '
+        data.refuse('RB3109', ('kubectl delete: the wait timed out: timed out waiting for the condition on '
           .. '%s/%s'):format(
           record.kind.plural, record.object.metadata.name))
       end
@@ -242,12 +243,12 @@ return function(asking)
     for _, key in ipairs(data.keys(marks)) do
       local value = marks[key]
       if type(value) ~= 'string' and type(value) ~= 'number' and type(value) ~= 'boolean' then
-        data.refuse('RB0306', key .. ': the value is neither text nor a number', 'false removes the key')
+        data.refuse('RB0306', key .. ': the value must be a string or an integer', 'use false to remove the key')
       end
       texts[key] = value and tostring(value)
     end
     if next(texts) == nil then
-      data.refuse('RB0308', option .. ': there is none')
+      data.refuse('RB0308', option .. ': the table is empty')
     end
     return texts
   end
@@ -260,8 +261,8 @@ return function(asking)
       local after = data.copy(before)
       for key, value in pairs(marks) do
         if value and before[key] and before[key] ~= value and not call.overwrite then
-          data.refuse('RB3107', ('kubectl %s: the key has another value: \'%s\' already has a value (%s), and '
-            .. '--overwrite is false'):format(verb, key, before[key]), 'overwrite = true replaces it')
+          data.refuse('RB3107', ("kubectl %s: the key already has a different value: '%s' already has a value (%s), "
+            .. 'and --overwrite is false'):format(verb, key, before[key]), 'set overwrite = true to replace the value')
         end
         after[key] = value or nil
       end
@@ -285,8 +286,7 @@ return function(asking)
   function M.scale(call)
     local record = asking:one(call, 'scale')
     if not data.at(record.object, 'spec', 'replicas') then
-      data.refuse('RB3104', 'kubectl scale: the cluster does not have it: the server could not find the requested '
-        .. 'resource')
+      data.refuse('RB3104', 'kubectl scale: not found in the cluster: the server could not find the requested resource')
     end
     world:change(record, merging.merge(record.object, { spec = { replicas = call.replicas } }))
     world:settle()
@@ -299,7 +299,7 @@ return function(asking)
       patch = helpers.json.decode(patch)
     end
     if data.is_list(patch) ~= (kind == 'json') then
-      data.refuse('RB0306', 'patch: a JSON patch is a list of operations, any other a table',
+      data.refuse('RB0306', 'patch: must be a list of operations for a JSON patch, and a table of fields otherwise',
         'type = "json" takes { { op = "add", path = "/metadata/labels/a", value = "b" } }')
     end
     local record = asking:one(call, 'patch')
@@ -324,7 +324,7 @@ return function(asking)
   local function one_to_roll(call, primitive)
     local record = asking:find(call, 'get')
     if not record then
-      data.refuse('RB3104', ('kubectl %s: there is no %s in namespace %s'):format(
+      data.refuse('RB3104', ('kubectl %s: %s does not exist in namespace %s'):format(
         primitive, call.object, call.namespace))
     end
     waiting.check_rollout(record.object)

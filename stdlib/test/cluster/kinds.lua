@@ -83,8 +83,9 @@ function Kinds:find(word, verb)
   local lower = word:lower()
   local row = self.by_word[lower] or self.by_word[(lower:gsub('^([^.]+)%.v%d%w*', '%1'))]
   if not row then
-    data.refuse('RB3112', ('kubectl %s: the cluster does not know this kind of object: the server doesn\'t have a '
-      .. 'resource type "%s"'):format(verb, word), 'test.cluster { kinds = { \'Widget.example.com\' } } has more')
+    data.refuse('RB3112', ("kubectl %s: the cluster has no such resource type: the server doesn't have a resource type "
+      .. '"%s"'):format(verb, word), 'to add a kind to the mock, use test.cluster { kinds = { '
+        .. '"Widget.example.com" } }')
   end
   return row
 end
@@ -108,7 +109,7 @@ return function(more)
   for _, name in ipairs(more or {}) do
     local kind, star, group = name:match '^(%w+)(%*?)%.(.+)$'
     if not kind then
-      error('kinds: "' .. tostring(name) .. '" is not a kind and its group, such as Widget.example.com', 0)
+      error('kinds: "' .. tostring(name) .. '" is not in the form Kind.group, such as Widget.example.com', 0)
     end
     kinds:add(kind, kind:lower():gsub('y$', 'ie') .. 's', group, {}, star == '*', true)
   end

@@ -86,7 +86,7 @@ function M.merge(live, patch, last, by_name)
 end
 
 local function refuse_operation()
-  data.refuse('RB3106', 'kubectl patch: the cluster refuses a field: The request is invalid: the server rejected our '
+  data.refuse('RB3106', 'kubectl patch: the cluster rejected a field: The request is invalid: the server rejected our '
     .. 'request due to an error in our request')
 end
 

@@ -6,7 +6,7 @@ local data = helpers.part 'data'
 local M = {}
 
 local function refuse_field(verb, object, field, why)
-  data.refuse('RB3106', ('kubectl %s: the cluster refuses a field: The %s "%s" is invalid: %s: %s'):format(
+  data.refuse('RB3106', ('kubectl %s: the cluster rejected a field: The %s "%s" is invalid: %s: %s'):format(
     verb, object.kind, object.metadata.name, field, why))
 end
 
@@ -16,7 +16,7 @@ local selecting = { Deployment = true, StatefulSet = true, DaemonSet = true, Rep
 function M.check_object(verb, object)
   local name = object.metadata.name
   if not name then
-    data.refuse('RB3106', ('kubectl %s: the manifest is not valid: resource name may not be empty'):format(verb))
+    data.refuse('RB3106', ('kubectl %s: the manifest is invalid: resource name may not be empty'):format(verb))
   end
   local is_of_rbac = (object.apiVersion or ''):find('rbac', 1, true)
   if not is_of_rbac and not (name:match '^[a-z0-9][-a-z0-9.]*$' and name:match '[a-z0-9]$') then
@@ -39,7 +39,7 @@ function M.check_object(verb, object)
     end
   end
   if object.spec.replicas ~= nil and type(object.spec.replicas) ~= 'number' then
-    refuse_field(verb, object, 'spec.replicas', 'it is not a number')
+    refuse_field(verb, object, 'spec.replicas', 'must be a number')
   end
 end
 
@@ -58,9 +58,9 @@ function M.check_change(verb, object, changed)
   for _, path in ipairs(fixed[object.kind] or {}) do
     if not data.equal({ data.at(object, unpack(path)) }, { data.at(changed, unpack(path)) }) then
       local name = object.metadata.name
-      data.refuse('RB3106', ('kubectl %s: %s of the %s %s cannot be changed'):format(
+      data.refuse('RB3106', ('kubectl %s: %s of the %s %s is immutable'):format(
         verb, table.concat(path, '.'), object.kind, name),
-        ('delete it first: cluster:delete "%s/%s" in a step before this one'):format(object.kind, name))
+        ('delete the object first: call cluster:delete "%s/%s" in an earlier step'):format(object.kind, name))
     end
   end
   if object.immutable == true and not data.equal({ object.data }, { changed.data }) then
@@ -108,9 +108,9 @@ function M.check_managers(record, manager, manifest)
   end
   if conflicts[1] then
     local s = #conflicts == 1 and '' or 's'
-    data.refuse('RB3107', ('kubectl apply: somebody else manages the field: Apply failed with %d conflict%s: '
+    data.refuse('RB3107', ('kubectl apply: another field manager owns the field: Apply failed with %d conflict%s: '
       .. 'conflict%s with "%s": %s'):format(#conflicts, s, s, who, table.concat(conflicts, '; ')),
-      'look at who: kubectl get … --show-managed-fields; then force_conflicts = true if it is meant')
+      'find the owner: kubectl get … --show-managed-fields; to take ownership, set force_conflicts = true')
   end
 end
 

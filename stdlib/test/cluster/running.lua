@@ -21,8 +21,8 @@ return function(asking, options)
         return { world:record(kind, call.namespace, name) }
       end
     elseif not call.kind or not call.selector then
-      data.refuse('RB0308', 'kubectl wait: what is waited for is not said',
-        'object = "deployment/web", or kind = "pods" and selector = "app=web"')
+      data.refuse('RB0308', 'kubectl wait: no objects are specified',
+        'set object = "deployment/web", or kind = "pods" and selector = "app=web"')
     end
     return world.kinds:find(call.kind, verb), call.kind, function()
       return asking:all(call, verb)
@@ -37,8 +37,9 @@ return function(asking, options)
       while world.records[record.key] == record do
         if world.now >= deadline then
           local finalizers = record.object.metadata.finalizers or data.at(record.object, 'spec', 'finalizers') or {}
-          local why = record.gone_at and 'it is being deleted; finalizer ' .. finalizers[1] or 'nobody has deleted it'
-          data.refuse('RB3109', ('waited %s for %s to be gone: %s/%s: %s'):format(
+          local why = record.gone_at and 'deletion is in progress; finalizer ' .. finalizers[1]
+            or 'its deletion has not been requested'
+          data.refuse('RB3109', ('waited %s for %s to be deleted: %s/%s: %s'):format(
             data.duration(timeout), aim, record.kind.name, record.object.metadata.name, why))
         end
         world:settle(math.min(world.now + math.max(2, timeout / 300), deadline))
@@ -50,7 +51,7 @@ return function(asking, options)
   function M.wait(call)
     local ways = (call.condition and 1 or 0) + (call.jsonpath and 1 or 0) + (call.deleted and 1 or 0)
     if ways ~= 1 then
-      data.refuse('RB0308', 'kubectl wait: one of condition, jsonpath and deleted = true',
+      data.refuse('RB0308', 'kubectl wait: specify exactly one of condition, jsonpath and deleted = true',
         'condition = "Available"; jsonpath = ".status.phase", value = "Running"')
     end
     local kind, words, records = goal_of(call, 'get')
@@ -58,8 +59,8 @@ return function(asking, options)
     if call.deleted then
       return wait_for_end(call, aim, records())
     elseif call.jsonpath and hidden_kinds[kind.kind] then
-      data.refuse('RB0306', ('kubectl wait: jsonpath would show the values of %s'):format((words:match '^[^/]+')),
-        'wait_until around kubectl.get, which redacts them and can keep one as a secret')
+      data.refuse('RB0306', ('kubectl wait: jsonpath would expose the values of %s'):format((words:match '^[^/]+')),
+        'use wait_until with kubectl.get, which redacts the values and can keep one as a secret')
     end
     local look = call.condition and waiting.has_condition(call.condition)
       or waiting.has_value(call.jsonpath, call.value)
@@ -102,7 +103,7 @@ return function(asking, options)
         return { done = true }
       end
     end
-    return { done = record.kind.kind == 'Service', why = 'it does not run yet' }
+    return { done = record.kind.kind == 'Service', why = 'not running yet' }
   end
 
   -- The object that is meant, once a container of it runs; one that is not there is waited for only where its lines are
@@ -134,10 +135,11 @@ return function(asking, options)
 
   function M.logs(call)
     if (call.object == nil) == (call.selector == nil) then
-      data.refuse('RB0308', 'kubectl logs: of which pods is not said', 'object = "deployment/web", or selector = '
+      data.refuse('RB0308', 'kubectl logs: specify either object or '
+        .. 'selector', 'set object = "deployment/web" or selector = '
         .. '"app=web"')
     elseif call.until_line and not call.follow then
-      data.refuse('RB0308', 'kubectl logs: until_line needs follow = true')
+      data.refuse('RB0308', 'kubectl logs: until_line requires follow = true')
     end
     local asked = call
     if call.selector then
@@ -151,10 +153,10 @@ return function(asking, options)
       record = call.object and asking:one(call, 'logs') or asking:all(asked, 'logs')[1]
       local pod = record and (record.kind.kind == 'Pod' and record or (record.pods or {})[1])
       if pod and pods.pod_status(world, pod).phase == 'Pending' then
-        data.refuse('RB3109', ('kubectl logs: its container does not run yet: container "%s" in pod "%s" is waiting to '
-          .. 'start: %s'):format(pod.object.spec.containers[1].name, pod.object.metadata.name,
+        data.refuse('RB3109', ('kubectl logs: the container is not running yet: container "%s" in pod "%s" is waiting '
+          .. 'to start: %s'):format(pod.object.spec.containers[1].name, pod.object.metadata.name,
           pods.pod_status(world, pod).containerStatuses[1].state.waiting.reason),
-          'wait for it (kubectl.wait), or let the step try again: retry = 5')
+          'wait for the pod with kubectl.wait, or set retry = 5 on the step')
       end
     end
     local lines = data.list()
@@ -165,7 +167,7 @@ return function(asking, options)
       end
     end
     if call.until_line then
-      data.refuse('RB3109', ('kubectl logs: no line held "%s" within %s'):format(
+      data.refuse('RB3109', ('kubectl logs: no line contained "%s" within %s'):format(
         call.until_line, data.duration(data.seconds(call.timeout or '10m'))), nil, { lines = lines })
     end
     while call.tail and call.tail >= 0 and #lines > call.tail do
@@ -197,7 +199,7 @@ return function(asking, options)
     end
     local result = { code = said.code or 0, stdout = said.stdout or '', stderr = said.stderr or '', ms = 0 }
     if result.code ~= 0 and call.check ~= false then
-      data.refuse('RB3113', ('kubectl exec: in %s, %s ended with exit status %d'):format(
+      data.refuse('RB3113', ('kubectl exec: in %s, %s exited with status %d'):format(
         call.object, table.concat(call.argv, ' '), result.code), nil,
         { exit = result.code, lines = decoders.lines(result.stdout .. result.stderr) })
     elseif call.decode and result.code == 0 then
@@ -209,18 +211,18 @@ return function(asking, options)
   function M.cp(call)
     local kind, name = asking:named(call, 'cp')
     if (call.upload == nil) == (call.download == nil) then
-      data.refuse('RB0308', 'kubectl cp: one of upload and download says which way',
+      data.refuse('RB0308', 'kubectl cp: specify exactly one of upload and download',
         'kubectl.cp { "pod/web-1", path = "/etc/web.conf", upload = "web.conf" }')
     elseif kind.kind ~= 'Pod' then
       data.refuse('RB0306', ('kubectl cp: %s is not a pod'):format(call.object),
-        'object = "pod/web-1"; kubectl.list { "pods", selector = … } finds their names')
+        'use object = "pod/web-1"; kubectl.list { "pods", selector = … } returns the pod names')
     end
     local pod = started(call, 'cp')
     pod.files = pod.files or {}
     if call.upload then
       local all = files.list(call, call.upload, true)
       if not all[1] then
-        data.refuse('RB0801', ('kubectl cp: %s is not there'):format(call.upload))
+        data.refuse('RB0801', ('kubectl cp: %s does not exist'):format(call.upload))
       end
       for _, file in ipairs(all) do
         pod.files[call.path .. file:sub(#call.upload + 1)] = files.read(call, file)
@@ -229,7 +231,7 @@ return function(asking, options)
     end
     local content = pod.files[call.path] or (options.files or {})[call.path]
     if not content then
-      data.refuse('RB0801', ('kubectl cp: %s:%s is not in the container'):format(name, call.path))
+      data.refuse('RB0801', ('kubectl cp: %s:%s does not exist in the container'):format(name, call.path))
     end
     files.write(call, call.download, content)
     return { downloaded = call.download }

@@ -45,7 +45,7 @@ local function last_word(object, name, value)
     return 'the job has failed: ' .. words_of(failed)
   elseif object.kind == 'Pod' and name:lower() == 'ready' and value:lower() == 'true'
     and (phase == 'Failed' or phase == 'Succeeded') then
-    return 'the pod has ended: it is ' .. phase
+    return 'the pod has terminated in phase ' .. phase
   end
 end
 
@@ -58,7 +58,7 @@ function M.has_condition(wanted)
     if word then
       return { over = true, why = word }
     elseif not condition then
-      return { why = ('it has no condition %s yet'):format(name) }
+      return { why = ('condition %s is not reported yet'):format(name) }
     end
     local why = with_failure(words_of(condition), object)
     return { done = condition.status:lower() == value:lower(), why = why }
@@ -77,11 +77,11 @@ local rollouts = {}
 
 function rollouts.Deployment(object, counts)
   if data.at(named_condition(object, 'Progressing'), 'reason') == 'ProgressDeadlineExceeded' then
-    return { over = true, why = with_failure('it has exceeded its progress deadline', object) }
+    return { over = true, why = with_failure('the rollout exceeded its progress deadline', object) }
   elseif counts.updated < counts.wanted then
     return { why = with_failure(('%d of %d new replicas are updated'):format(counts.updated, counts.wanted), object) }
   elseif counts.all > counts.updated then
-    return { why = ('%d old replicas are still to end'):format(counts.all - counts.updated) }
+    return { why = ('%d old replicas are pending termination'):format(counts.all - counts.updated) }
   elseif counts.ready < counts.updated then
     return { why = ('%d of %d updated replicas are available'):format(counts.ready, counts.updated) }
   end
@@ -100,11 +100,11 @@ end
 --- Refuses what is not rolled out.
 function M.check_rollout(object)
   if not rollouts[object.kind] then
-    data.refuse('RB0306', ('a %s is not rolled out'):format(object.kind), 'deployment/…, statefulset/… and daemonset/… '
-      .. 'are')
+    data.refuse('RB0306', ('a %s has no rollout'):format(object.kind), 'use deployment/…, statefulset/… or '
+      .. 'daemonset/…')
   elseif data.at(object, 'spec', 'updateStrategy', 'type') == 'OnDelete' then
-    data.refuse('RB0306', 'its update strategy is OnDelete: nothing rolls out by itself',
-      'delete its pods, then kubectl.wait for them')
+    data.refuse('RB0306', 'the update strategy is OnDelete, so there is no automatic rollout',
+      'delete the pods, then wait for their replacements with kubectl.wait')
   end
 end
 
@@ -124,7 +124,7 @@ local function judge(wait, pod, status)
     wait.since[key] = wait.since[key] or wait.world.now
     local gives_up = wait.since[key] + wait.image_pull
     return { rank = 1, gives_up = gives_up, over = wait.world.now >= gives_up, text =
-      ('cannot pull image "%s" (%s, which may last %s)%s'):format(
+      ('cannot pull image "%s" (%s, tolerated for %s)%s'):format(
         status.image, waiting.reason, data.duration(wait.image_pull), message) }
   elseif ended then
     wait.restarts[key] = wait.restarts[key] or status.restartCount
@@ -155,7 +155,7 @@ local function troubles_of(wait, record)
       worst.pod = pod.object.metadata.name
       worst.text = ('pod %s: %s'):format(worst.pod, worst.text)
       if event and not worst.text:find(event.message, 1, true) then
-        worst.text = ('%s; its last event: %s: %s'):format(worst.text, event.reason, event.message)
+        worst.text = ('%s; last event: %s: %s'):format(worst.text, event.reason, event.message)
       end
       table.insert(troubles, worst)
     end
@@ -183,11 +183,11 @@ local function look(goal)
   end
   if #found == 0 then
     local kind, name = goal.words:match '^(.-)/(.*)$'
-    return found, { why = kind and ('there is no %s %s yet'):format(kind, name) or 'there is none yet' }
+    return found, { why = kind and ('%s %s does not exist yet'):format(kind, name) or 'no matching objects exist yet' }
   elseif there == #found then
     return found, { done = true }
   elseif #found > 1 then
-    progress.why = ('%d of %d are; %s/%s: %s'):format(
+    progress.why = ('%d of %d done; %s/%s: %s'):format(
       there, #found, missing.kind.name, missing.object.metadata.name, progress.why)
   end
   return found, progress, missing
@@ -198,7 +198,7 @@ local function give_up(wait, goal, progress, troubles)
   if troubles[1] then
     why = troubles[1].text .. (#troubles > 1 and (' (and %d more)'):format(#troubles - 1) or '') .. '; ' .. why
   end
-  local describe = 'kubectl --context=%s --namespace=%s describe pod %s; mend it, then runbook resume'
+  local describe = 'kubectl --context=%s --namespace=%s describe pod %s; fix the cause, then runbook resume'
   local hint = troubles[1] and describe:format(goal.call.context, goal.call.namespace, troubles[1].pod) or nil
   if progress.over or troubles[1] and troubles[1].over then
     data.refuse('RB3110', ('gave up waiting for %s: %s'):format(goal.aim, why), hint)
