@@ -7,6 +7,7 @@
 #include "engine/cli/session.h"
 #include "engine/cli/steering_command.h"
 #include "engine/journal/damaged_run.h"
+#include "engine/recipe/mocked_run.h"
 #include "engine/recipe/run_options.h"
 #include "engine/service/service.h"
 
@@ -64,6 +65,9 @@ int cancel_damaged(Context& context, const SteeringCommand& command) {
 int cancel(Context& context) {
   const SteeringCommand command = begin_steering(context, Instruction::Kind::cancel);
   const bool force = context.arguments.has("force");
+  if (!force) {  // before the request is recorded
+    check_mocks(*command.store, command.row.id, context.arguments.has("mocks"), "cancel");
+  }
   if (force) {
     refuse_finished(command.row);
     refuse_driven(*command.store, command.row.id);

@@ -11,14 +11,17 @@
 #include "engine/base/identity.h"
 #include "engine/base/path.h"
 #include "engine/base/secret.h"
+#include "engine/base/shown_text.h"
 #include "engine/cli/chosen_run.h"
 #include "engine/cli/confirmation.h"
 #include "engine/cli/repeated_calls.h"
 #include "engine/cli/secret_names.h"
+#include "engine/cli/session.h"
 #include "engine/cli/state_folder.h"
 #include "engine/cli/steering_command.h"
 #include "engine/journal/load.h"
 #include "engine/journal/undo_order.h"
+#include "engine/recipe/mocked_run.h"
 #include "engine/recipe/typed_secrets.h"
 
 namespace runbook {
@@ -104,6 +107,8 @@ int rewind(Context& context) {
       store->lock_run(row.id, fmt::format("{}, pid {}, runbook rewind", actor_name(), ::getpid()));
   const RunState state = read_run_state(*store, row.id);
   refuse_ended(state, row.id);
+  check_mocks(*store, row.id, arguments.has("mocks"), "rewind",
+              "--to " + shell_word(arguments.text("to")));
   event::RunRewound rewound;
   rewound.kind = "rewind";
   rewound.to = arguments.text("to");
@@ -140,6 +145,7 @@ Command rewind_command() {
            {"--reason", "TEXT", "reason to record in the journal", optional},
            kYesParameter,
            {"--no-input", "", "never prompt; fail and name the required flag instead", optional},
+           kMocksParameter,
            kStateParameter},
           rewind};
 }

@@ -9,6 +9,7 @@
 #include "engine/cli/terminal.h"
 #include "engine/cli/typed_steps.h"
 #include "engine/recipe/runner.h"
+#include "engine/testing/served_mocks.h"
 #include "engine/view/github.h"
 #include "engine/view/github_command.h"
 #include "engine/view/jsonl.h"
@@ -93,13 +94,14 @@ std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> o
        many},
       {"--accept-new", "", "treat steps that appear to be renamed as new steps", optional}};
   own.insert(own.end(), shared);
+  own.push_back(kMocksParameter);
   return own;
 }
 
 std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> own) {
-  static constexpr std::array<std::string_view, 10> kOfUse{
-      "-p,--param", "-P,--params-file", "--may-change", "--state", "-o,--output",
-      "--color",    "--no-input",       "--timeout",    "--paths", "--add-mask"};
+  static constexpr std::array<std::string_view, 11> kOfUse{
+      "-p,--param", "-P,--params-file", "--may-change", "--state",    "-o,--output", "--color",
+      "--no-input", "--timeout",        "--paths",      "--add-mask", "--mocks"};
   std::vector<CommandParameter> parameters = session_parameters({});
   parameters.push_back(kMayChangeParameter);
   std::ranges::copy_if(parameters, std::back_inserter(own), [](const CommandParameter& parameter) {
@@ -145,6 +147,11 @@ void go_on_with(RunOptions& options, const Project& project, Store& store, const
 
 RunReport report_session(Context& context, const Project& project, Store& store, RunOptions options,
                          const std::function<bool(const RunReport&)>& hides) {
+  std::unique_ptr<CallAnswers> mocks;
+  if (context.arguments.has("mocks") && !options.force) {
+    mocks = testing::connect_to_mocks(project.state);
+    options.call_answers = mocks.get();
+  }
   const OutputFormat format = output_format(context.arguments, true);
   const std::unique_ptr<View> view =
       make_view(format, {context.out, context.err, log_files(project),

@@ -14,6 +14,7 @@
 #include "engine/cli/steering_command.h"
 #include "engine/journal/load.h"
 #include "engine/journal/undo_order.h"
+#include "engine/recipe/mocked_run.h"
 #include "engine/recipe/run_options.h"
 
 namespace runbook {
@@ -56,6 +57,7 @@ int undo(Context& context) {
   RunOptions options = session_options(arguments, project);
   const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_write);
   const RunRow row = choose_run_or_recipe(*store, project, arguments.text("run"));
+  check_mocks(*store, row.id, arguments.has("mocks"), "undo");
   refuse_driven(*store, row.id);
   const RunState state = read_run_state(*store, row.id);
   if (options.rerun.empty() && !is_there_anything(context, row, state)) {

@@ -102,9 +102,10 @@ struct RunCreated {
   Json parameters, sources, limits;
   Json secrets;  ///< HMAC fingerprints of the secret parameters, by name
   std::string user, host;
+  Json mocked{};  ///< true if mocks answer its calls; otherwise null, so that no output shows it
 };
 RB_EVENT(RunCreated, "run.created", recipe, name, root, parameters, sources, limits, secrets, user,
-         host);
+         host, mocked);
 
 struct SessionStarted {
   bool resumed = false;

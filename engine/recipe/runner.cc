@@ -12,6 +12,7 @@
 #include "engine/journal/load.h"
 #include "engine/journal/undo_order.h"
 #include "engine/recipe/cancelling.h"
+#include "engine/recipe/mocked_run.h"
 #include "engine/recipe/recipe_lock.h"
 #include "engine/recipe/running_session.h"
 
@@ -36,6 +37,9 @@ void advise_new_start(Error& error) {
 /// cancel: then `next` says so.
 OpenedRun open(const RunContext& context, const RunOptions& options, std::unique_ptr<RunLock> lock,
                Next& next) {
+  if (!options.run.empty() && !options.force) {
+    check_mocks(context.store, options.run, options.call_answers != nullptr, "resume");
+  }
   if (options.purpose != Purpose::run) {
     return open_record(context, options, std::move(lock));
   }

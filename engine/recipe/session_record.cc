@@ -59,6 +59,9 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
     created.secrets = inputs.fingerprints;
     created.user = user_name();
     created.host = host_name();
+    if (options.call_answers != nullptr) {
+      created.mocked = true;
+    }
     journal.append(std::move(created));
   }
   event::SessionStarted started;

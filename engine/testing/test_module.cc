@@ -3,6 +3,7 @@
 #include "engine/lua/loader.h"
 #include "engine/lua/module.h"
 #include "engine/testing/left_services.h"
+#include "engine/testing/mock_server.h"
 #include "engine/testing/running_tests.h"
 
 namespace runbook {
@@ -48,77 +49,110 @@ Task<Json> clear(Call& call) {
   co_return nullptr;
 }
 
+Task<Json> receive(Call& call) {
+  co_return co_await call.host().of_session<testing::MockServer>().receive(
+      call.host().loop, call.text("state"), call.cancel());
+}
+
+Task<Json> respond(Call& call) {
+  co_await call.host().of_session<testing::MockServer>().respond(call.options().at("response"));
+  co_return nullptr;
+}
+
 // The parts of its Lua, in the standard library.
 Json source(Call& call) {
   return std::string(lua::stdlib_source("test/" + call.text("name")).value_or(""));
 }
 
-const Option kRun{
-    .name = "run", .type = Type::integer, .required = Required::yes, .help = "as start gave it"};
+const Option kRun{.name = "run",
+                  .type = Type::integer,
+                  .required = Required::yes,
+                  .help = "number returned by start"};
 
 }  // namespace
 
 Module test_module() {
-  return {.name = "test",
-          .summary = "Tests of recipes: runbook test runs them.",
-          .functions = {{.name = "start",
-                         .effect = Effect::read,
-                         .summary = "Starts a session of a tested run.",
-                         .options = {{.name = "told",
-                                      .type = Type::data,
-                                      .required = Required::yes,
-                                      .help = "see tested_run.h"},
-                                     {.name = "env",
-                                      .type = Type::table,
-                                      .required = Required::yes,
-                                      .help = "its environment"}},
-                         .returns = {"integer", "its number"},
-                         .tagged = true,
-                         .takes_tagged = true,
-                         .run = start},
-                        {.name = "next",
-                         .effect = Effect::read,
-                         .summary = "Waits for what the run says next.",
-                         .options = {kRun},
-                         .returns = {"table", "see tested_run.h"},
-                         .tagged = true,
-                         .run = next},
-                        {.name = "reply",
-                         .effect = Effect::read,
-                         .summary = "Answers it.",
-                         .options = {kRun,
-                                     {.name = "answer",
-                                      .type = Type::data,
-                                      .required = Required::yes,
-                                      .help = "see tested_run.h"}},
-                         .returns = {"nil", "nothing"},
-                         .takes_tagged = true,
-                         .run = reply},
-                        {.name = "kill",
-                         .effect = Effect::read,
-                         .summary = "Kills the session with SIGKILL.",
-                         .options = {kRun},
-                         .returns = {"nil", "nothing"},
-                         .run = kill},
-                        {.name = "clear",
-                         .effect = Effect::read,
-                         .summary = "Ends the services of a tested run, and removes its folder.",
-                         .options = {{.name = "folder",
-                                      .type = Type::path,
-                                      .required = Required::yes,
-                                      .help = "where it was"}},
-                         .returns = {"nil", "nothing"},
-                         .run = clear},
-                        {.name = "source",
-                         .summary = "The Lua of a part of this module.",
-                         .options = {{.name = "name",
-                                      .type = Type::string,
-                                      .required = Required::yes,
-                                      .help = "its file",
-                                      .positional = true}},
-                         .returns = {"string", "its text"},
-                         .compute = source}},
-          .lua = lua::stdlib_source("test/test").value_or("")};
+  return {
+      .name = "test",
+      .summary = "Tests and mocks for recipes, executed by runbook test.",
+      .functions = {{.name = "start",
+                     .effect = Effect::read,
+                     .summary = "Starts a session of a run under test.",
+                     .options = {{.name = "told",
+                                  .type = Type::data,
+                                  .required = Required::yes,
+                                  .help = "see tested_run.h"},
+                                 {.name = "env",
+                                  .type = Type::table,
+                                  .required = Required::yes,
+                                  .help = "environment variables of the session"}},
+                     .returns = {"integer", "number that identifies the session"},
+                     .tagged = true,
+                     .takes_tagged = true,
+                     .run = start},
+                    {.name = "next",
+                     .effect = Effect::read,
+                     .summary = "Waits for the next message from the run.",
+                     .options = {kRun},
+                     .returns = {"table", "see tested_run.h"},
+                     .tagged = true,
+                     .run = next},
+                    {.name = "reply",
+                     .effect = Effect::read,
+                     .summary = "Responds to the last message from the run.",
+                     .options = {kRun,
+                                 {.name = "answer",
+                                  .type = Type::data,
+                                  .required = Required::yes,
+                                  .help = "see tested_run.h"}},
+                     .returns = {"nil", "nothing"},
+                     .takes_tagged = true,
+                     .run = reply},
+                    {.name = "kill",
+                     .effect = Effect::read,
+                     .summary = "Kills the session with SIGKILL.",
+                     .options = {kRun},
+                     .returns = {"nil", "nothing"},
+                     .run = kill},
+                    {.name = "clear",
+                     .effect = Effect::read,
+                     .summary = "Stops the services of a run under test and removes its directory.",
+                     .options = {{.name = "folder",
+                                  .type = Type::path,
+                                  .required = Required::yes,
+                                  .help = "directory of the run"}},
+                     .returns = {"nil", "nothing"},
+                     .run = clear},
+                    {.name = "receive",
+                     .effect = Effect::read,
+                     .summary = "Waits for the next request to the mock server.",
+                     .options = {{.name = "state",
+                                  .type = Type::path,
+                                  .required = Required::yes,
+                                  .help = "state directory of the project that is served"}},
+                     .returns = {"table", "see call_message.h"},
+                     .tagged = true,
+                     .run = receive},
+                    {.name = "respond",
+                     .effect = Effect::read,
+                     .summary = "Responds to the last request to the mock server.",
+                     .options = {{.name = "response",
+                                  .type = Type::data,
+                                  .required = Required::yes,
+                                  .help = "see call_message.h"}},
+                     .returns = {"nil", "nothing"},
+                     .takes_tagged = true,
+                     .run = respond},
+                    {.name = "source",
+                     .summary = "Returns the Lua source of a part of this module.",
+                     .options = {{.name = "name",
+                                  .type = Type::string,
+                                  .required = Required::yes,
+                                  .help = "file name, without .lua",
+                                  .positional = true}},
+                     .returns = {"string", "the source code"},
+                     .compute = source}},
+      .lua = lua::stdlib_source("test/test").value_or("")};
 }
 
 Module test_reference() {

@@ -16,6 +16,7 @@
 #include "engine/lua/call_answers.h"
 #include "engine/lua/module.h"
 #include "engine/recipe/runner.h"
+#include "engine/testing/call_message.h"
 #include "engine/testing/link.h"
 #include "engine/view/run_json.h"
 
@@ -64,20 +65,10 @@ class LinkedAnswers final : public CallAnswers {
   bool answers(const std::string& name) const override { return answered_.contains(name); }
   bool makes_real(const std::string& name) const override { return real_.contains(name); }
 
-  Json answer(const ToldCall& call) override {
-    const Json answer = ask("call", call);
-    if (answer.contains("error")) {
-      throw Error::from_json(answer.at("error")).with_effect(effect_of(answer));
-    }
-    return answer.value("result", Json());
-  }
+  Json answer(const ToldCall& call) override { return testing::result_in(ask("call", call)); }
 
   std::optional<Outcome> settle(const ToldCall& call) override {
-    const Json answer = ask("settle", call);
-    if (answer.contains("done")) {
-      return Outcome::done(answer.at("done"));
-    }
-    return answer.value("not_done", false) ? std::optional(Outcome::not_done()) : std::nullopt;
+    return testing::outcome_in(ask("settle", call));
   }
 
   void begins(const ToldCall& call) override {
@@ -104,27 +95,11 @@ class LinkedAnswers final : public CallAnswers {
            call.options.value("reads", Json()) == true;
   }
 
-  static EffectDone effect_of(const Json& answer) {
-    return answer.value("unknown", false) ? EffectDone::unknown : EffectDone::none;
-  }
-
   Json ask(const char* what, const ToldCall& call, const Json& result = nullptr,
            const Json& changed = nullptr) {
-    link_.say({{"kind", what},
-               {"name", call.name},
-               {"step", call.step},
-               {"options", call.options},
-               {"effect", effect_name(call.effect)},
-               {"changes", call.effect != Effect::read},
-               {"is_local", call.is_local},
-               {"is_probe", call.is_probe},
-               {"is_probed", call.is_probed},
-               {"is_body", call.is_body},
-               {"is_within", call.is_within},
-               {"result", result},
-               {"changed_file", changed},
-               {"token", call.token},
-               {"at", clock_.now()}});
+    Json message = testing::call_message(what, call);
+    message.update({{"result", result}, {"changed_file", changed}, {"at", clock_.now()}});
+    link_.say(message);
     return link_.hear();
   }
 

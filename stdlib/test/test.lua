@@ -28,29 +28,29 @@ local count = 0 -- of runs
 local others = {} -- runs in steps of tests
 local runs = setmetatable({}, { __mode = 'k' }) -- of each test, by the coroutine that it runs in
 
---- A test: `test('what is true', function() … end)`. It fails if its function raises an error.
+--- Declares a test: `test('description', function() … end)`. The test fails if the function raises an error.
 --- @param name string
 --- @param fn function
 local function declare(_, name, fn)
   if type(name) ~= 'string' or type(fn) ~= 'function' then
-    error("a test is written test('what is true', function() … end)", 2)
+    error("declare a test as test('description', function() … end)", 2)
   end
   tests[#tests + 1] = { name = name, fn = fn }
 end
 
---- Runs a recipe to its end, or to where it fails or waits for a person.
---- @param recipe string its file, from the folder of the test on
+--- Runs a recipe until it finishes, fails or waits for an operator.
+--- @param recipe string path of the recipe, relative to the test file
 --- @param options? test.Options
 --- @return test.Run
 function M.run(recipe, options)
   local after = (options or {}).after
   if after ~= nil and not tested_run.is_run(after) then
-    error('after is the run before this one, as test.run returned it', 2)
+    error('after must be a run returned by test.run', 2)
   end
   count = count + 1
   local trial = crash.trial()
   if settings.crash and not trial then
-    error('with --crash, test.run is called by the function of the test itself, not in a step of it', 2)
+    error('with --crash, call test.run directly in the test function, not inside a step', 2)
   end
   local folder = recipe_folder()
   local base = folder:find '^/' and folder or folder == '.' and settings.root or settings.root .. '/' .. folder
@@ -63,49 +63,50 @@ function M.run(recipe, options)
 end
 
 --- @class test.Options
---- @field after? test.Run the run before this one, in whose folder it begins: with its files, kept state and services,
---- its env, and all who answered its calls; `calls` are asked first
---- @field fresh? boolean begins also if a run of the recipe is unfinished there, as --fresh
---- @field timeout? string|false stops each session after so long, as --timeout
---- @field calls? table who answers which call: { ['process.run'] = { stdout = 'v1' } }
+--- @field after? test.Run an earlier run whose directory this run starts in; its files, project state, services,
+--- env and mocks carry over, and `calls` takes precedence over those mocks
+--- @field fresh? boolean start even if the recipe has an unfinished run in that directory, like --fresh
+--- @field timeout? string|false stop each session after this duration, like --timeout
+--- @field calls? table mocks, by call name: { ['process.run'] = { stdout = 'v1' } }
 --- @field params? table parameters of the recipe
---- @field params_file? string|string[] files of parameters, as -P: in the run's folder, or beside the test
---- @field env? table variables of its environment, secrets too; of others it has only PATH
---- @field answers? table of gates (true or false) and questions ({ field = value }, or false), by step
---- @field files? table in the run's folder: { 'values.yaml' } is a copy from beside the test, { ['a.txt'] = 'text' } is
---- written, { ['node_modules'] = test.real } is the project's own
---- @field state? fun(run: test.Run): any what a crash must not change, beside what is compared anyway
---- @field may_differ? string[] what a crash may change, as its message names it: 'outputs.attempts'
---- @field may_ask? string[] steps at which a crash may need a person's decision, with the steps below them; a *
---- matches any part of one name: 'mail', 'hosts/*/restart'
+--- @field params_file? string|string[] parameter files, like -P; looked up in the run's directory, then next to the
+--- test
+--- @field env? table environment variables, including secrets; PATH is inherited
+--- @field answers? table answers by step: true or false for a gate, { field = value } or false for a question
+--- @field files? table files in the run's directory: { 'values.yaml' } copies a file that is next to the test,
+--- { ['a.txt'] = 'text' } writes a file, and { ['node_modules'] = test.real } links to the project's own
+--- @field state? fun(run: test.Run): any returns additional values that a crash must not change
+--- @field may_differ? string[] values that a crash may change, named as in the failure message: 'outputs.attempts'
+--- @field may_ask? string[] steps, including their nested steps, that may need an operator's decision after a crash;
+--- a * matches any part of one name: 'mail', 'hosts/*/restart'
 
 --- @class test.Run
 --- @field status string 'ok', 'failed', 'waiting', 'interrupted', 'unknown', 'cancelled' or 'undone'
---- @field exit integer as of runbook run
+--- @field exit integer the exit code that runbook run would return
 --- @field error? table { code, message, hint, path }
 --- @field outputs table
 --- @field steps table by path: { state, result, error, attempts }
---- @field calls table[] { name, step, options, result } of each call that reached outside, in order
---- @field log string[] what the recipe said
---- @field folder string where its files are
---- @field resume fun(self: test.Run, options?: test.Options): test.Run goes on with it, as runbook resume
---- @field cancel fun(self: test.Run, options?: test.Options): test.Run ends it for good, as runbook cancel
---- @field undo fun(self: test.Run, options?: test.Options): test.Run takes back what it did, as runbook undo
+--- @field calls table[] { name, step, options, result } of each external call, in order
+--- @field log string[] lines that the recipe logged
+--- @field folder string the run's working directory
+--- @field resume fun(self: test.Run, options?: test.Options): test.Run continues the run, like runbook resume
+--- @field cancel fun(self: test.Run, options?: test.Options): test.Run ends the run permanently, like runbook cancel
+--- @field undo fun(self: test.Run, options?: test.Options): test.Run rolls the run back, like runbook undo
 
---- In `calls`: the call fails.
---- @param code string number of the error: 'RB3105'
+--- Returns a mock result for `calls` that makes the call fail.
+--- @param code string error number: 'RB3105'
 --- @param message string
---- @param fields? table transient = true, detail = {…}; unknown = true: nobody knows whether it happened
+--- @param fields? table transient = true, detail = {…}; unknown = true if the outcome of the call is unknown
 --- @return table
 function M.failure(code, message, fields)
   return failure.new(code, message, fields)
 end
 
---- In `calls`: the call is made for real; test.real(function(call) … end) does something right before it. In `files`:
---- the project's own file or folder, by a link.
+--- In `calls`: makes the real call instead of mocking it; test.real(function(call) … end) runs the function first. In
+--- `files`: links to the project's own file or directory.
 M.real = answers.real
 
---- Raises an error that shows both, unless they are equal, field by field.
+--- Compares two values field by field, and raises an error that shows the first difference.
 --- @param found any
 --- @param expected any
 function M.equal(found, expected)
@@ -115,7 +116,7 @@ function M.equal(found, expected)
   end
 end
 
---- Answers one after the other; the last one stays. A session that resumes begins anew.
+--- Returns a mock that gives these results in order and then repeats the last. Each session restarts the sequence.
 --- @param ... any
 --- @return function
 function M.in_order(...)
@@ -123,28 +124,28 @@ function M.in_order(...)
 end
 
 --- @class test.ClusterOptions
---- @field objects? table[] manifests of what is there already and runs; their namespaces are there, too, a `status`
----   stays as it is, and a ResourceQuota holds for all that comes later
---- @field namespaces? string[] more of them, without objects
---- @field version? string of the cluster, 1.32 if absent
---- @field starts? string how long pods take to be ready, 3s if absent
+--- @field objects? table[] manifests of objects that already exist and are running; their namespaces are created too,
+---   a given `status` never changes, and a ResourceQuota applies to all objects created later
+--- @field namespaces? string[] additional, empty namespaces
+--- @field version? string Kubernetes version (default: 1.32)
+--- @field starts? string how long pods take to become ready (default: 3s)
 --- @field broken? string[] images that cannot be pulled: 'web:2.0'
---- @field crashing? string[] images whose containers end at once
---- @field exec? fun(call: table): string|table what a command in a container prints, or { code, stdout, stderr }
---- @field logs? table<string, string|fun(call: table): string> what containers print, by 'deployment/web' or
+--- @field crashing? string[] images whose containers exit immediately
+--- @field exec? fun(call: table): string|table output of a command in a container, or { code, stdout, stderr }
+--- @field logs? table<string, string|fun(call: table): string> container logs, keyed by 'deployment/web' or
 --- 'pod/web-0'
---- @field files? table<string, string> in every container, by path, for kubectl.cp
---- @field ports? table<string, integer> where kubectl.port_forward leads on 127.0.0.1, by 'service/web'
---- @field urls? table<string, string> manifests that are fetched
---- @field kinds? string[] of custom resources: 'Widget.example.com', 'Site*.example.com' if in no namespace
---- @field status? table<string, fun(object: table, seconds: number): table> by kind, for what other controllers do;
----   `seconds` since its last change
---- @field contexts? string[] of the kubeconfig, the current one first; every name is one if absent
---- @field server? string address of the cluster
---- @field user? string whom the cluster knows, admin if absent
---- @field denied? string[] what kubectl.can_i says no to: 'create deployments'
+--- @field files? table<string, string> files in every container, by path, for kubectl.cp
+--- @field ports? table<string, integer> port on 127.0.0.1 that kubectl.port_forward returns, keyed by 'service/web'
+--- @field urls? table<string, string> manifests, by the URL they are downloaded from
+--- @field kinds? string[] custom resource kinds: 'Widget.example.com', or 'Site*.example.com' if cluster-scoped
+--- @field status? table<string, fun(object: table, seconds: number): table> by kind, simulates a controller that sets
+---   the status; `seconds` is the time since the object last changed
+--- @field contexts? string[] kubeconfig contexts, the current context first (default: any name is accepted)
+--- @field server? string URL of the API server
+--- @field user? string name of the authenticated user (default: admin)
+--- @field denied? string[] actions that kubectl.can_i reports as forbidden: 'create deployments'
 
---- A cluster, for `calls` (kubectl).
+--- Returns a mock Kubernetes cluster for `calls` (module kubectl).
 --- @param options? test.ClusterOptions
 --- @return table
 function M.cluster(options)
@@ -152,17 +153,17 @@ function M.cluster(options)
 end
 
 --- @class test.ChainOptions
---- @field chain_id? integer 31337 if absent
+--- @field chain_id? integer default: 31337
 --- @field genesis? string hash of block 0
 --- @field accounts? table<string, string|bigint> balances by address: '10 ether'
---- @field contracts? table<string, table<string, function>> by address, or by the name of an artefact that eth.deploy
----   is given: { balanceOf = function(state, call, account) return state[account] or 0 end }
---- @field storage? table<string, table<string, string>> words of 32 bytes by address and slot, both as hex
---- @field sender? string address of those who send with a key of their own that no handle of eth.chain knows
---- @field gas_price? string|bigint 1 gwei if absent
---- @field block_time? string a block each so often; if absent, one for each transaction
+--- @field contracts? table<string, table<string, function>> mock contracts, by address or by the name of the artefact
+---   passed to eth.deploy: { balanceOf = function(state, call, account) return state[account] or 0 end }
+--- @field storage? table<string, table<string, string>> 32-byte words by address and slot, both in hex
+--- @field sender? string sender address for calls that pass a private key that no eth.chain handle uses
+--- @field gas_price? string|bigint default: 1 gwei
+--- @field block_time? string interval between blocks (default: one block per transaction)
 
---- A chain, for `calls` (eth).
+--- Returns a mock Ethereum chain for `calls` (module eth).
 --- @param options? test.ChainOptions
 --- @return table
 function M.chain(options)
@@ -170,32 +171,38 @@ function M.chain(options)
 end
 
 --- @class test.NodeOptions
---- @field refuses? string why nobody may log in: 'Invalid password'
---- @field down? boolean|string it does not answer: never, or not in the first '30s' after it is first asked
---- @field starts? string it is not ready for so long after it is first asked
---- @field unhealthy? string what fails in it
---- @field version? string 2.14.0 if absent
---- @field chain_ids? (string|integer)[] EVM chains that it has a key for; any if absent
---- @field balance? string|bigint of these keys, 1 ether if absent
---- @field keys? table<string, string> { eth, p2p, csa, ocr2, aptos }: an address, a peer id, ids; made up if absent
---- @field jobs? string[] specs, as TOML, of the jobs that it has
---- @field errors? table<string, string> what a job complains about, by its name
---- @field runs? table<string, table[]> of jobs, the latest first, by name
---- @field bridges? table<string, string> addresses by name
+--- @field refuses? string reject every login with this message: 'Invalid password'
+--- @field down? boolean|string true: the node never responds; '30s': it is down for that long after the first request
+--- @field starts? string how long the node takes to become ready after the first request
+--- @field unhealthy? string the failure that its health check reports
+--- @field version? string default: 2.14.0
+--- @field chain_ids? (string|integer)[] EVM chains that the node has a key for (default: all)
+--- @field balance? string|bigint balance of each of these keys (default: 1 ether)
+--- @field keys? table<string, string> { eth, p2p, csa, ocr2, aptos }: address, peer ID and key IDs (default: generated)
+--- @field jobs? string[] TOML specs of the jobs that already exist
+--- @field errors? table<string, string> error message of a job, by job name
+--- @field runs? table<string, table[]> job runs, newest first, by job name
+--- @field bridges? table<string, string> bridge URLs by name
 
---- Chainlink nodes, for `calls` (chainlink).
---- @param options? table<string, test.NodeOptions> by address
+--- Returns mock Chainlink nodes for `calls` (module chainlink).
+--- @param options? table<string, test.NodeOptions> by node URL
 --- @return table
 function M.nodes(options)
   return helpers.part 'nodes'(options or {})
 end
 
---- What the real tools said when `runbook test --record` made the calls. A stand-in, for `calls`.
---- @param name? string of the recording, if the file has several
+--- Returns a mock for `calls` that replays the results that `runbook test --record` saved from the real tools.
+--- @param name? string name of the recording, if the test file uses several
 --- @return table
 function M.recorded(name)
   local file = settings.file:gsub('%.lua$', name and '.' .. name .. '.json' or '.json')
   return recording.new(file, settings.record, answers.is_in_lua)
+end
+
+-- Serves mocks to the sessions of a project that are started with --mocks, and never returns. `runbook demo bitte`
+-- uses it; it is not part of the test API.
+function M.serve(project, calls)
+  part('server', raw, answers, tested_run).serve(project, calls)
 end
 
 -- Calls the function of a test, and leaves nothing of its runs. What it raises says why its last run did not end well.
@@ -212,8 +219,9 @@ local function perform(fn)
   local text = type(problem) == 'table' and problem.message or tostring(problem)
   local ended = own[#own] and own[#own].error
   local is_asked = ended and ended.code == 'RB0119'
-  error(ended and ('%s\nthe run: %s %s%s'):format(text, ended.code, ended.message, is_asked
-    and ("\n  answers = { ['%s'] = true } says yes, { field = value } what is asked for"):format(ended.path) or '')
+  error(ended and ('%s\nrun error: %s %s%s'):format(text, ended.code, ended.message, is_asked
+    and ("\n  use answers = { ['%s'] = true } to approve a gate, or { field = value } to answer a "
+      .. 'question'):format(ended.path) or '')
     or text, 0)
 end
 

@@ -83,6 +83,7 @@ end
 
 -- What each thing that a run says is answered with; nil: nothing, since it was killed.
 local reply = {}
+M.reply = reply
 
 function reply.call(run, said)
   local result = answers.answer(run.answers, said.name, call_of(run, said), run.missing)
@@ -185,7 +186,7 @@ local function drive(run)
       return true
     elseif said.kind == 'died' then
       if not run.cut then
-        error('the tested run ended without a word: ' .. said.said, 0)
+        error('the run under test exited unexpectedly: ' .. said.said, 0)
       end
       return false
     elseif said.kind == 'log' then
@@ -204,7 +205,8 @@ local function tell(run)
   if not ended.steps then
     local problem = ended.error or {}
     error(('the run did not begin: %s%s'):format(problem.message, problem.code == 'RB0106'
-      and '\n  resume {} of that run goes on with it, and fresh = true begins another, as --fresh does' or ''), 0)
+      and '\n  call resume {} on that run to continue it, or pass fresh = true to start another run (like '
+        .. '--fresh)' or ''), 0)
   end
   run.status, run.exit, run.error, run.outputs = ended.state, ended.exit, ended.error, ended.outputs or {}
   run.at = ended.at
@@ -250,7 +252,7 @@ function M.new(place, options)
   local before = options.after
   local project = before and before.project or { home = place.home, at = place.at, sessions = 0, runs = 0 }
   if project.is_gone then
-    error('after: that run is gone, since its test is over', 0)
+    error('after: that run no longer exists, because its test has ended', 0)
   end
   project.runs = project.runs + 1
   if before then
