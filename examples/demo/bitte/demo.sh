@@ -26,13 +26,14 @@ END
 # count LINE: how often the mocks have logged this side effect.
 count() { grep -cx "$1" side-effects.log || :; }
 
-# run_state: the state of the newest run.
-run_state() { runbook status --output json | sed -n 's/.*"state":"\([a-z]*\)".*/\1/p'; }
+# run_state: the state of the only run.
+run_state() { runbook runs --output json | sed -n 's/.*"state":"\([a-z]*\)".*/\1/p'; }
 
 intro 'runbook demo bitte: bootstrap a Nomad cluster on AWS' \
   'runbook, its journal, the unchanged recipe bitte/bootstrap, and the files that it writes.' \
   'AWS, Terraform and Terraform Cloud, Nix, git, sops, SSH, four NixOS machines, Consul, Vault and Nomad. These are
   the mocks of the recipe'"'"'s tests; the flag --mocks sends every external call to them.'
+: >side-effects.log
 start_mocks
 export TFE_TOKEN=mock-terraform-cloud-token
 
@@ -40,18 +41,22 @@ section 'Start the run; it stops at an approval gate'
 say 'The recipe creates the repository of the cluster from a skeleton and asks for a review. With --no-input it does not
   prompt: it saves its state and exits with code 10.'
 run_expecting 10 runbook run bitte/bootstrap -P cluster.json --mocks --no-input
+pause approve '"runbook status" or "cat infra-ops/clusters/infra/production/default.nix"'
 
 section 'Approve and continue; a NixOS switch fails'
-run runbook approve @last 'approve the repository'
-say 'Each Terraform plan has its own gate, which --approve answers in advance. After the machines are up, the recipe
-  installs certificates on one machine at a time. The switch on core-2 will time out.'
-run_expecting 1 runbook resume --mocks --no-input --approve 'approve network' --approve 'approve core'
+say 'Each Terraform plan has its own gate; --approve answers a gate from the command line. After the machines are up,
+  the recipe installs certificates on one machine at a time. The switch on core-2 will time out.'
+if [ "$(count 'switch core-2 timed out')" = 0 ]; then # unless the user got this far during the pause
+  run_expecting 1 runbook resume --mocks --no-input \
+    --approve 'approve the repository' --approve 'approve network' --approve 'approve core'
+fi
 
-section 'Inspect the failed run'
-run runbook status
-say 'The journal records that this run uses mocks. Without --mocks it is rejected, so it can never reach the real AWS.'
-run_expecting 12 runbook resume
-pause resume '"runbook show", "runbook logs" or "cat side-effects.log"'
+section 'A mocked run cannot reach the real AWS'
+say 'The journal records that this run uses mocks, so a resume without --mocks is rejected.'
+if [ "$(run_state)" != ok ]; then
+  run_expecting 12 runbook resume
+  pause resume '"runbook status", "runbook show" or "cat side-effects.log"'
+fi
 
 section 'Resume; only the failed switch is repeated'
 run runbook resume --mocks --no-input --approve 'approve consul' --approve 'approve clients'
@@ -69,5 +74,4 @@ check 'timed-out switches on core-2' 1 "$(count 'switch core-2 timed out')"
 for machine in core-1 core-2 core-3 monitoring; do
   check "completed switches on $machine" 2 "$(count "switch $machine completed")"
 done
-finish 'The run took three sessions, and only the failed switch was repeated. The recipe is
-  recipes/bitte/bootstrap.lua.'
+finish 'Only the failed switch was repeated. The recipe is recipes/bitte/bootstrap.lua.'

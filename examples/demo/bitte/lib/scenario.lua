@@ -31,21 +31,8 @@ local function intercept(mock, name, change)
   end
 end
 
---- Appends the lines of `text` that `other` does not have.
----@param diff string[]
----@param sign string
----@param text string
----@param other string
-local function add_missing_lines(diff, sign, text, other)
-  for line in text:gmatch '[^\n]+' do
-    if not other:find(line, 1, true) then
-      diff[#diff + 1] = sign .. line
-    end
-  end
-end
-
 ---@param project string
----@return table mock of nix, sops and git, whose `git diff` shows the edits to the cluster's file
+---@return table mock of nix, sops and git, whose `git diff` shows the main edits to the cluster's file
 local function repository(project)
   local mock = bitte.repository()
   intercept(mock, 'git.run', function(call, result)
@@ -55,8 +42,11 @@ local function repository(project)
     local old = fs.read(project .. '/skeleton/clusters/old/playground/default.nix')
     local new = fs.read(project .. '/infra-ops/clusters/infra/production/default.nix')
     local diff = {}
-    add_missing_lines(diff, '-', old, new)
-    add_missing_lines(diff, '+', new, old)
+    for _, setting in ipairs { 'name', 'domain', 'adminNames', 's3Bucket' } do
+      local line = ('\n( *%s = [^\n]*)'):format(setting)
+      diff[#diff + 1] = '-' .. old:match(line)
+      diff[#diff + 1] = '+' .. new:match(line)
+    end
     return { value = diff }
   end)
   return mock
@@ -65,6 +55,9 @@ end
 ---@param mock table
 ---@param record scenario.Record
 local function watch_terraform(mock, record)
+  mock['terraform.connect'] = function(call)
+    return { backend = 'remote', program = 'terraform', workspace = call.workspace }
+  end
   intercept(mock, 'terraform.plan', function(call, plan)
     for _, address in ipairs(PLANS[call.workspace] or {}) do
       table.insert(plan.changes, { action = 'create', address = address })
@@ -86,7 +79,7 @@ local function watch_machines(mock, record)
     if not call.list[1]:find 'switch%-to%-configuration$' then
       return result
     end
-    local machine = MACHINES[call.host.name]
+    local machine = MACHINES[call.host]
     switches[machine] = (switches[machine] or 0) + 1
     if machine == 'core-2' and switches[machine] == 2 then
       record('switch core-2 timed out')
@@ -129,6 +122,7 @@ function M.prepare(project)
     fs.write(path, text, { parents = true })
   end
   options.params.skeleton, options.params.terraform_token = 'skeleton', nil -- demo.sh exports TFE_TOKEN
+  options.params.admins = { 'ada', 'grace' }
   fs.write(project .. '/cluster.json', json.encode(options.params, { pretty = true }))
   return options.calls
 end
