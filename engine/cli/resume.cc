@@ -16,6 +16,7 @@
 #include "engine/cli/typed_steps.h"
 #include "engine/journal/event_line.h"
 #include "engine/journal/load.h"
+#include "engine/recipe/mocked_run.h"
 #include "engine/recipe/run_options.h"
 #include "engine/view/ending.h"
 #include "engine/view/wording.h"
@@ -149,6 +150,7 @@ int resume(Context& context) {
   if (!is_unfinished(row) && options.rerun.empty()) {
     return say_finished(context, project, *store, row);
   }
+  check_mocks(*store, row.id, context.arguments.has("mocks"), "resume");
   go_on_with(options, project, *store, row);
   check_typed_steps(context, *store, options);
   if (!confirm_older(context, project, *store, row)) {

@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <exception>
 #include <optional>
+#include <utility>
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
@@ -10,22 +12,33 @@
 namespace runbook {
 namespace {
 
+/// Returns the payload of the run's first event, without reading the rest of a long journal.
+std::string first_payload(Store& store, const std::string& run) {
+  struct EnoughRead : std::exception {};
+  std::string payload;
+  try {
+    store.read_events(run, 0, [&payload](StoredEvent& event) {
+      if (event.sequence == 1) {
+        payload = std::move(event.payload);
+      }
+      throw EnoughRead();
+    });
+  } catch (const EnoughRead&) {
+    return payload;
+  }
+  return {};
+}
+
 /// Returns nullopt if the run has no first event, or a damaged one.
 std::optional<bool> was_started_with_mocks(Store& store, const std::string& run) {
-  std::optional<bool> is_mocked;
   if (!store.find_run(run)) {
-    return is_mocked;
+    return std::nullopt;
   }
-  store.read_events(run, 0, [&is_mocked](const StoredEvent& event) {
-    if (event.sequence != 1) {
-      return;
-    }
-    const Json created = Json::parse(event.payload, nullptr, false);
-    if (created.is_object()) {
-      is_mocked = created.value("mocked", Json()) == true;
-    }
-  });
-  return is_mocked;
+  const Json created = Json::parse(first_payload(store, run), nullptr, false);
+  if (!created.is_object()) {
+    return std::nullopt;
+  }
+  return created.value("mocked", Json()) == true;
 }
 
 }  // namespace

@@ -49,7 +49,7 @@ Task<Json> MockServer::receive(Loop& loop, std::filesystem::path state_folder, C
   });
   for (;;) {
     boost::system::error_code failed;
-    const auto token = boost::asio::redirect_error(boost::asio::use_awaitable, failed);
+    auto token = boost::asio::redirect_error(boost::asio::use_awaitable, failed);
     sockets_->client.close();
     co_await sockets_->acceptor.async_accept(sockets_->client, token);
     if (cancel->requested()) {
