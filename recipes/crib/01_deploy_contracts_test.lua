@@ -134,7 +134,7 @@ end)
 crib.test('while a node is down there are contracts and funds, and a resume does the rest', function(at)
   at.nodes['http://node3'].down = true
   local run = at:run(CONTRACTS, {}, 1)
-  crib.says(run, 'does not answer', 'the configuration cannot be set until all nodes respond')
+  crib.says(run, 'is unreachable', 'the configuration cannot be set until all nodes respond')
   test.equal(at.files[ARTEFACT], artefact(at))
   at:resume(run, {}, 1)
   test.equal({ at:sent(), (at:configured()) }, { 3, 0 })

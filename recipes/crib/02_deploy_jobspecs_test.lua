@@ -61,7 +61,7 @@ crib.test('nodes that answer get their jobs, the one that is down is named, and 
   at:run(CONTRACTS)
   at.nodes['http://node3'].down = true
   local run = at:run(JOBS, {}, 1)
-  crib.says(run, 'does not answer', 'the job for that node is still pending')
+  crib.says(run, 'is unreachable', 'the job for that node is still pending')
   test.equal(done(run), '4 0 0 4')
   at.nodes['http://node3'].down = nil
   test.equal(done(at:resume(run)), '5 0 0 5')

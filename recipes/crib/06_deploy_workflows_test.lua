@@ -49,7 +49,7 @@ end)
 crib.test('the node that is down is named, and a resume puts its workflow there', function(at)
   at.nodes['http://node3'].down = true
   local run = at:run(DEPLOY, {}, 1)
-  crib.says(run, 'does not answer', 'the workflow for that node is still pending')
+  crib.says(run, 'is unreachable', 'the workflow for that node is still pending')
   at.nodes['http://node3'].down = nil
   test.equal(crib.count(at:resume(run), 'chainlink.create_job'), 4)
 end)
