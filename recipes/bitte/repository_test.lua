@@ -22,7 +22,7 @@ test('a copy that was cut off at its end is taken as it is, and shown until some
   test.equal(first:resume().error.path, 'approve the repository')
   first:cancel()
   local second = test.run('bootstrap.lua', { after = first, params = options.params, answers = {} })
-  test.equal(second.error.message:match '^[%l ]+ waits', 'approve the repository waits')
+  test.equal(second.error.message:match '^[%l ]+ is waiting', 'approve the repository is waiting')
 end)
 
 test('what a person has changed before they approve it stays, also in a new run', function()

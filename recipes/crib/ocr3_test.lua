@@ -156,7 +156,7 @@ test('what nodes would refuse is refused before it is on chain, by name', functi
     return { nodes = { nodes[1], with(nodes[2], changes), nodes[3], nodes[4] } }
   end
   refused('OCR2ConfigPublicKey of node 2', set_config, with_second { OCR2ConfigPublicKey = ('0'):rep(64) })
-  refused('low order', set_config, with_second { OCR2ConfigPublicKey = '0x01' .. ('0'):rep(62) })
+  refused('low-order point', set_config, with_second { OCR2ConfigPublicKey = '0x01' .. ('0'):rep(62) })
   refused('expected 32 bytes as hex', set_config, with_second { OCR2OffchainPublicKey = 'abc' })
   local aptos = with_second { AptosOnchainPublicKey = ('ab'):rep(32) }
   aptos.nodes[4] = with(nodes[4], { AptosOnchainPublicKey = '0x' .. ('AB'):rep(32) })
