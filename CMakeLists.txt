@@ -84,6 +84,7 @@ if(NOT RUNBOOK_SANITIZE)
   target_link_options(runbook PRIVATE LINKER:--gc-sections
     $<$<BOOL:${RUNBOOK_PACKS_RELOCATIONS}>:LINKER:-z,pack-relative-relocs>)
 endif()
+add_subdirectory(examples/demo)
 add_subdirectory(engine/packages)
 
 enable_testing()

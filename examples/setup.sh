@@ -1,7 +1,8 @@
 #!/bin/sh
-# Installs what is missing, and says what: sh examples/setup.sh SECTION…
-# Sections are those of debian-packages.txt; "node" also fetches the local chain into examples/node_modules.
-# Asks for sudo only if something is missing and we are not root. Safe to run again.
+# Installs missing dependencies and lists them: sh examples/setup.sh SECTION…
+# The sections are defined in debian-packages.txt. "node" also downloads anvil into examples/node_modules, and
+# "hardhat", after "node", downloads the npm packages of `runbook demo coophive` into ~/.cache/runbook.
+# Uses sudo only if a Debian package is missing and the user is not root. Safe to run again.
 set -eu
 
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/.." && pwd)
@@ -31,14 +32,14 @@ choose() {
   for package in $(printf '%s' "$1" | tr '|' ' '); do
     if apt-cache show "$package" >/dev/null 2>&1; then printf '%s\n' "$package"; return; fi
   done
-  say "apt knows none of: $1"
+  say "apt cannot find any of these packages: $1"
   return 1
 }
 
 as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; return; fi
   if ! command -v sudo >/dev/null 2>&1; then
-    say "root is needed, and there is no sudo. As root: $*"
+    say "installing packages requires root, and sudo is not available. Run as root: $*"
     exit 40
   fi
   sudo "$@"
@@ -47,11 +48,11 @@ as_root() {
 install_missing() {
   missing=$1
   if ! command -v apt-get >/dev/null 2>&1; then
-    say "no apt here. Needed (see also vcpkg.json):"
+    say "apt-get is not available. Install the equivalents of these packages (see also vcpkg.json):"
     printf '%s\n' "$missing" >&2
     return
   fi
-  say "missing: $(printf '%s' "$missing" | tr '\n' ',')"
+  say "missing packages: $(printf '%s' "$missing" | tr '\n' ',')"
   as_root apt-get update -qq
   chosen=$(printf '%s\n' "$missing" | while IFS= read -r line; do choose "$line" || exit 1; done)
   say "installing with apt-get: $(printf '%s' "$chosen" | tr '\n' ' ')"
@@ -71,7 +72,7 @@ chain_package() {
     'Linux aarch64') echo @foundry-rs/anvil-linux-arm64 ;;
     'Darwin x86_64') echo @foundry-rs/anvil-darwin-amd64 ;;
     'Darwin arm64') echo @foundry-rs/anvil-darwin-arm64 ;;
-    *) say "there is no local chain for $(uname -s) $(uname -m)" && return 1 ;;
+    *) say "npm has no anvil package for $(uname -s) $(uname -m)" && return 1 ;;
   esac
 }
 
@@ -86,12 +87,12 @@ fetch_chain() {
   package=$(chain_package)
   version=$(chain_version)
   if have_chain "$package" "$version"; then return; fi
-  say "fetching the local chain with npm (examples/package.json)"
+  say "downloading anvil, a local Ethereum node, with npm (see examples/package.json)"
   (cd "$top/examples" &&
     npm install --no-save --no-package-lock --no-audit --no-fund --ignore-scripts --loglevel=error \
       "$package@$version" >&2)
   if ! have_chain "$package" "$version"; then
-    say "npm ended without an error, but $package $version is not there"
+    say "npm reported success, but $package $version is not installed"
     exit 40
   fi
 }
@@ -105,4 +106,5 @@ done
 
 for section in "$@"; do
   if [ "$section" = node ]; then fetch_chain; fi
+  if [ "$section" = hardhat ]; then sh "$top/examples/demo/tools.sh" install hardhat; fi
 done

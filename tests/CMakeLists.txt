@@ -90,6 +90,12 @@ foreach(suite examples links reference)
   set_tests_properties("docs: ${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
 endforeach()
 
+# `runbook demo`, from the checkout and from an installed tree.
+foreach(suite checkout installed)
+  add_test(NAME "demo: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/demo/${suite}_test.mjs)
+  set_tests_properties("demo: ${suite}" PROPERTIES TIMEOUT 600 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
+endforeach()
+
 # Stand-ins for services that cannot be had, each tested apart.
 add_test(NAME "stand-ins: bitte"
   COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/bitte/units_test.mjs ${CMAKE_CURRENT_SOURCE_DIR}/bitte/checkouts_test.mjs)

@@ -39,7 +39,7 @@ check_format() {
   find engine modules stdlib tests \( -name '*.cc' -o -name '*.h' \) -exec clang-format-14 --dry-run -Werror {} +
 }
 
-step 'set up' sh examples/setup.sh build node || finish
+step 'set up' sh examples/setup.sh build node hardhat || finish
 step 'configure' cmake -S . -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=RelWithDebInfo -DRUNBOOK_UNITY=ON || finish
 step 'build' cmake --build "$build" || finish
 printf '\n== tests\n'

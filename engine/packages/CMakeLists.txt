@@ -6,6 +6,29 @@ install(TARGETS runbook)
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/recipes DESTINATION ${CMAKE_INSTALL_DATADIR}/runbook
   PATTERN "*_test.lua" EXCLUDE
   PATTERN "*for_tests.lua" EXCLUDE)
+
+# `runbook demo`: its scripts and data, the file that pins anvil, and the mock Chainlink node.
+install(DIRECTORY ${CMAKE_SOURCE_DIR}/examples/demo DESTINATION ${CMAKE_INSTALL_DATADIR}/runbook/examples
+  REGEX "/demo/(chainlink|CMakeLists\\.txt|picture\\.mjs)$" EXCLUDE
+  PATTERN "*_test.lua" EXCLUDE
+  PATTERN node_modules EXCLUDE)
+install(FILES ${CMAKE_SOURCE_DIR}/examples/package.json DESTINATION ${CMAKE_INSTALL_DATADIR}/runbook/examples)
+install(TARGETS mock-chainlink-node DESTINATION libexec/runbook)
+install(FILES ${CMAKE_SOURCE_DIR}/examples/demo/crib/LICENSE.chainlink DESTINATION ${documents})
+
+# The manual, and the pages and examples that it links to, in the layout of the repository.
+file(GLOB manual RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS
+  ${CMAKE_SOURCE_DIR}/README.md ${CMAKE_SOURCE_DIR}/LICENSE ${CMAKE_SOURCE_DIR}/examples/*.md
+  ${CMAKE_SOURCE_DIR}/examples/*.lua ${CMAKE_SOURCE_DIR}/examples/parcel.sh ${CMAKE_SOURCE_DIR}/examples/lib/*.lua
+  ${CMAKE_SOURCE_DIR}/examples/demo/*.md ${CMAKE_SOURCE_DIR}/examples/demo/*/*.md)
+file(GLOB_RECURSE pages RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS
+  ${CMAKE_SOURCE_DIR}/docs/* ${CMAKE_SOURCE_DIR}/engine/*.md ${CMAKE_SOURCE_DIR}/modules/*.md
+  ${CMAKE_SOURCE_DIR}/recipes/*.md ${CMAKE_SOURCE_DIR}/stdlib/*.md ${CMAKE_SOURCE_DIR}/tests/*.md)
+list(FILTER pages EXCLUDE REGEX "/node_modules/|^engine/base/errors/")  # `runbook explain` prints the error pages
+foreach(page IN LISTS manual pages)
+  get_filename_component(directory ${page} DIRECTORY)
+  install(FILES ${CMAKE_SOURCE_DIR}/${page} DESTINATION ${documents}/${directory})
+endforeach()
 install(FILES ${CMAKE_SOURCE_DIR}/LICENSE DESTINATION ${documents} RENAME copyright)
 install(FILES Dockerfile DESTINATION ${documents})
 
@@ -37,9 +60,11 @@ set(CPACK_GENERATOR DEB TGZ)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_PACKAGE_FILE_NAME runbook-${PROJECT_VERSION}-linux-${CMAKE_SYSTEM_PROCESSOR})
 set(CPACK_PACKAGE_CONTACT "the runbook authors <runbook@localhost>")
-set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "resumable recipes for operators")
-set(CPACK_PACKAGE_DESCRIPTION "Runs a procedure that people would otherwise follow in a document, step by step.
-After a failure, a kill or a power cut one command goes on where it stopped, and nothing happens twice.")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "Lua workflow engine with checkpointed, resumable steps")
+set(CPACK_PACKAGE_DESCRIPTION "runbook runs operational procedures, written as Lua recipes, that drive
+kubectl, helm, terraform, nomad, ssh, docker and other tools. Every step is
+checkpointed. After a failure, a crash or a power loss, one command resumes
+the run without repeating finished work. To see it, run: runbook demo")
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION admin)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)

@@ -7,11 +7,11 @@
 
 #include "engine/base/hash.h"
 #include "engine/base/keccak.h"
+#include "examples/demo/chainlink/stand_in.h"
 #include "tests/catch.h"
 #include "tests/cli/advice.h"
 #include "tests/io_http/http_server.h"
 #include "tests/io_http/tls_server.h"
-#include "tests/modules/chainlink/stand_in.h"
 #include "tests/modules/eth/canned_node.h"
 
 using namespace runbook;

@@ -6,6 +6,8 @@ import solc from 'solc';
 
 // What a recipe may be given as creation bytecode alone.
 const alsoAsHex = /OCR3Capability|Forwarder|Registry|Verifier/;
+// `runbook demo crib` deploys these two. It is installed without the tests, so it has its own copies.
+const forDemo = ['OCR3Capability', 'KeystoneForwarder'];
 const folder = new URL('./', import.meta.url);
 const names = readdirSync(folder).filter((name) => name.endsWith('.sol'));
 const sources = Object.fromEntries(
@@ -43,6 +45,9 @@ for (const [sourceName, contracts] of Object.entries(output.contracts)) {
     writeFileSync(new URL(`artifacts/${contractName}.json`, folder), `${JSON.stringify(artifact)}\n`);
     if (alsoAsHex.test(contractName)) {
       writeFileSync(new URL(`artifacts/${contractName}.bin`, folder), `${evm.bytecode.object}\n`);
+    }
+    if (forDemo.includes(contractName)) {
+      writeFileSync(new URL(`../../examples/demo/crib/Mock${contractName}.bin`, folder), `${evm.bytecode.object}\n`);
     }
   }
 }

@@ -35,7 +35,7 @@ class Site {
     );
     this.checkout = join(this.programs.folder, 'checkout');
     this.hardhatFolder = join(this.checkout, 'hardhat');
-    cpSync(join(here, 'checkout'), this.checkout, { recursive: true });
+    cpSync(join(here, '../../examples/demo/coophive/checkout'), this.checkout, { recursive: true });
   }
 
   async startChain(id = 1337) {

@@ -34,7 +34,7 @@ class Site {
   constructor(t) {
     this.programs = new Programs(t, { coophive: { packages } }, { RUNBOOK_REAL_CACHE: cache });
     this.folder = this.programs.folder;
-    cpSync(join(here, 'checkout'), join(this.folder, 'checkout'), { recursive: true });
+    cpSync(join(here, '../../examples/demo/coophive/checkout'), join(this.folder, 'checkout'), { recursive: true });
     cpSync(join(top, 'recipes/coophive'), join(this.folder, 'recipes'), { recursive: true });
   }
 

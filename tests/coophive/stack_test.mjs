@@ -28,7 +28,7 @@ class Machine extends Programs {
     const programs = [anvil(), join(top, 'build/runbook'), join(cache, 'bin/docker'), join(cache, 'bin/geth')];
     for (const program of programs) symlinkSync(program, join(folder, program.split('/').at(-1)));
     for (const name of ['project', 'eth-faucet']) mkdirSync(join(folder, 'site', name), { recursive: true });
-    cpSync(join(here, 'checkout'), join(folder, 'site/coophive'), { recursive: true });
+    cpSync(join(here, '../../examples/demo/coophive/checkout'), join(folder, 'site/coophive'), { recursive: true });
     writeFileSync(join(folder, 'site/eth-faucet/Dockerfile'), 'FROM box:1\n');
     return machine;
   }

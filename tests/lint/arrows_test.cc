@@ -209,7 +209,8 @@ TEST_CASE("Includes are rooted at the repository", "[lint]") {
     for (const std::string& included :
          is_cpp(file) ? includes_of(file) : std::vector<std::string>()) {
       const bool rooted = included.starts_with('<') || included.starts_with("engine/") ||
-                          included.starts_with("modules/") || included.starts_with("tests/");
+                          included.starts_with("modules/") || included.starts_with("tests/") ||
+                          included.starts_with("examples/demo/");
       if (!rooted) {
         complaints.push_back(file.path + " includes " + included);
       }

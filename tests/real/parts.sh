@@ -15,14 +15,14 @@ random_kills | 240 | 30 | | tests/crash examples
 terraform | 240 | 140 | infrastructure | modules/terraform tests/modules/terraform modules/process modules/tool.cc modules/tool.h tests/cli/test_terraform.cc
 kubernetes | 100 | 100 | kubernetes | modules/kubectl tests/modules/kubectl tests/real/kubernetes
 hardhat | 240 | 240 | hardhat | modules/hardhat tests/modules/hardhat tests/real/package.json
-coophive | 60 | 60 | hardhat | tests/coophive tests/real/package.json
+coophive | 60 | 60 | hardhat | tests/coophive examples/demo/coophive tests/real/package.json
 kaleido | 90 | 40 | chains | recipes/kaleido modules/minikube tests/minikube tests/quorum
-coophive_stack | 300 | 240 | docker | recipes/coophive tests/coophive tests/real/docker_daemon.sh tests/real/package.json
+coophive_stack | 300 | 240 | docker | recipes/coophive tests/coophive examples/demo/coophive tests/real/docker_daemon.sh tests/real/package.json
 hardhat_node | 30 | 30 | hardhat | modules/eth tests/modules/eth tests/real/package.json
 crib_on_geth | 45 | 45 | geth | recipes/crib modules/eth modules/chainlink tests/recipes
 crib_in_kubernetes | 160 | 100 | kubernetes | recipes/crib modules/kubectl tests/recipes
 ssh | 140 | 140 | ssh | modules/ssh modules/systemd tests/modules/ssh tests/modules/systemd
-coophive_production | 100 | 100 | hosts | recipes/coophive tests/coophive modules/systemd
+coophive_production | 100 | 100 | hosts | recipes/coophive tests/coophive examples/demo/coophive modules/systemd
 helm_releases | 30 | 30 | kubernetes | modules/devspace modules/helm modules/kubectl tests/modules/devspace
 threads | 200 | 200 | clang | tests/journal
 crib_kills | 180 | 45 | | recipes/crib modules/eth modules/chainlink tests/recipes
@@ -41,7 +41,7 @@ sops | 15 | 15 | secrets | modules/sops tests/modules/sops
 vault | 50 | 50 | tokens | modules/vault tests/modules/vault tests/real/vault_server.sh
 consul | 40 | 40 | consul | modules/consul tests/modules/consul tests/real/consul_agent.sh
 bitte_bootstrap | 600 | 300 | clusters | recipes/bitte modules/nix modules/sops modules/vault modules/terraform modules/ssh tests/bitte tests/bitte_bootstrap tests/aws tests/hashicorp_cloud
-packages | 240 | 240 | packages | engine/packages tests/real/packages.sh
+packages | 240 | 240 | packages | engine/packages examples/demo tests/real/packages.sh
 aws_stand_in | 180 | 60 | accounts | modules/aws tests/aws tests/stand_in.mjs tests/started.mjs
 END
 }

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "examples/demo/chainlink/stand_in.h"
 #include "tests/cli/program.h"
-#include "tests/modules/chainlink/stand_in.h"
 #include "tests/modules/eth/chain_project.h"
 
 namespace runbook::test {

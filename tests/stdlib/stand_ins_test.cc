@@ -2,7 +2,7 @@
 // for.
 #include "tests/stdlib/stand_ins.h"
 
-#include "tests/modules/chainlink/stand_in.h"
+#include "examples/demo/chainlink/stand_in.h"
 #include "tests/modules/eth/node.h"
 
 using namespace runbook::test;

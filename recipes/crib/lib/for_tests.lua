@@ -346,7 +346,8 @@ function M.test(name, work)
     local servers = {}
     local at = setmetatable({
       url = start(servers, { binary, '--port', '{port}', '--silent', '--timestamp', GENESIS }), servers = servers,
-      calls = {}, recipes = '', left = {}, files = { ['ocr_config.json'] = fs.read(DATA .. 'ocr_config.json') },
+      calls = {}, recipes = '', left = {},
+      files = { ['ocr_config.json'] = fs.read 'examples/demo/crib/ocr_config.json' },
     }, Project)
     at.env = { KEYSTONE_ACCOUNT_KEY = KEY, KEYSTONE_ETH_HTTP_URL = at.url, DEVSPACE_NAMESPACE = 'crib-test' }
     at:use_nodes(M.read 'PublicKeys.json')

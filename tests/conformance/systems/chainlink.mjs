@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { runbook } from '../project.mjs';
 import { trapRequest } from '../traps.mjs';
 
-const MOCK = join(dirname(runbook), 'tests/modules/chainlink/test_chainlink_node');
+const MOCK = join(dirname(runbook), 'mock-chainlink-node');
 
 const SETUP = `local node = chainlink.node { url = url, email = 'admin@chain.link', password = secret('node', { env = 'PASSWORD' }) }
 local function spec(contract)

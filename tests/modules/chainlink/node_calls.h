@@ -3,9 +3,9 @@
 
 #include <csignal>
 
+#include "examples/demo/chainlink/stand_in.h"
 #include "modules/modules.h"
 #include "tests/io_http/http_server.h"
-#include "tests/modules/chainlink/stand_in.h"
 #include "tests/modules/recorded_call.h"
 
 namespace runbook::test {

@@ -3,7 +3,7 @@
 // memory, on a free loopback port. It can misbehave, counts what was written, and is asked what it
 // holds. It runs inside a test, or as a program of its own (stand_in_main.cc):
 //
-//     test_chainlink_node [SETTINGS.json]
+//     mock-chainlink-node [SETTINGS.json [PORT]]
 //
 // prints its port on the first line of stdout and serves until SIGTERM. Settings, all optional, the
 // same for both:

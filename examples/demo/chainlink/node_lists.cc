@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "tests/modules/chainlink/node_api.h"
-#include "tests/modules/chainlink/node_jobs.h"
+#include "examples/demo/chainlink/node_api.h"
+#include "examples/demo/chainlink/node_jobs.h"
 
 namespace runbook::test {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "tests/modules/chainlink/node_state.h"
+#include "examples/demo/chainlink/node_state.h"
 
 namespace runbook::test {
 

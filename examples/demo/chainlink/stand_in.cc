@@ -1,9 +1,9 @@
-#include "tests/modules/chainlink/stand_in.h"
+#include "examples/demo/chainlink/stand_in.h"
 
 #include <mutex>
 #include <vector>
 
-#include "tests/modules/chainlink/node_state.h"
+#include "examples/demo/chainlink/node_state.h"
 
 namespace runbook::test {
 

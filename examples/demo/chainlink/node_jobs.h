@@ -4,7 +4,7 @@
 #include <string>
 
 #include "engine/base/json.h"
-#include "tests/modules/chainlink/node_state.h"
+#include "examples/demo/chainlink/node_state.h"
 
 namespace runbook::test {
 

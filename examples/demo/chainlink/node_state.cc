@@ -1,4 +1,4 @@
-#include "tests/modules/chainlink/node_state.h"
+#include "examples/demo/chainlink/node_state.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 
 #include "engine/base/hash.h"
 #include "engine/base/id.h"
-#include "tests/modules/chainlink/node_api.h"
+#include "examples/demo/chainlink/node_api.h"
 
 namespace runbook::test {
 

@@ -1,4 +1,4 @@
-#include "tests/modules/chainlink/node_jobs.h"
+#include "examples/demo/chainlink/node_jobs.h"
 
 #include <fmt/format.h>
 
@@ -10,7 +10,7 @@
 
 #include "engine/base/hash.h"
 #include "engine/base/id.h"
-#include "tests/modules/chainlink/node_api.h"
+#include "examples/demo/chainlink/node_api.h"
 
 namespace runbook::test {
 

@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <fstream>
 
-#include "tests/modules/chainlink/stand_in.h"
+#include "examples/demo/chainlink/stand_in.h"
 
 int main(int argc, char* argv[]) {
   sigset_t ending;
@@ -17,6 +17,9 @@ int main(int argc, char* argv[]) {
   if (argc > 1) {
     std::ifstream file(argv[1]);
     settings = runbook::Json::parse(file);
+  }
+  if (argc > 2) {
+    settings["port"] = std::stoi(argv[2]);
   }
   const runbook::test::ChainlinkNode node(settings);
   std::printf("%d\n", node.port());

@@ -1,4 +1,4 @@
-#include "tests/modules/chainlink/node_api.h"
+#include "examples/demo/chainlink/node_api.h"
 
 #include <algorithm>
 

@@ -7,7 +7,7 @@
 #include "engine/base/bigint.h"
 #include "engine/base/hash.h"
 #include "engine/base/id.h"
-#include "tests/modules/chainlink/node_api.h"
+#include "examples/demo/chainlink/node_api.h"
 
 namespace runbook::test {
 

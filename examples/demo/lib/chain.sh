@@ -1,0 +1,27 @@
+# shellcheck shell=sh
+# Functions for the demos that run on anvil. They use the variables $chain_url and $sender.
+# shellcheck disable=SC2154
+
+# Prints the number of transactions that the sender has sent.
+sender_nonce() {
+  outputs=$(helper "$DEMO_ROOT/examples/demo/lib/nonce.lua" -p url="$chain_url" -p account="$sender")
+  field nonce "$outputs"
+}
+
+# run_and_kill COUNT EXPLANATION COMMAND…: runs the command in the background, and kills it with SIGKILL while the
+# sender's transaction number COUNT is pending. The chain then mines that transaction.
+run_and_kill() {
+  count=$1 explanation=$2
+  shift 2
+  show "$(quoted "$@") &"
+  "$@" &
+  pid=$!
+  helper "$DEMO_ROOT/examples/demo/lib/mine_until.lua" \
+    -p url="$chain_url" -p account="$sender" -p count="$count" -p pid="$pid"
+  sleep 0.5 # lets the display catch up, so that it shows the step that is killed
+  kill -9 "$pid"
+  wait "$pid" 2>/dev/null || :
+  show "kill -9 $pid"
+  helper "$DEMO_ROOT/examples/demo/lib/resume_mining.lua" -p url="$chain_url"
+  say "$explanation"
+}
