@@ -253,15 +253,18 @@ TEST_CASE("example 25 sends two parcels by a tool of its own", "[examples]") {
   CHECK(run_example(folder, "25_own_tool.lua").out == "books: 1\ntea: 2\n");
 }
 
+static std::string quickstart_balances() {
+  std::string lines;
+  for (int number = 1001; number <= 1006; ++number) {
+    lines += "0x" + std::string(36, '0') + std::to_string(number) + ": 10 ether\n";
+  }
+  return lines;
+}
+
 TEST_CASE("the quickstart funds six accounts", "[examples]") {
   const Folder folder;
   const Ran ran = run_example(folder, "quickstart.lua");
-  CHECK(ran.out == "chain: 0x7a69\nfunded: 6\n");
-  const Json balances = parse_json(folder.read(".runbook/balances.json"), "balances.json");
-  REQUIRE(balances.size() == 6);
-  for (const Json& balance : balances) {
-    CHECK(balance == "0x8ac7230489e80000");
-  }
+  CHECK(ran.out == quickstart_balances());
   CHECK_THAT(run_runbook({"services"}, folder.path()).out, !ContainsSubstring("running"));
 }
 
@@ -271,7 +274,7 @@ TEST_CASE("the quickstart killed while it funds is resumed, and nobody is funded
   copy_examples(folder);
   const int pid = start_runbook({"run", "examples/quickstart.lua"}, folder.path());
   CHECK(eventually([&] {
-    return folder.read("background.out").find("running     confirm/") != std::string::npos;
+    return folder.read("background.out").find("running     fund/") != std::string::npos;
   }));
   kill(pid, SIGKILL);
   wait_for(pid);
@@ -281,11 +284,7 @@ TEST_CASE("the quickstart killed while it funds is resumed, and nobody is funded
   const Ran resumed = run_runbook({"resume"}, folder.path());
   INFO(resumed.err);
   CHECK(resumed.exit == 0);
-  const Json balances = parse_json(folder.read(".runbook/balances.json"), "balances.json");
-  REQUIRE(balances.size() == 6);
-  for (const Json& balance : balances) {
-    CHECK(balance == "0x8ac7230489e80000");
-  }
+  CHECK(resumed.out == quickstart_balances());
 }
 
 TEST_CASE("example 26 rotates a password and does not show it", "[examples]") {
