@@ -1,7 +1,7 @@
 #!/bin/sh
-# Builds the program from this checkout and installs it: in /usr/local for root, in ~/.local for others, or in FOLDER.
-# Installs what the build needs by apt (examples/setup.sh). Options are for cmake.
-#   sh engine/packages/install.sh [FOLDER [OPTION]…]
+# Builds runbook from this checkout and installs it in PREFIX (default: /usr/local for root, ~/.local for other users).
+# Installs the build dependencies with apt (examples/setup.sh). Options are passed to cmake.
+#   sh engine/packages/install.sh [PREFIX [OPTION]…]
 set -eu
 
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
@@ -15,5 +15,5 @@ cmake --install "$top/build" --strip --prefix "$place" >/dev/null
 "$place/bin/runbook" version
 case :$PATH: in
   *":$place/bin:"*) ;;
-  *) printf 'put it on your PATH: export PATH="%s/bin:$PATH"\n' "$place" ;;
+  *) printf 'add it to your PATH: export PATH="%s/bin:$PATH"\n' "$place" ;;
 esac

@@ -1,7 +1,7 @@
 #!/bin/sh
-# The packages as their readers use them, by the words of README.md: the program is installed, the first recipe fails and is
-# resumed, all installed recipes are checked, and a cluster is provisioned. The .deb and the tarball each in a Debian 12 that
-# has nothing else; git and what it builds with are this machine's. Needs root.
+# Tests the packages with the commands of docs/getting-started.md: installs the program, fails and resumes the first recipe,
+# checks all installed recipes, provisions a cluster, and runs the demos. The .deb and the tarball are each tested in a
+# minimal Debian 12; the git variant builds with this machine's tools. Needs root.
 #   sh tests/real/packages.sh [deb|tarball|git|container]…
 set -eu
 
@@ -15,6 +15,7 @@ fi
 work=$RUNBOOK_WORK
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
+page=$top/docs/getting-started.md
 packages=$work/packages
 projects=$work/projects  # every root has it, at the same place
 mkdir "$packages" "$projects"
@@ -26,9 +27,9 @@ fail() {
   exit 1
 }
 
-# snippet LANGUAGE: the first of README.md.
-snippet() { awk -v begin="\`\`\`$1" '$0 == begin { inside = 1; next } /^```$/ && inside { exit } inside' "$top/README.md"; }
-# install_line PROGRAM: what README.md tells its reader to type.
+# snippet LANGUAGE: the first code block of the page.
+snippet() { awk -v begin="\`\`\`$1" '$0 == begin { inside = 1; next } /^```$/ && inside { exit } inside' "$page"; }
+# install_line PROGRAM: what the page tells its reader to type.
 install_line() { snippet sh | sed -n "s/  *# .*//; /^$1 /p"; }
 
 # new_root NAME: an empty Debian, where "$work/inside COMMAND…" runs a command in the folder of the same name.
@@ -47,7 +48,7 @@ new_root() {
   "$work/inside" apt-get update -qq
 }
 
-# first_recipe COMMAND…: what README.md has one type, by a shell that the command starts.
+# first_recipe COMMAND…: what the page has one type, by a shell that the command starts.
 first_recipe() {
   mkdir "$projects/site"
   cd "$projects/site"
@@ -57,7 +58,7 @@ first_recipe() {
   cd "$projects"
   [ "$(grep '^== ' said | tr -d '\n')" = '== 0== 1== 0== 1== 0== 0' ] || {
     cat said
-    fail 'the first recipe of README.md'
+    fail 'the first recipe of docs/getting-started.md'
   }
   rm -r site
 }
@@ -68,12 +69,48 @@ prove() {
   (cd "$top" && RUNBOOK_INSTALLED=$1 TMPDIR=$projects build/tests/recipes/test_crib '[.installed]')
 }
 
+# expect_demo CODE TEXT ARGUMENT…: runs `runbook demo` in the current root as an ordinary user.
+expect_demo() {
+  code=$1 text=$2
+  shift 2
+  status=0
+  "$work/inside" setpriv --reuid=65534 --regid=65534 --clear-groups \
+    env -i PATH=/usr/local/bin:/usr/bin:/bin HOME=/tmp/user runbook demo "$@" >"$work/demo.log" 2>&1 || status=$?
+  if [ "$status" != "$code" ] || ! grep -qF -e "$text" "$work/demo.log"; then
+    cat "$work/demo.log"
+    fail "runbook demo $* exited with $status; expected $code and \"$text\""
+  fi
+}
+
+# The root has neither anvil nor Node.js at first.
+prove_demos() {
+  expect_demo 40 'runbook demo bitte' crib
+  expect_demo 40 'apt-get install nodejs npm' coophive --install
+  expect_demo 0 'Demo passed' bitte
+  cp "$top"/examples/node_modules/@foundry-rs/anvil-*/bin/anvil "$root/usr/local/bin/"
+  expect_demo 0 'Demo passed' crib
+  expect_demo 40 'runbook demo crib' coophive
+}
+
+# With Debian's own Node.js, and a copy of the packages that --install would download.
+prove_demo_with_node() {
+  "$work/inside" apt-get install -qq --no-install-recommends nodejs >/dev/null
+  expect_demo 40 'runbook demo coophive --install' coophive
+  sh "$top/examples/setup.sh" hardhat
+  mkdir -p "$root/tmp/user/.cache"
+  cp -a "${XDG_CACHE_HOME:-$HOME/.cache}/runbook" "$root/tmp/user/.cache/"
+  chown -R 65534:65534 "$root/tmp/user"
+  expect_demo 0 'Demo passed' coophive
+}
+
 prove_deb() {
   new_root deb
   cp "$packages"/*.deb .
   "$work/inside" sh -c "$(install_line apt)"
   first_recipe "$work/inside"
   prove "$work/runbook" /usr
+  prove_demos
+  prove_demo_with_node
 }
 
 prove_tarball() {
@@ -83,6 +120,7 @@ prove_tarball() {
   first_recipe "$work/inside"
   "$work/inside" apt-get install -qq --no-install-recommends libcurl4 >/dev/null  # what speaks HTTP needs it
   prove "$work/runbook" /usr/local
+  prove_demos
 }
 
 # Not optimised, the build takes half the time.
