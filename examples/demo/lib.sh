@@ -45,13 +45,18 @@ say() {
 # show COMMAND_LINE: prints a command without running it.
 show() { printf '\n%s$ %s%s\n' "$cyan" "$*" "$plain"; }
 
-# quoted ARGUMENT…: prints the arguments as they would be typed in a shell.
+# quoted ARGUMENT…: prints the arguments as they would be typed in a shell, continuing long lines before an option.
 quoted() {
-  separator=''
+  separator='' column=2 whole="$*"
   for argument in "$@"; do
     case $argument in
       '' | *[!A-Za-z0-9_@%+=:,./-]*) argument="'$(printf '%s' "$argument" | sed "s/'/'\\\\''/g")'" ;;
     esac
+    if [ "${#whole}" -gt 76 ] && [ "$column" -gt 40 ] && [ "${argument#-}" != "$argument" ]; then
+      printf ' \\\n   '
+      column=3
+    fi
+    column=$((column + 1 + ${#argument}))
     printf '%s%s' "$separator" "$argument"
     separator=' '
   done
@@ -95,11 +100,11 @@ pause() {
 }
 
 # in_helpers COMMAND…: runs a command in the demo's second project, $DEMO_SCRATCH/helpers, whose runs the user does
-# not see. Its stderr is shown only if it fails.
+# not see. Its stderr is shown only if it fails. It gets no terminal, whose settings it would reset when it exits.
 in_helpers() {
   helper_log=$(mktemp)
   status=0
-  (cd "$DEMO_SCRATCH/helpers" && exec "$@" </dev/null 2>"$helper_log") || status=$?
+  (cd "$DEMO_SCRATCH/helpers" && exec setsid -w "$@" </dev/null 2>"$helper_log") || status=$?
   [ "$status" != 0 ] || return 0
   tail -n 25 "$helper_log" >&2
   [ "$status" != 40 ] || exit 40 # a prerequisite is missing

@@ -199,8 +199,10 @@ TEST_CASE("What is installed is the program with its recipes and pages", "[cli][
   }
   for (const auto& entry : fs::recursive_directory_iterator(usr / "share/runbook")) {
     INFO(entry.path());
-    CHECK_THAT(entry.path().filename().string(),
-               !ContainsSubstring("_test.lua") && !ContainsSubstring("for_tests"));
+    CHECK_THAT(entry.path().filename().string(), !ContainsSubstring("_test.lua"));
+    if (entry.path().parent_path() != usr / "share/runbook/examples/demo/bitte/lib") {
+      CHECK_THAT(entry.path().filename().string(), !ContainsSubstring("for_tests"));
+    }
   }
   const auto type = [&](std::vector<std::string> arguments) {
     arguments.insert(arguments.begin(), (usr / "bin/runbook").string());

@@ -36,7 +36,7 @@ test("crib passes without touching the user's systems, and --keep keeps its runs
   assert.ok(output.includes(join(scratch, 'project')));
   assert.ok(!output.includes(fs.readFileSync(join(scratch, 'helpers/deployer.key'), 'utf8').trim().slice(2)));
   const runs = JSON.parse(await machine.run(0, 'runs', '--state', join(scratch, 'project/.runbook'), '-o', 'json'));
-  assert.deepEqual(runs.map((run) => `${run.recipe} ${run.status}`).sort(), [
+  assert.deepEqual(runs.map((run) => `${run.recipe} ${run.state}`).sort(), [
     'recipes/crib/01_deploy_contracts.lua ok', 'recipes/crib/02_deploy_jobspecs.lua ok',
     'recipes/crib/04_delete_ocr3_jobs.lua ok',
   ]);
@@ -63,9 +63,10 @@ test("at a terminal, the pause runs commands in the demo's environment, and Ctrl
   session.child.stdin.write('\n');
   await session.shows('demo$ ', 2);
   const [scratch] = machine.scratchDirectories();
-  session.child.stdin.write('env >variables; runbook status -o json >status.json; false\n');
+  session.child.stdin.write('env >variables; stty -a >terminal; runbook status -o json >status.json; false\n');
   await session.shows('demo$ ', 3);
-  assert.equal(JSON.parse(fs.readFileSync(join(scratch, 'project/status.json'))).status, 'interrupted');
+  assert.equal(JSON.parse(fs.readFileSync(join(scratch, 'project/status.json'))).state, 'interrupted');
+  assert.match(fs.readFileSync(join(scratch, 'project/terminal'), 'utf8'), / echo /, 'typing is visible after the kill');
   const variables = fs.readFileSync(join(scratch, 'project/variables'), 'utf8').trim().split('\n');
   assert.deepEqual(variables.map((line) => line.split('=')[0]).filter((name) => !/^(_|(OLD)?PWD|SHLVL)$/.test(name)).sort(), [
     'DEMO_INTERACTIVE', 'DEMO_ROOT', 'DEMO_SCRATCH', 'DEVSPACE_NAMESPACE', 'HOME', 'KEYSTONE_ACCOUNT_KEY',
@@ -103,6 +104,13 @@ test('a closed pipe stops the services and removes the directory', async (t) => 
   await session.ended;
   assert.equal(session.output, 'exit 141\n');
   machine.assertClean();
+});
+
+test('the picture for the README can be generated', async (t) => {
+  const machine = new Machine(t);
+  const session = machine.start('node', join(top, 'examples/demo/picture.mjs'), machine.program, machine.path('demo.svg'));
+  assert.equal(await session.ended, 0, session.output);
+  assert.match(fs.readFileSync(machine.path('demo.svg'), 'utf8'), /^<svg [^]*kill\s-9[^]*runbook\sresume/);
 });
 
 test('an unknown demo is a usage error that lists the demos', async (t) => {

@@ -29,8 +29,8 @@ run runbook status
 pause
 run runbook resume
 nonce=$(sender_nonce)
-say "The resume found the second contract on the chain instead of deploying it again. The deployer's nonce, the
-  number of transactions it has ever sent, is $nonce."
+say "The resume found the second contract on the chain instead of deploying it again. The deployer's nonce
+  shows that it has sent $nonce transactions in total."
 pause 'create the jobs'
 
 section 'Create a job on each node'
