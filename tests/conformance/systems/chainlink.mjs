@@ -1,4 +1,4 @@
-// The mock Chainlink node of tests/modules/chainlink, which counts its writes.
+// The mock Chainlink node of examples/demo/chainlink, which counts its writes.
 import { dirname, join } from 'node:path';
 
 import { runbook } from '../project.mjs';
