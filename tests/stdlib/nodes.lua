@@ -81,7 +81,7 @@ step('a node may be down, not ready yet, or refuse the login', function()
     ['http://node2'] = { down = '30s' },
     ['http://node3'] = { down = true },
   }
-  test.failed(nodes.jobs {}, 'RB3402', 'answered POST /sessions with 401: Invalid password')
+  test.failed(nodes.jobs {}, 'RB3402', 'responded to POST /sessions with 401: Invalid password')
   test.equal(nodes.health {}.ready, false)
   test.equal(nodes.health { at = 1790000020 }.ready, true)
   test.failed(nodes.health { url = 'http://node2/' }, 'RB3401', 'http://node2/… is unreachable')
