@@ -86,7 +86,8 @@ TEST_CASE("The name of a recipe may be in another encoding", "[cli][surroundings
   CHECK(listed.exit == 0);
   CHECK_THAT(listed.out, ContainsSubstring("caf\xef\xbf\xbd.lua"));
   const Ran tested = run_runbook({"test", "caf\xe9.lua"}, folder.path());
-  CHECK_THAT(tested.err, ContainsSubstring("RB0815") && ContainsSubstring("rename it"));
+  CHECK_THAT(tested.err,
+             ContainsSubstring("RB0815") && ContainsSubstring("rename the file or directory"));
 }
 
 TEST_CASE("Too few files are a missing prerequisite", "[cli][surroundings]") {
