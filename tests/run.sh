@@ -36,7 +36,7 @@ check_lua() { luacheck -q --no-color engine/check stdlib modules recipes example
 
 # .clang-format says how C++ is written.
 check_format() {
-  find engine modules stdlib tests \( -name '*.cc' -o -name '*.h' \) -exec clang-format-14 --dry-run -Werror {} +
+  find engine modules stdlib tests examples/demo/chainlink \( -name '*.cc' -o -name '*.h' \) -exec clang-format-14 --dry-run -Werror {} +
 }
 
 step 'set up' sh examples/setup.sh build node hardhat || finish

@@ -62,11 +62,11 @@ bool run_tools_script(const DemoRun& run, const char* action, const DemoTool& to
   }
   std::string hint;
   if (!has_node) {
-    hint = "install Node.js and npm (Debian: sudo apt-get install nodejs npm), then run\n";
+    hint = "install Node.js and npm (Debian: sudo apt-get install nodejs npm)\n";
   }
-  hint += fmt::format("runbook demo {} --install    downloads the missing tools into your cache\n",
+  hint += fmt::format("download the missing tools into your cache: runbook demo {} --install\n",
                       run.name);
-  hint += fmt::format("runbook demo {}    works without installing anything",
+  hint += fmt::format("or try a demo that needs no download: runbook demo {}",
                       has_anvil ? "crib" : "bitte");
   throw Error(Code::tool_missing,
               fmt::format("the {} demo needs {}", run.name, fmt::join(descriptions, " and ")),

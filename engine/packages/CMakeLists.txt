@@ -24,7 +24,7 @@ file(GLOB manual RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS
 file(GLOB_RECURSE pages RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS
   ${CMAKE_SOURCE_DIR}/docs/* ${CMAKE_SOURCE_DIR}/engine/*.md ${CMAKE_SOURCE_DIR}/modules/*.md
   ${CMAKE_SOURCE_DIR}/recipes/*.md ${CMAKE_SOURCE_DIR}/stdlib/*.md ${CMAKE_SOURCE_DIR}/tests/*.md)
-list(FILTER pages EXCLUDE REGEX "/node_modules/|^engine/base/errors/")  # `runbook explain` prints the error pages
+list(FILTER pages EXCLUDE REGEX "/node_modules/")
 foreach(page IN LISTS manual pages)
   get_filename_component(directory ${page} DIRECTORY)
   install(FILES ${CMAKE_SOURCE_DIR}/${page} DESTINATION ${documents}/${directory})

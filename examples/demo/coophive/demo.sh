@@ -12,7 +12,7 @@ intro "Demo: boot CoopHive's development chain, with a crash during hardhat depl
 cp -R "$here/checkout" coophive
 chmod -R u+w coophive
 ln -s "$DEMO_SCRATCH/node_modules" coophive/hardhat/node_modules
-accounts=$(helper "$here/generate_accounts.lua")
+accounts=$(helper "$here/lib/generate_accounts.lua")
 sender=$(field admin "$accounts")
 port=$(node -e 'const server = net.createServer().listen(0, "127.0.0.1", () => {
   process.stdout.write(String(server.address().port));
@@ -25,7 +25,7 @@ say "The keys in coophive/.env were just generated. A complete boot takes 32 tra
   6 ether payments, 8 contracts, 12 setup calls and 6 token payments. Compiling takes a few seconds."
 pause start
 run_and_kill 9 'runbook was killed, and Hardhat with it, just after Hardhat sent initialize() to the second contract.
-  That function can be called only once, so running "hardhat deploy" again would fail.' \
+  That function can be called only once, so the deploy script cannot simply start over.' \
   runbook run recipes/coophive/boot -p coophive=coophive -p node=anvil -p rpc_url="$chain_url"
 run runbook status
 pause

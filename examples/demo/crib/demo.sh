@@ -8,7 +8,7 @@ intro 'Demo: provision a Chainlink cluster, through two failures' \
   'runbook, the unchanged recipes in recipes/crib, a local Ethereum chain (anvil) and its signed transactions.' \
   'the five Chainlink nodes, and the contracts (Mock*.bin).'
 
-started=$(helper "$here/start.lua")
+started=$(helper "$here/lib/start.lua")
 chain_url=$(field url "$started")
 sender=$(field deployer "$started")
 node3_port=$(field node3_port "$started")
@@ -38,17 +38,17 @@ run runbook run recipes/crib/02_deploy_jobspecs -P cluster.yaml
 pause 'stop node 3 and delete the jobs'
 
 section 'Delete the jobs while node 3 is down'
-in_helpers runbook services stop "$here/start.lua" node3
+in_helpers runbook services stop "$here/lib/start.lua" node3
 say "Node 3 (127.0.0.1:$node3_port) has been stopped."
 run_expecting 1 runbook run recipes/crib/04_delete_ocr3_jobs -P cluster.yaml
-before=$(helper "$here/count_jobs.lua")
-helper "$here/restart_node.lua" -p name=node3 -p port="$node3_port"
+before=$(helper "$here/lib/count_jobs.lua")
+helper "$here/lib/restart_node.lua" -p name=node3 -p port="$node3_port"
 say 'The other four jobs are deleted. Node 3 has now been started again.'
 pause
 run runbook resume
 
 section 'Check the chain and the nodes'
-after=$(helper "$here/count_jobs.lua")
+after=$(helper "$here/lib/count_jobs.lua")
 echo
 check "transactions sent (the deployer's nonce)" 7 "$(sender_nonce)"
 check 'jobs created on nodes 1 to 5' '1 1 1 1 1' "$(field created "$after")"
