@@ -11,8 +11,9 @@ class Scheduler;
 /// The key of the list of callbacks in the Lua registry. The Loader creates the list.
 inline constexpr const char* kSessionEndCallbacks = "runbook.session_end";
 
-/// Runs the callbacks in order. They may only make calls that read, so nothing is recorded. Throws
-/// what a callback raises. REQUIRES: all events of the session are durable.
-Task<void> run_session_end_callbacks(Scheduler& scheduler);
+/// Runs the callbacks, up to 32 at once. They may only make calls that read, so nothing is
+/// recorded. An error that one raises ends the loop. REQUIRES: all events of the session are
+/// durable.
+Task<void> run_session_end_callbacks(Loop& loop, Scheduler& scheduler);
 
 }  // namespace runbook::lua

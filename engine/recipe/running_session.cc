@@ -77,7 +77,7 @@ Task<void> RunningSession::drive() {
   if (result_.has_begun) {
     co_await end();
     if (!stops_->stopped() && parts_.host.answers == nullptr) {  // a test expects no more calls
-      co_await lua::run_session_end_callbacks(parts_.scheduler);
+      co_await lua::run_session_end_callbacks(parts_.loop, parts_.scheduler);
     }
   }
   RunReport& report = result_.report;

@@ -1,1 +1,2 @@
-runbook_library(module_process SOURCES command.cc process.cc LINK module_tool)
+runbook_library(module_process SOURCES command.cc process.cc channel.cc channel_pool.cc channel_reply.cc
+                LINK module_tool)

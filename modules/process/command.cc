@@ -17,6 +17,7 @@
 #include "engine/io/line_splitter.h"
 #include "modules/interruption.h"
 #include "modules/passed_command.h"
+#include "modules/process/channel_pool.h"
 #include "modules/process/start_marker.h"
 
 namespace runbook::command {
@@ -352,7 +353,7 @@ Task<Json> execute(Call& call, ProcessSpec spec, std::string shown, const Failed
   const bool is_seen = says && !spec.interactive;
   const std::chrono::milliseconds timeout = spec.timeout;
   const std::size_t capture = spec.capture;
-  ProcessResult result = co_await call.host().processes.run(std::move(spec), call.cancel());
+  ProcessResult result = co_await run_on_channel_or_alone(call, std::move(spec));
   log.finish();
   if (result.truncated) {
     drop_cut_secrets(call, capture, result);

@@ -209,6 +209,10 @@ const Option kStartMarker{"start_marker", Type::string, Required::no,
                           "a line that ends a preamble, such as a login banner; the result's "
                           "stdout and stderr each start after this line"};
 
+const Option kChannel{"channel", Type::table, Required::no,
+                      "{ name, server }, for modules: sends the last argument as a request to a "
+                      "long-lived process, which is started with `server` in its place"};
+
 Result output() {
   return table_with(
       {{"code", "integer", "the exit status"},
@@ -275,6 +279,7 @@ Module process_module() {
                 kBytes,
                 kQuiet,
                 kStartMarker,
+                kChannel,
                 kInteractive,
                 kRemote},
            .returns = output(),

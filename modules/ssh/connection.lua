@@ -177,7 +177,7 @@ function connection.explained(options, shown, lines, report)
     problem.hint, problem.transient = hint, is_transient
     return problem
   end
-  local how = 'ended with exit status ' .. status
+  local how = 'exited with status ' .. status
   if status == 124 and options.timeout then
     problem.code, how = 'RB0613', 'did not finish within ' .. options.timeout
   end

@@ -10,6 +10,7 @@ return [==[
 #   call hello REUSED
 #   call run EFFECT RECORD STEP SETTLED SUDO LIMIT CHECK no|yes|pipe|LINES COMMAND...
 #   call ask RECORD
+#   call serve
 set -u
 session=$PWD/${0%/*} verb=$1 end=runbook-end
 state=${session%/*}
@@ -254,6 +255,40 @@ hello() {
   if [ "$1" = yes ] && has_new_groups; then echo 'new groups'; fi
   set -- "$state"/*/
   [ $# = 1 ] || find "$state" -mindepth 1 -maxdepth 1 -type d -mtime +30 -exec rm -rf {} + 2>/dev/null
+}
+
+# As in sshd, each request has its own session and a new login shell, which sees changes to .bashrc.
+start_request() {
+  exec ${setsid:+"$setsid"} "$login_shell" -c "$request" <&4 4<&-
+}
+
+# Sets status. The request gets its own pipes, so that its daemons cannot write into a later reply.
+relay_request() {
+  {
+    status=$({ { {
+      (start_request 2>&1 >&5 3>&- 5>&- 6>&-)
+      echo $? >&6
+    } | cat >&2; } 5>&1 | cat >&3; } 6>&1)
+  } 3>&1
+}
+
+# Runs requests until the client disconnects. modules/process/channel.h describes the protocol.
+serve() {
+  setsid=$(command -v setsid) login_shell=${SHELL:-}
+  [ -x "$login_shell" ] || login_shell='sh'
+  unset SHLVL # a nested bash would skip .bashrc
+  while read -r reply_token line_count && IFS= read -r request; do
+    if [ "$line_count" = 0 ]; then exec 4</dev/null; else receive_lines "$line_count"; fi
+    case ${request#*/call } in
+      'run read '* | 'run idempotent '*) relay_request ;;
+      *) # a once command writes to files
+        (start_request)
+        status=$?
+        ;;
+    esac
+    echo "$reply_token $status"
+    echo "$reply_token $status" >&2
+  done
 }
 
 "$verb" "$@"

@@ -7,9 +7,8 @@ local QUIET, shell_line = connection.QUIET, handles.shell_line
 pool.STATE = '.local/state/runbook' -- relative to the home directory on the host
 
 -- sshd allows 10 sessions per connection by default (MaxSessions). Beyond that, each ssh logs in on its own, and sshd
--- drops some of many simultaneous logins (MaxStartups).
+-- drops some of many simultaneous logins (MaxStartups). An idle channel is one more session.
 local CALLS_PER_LINK = 8
-local CLEANUPS_AT_ONCE = 32
 
 --- One shared connection.
 --- @class ssh.Link
@@ -116,6 +115,62 @@ local function connect(link)
   return assert(link.directory)
 end
 
+--- Returns the command line that calls the host script.
+--- @param link ssh.Link
+--- @param arguments string of the script, quoted
+--- @return string
+local function script_line(link, arguments)
+  local script = ('%s/%s/call'):format(pool.STATE, link.directory)
+  return shell_line { 'exec', 'sh', '-c', LAUNCH, script } .. ' ' .. arguments
+end
+
+--- Returns the option `channel` of process.run. Each login has another directory, and so replaces the idle channel.
+--- @param link ssh.Link
+--- @return { name: string, server: string }?
+function pool.channel(link)
+  if not link.directory then
+    return nil
+  end
+  return { name = 'ssh ' .. link.socket, server = script_line(link, 'serve') }
+end
+
+--- Returns the paths on the host that no later session needs.
+--- @param link ssh.Link
+--- @return string[]
+local function obsolete_paths(link)
+  local needed, paths = {}, {}
+  for record in pairs(open_records) do
+    needed[record:match '^[^/]*'] = true
+  end
+  for _, directory in ipairs(link.directories) do
+    if not needed[directory] then
+      paths[#paths + 1] = pool.STATE .. '/' .. directory
+    end
+  end
+  for record in pairs(link.settled) do
+    handles.joined(paths, { ('%s/%sout'):format(pool.STATE, record), ('%s/%serr'):format(pool.STATE, record) })
+  end
+  return paths
+end
+
+--- Removes this session's directories from the host. A host that has become unreachable must not delay the session.
+--- @param link ssh.Link
+local function clean_up(link)
+  local paths = obsolete_paths(link)
+  if #paths == 0 then
+    return
+  end
+  local words = words_of(link, shell_line(handles.joined({ 'exec', 'rm', '-rf', '--' }, paths)),
+    { '-o', 'ControlMaster=no', '-o', 'ConnectTimeout=3' })
+  local is_done = pcall(process.run, handles.over(words, {
+    channel = pool.channel(link), env = QUIET, reads = true, quiet = true, timeout = '5s', grace = '1s',
+  }))
+  if not is_done and next(link.settled) then
+    log(('ssh: could not connect to %s to remove the output of its last command from ~/%s')
+      :format(link.options.host, pool.STATE))
+  end
+end
+
 --- Returns a connection that has logged in and has room for one more call. Pass it to pool.release afterwards.
 --- @param options ssh.HostOptions
 --- @return ssh.Link
@@ -133,6 +188,7 @@ function pool.acquire(options)
       directories = {}, settled = {},
     }
     links[#links + 1] = of_host[index]
+    handles.at_session_end(function() clean_up(of_host[index]) end)
   end
   local link = of_host[index]
   link.calls = link.calls + 1
@@ -165,8 +221,7 @@ end
 --- @param arguments string of the script, quoted
 --- @return string[]
 function pool.script_words(link, arguments)
-  local script = ('%s/%s/call'):format(pool.STATE, link.directory)
-  return words_of(link, shell_line { 'exec', 'sh', '-c', LAUNCH, script } .. ' ' .. arguments)
+  return words_of(link, script_line(link, arguments))
 end
 
 --- Returns the name of a new record. Its directory stays on the host until pool.settle is called for it.
@@ -189,63 +244,5 @@ function pool.settle(link, record, has_output)
     link.settled[record] = true
   end
 end
-
---- Returns the paths on the host that no later session needs.
---- @param link ssh.Link
---- @param needed table<string, true> directories with open records
---- @return string[]
-local function obsolete_paths(link, needed)
-  local paths = {}
-  for _, directory in ipairs(link.directories) do
-    if not needed[directory] then
-      paths[#paths + 1] = pool.STATE .. '/' .. directory
-    end
-  end
-  for record in pairs(link.settled) do
-    handles.joined(paths, { ('%s/%sout'):format(pool.STATE, record), ('%s/%serr'):format(pool.STATE, record) })
-  end
-  return paths
-end
-
---- Removes this session's directories from the hosts. A host that has become unreachable must not delay the session.
-local function clean_up()
-  local needed = {}
-  for record in pairs(open_records) do
-    needed[record:match '^[^/]*'] = true
-  end
-  local script, count = {}, 0
-  for index, link in ipairs(links) do
-    local paths = obsolete_paths(link, needed)
-    if #paths > 0 then
-      local words = words_of(link, shell_line(handles.joined({ 'exec', 'rm', '-rf', '--' }, paths)),
-        { '-o', 'ControlMaster=no', '-o', 'ConnectTimeout=3' })
-      count = count + 1
-      script[#script + 1] = ('%s >/dev/null 2>&1 || echo %d &'):format(shell_line(words), index)
-      if count % CLEANUPS_AT_ONCE == 0 then
-        script[#script + 1] = 'wait'
-      end
-    end
-  end
-  if count == 0 then
-    return
-  end
-  local failed = process.sh {
-    script = table.concat(script, '\n') .. '\nwait', env = QUIET, reads = true, quiet = true, grace = '1s',
-    timeout = 5 * math.ceil(count / CLEANUPS_AT_ONCE) .. 's',
-  }.stdout
-  for index in failed:gmatch '%d+' do
-    local link = links[tonumber(index)]
-    if next(link.settled) then
-      log(('ssh: could not connect to %s to remove the output of its last command from ~/%s')
-        :format(link.options.host, pool.STATE))
-    end
-  end
-end
-
-handles.at_session_end(function()
-  if not pcall(clean_up) then
-    log(('ssh: a host did not respond; the output of its last command may remain in ~/%s'):format(pool.STATE))
-  end
-end)
 
 return pool

@@ -96,6 +96,7 @@ end
 --- One call of the host script.
 --- @class ssh.Request
 --- @field words string[] ssh and its arguments
+--- @field channel? table for process.run; nil if the call needs a separate ssh
 --- @field password string for sudo: the first line of the input, or empty
 --- @field record? string nil for a command that only reads
 --- @field step? string the same for all commands of a step, in all its attempts
@@ -120,6 +121,9 @@ local function new_request(link, options, words, input_kind)
     sudo, request.password = 'password', options.sudo .. '\n'
   elseif options.sudo then
     sudo = 'yes'
+  end
+  if input_kind == 'no' or tonumber(input_kind) then -- so no secret passes through a shell variable
+    request.channel = pool.channel(link)
   end
   if options.timeout then
     limit = tostring(math.ceil(time.duration(options.timeout)))
@@ -251,6 +255,7 @@ function command.run(options, words, shown, name)
   local result = exchange(options, sent, shown, input_kind, function(request)
     local call = handles.over(request.words, {
       env = QUIET, start_marker = MARKER, reads = options.reads, idempotent = options.idempotent, keep = options.keep,
+      channel = request.channel,
     })
     if tonumber(input_kind) then
       call.stdin = input

@@ -107,7 +107,7 @@ std::vector<Figure> bench_ssh() {
        .floor = 0.7,
        .goal = 0.8,
        .limit_is = "a shell script with ssh over shared connections, nothing recorded",
-       .held_by = "two more sessions per host, to set up and to clean up, and the host's records"},
+       .held_by = "the login script, the cleanup and the records on the host"},
       R"(seq -f host%g "$HOSTS" | xargs -n 1 -P "$JOBS" sh bare.sh)")};
   if (!std::filesystem::exists(test::real_cache() / "pyinfra/bin/pyinfra")) {
     fmt::print("!! SKIPPED: ssh against pyinfra: `sh tests/real/setup.sh pyinfra` installs it\n");
@@ -120,7 +120,7 @@ std::vector<Figure> bench_ssh() {
        .floor = 0.9,
        .goal = 1,
        .limit_is = "pyinfra with files.put and server.shell",
-       .held_by = "OpenSSH's key exchange, and one ssh process per call"},
+       .held_by = "OpenSSH's key exchange"},
       R"("$CACHE/pyinfra/bin/pyinfra" -y --parallel "$JOBS" inventory.py deploy.py)"));
   return figures;
 }

@@ -34,7 +34,10 @@ export function installEchoingTools(project, names) {
   const preambles = Object.entries(PREAMBLES).map(([pattern, output]) => `${pattern}) echo '${output}' ;;`);
   const patterns = FORMS.map((form) => `-e '${form}'`).join(' ');
   const script = `echo "$0 $*" >>${project.path('command_lines')}
-given=$(env -u TEST_ECHO; cat; cat /dev/fd/3 2>/dev/null
+input() { # an ssh channel keeps its input open, so read one request
+  case "$*" in *'/call serve') read -r _ count; head -n $((count + 1)) ;; *) cat ;; esac
+}
+given=$(env -u TEST_ECHO; input "$@"; cat /dev/fd/3 2>/dev/null
   for argument; do [ ! -f "\${argument#*=}" ] || cat "\${argument#*=}"; done)
 if printf %s "$given" | grep -q ${patterns}; then
   cat ${project.path('case')} >>${project.path('received')}

@@ -36,7 +36,28 @@ kill_engine() {
   kill -9 "$(cat "$here/engine")"
   [ "${RUNBOOK_SERVICE:-}" ] || sleep 60
 }
+# Passes on the requests of a channel, which is process $$.
+relay() {
+  while read -r token count && IFS= read -r line; do
+    request=$(printf '%s\n' "$token $count" "$line"; head -n "$count"; echo .) moment=none
+    case " $line " in *"$(cat "$here/words")"*) ! mkdir "$here/cut" || moment=$(cat "$here/moment") ;; esac
+    case $moment in
+      none) printf %s "${request%.}"; continue ;;
+      1 | 3) printf %s "${request%.}"; sleep 0.5 ;;
+      2) printf %s "${request%.}" | "$here/uncut_ssh" "$@" >/dev/null ;;
+    esac
+    if [ "$moment" = 3 ]; then kill -9 $$; else kill -9 "$(cat "$here/engine")"; fi
+    return
+  done
+}
 case " $* " in
+  *" serve ")
+    if [ -e "$here/words" ]; then
+      mkfifo "$here/requests.$$"
+      exec 3<&0
+      relay "$@" <&3 >"$here/requests.$$" 2>/dev/null &
+      exec <"$here/requests.$$" 3<&-
+    fi ;;
   *"$(cat "$here/words" 2>/dev/null || echo '"nothing"')"*)
     if mkdir "$here/cut" 2>/dev/null; then
       exec 3<&0

@@ -25,8 +25,8 @@ class Hosts {
   Environment environment() const;
   /// The home folder of a host's user.
   std::filesystem::path home(const std::string& host = "web1") const;
-  /// The first ssh in whose arguments `words` stand is cut off. What it has begun on a host goes on
-  /// if that is a server, and ends if it is a folder.
+  /// Interrupts the first ssh whose arguments contain `words`, or the first such request on a
+  /// channel. In a folder, the command of a separate ssh ends with it.
   void cut_off(CutOff moment, const std::string& words) const;
   /// From now on sudo of all hosts wants this password.
   void want_password(const std::string& password) const;

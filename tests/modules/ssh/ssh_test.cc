@@ -204,19 +204,21 @@ end))
 TEST_CASE("A command that ended without a word is for a person, who is told what is known",
           "[ssh]") {
   const Hosts hosts(Hosts::Kind::folders);
-  const HostProject project(
-      hosts, "step('it', function() web:run { 'sh', '-c', 'touch begun; sleep 60' } end)\n");
+  const HostProject project(hosts,
+                            "step('it', function() web:run { 'sh', '-c', '. ./work' } end)\n");
+  std::filesystem::create_directories(hosts.home());
+  write_file_atomically(hosts.home() / "work",
+                        "cut -d ' ' -f 5 /proc/$$/stat >group; mv group begun; sleep 60\n");
   const int pid = start_runbook({"run", "r.lua"}, project.folder.path(), hosts.environment());
   CHECK(eventually([&] { return std::filesystem::exists(hosts.home() / "begun"); }));
   kill(pid, SIGKILL);
   wait_for(pid);
-  const Ran resumed =
-      project.type({"resume", "@last"});  // with the stand-in all ends that it began
+  kill(-std::stoi(read_file(hosts.home() / "begun")), SIGKILL);
+  const Ran resumed = project.type({"resume", "@last"});
   INFO(resumed.err);
   CHECK(resumed.exit == 11);
-  CHECK_THAT(resumed.err,
-             ContainsSubstring("on web1: sh -c 'touch begun; sleep 60': it was killed before") &&
-                 ContainsSubstring("runbook mark"));
+  CHECK_THAT(resumed.err, ContainsSubstring("on web1: sh -c '. ./work': it was killed before") &&
+                              ContainsSubstring("runbook mark"));
 }
 
 TEST_CASE("A module of one's own says what became of its command on a host", "[ssh]") {

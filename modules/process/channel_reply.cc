@@ -1,0 +1,59 @@
+#include "modules/process/channel_reply.h"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+namespace runbook::command {
+
+ChannelReply::ChannelReply(Stream stream, std::string token, const ProcessSpec& spec,
+                           ProcessResult& result)
+    : token_(std::move(token) + ' '),
+      spec_(spec),
+      result_(result),
+      text_(stream == Stream::out ? result.out : result.err),
+      sink_([&spec, stream](std::string_view line) { spec.on_line(stream, line); }) {}
+
+void ChannelReply::feed(std::string_view bytes) {
+  if (status_) {
+    return;
+  }
+  pending_ += bytes;
+  const std::size_t token_at = pending_.find(token_);
+  if (token_at == std::string::npos) {
+    const std::size_t whole_lines = pending_.rfind('\n') + 1;  // 0 if there is none
+    deliver(std::max(whole_lines, pending_.size() - std::min(pending_.size(), token_.size())));
+    return;
+  }
+  deliver(token_at);
+  const std::size_t end = pending_.find('\n');
+  if (end != std::string::npos) {
+    int status = 255;  // stays if the number is malformed
+    std::from_chars(pending_.data() + token_.size(), pending_.data() + end, status);
+    status_ = status;
+  }
+}
+
+void ChannelReply::finish() {
+  if (!pending_.starts_with(token_)) {
+    deliver(pending_.size());
+  }
+  if (spec_.on_line) {
+    lines_.finish(sink_);
+  }
+}
+
+void ChannelReply::deliver(std::size_t count) {
+  const std::string_view output = std::string_view(pending_).substr(0, count);
+  const std::size_t space = spec_.capture - text_.size();
+  if (count > space) {
+    result_.truncated = true;
+  }
+  text_ += output.substr(0, space);
+  if (spec_.on_line) {
+    lines_.feed(output, sink_);
+  }
+  pending_.erase(0, count);
+}
+
+}  // namespace runbook::command
