@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "engine/io/chain_resets.h"
+#include "modules/eth/nonces/account_nonces.h"
 
 namespace runbook::eth {
 
@@ -12,6 +13,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kReturnTimeout{std::chrono::minutes(10)};
 constexpr std::chrono::milliseconds kReturnPoll{500};
+constexpr std::chrono::milliseconds kGapLeaseTimeout{std::chrono::seconds(30)};
 
 std::string waiting_text(const std::vector<SettledCall>& sent_again) {
   const SettledCall& first = sent_again.front();
@@ -33,6 +35,24 @@ Task<FinalCheck> resend_missing(Call& call, KnownChain chain, Missing missing) {
     found.waiting = waiting_text(recovery.sent_again);
   }
   co_return found;
+}
+
+/// A resent transaction is mined only after all lower nonces. The reorganisation may have freed one
+/// that nothing resends, such as another wallet's; an empty transfer takes that nonce.
+Task<void> fill_gap_before(Call& call, KnownChain chain, std::uint64_t nonce) {
+  const Account account = co_await account_of(call);
+  AccountNonces nonces(call, chain, account.address, account);
+  co_await nonces.read();
+  if (nonces.counted() >= nonce) {
+    co_return;
+  }
+  std::string resource = account_resource(chain.identity, account.address);
+  co_await call.lease(std::move(resource), kGapLeaseTimeout);
+  co_await nonces.read();
+  co_await nonces.void_unwanted(std::nullopt);
+  const std::shared_ptr<SenderQueue> queue = queue_of(call, account.address);
+  co_await nonces.fill_old_gap(*queue);
+  call.give_back_leases();
 }
 
 /// Sets `problem` as soon as a transaction is known to be missing.
@@ -88,6 +108,8 @@ Task<FinalCheck> wait_until_back(Call& call, ChainIdentity recorded, std::string
     } else {
       all_back_at.reset();
       problem = found.waiting;
+      const auto newest = std::ranges::max_element(missing.calls, {}, &SettledCall::nonce);
+      co_await fill_gap_before(call, chain, newest->nonce.value_or(0));
     }
     if (clock.steady() >= deadline) {
       refuse(Code::transaction_open,

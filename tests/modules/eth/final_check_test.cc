@@ -45,6 +45,19 @@ TEST_CASE("A lost payment is sent again before the run ends, and waited for", "[
   CHECK(count_of(node, kFirstAccount) == 1);
 }
 
+TEST_CASE("A lost payment does not wait forever for a lower nonce that was lost too", "[chain]") {
+  Node node = anvil();
+  const std::string to = new_address();
+  ChainProject project(node.url(), kFirstKey,
+                       wallet_sends() + pay(to) + rpc_step("lose both", "anvil_rollback", "2"));
+  project.use_fields("timeout = '1m',");
+  const Ran ran = project.type({"run", "r.lua"});
+  INFO(ran.err);
+  CHECK(ran.exit == 0);
+  CHECK(balance_of(node, to) == Bigint(7));
+  CHECK(count_of(node, kFirstAccount) == 2);
+}
+
 TEST_CASE("A run does not end ok if another transaction took the nonce of a lost payment",
           "[chain]") {
   Node node = anvil();
