@@ -61,7 +61,10 @@ Surroundings surroundings_of(const RunState& state, const StepState& caught) {
     const StepState* step = state.find_step(path);
     if (step != nullptr && is_work(*step)) {
       finished -= is_finished(*step) ? 1 : 0;
-      around.has_reacted |= step->started > caught.finished && !is_under(path, caught.path);
+      // A step that was stopped before its end may belong to another version of the recipe.
+      const bool has_ended = has_result(step->state) || step->state == State::failed;
+      around.has_reacted |=
+          has_ended && step->started > caught.finished && !is_under(path, caught.path);
     }
   }
   around.keeps_work = finished > 0;

@@ -92,3 +92,24 @@ TEST_CASE("mark is refused when the run has ended for good", "[cli]") {
   CHECK(ran.exit == 2);
   CHECK_THAT(ran.err, ContainsSubstring("RB0109"));
 }
+
+TEST_CASE("A rename that was reverted does not turn the advice for a marked step into cancel",
+          "[cli]") {
+  const Folder folder;
+  const auto write_recipe = [&](const std::string& group) {
+    folder.write("r.lua", "each('" + group + R"(', { 'a', 'b', 'c' }, function(name)
+  require('process').run { 'test', name, '!=', 'c' }
+end))");
+  };
+  write_recipe("wages");
+  REQUIRE(run_runbook({"run", "r.lua"}, folder.path()).exit == 1);
+  REQUIRE(
+      run_runbook({"mark", "@last", "wages/c", "failed", "--reason", "r"}, folder.path()).exit ==
+      0);
+  write_recipe("pay");
+  REQUIRE(run_runbook({"resume"}, folder.path()).exit == 12);
+  write_recipe("wages");
+  REQUIRE(run_runbook({"resume"}, folder.path()).exit == 1);
+  CHECK_THAT(marked_status(folder).at("next").at(0).get<std::string>(),
+             ContainsSubstring("--rerun wages/c"));
+}
