@@ -52,10 +52,6 @@ class Rounds {
   }
 
   void report() const {
-    for (const auto& [cause, seeds] : failures_) {
-      std::cout << fmt::format("!! {} ({} of {} rounds)\n   {}\n", cause, seeds.size(), rounds_,
-                               how_to_repeat(seeds.front()));
-    }
     std::cout << fmt::format(
         "{} rounds, {} failed\n"
         "{} payments, {} sessions killed, {} interrupted; seeds from {} to {}\n"
@@ -64,6 +60,11 @@ class Rounds {
         first_ + static_cast<std::uint64_t>(rounds_) - 1);
     for (const auto& [meaning, count] : answers_) {
       std::cout << fmt::format("{:6}  {}\n", count, meaning);
+    }
+    // Last, because CI keeps only the end of the output.
+    for (const auto& [cause, seeds] : failures_) {
+      std::cout << fmt::format("!! {} ({} of {} rounds)\n   {}\n", cause, seeds.size(), rounds_,
+                               how_to_repeat(seeds.front()));
     }
   }
   int rounds() const { return rounds_; }
