@@ -28,7 +28,7 @@ end)
 
 test('of one that does not answer the log is shown, and a resume looks again', function()
   local there = {}
-  local refused = test.failure('RB0612', 'on web1, curl ended with exit status 7')
+  local refused = test.failure('RB0612', 'on web1, curl exited with status 7')
   local run = test.run('24_ssh.lua', { params = params, calls = { host(there, refused) } })
   test.equal({ run.status, run.error.path }, { 'failed', 'it answers' })
   test.equal(run.log[#run.log], 'cannot open the database')

@@ -123,9 +123,9 @@ std::string said_of(const Hosts& hosts, const std::string& step) {
 
 void names_failures(const Hosts& hosts) {
   const std::string failed = said_of(hosts, "web:run { 'sh', '-c', 'echo no disk >&2; exit 3' }");
-  CHECK_THAT(failed, ContainsSubstring(
-                         "on web1, sh -c 'echo no disk >&2; exit 3' ended with exit status 3") &&
-                         ContainsSubstring("no disk"));
+  CHECK_THAT(failed,
+             ContainsSubstring("on web1, sh -c 'echo no disk >&2; exit 3' exited with status 3") &&
+                 ContainsSubstring("no disk"));
   CHECK_THAT(said_of(hosts, "web:run { 'nowhere', reads = true }"),
              ContainsSubstring("exit status 127") && ContainsSubstring("is installed on the host"));
   CHECK_THAT(said_of(hosts, "web:run { 'sleep', '60', timeout = '1s', reads = true }"),
