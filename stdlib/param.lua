@@ -20,12 +20,12 @@ local types = {
 --- @field help? string one-line description, shown by `runbook show` and in prompts
 --- @field default? any value to use if none is given
 --- @field env? string environment variable to read the value from
---- @field required? boolean false makes the parameter optional; an omitted parameter is nil
+--- @field required? boolean set to false to make the parameter optional; an omitted parameter is nil
 --- @field values? string[] for param.enum: the allowed values
 --- @field of? string|table for param.list: the item type, such as 'address' or param.address {}
 --- @field min? number for param.integer and param.number: the minimum value
 --- @field max? number for param.integer and param.number: the maximum value
---- @field may_change? boolean true allows a different value on resume, such as another node's URL or a new token
+--- @field may_change? boolean set to true to allow a different value on resume, such as a new URL or token
 --- @field file? string for param.secret: file that contains the value
 
 --- Declares typed parameters. Each function takes options and returns a declaration for `recipe { params = … }` or

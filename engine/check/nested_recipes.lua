@@ -60,7 +60,7 @@ return {
       local library = module and module.tag == 'String' and program.host.libraries[module[1]]
       if library and has_header[library] and is_too_late(call, own) then
         program:report(call.file, module, 'RB0205', ('%s calls recipe{}, and a recipe cannot require another recipe: '
-          .. 'put its steps into a function in lib/'):format(library))
+          .. 'put the shared steps into a function in lib/'):format(library))
       end
     end
   end,

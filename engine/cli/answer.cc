@@ -126,7 +126,7 @@ Command answer_command() {
            kStepParameter,
            {"field", "", "field=value or field=@FILE (default: prompt for each field)", many},
            kCommentParameter,
-           {"--no-input", "", "never prompt; fail and list the missing fields instead", optional},
+           {"--no-input", "", "never prompt; if fields are missing, fail and list them", optional},
            kStateParameter},
           answer};
 }

@@ -176,7 +176,7 @@ int complete(Context& context, const std::vector<std::string>& arguments) {
   }
   if (shell != "zsh" && shell != "fish") {
     throw Error(Code::usage,
-                "__complete is an internal command for the scripts that runbook completion prints");
+                "__complete is an internal command, used only by the shell completion scripts");
   }
   print_lines(context, candidates_for(context, {arguments.begin() + 1, arguments.end()}));
   return 0;

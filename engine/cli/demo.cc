@@ -91,7 +91,8 @@ void provide_demo_tools(const DemoRun& run, bool install) {
   for (const DemoTool& tool : missing) {
     if (!run_tools_script(run, "install", tool) || !run_tools_script(run, "link", tool)) {
       throw Error(Code::tool_missing, fmt::format("could not install {}", tool.description),
-                  "fix the cause shown above and try again; runbook demo bitte needs no tools");
+                  "fix the cause shown above and try again. For a demo that needs no tools, run: "
+                  "runbook demo bitte");
     }
   }
 }
@@ -107,7 +108,8 @@ void play_demo(const DemoRun& run, const Arguments& arguments) {
                                        interactive});
   if (code == code_info(Code::tool_missing).exit) {
     throw Error(Code::tool_missing, fmt::format("the {} demo lacks a prerequisite", run.name),
-                "install it as shown above; runbook demo bitte needs no tools");
+                "install the prerequisite as shown above. For a demo that needs no tools, run: "
+                "runbook demo bitte");
   }
   if (code != 0) {
     std::string hint = fmt::format("to inspect the runs, use runbook demo {} --keep", run.name);
@@ -162,15 +164,17 @@ int demo(Context& context) {
 
 Command demo_command() {
   using enum CommandParameter::Count;
-  return {"Everyday",
-          "demo",
-          "watch a shipped recipe fail and resume, in a scratch directory",
-          {{"name", "", "crib (default; needs anvil), coophive (also Node.js) or bitte (no tools)",
-            optional, "crib coophive bitte"},
-           {"--install", "", "download missing tools with npm into ~/.cache/runbook", optional},
-           {"--keep", "", "keep the scratch directory, with its runs and logs", optional},
-           {"--no-input", "", "do not pause, even at a terminal", optional}},
-          demo};
+  return {
+      "Everyday",
+      "demo",
+      "watch a bundled recipe fail and resume in a scratch directory",
+      {{"name", "",
+        "crib (default; needs anvil), coophive (needs anvil and Node.js) or bitte (needs no tools)",
+        optional, "crib coophive bitte"},
+       {"--install", "", "download missing tools with npm into ~/.cache/runbook", optional},
+       {"--keep", "", "keep the scratch directory, with its runs and logs", optional},
+       {"--no-input", "", "do not pause, even at a terminal", optional}},
+      demo};
 }
 
 }  // namespace runbook

@@ -105,17 +105,18 @@ std::string findings_page(const std::vector<Finding>& findings, std::size_t colu
 
 Command doctor_command() {
   using enum CommandParameter::Count;
-  return {
-      "Housekeeping",
-      "doctor",
-      "check the installation and a recipe's prerequisites",
-      {{"recipe", "",
-        "check this recipe's tools, credentials, parameters and libraries (exit 40 on a problem)",
-        optional},
-       {"-p,--param", "NAME=VALUE", "a parameter that you will run the recipe with", many},
-       kOutputParameter,
-       kStateParameter},
-      doctor};
+  return {"Housekeeping",
+          "doctor",
+          "check the installation and a recipe's prerequisites",
+          {{"recipe", "",
+            "check this recipe's tools, credentials, parameters and libraries (exits with code 40 "
+            "if a check fails)",
+            optional},
+           {"-p,--param", "NAME=VALUE", "set a recipe parameter to the value that the run will use",
+            many},
+           kOutputParameter,
+           kStateParameter},
+          doctor};
 }
 
 }  // namespace runbook

@@ -110,7 +110,7 @@ void look_at_typed(const Header& header, const std::vector<std::string>& typed,
       findings.push_back(
           {Is::wrong, "parameter",
            fmt::format("the recipe has no parameter {}{}", name, did_you_mean(name, names)),
-           "runbook show RECIPE lists the parameters"});
+           "to list the parameters, run: runbook show RECIPE"});
     }
   }
 }

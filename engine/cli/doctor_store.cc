@@ -92,12 +92,13 @@ void look_at_lock(Store& store, const fs::path& folder, const RunRow& row,
         {Is::remark, "lock",
          fmt::format("child processes of run {} are still exiting ({} is waiting for them)", row.id,
                      process_text(reaper)),
-         "runbook resume waits until they have exited"});
+         "if you resume the run, runbook first waits for these processes to exit"});
   } else if (!row.lock.empty() && is_unfinished(row)) {
-    findings.push_back({Is::remark, "lock",
-                        fmt::format("\"{}\" is held by run {}, which is unfinished but not running",
-                                    row.lock, row.id),
-                        fmt::format("runbook resume {}", row.id)});
+    findings.push_back(
+        {Is::remark, "lock",
+         fmt::format("lock \"{}\" is held by run {}, which is unfinished but not running", row.lock,
+                     row.id),
+         fmt::format("runbook resume {}", row.id)});
   }
 }
 

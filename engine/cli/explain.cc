@@ -179,7 +179,7 @@ std::string explanation(const std::string& topic, const std::vector<Module>& mod
     names.push_back(code_text(info.code));
   }
   throw Error(Code::usage, fmt::format("unknown topic \"{}\"{}", topic, did_you_mean(topic, names)),
-              "runbook explain lists all topics");
+              "to list all topics, run: runbook explain");
 }
 
 int explain(Context& context) {

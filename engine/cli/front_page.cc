@@ -55,7 +55,7 @@ std::string installed_line(const Context& context) {
   return installed_folder().empty()
              ? ""
              : context.state_option.put_into(
-                   "\nrunbook list shows the recipes that are installed with runbook\n");
+                   "\nTo see the recipes that are installed with runbook, run: runbook list\n");
 }
 
 }  // namespace

@@ -69,7 +69,7 @@ std::string short_help() {
   for (const Command& command : all_commands()) {
     text += command.group == command_groups().front() ? command_line(command) : "";
   }
-  return text + "\nrunbook --help lists all commands\n";
+  return text + "\nTo list all commands, run: runbook --help\n";
 }
 
 }  // namespace runbook

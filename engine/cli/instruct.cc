@@ -142,10 +142,10 @@ class Sender {
   }
 
   [[noreturn]] void refuse_silence() const {
-    throw Error(
-        Code::run_locked,
-        fmt::format("{} is executing run {} but is not responding", driver(), said_.run),
-        fmt::format("the request may still be processed; check with runbook status {}", said_.run));
+    throw Error(Code::run_locked,
+                fmt::format("{} is executing run {} but is not responding", driver(), said_.run),
+                fmt::format("the request may still be processed. To check, run: runbook status {}",
+                            said_.run));
   }
 
   const InstructionContext& with_;

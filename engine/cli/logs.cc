@@ -193,8 +193,8 @@ Command logs_command() {
           "logs",
           "show step output (sanitized on a terminal and in GitHub Actions)",
           {{"run", "RUN|STEP",
-            "run ID or prefix, @last, @failed, or a recipe to select its latest run (default: the "
-            "latest run)",
+            "run ID or ID prefix, @last, @failed, or a recipe name, which selects the recipe's "
+            "latest run (default: the latest run)",
             optional},
            {"step", "", "path of a step or group (default: all steps)", optional},
            {"-f,--follow", "", "stream new output, across attempts, while the run is executing",

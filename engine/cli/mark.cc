@@ -46,10 +46,12 @@ Command mark_command() {
           {kRunParameter,
            kStepParameter,
            {"as", "",
-            "done or failed for the whole step; call-done or not-done for its interrupted call",
+            "done or failed (marks the whole step); call-done or not-done (marks only the step's "
+            "interrupted call)",
             required, "done failed call-done not-done"},
            kReasonParameter,
-           {"--result", "JSON|@FILE", "with done or call-done: the result to return to the recipe",
+           {"--result", "JSON|@FILE",
+            "the result to return to the recipe; valid only when marking as done or call-done",
             optional},
            kStateParameter},
           mark};

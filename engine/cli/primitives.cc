@@ -80,7 +80,7 @@ std::vector<Primitive> primitives(const std::vector<Module>& modules, const std:
     refuse(Code::usage,
            fmt::format("no primitive starts with \"{}\"{}", prefix,
                        did_you_mean(prefix, primitive_names(modules))),
-           "runbook tools lists all primitives");
+           "to list all primitives, run: runbook tools");
   }
   return found;
 }

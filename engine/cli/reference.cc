@@ -86,7 +86,7 @@ int reference(Context& context) {
     names.push_back(module.name);
   }
   refuse(Code::usage, fmt::format("unknown module \"{}\"{}", family, did_you_mean(family, names)),
-         "runbook explain lists all modules");
+         "to list all modules, run: runbook explain");
 }
 
 }  // namespace
@@ -95,7 +95,7 @@ Command reference_command() {
   using enum CommandParameter::Count;
   return {"Inspect",
           "reference",
-          "the pages of the modules, in Markdown",
+          "print the module reference in Markdown",
           {{"family", "", "a module name, such as kubectl (default: all modules)", optional}},
           reference};
 }

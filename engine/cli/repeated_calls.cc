@@ -46,8 +46,8 @@ std::string repeated_calls(const RunState& state, const std::vector<const CallSt
   std::string skipped;
   for (const CallState* call : calls) {
     if (const std::string made = what_is_there(state, *call); !made.empty()) {
-      skipped += fmt::format("{} of {} will be skipped while {} exists.\n", call->primitive,
-                             call->step, made);
+      skipped += fmt::format("{} in step {} will be skipped as long as {} exists.\n",
+                             call->primitive, call->step, made);
     } else {
       (call->end == CallState::End::open ? open : finished).push_back(call);
     }

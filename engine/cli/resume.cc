@@ -41,12 +41,11 @@ std::vector<RunRow> resumable(Store& store) {
     commands += fmt::format("{}{}  # {}", commands.empty() ? "" : "\n",
                             command_text("resume", {row.id}), row.recipe);
   }
-  throw Error(
-      Code::unfinished_run,
-      fmt::format(
-          "{} runs are unfinished and the latest run is not one of them; specify which to resume",
-          runs.size()),
-      commands);
+  throw Error(Code::unfinished_run,
+              fmt::format("{} runs are unfinished and the latest run is not one of them; specify "
+                          "which run to resume",
+                          runs.size()),
+              commands);
 }
 
 RunRow ask_which(Context& context, const std::vector<RunRow>& runs) {
@@ -180,8 +179,8 @@ Command resume_command() {
       "Everyday", "resume", "resume a run from where it stopped",
       session_parameters(
           {{"run", "",
-            "run ID or prefix, @last, @failed, or a recipe to select its latest run (default: the "
-            "latest run, or the only unfinished run)",
+            "run ID or ID prefix, @last, @failed, or a recipe name, which selects the recipe's "
+            "latest run (default: the latest run, or the only unfinished run)",
             optional},
            {"--same", "STEP", "treat this step as a renamed step and keep its recorded work", many},
            {"--new", "STEP",

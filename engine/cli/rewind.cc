@@ -57,7 +57,7 @@ void refuse_open(const std::vector<const CallState*>& calls, const std::string& 
             call->primitive, call->step, call->attempt),
         call->resource.empty()
             ? command_text("mark", {run, call->step, "call-done"}, "--reason '...'") +
-                  "   (or not-done)"
+                  "   (if the call did not take effect, replace call-done with not-done)"
             : fmt::format("determine the outcome first: runbook resume {}", run));
   }
 }
@@ -139,12 +139,13 @@ Command rewind_command() {
   using enum CommandParameter::Count;
   return {"Repair",
           "rewind",
-          "discard results from a step onward, so that resume repeats them",
+          "discard results from a step onward, so that those steps run again",
           {kRunParameter,
-           {"--to", "STEP", "path of the first step, group or each loop to run again", required},
+           {"--to", "STEP", "path of the first step, group or `each` loop to run again", required},
            {"--reason", "TEXT", "reason to record in the journal", optional},
            kYesParameter,
-           {"--no-input", "", "never prompt; fail and name the required flag instead", optional},
+           {"--no-input", "", "never prompt; if input is needed, fail and show the flag to pass",
+            optional},
            kMocksParameter,
            kStateParameter},
           rewind};

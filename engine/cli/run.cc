@@ -163,14 +163,14 @@ void refuse_to_end(const RunState& state, const std::string& run) {
         Code::outcome_unknown,
         fmt::format("run {} was interrupted, and the outcome of this operation is unknown: {}", run,
                     what),
-        fmt::format("{} shows the details; {} checks the outcome and continues. To avoid this stop "
-                    "in later runs, set the step option on_unknown = \"fail\" or \"rerun\" (does "
-                    "not apply to payments)",
+        fmt::format("to see the details, run: {}\nto check the outcome and continue, run: {}\nto "
+                    "avoid this stop in later runs, set the step option on_unknown = \"fail\" or "
+                    "\"rerun\" (the option does not apply to payments)",
                     command_text("status", {run}), command_text("resume", {run})));
   }
   if (phase == RunPhase::waiting) {
     throw Error(Code::input_needed, fmt::format("run {} is waiting for operator input", run),
-                fmt::format("{} shows the pending question", command_text("status", {run})));
+                fmt::format("to see the pending question, run: {}", command_text("status", {run})));
   }
 }
 

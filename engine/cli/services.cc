@@ -78,17 +78,17 @@ int services(Context& context) {
 
 Command services_command() {
   using enum CommandParameter::Count;
-  return {
-      "Inspect",
-      "services",
-      "list or stop a run's background services",
-      {{"run", "",
-        "run ID or prefix, @last, @failed, or a recipe (default: the latest run); or the word stop",
-        optional},
-       {"of", "RUN", "with stop: the run that started the service", optional},
-       {"service", "", "with stop: the name of the service", optional},
-       kStateParameter},
-      services};
+  return {"Inspect",
+          "services",
+          "list or stop a run's background services",
+          {{"run", "",
+            "run ID or ID prefix, @last, @failed, or a recipe name (default: the latest run). To "
+            "stop a service, use: runbook services stop RUN NAME",
+            optional},
+           {"of", "RUN", "the run that started the service (only for `services stop`)", optional},
+           {"service", "", "the name of the service (only for `services stop`)", optional},
+           kStateParameter},
+          services};
 }
 
 }  // namespace runbook

@@ -110,7 +110,7 @@ int show_recipe(Context& context, const Project& project, Store* store,
   throw Error(Code::run_not_found,
               fmt::format("\"{}\" is not a run, a recipe, or a step of the latest run{}", name,
                           did_you_mean(elsewhere.empty() ? name : elsewhere, known)),
-              "use runbook runs and runbook list to see the available runs and recipes");
+              "to list the runs, use: runbook runs\nto list the recipes, use: runbook list");
 }
 
 /// Beginnings of ids come first, then recipes, then steps of the newest run.

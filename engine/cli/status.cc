@@ -38,8 +38,8 @@ Command status_command() {
           "status",
           "show a run's progress, why it stopped, and what to do next",
           {{"run", "",
-            "run ID or prefix, @last, @failed, or a recipe to select its latest run (default: the "
-            "latest run)",
+            "run ID or ID prefix, @last, @failed, or a recipe name, which selects the recipe's "
+            "latest run (default: the latest run)",
             optional},
            {"--all", "", "list every item of large loops", optional},
            kOutputParameter,

@@ -67,7 +67,7 @@ Json result_argument(const Arguments& arguments) {
   }
   if (!Json::accept(text)) {
     throw Error(Code::usage, "--result is not valid JSON",
-                "quote strings twice: --result '\"text\"'");
+                "a JSON string needs double quotes inside the shell quotes: --result '\"text\"'");
   }
   return parse_json(text, "--result");
 }

@@ -117,8 +117,8 @@ class TestReporter {
   int end() {
     if (untried_ > 0) {
       context_.err.write(
-          "hint: use --timeout 10m to give --crash more time, or --cuts 3 to kill each test at 3 "
-          "crash points with no time limit\n");
+          "hint: use --timeout 10m to give --crash more time. Alternatively, use --cuts 3 to test "
+          "only 3 crash points per test, with no time limit\n");
     }
     if (!is_json_) {
       context_.out.write(
@@ -151,7 +151,7 @@ class TestReporter {
     const int tried = result.value("tried", 0);
     const int cuts = result.value("cuts", 0);
     std::string text = fmt::format("       killed at {} of {} crash points{}\n", tried, cuts,
-                                   tried < cuts ? "; --cuts all tests all of them" : "");
+                                   tried < cuts ? "; to test all of them, use --cuts all" : "");
     std::vector<std::string> ignored = result.value("ignored", std::vector<std::string>());
     constexpr std::size_t kShown = 5;
     if (ignored.size() > kShown) {
@@ -314,8 +314,8 @@ int test(Context& context) {
   const std::vector<TestFile> files = chosen_files(context, project, folder.path());
   if (files.empty()) {
     refuse(Code::recipe_not_found, fmt::format("no tests found in {}", project.root.string()),
-           "create a file NAME_test.lua next to the recipe; runbook explain test.run describes the "
-           "test API");
+           "create a file NAME_test.lua next to the recipe. For the test API, run: runbook explain "
+           "test.run");
   }
   int number = 0;
   for (const TestFile& file : files) {
@@ -355,20 +355,24 @@ Command test_command() {
       "test",
       "run recipe tests, optionally with simulated crashes",
       {{"file", "",
-        "NAME_test.lua files, or a recipe without tests; default: all tests in the project", many},
+        "NAME_test.lua files to run, or a recipe that has no tests; default: all tests in the "
+        "project",
+        many},
        {"-p,--param", "NAME=VALUE", "parameter for a recipe that has no tests", many},
        {"-P,--params-file", "FILE", "parameter file for a recipe that has no tests", many},
        {"--filter", "TEXT", "run only tests whose name contains TEXT", optional},
        {"--crash", "", "kill each run at many points, resume it, and compare the results",
         optional},
-       {"--cuts", "N", "crash points per test, or all; default: as many as fit in a minute",
+       {"--cuts", "N",
+        "number of crash points to try per test, or \"all\"; default: as many as fit in a minute",
         optional},
        {"--seed", "N", "seed for the random choice of crash points; default: 1", optional},
        {"--cut", "N", "test only crash point number N", optional},
        {"--timeout", "DURATION", "time limit for --crash; default: 1m, or no limit with --cuts",
         optional},
        {"--jobs", "N", "number of tests to run concurrently; default: one per CPU", optional},
-       {"--record", "", "run the calls of test.recorded() with the real tools and save the results",
+       {"--record", "",
+        "run the calls that test.recorded() mocks against the real tools, and save the results",
         optional},
        kStateParameter,
        kOutputParameter},

@@ -59,8 +59,11 @@ std::string page(const std::vector<Primitive>& chosen, std::size_t columns) {
         function.probe == nullptr && !function.probed_in_lua ? "" : " probe");
     text += beside(first, function.summary, columns);
   }
-  return text + beside("*  ", "the class depends on the call's options: reads, idempotent, creates",
-                       columns);
+  return text +
+         beside(
+             "*  ",
+             "the effect class depends on the call's `reads`, `idempotent` and `creates` options",
+             columns);
 }
 
 int tools(Context& context) {

@@ -45,8 +45,8 @@ class TypedSteps {
       message += fmt::format("; did you mean {}?", shell_word(lookup.suggestion));
     }
     throw Error(Code::step_not_found, std::move(message),
-                fmt::format("correct the name (a nested step is written GROUP/STEP), or add {} if "
-                            "the name is correct",
+                fmt::format("correct the name (a nested step is written GROUP/STEP). If the name "
+                            "is already correct, add {}",
                             kAllowUnknownStepParameter.name));
   }
 

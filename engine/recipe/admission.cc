@@ -66,7 +66,7 @@ Error Rival::refusal(const std::string& start) const {
   const Json detail{{"run", run.id}, {"way_on", way_on}};
   if (driver != 0 && !lock.empty()) {
     return {Code::lock_held,
-            fmt::format("\"{}\" is held by run {}, which is still running", lock, run.id),
+            fmt::format("lock \"{}\" is held by run {}, which is still running", lock, run.id),
             fmt::format("follow it: {}", command_text("logs", {run.id}, "-f")), detail};
   }
   const std::string another = "start another: " + start;

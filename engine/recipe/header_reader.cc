@@ -40,7 +40,8 @@ class PureCall final : public Call {
 
  private:
   [[noreturn]] static void refuse_run() {
-    refuse(Code::internal, "a pure primitive tried to access the state of a run");
+    refuse(Code::internal,
+           "a primitive that is declared as pure tried to access the state of a run");
   }
 };
 

@@ -156,7 +156,7 @@ std::string change_of(const Parameter& declared, const event::RunCreated& create
     return {};
   }
   return fmt::format(
-      "{0} keeps its original default although the default in the recipe has changed; to change "
+      "{0} keeps its original default although the default in the recipe has changed. To change "
       "the value, {1}pass -p {0}=…",
       name, declared.may_change ? "" : "declare it with may_change = true and ");
 }

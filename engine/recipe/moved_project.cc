@@ -186,7 +186,8 @@ class ProjectMove {
                          call->step, call->primitive);
     }
     if (is_guessed_ && old_exists && options_.paths != "new") {
-      return "an earlier release started the run and did not record which paths were relative";
+      return "the run was started by an earlier release of runbook, which did not record which "
+             "paths were relative";
     }
     return {};
   }
@@ -263,12 +264,13 @@ class ProjectMove {
     if (affected().empty()) {
       return paths;
     }
-    paths.notices.push_back(fmt::format("these parameters use their paths in {} again: {}",
+    paths.notices.push_back(fmt::format("these parameters refer to paths in {} again: {}",
                                         new_root_.string(), affected_names()));
     for (const StepState& step : state_.steps) {
       if (step.state == State::unknown && state_.open_calls_of(step.path).empty()) {
         paths.notices.push_back(fmt::format(
-            "if only the paths had changed in step \"{}\", {} continues it and repeats no call",
+            "if only the paths had changed in step \"{}\", you can continue the step without "
+            "repeating any call: {}",
             step.path, command_text("resume", {options_.run}, "--new " + shell_word(step.path))));
       }
     }

@@ -80,7 +80,8 @@ std::string advice(const FoundNeed& found, const KnownTools& tools) {
   return found.problem->code == Code::tool_missing
              ? fmt::format("install {}, or add it to PATH{}", found.need.tool, meant)
              : fmt::format(
-                   "install a matching version of {}, or accept any version with \"*\" in needs",
+                   "install a matching version of {}, or accept any version by writing \"*\" in "
+                   "the recipe's `needs` table",
                    found.need.tool);
 }
 
@@ -211,7 +212,7 @@ void check_needs(const std::vector<Need>& needs, const std::vector<Module>& modu
   const bool absent = std::ranges::any_of(
       missing, [](const FoundNeed& found) { return found.problem->code == Code::tool_missing; });
   throw Error(absent ? Code::tool_missing : Code::tool_version, std::move(message),
-              fmt::format("{} checks all prerequisites\nafter installing: {}",
+              fmt::format("to check all prerequisites: {}\nafter installing: {}",
                           command_text("doctor", {recipe}, ""), again),
               std::move(detail))
       .with_effect(EffectDone::none);

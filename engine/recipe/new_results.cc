@@ -59,10 +59,10 @@ std::vector<std::string> new_results(const RunState& state, const std::string& r
     const std::size_t left = behind.size() - std::min(behind.size(), kNamed);
     sentences.push_back(fmt::format(
         "the result of {} has changed. These steps completed with the old result and were not "
-        "rerun: {}{}. {} runs {} again",
+        "rerun: {}{}. To run {} again: {}",
         step->path, fmt::join(behind.begin(), named, ", "),
-        left == 0 ? "" : fmt::format(" and {} more", left),
-        command_for(run, step->path, behind, is_over), behind.size() == 1 ? "it" : "them"));
+        left == 0 ? "" : fmt::format(" and {} more", left), behind.size() == 1 ? "it" : "them",
+        command_for(run, step->path, behind, is_over)));
   }
   return sentences;
 }

@@ -62,7 +62,9 @@ void check_fields_fit_type(const Declaration& declaration, const Parameter& para
   only_for("max", type == integer || type == number);
   only_for("file", type == secret);
   if (type == secret && declaration.has("default")) {
-    declaration.refuse("default", "would put the secret in the recipe's source: use env or file");
+    declaration.refuse(
+        "default",
+        "would put the secret in the recipe's source: use the env or file option instead");
   }
   if (type == enumeration && parameter.values.empty()) {
     declaration.refuse("values", "must list the allowed values");

@@ -278,7 +278,7 @@ class Check {
     const bool quoted = tidy.size() > 1 && tidy.front() == tidy.back() &&
                         (tidy.front() == '"' || tidy.front() == '\'');
     if (!reading.problem.empty() && quoted) {
-      reading.problem += "; the value is in quotes";
+      reading.problem += "; the value is in quotes, which are treated as part of the value";
     }
     return reading;
   }
@@ -340,7 +340,7 @@ class Check {
       ways = "pass it in a file with -P FILE";  // an argument would show in the list of processes
     }
     if (!parameter.env.empty()) {
-      ways += fmt::format(" or {}=…", parameter.env);
+      ways += fmt::format(" or the environment variable {}=…", parameter.env);
     }
     return fmt::format("is missing{}: {}",
                        parameter.help.empty() ? "" : fmt::format(" ({})", parameter.help), ways);

@@ -45,8 +45,10 @@ constexpr std::string_view kPrefix = "params.";  // how a header names them
   if (is_second) {
     refuse(Code::recipe_too_late, "recipe{} is called a second time", nested);
   }
-  refuse(Code::recipe_too_late, "recipe{} is called after code that requires a run",
-         "move it to the top of the file. If it is in a required file, " + nested);
+  refuse(Code::recipe_too_late, "recipe{} is called after code that requires a run, such as a step",
+         "move the recipe{} call to the top of the file. If the call is in a file loaded with "
+         "require, note that " +
+             nested);
 }
 
 /// Checks the fields that ask and manual ask for: they are declared like parameters. Throws
@@ -61,8 +63,8 @@ void check_asked_fields(const Json& fields) {
       refuse_field(problem.substr(problem.starts_with(kPrefix) ? kPrefix.size() : 0));
     }
     if (!field.env.empty() || !field.file.empty()) {
-      refuse_field(
-          fmt::format("{}: env and file do not apply to a field that the operator answers", name));
+      refuse_field(fmt::format(
+          "{}: the env and file options do not apply to a field that the operator answers", name));
     }
   }
 }

@@ -79,7 +79,7 @@ void tell_inputs(const PreparedRun& run, RunReporter& reporter) {
   const auto done = std::ranges::find(steps, State::ok, &StepState::state);
   if (!run.inputs.late.empty() && done != steps.end()) {
     reporter.notice(
-        fmt::format("the completed steps ran without the new parameter {}; {} runs them again",
+        fmt::format("the completed steps ran without the new parameter {}. To run them again: {}",
                     fmt::join(run.inputs.late, ", "),
                     command_text("rewind", {run.opened.id}, "--to " + shell_word(done->path))));
   }

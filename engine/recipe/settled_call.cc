@@ -28,8 +28,8 @@ std::string sentence_of(const CallState& call, const CallVerdict& word) {
                                  word.done ? "done" : "not done", arguments_text(call));
   if (!call.resource.empty()) {
     return text + fmt::format(
-                      "\nThe call consumes {}: the next session checks its outcome, and relies on "
-                      "your mark only if the check is inconclusive.",
+                      "\nThe call consumes {}, so the next session checks the call's outcome and "
+                      "relies on your mark only if the check is inconclusive.",
                       call.resource);
   }
   if (!word.done) {
@@ -72,7 +72,8 @@ SettledCall settle_call(const RunState& state, const std::string& run, const Ste
             std::move(sentence)};
   }
   if (word.done || !(step.marked || step.state == State::skipped)) {
-    refuse_settling(step, has_result(step.state) ? "" : "runbook resume runs the rest of the step");
+    refuse_settling(
+        step, has_result(step.state) ? "" : "to run the rest of the step, use: runbook resume");
   }
   return {event::StepMarked{.state = State::interrupted,
                             .value = RawJson(),

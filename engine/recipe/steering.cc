@@ -104,14 +104,14 @@ class Steering {
                   fmt::format("{} was already {} by {} at {}", said_.step, question.answer->verdict,
                               question.answer->actor, format_timestamp(question.answered_time)),
                   question.answer->verdict == "denied"
-                      ? fmt::format("runbook resume {} asks again", said_.run)
+                      ? fmt::format("to be asked again, run: runbook resume {}", said_.run)
                       : std::string());
     }
     if (!question.is_open(now_)) {
       throw Error(Code::gate_expired,
                   fmt::format("the question in {} expired at {}", said_.step,
                               format_timestamp(question.asked.expires)),
-                  fmt::format("runbook resume {} asks again", said_.run));
+                  fmt::format("to be asked again, run: runbook resume {}", said_.run));
     }
     return question;
   }
@@ -283,8 +283,8 @@ class Steering {
           fmt::format("{} is a group of steps, all of which already have a result", said_.step));
     }
     throw Error(Code::step_not_found,
-                fmt::format("{} is a group of steps; these have no result yet: {}", said_.step,
-                            fmt::join(open, ", ")),
+                fmt::format("{} is a group of steps; these steps have no result yet: {}",
+                            said_.step, fmt::join(open, ", ")),
                 command_text("skip", {said_.run, open.front()}, "--reason '...'"));
   }
 
@@ -314,7 +314,7 @@ class Steering {
     for (const CallState* call : state_.open_calls_of(said_.step)) {
       if (!call->resource.empty()) {
         steered_.sentence += fmt::format(
-            "\nThis call may still take effect: {}.\nThe next session of this run resolves it.",
+            "\nThis call may still take effect: {}.\nThe run's next session checks its outcome.",
             open_call_text(*call));
         continue;
       }

@@ -127,7 +127,7 @@ std::optional<Error> StepConfirmation::missed_until() const {
   if (is_until_reached_) {
     outcome = fmt::format("stopped after {}", until_.substr(0, until_.find('/')));
   }
-  return Error(Code::step_not_found, fmt::format("--until {}: the run has no such step and {}{}",
+  return Error(Code::step_not_found, fmt::format("--until {}: the run has no such step, so it {}{}",
                                                  until_, outcome, near_step(state_, until_)));
 }
 

@@ -21,7 +21,8 @@ std::string named_pids(const std::vector<int>& pids) {
 std::string what_a_stop_does(StopLevel level, const Processes& processes) {
   const std::string saving = processes.saving();
   if (level > StopLevel::interrupt && !saving.empty()) {
-    return saving + ", and receives no further signals until then; kill -9 stops it immediately";
+    return saving +
+           ", and receives no further signals until then. To stop it immediately, use kill -9";
   }
   const std::vector<int> children = processes.alive();
   const std::string pids = named_pids(children);

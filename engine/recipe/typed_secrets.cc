@@ -20,11 +20,11 @@ constexpr std::size_t kMostTries = 8000;  // a fingerprint takes half a millisec
     names.push_back(name);
   }
   refuse(Code::secret_missing,
-         fmt::format("the input is too long to scan for the run's secrets, whose values are not "
-                     "available to this command ({})",
+         fmt::format("the input is too long to scan for the run's secrets, because their values "
+                     "are not available to this command ({})",
                      fmt::join(names, ", ")),
-         "shorten the input, or repeat the command while the run is executing: that process has "
-         "the values");
+         "shorten the input, or repeat the command while the run is executing, so that the "
+         "executing process can scan the input");
 }
 
 /// Numbers that hold a secret become text, in which it can be replaced.

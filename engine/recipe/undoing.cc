@@ -40,7 +40,7 @@ void check_exceptions(const std::vector<const StepState*>& steps,
   Error error(Code::undo_missing,
               fmt::format("nothing was undone: the undo function of {} was not found",
                           fmt::join(missing, ", ")),
-              "roll back manually, then run " + command_text("undo", {run}, left),
+              "roll back manually, then run: " + command_text("undo", {run}, left),
               Json{{"steps", missing}});
   error.path = missing.front();
   throw error;
@@ -51,9 +51,10 @@ RunState without(const RunState& known, const std::vector<std::string>& reruns) 
   RunState state = known;
   for (const std::string& step : reruns) {
     if (!is_under(step, "undo") && !is_under(step, "finally")) {
-      throw Error(Code::step_not_found, fmt::format("{} is not an undo or finally step; their "
-                                                    "paths have the form undo/... and finally/...",
-                                                    step));
+      throw Error(Code::step_not_found,
+                  fmt::format("{} is not an undo or finally step; the paths of those steps have "
+                              "the form undo/... or finally/...",
+                              step));
     }
     event::RunRewound rewound;
     rewound.to = step;

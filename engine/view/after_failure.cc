@@ -126,10 +126,11 @@ std::vector<NextStep> steps_after_caught(const RunState& state, const std::strin
   }
   const std::string to = "--to " + shell_word(caught.path);
   std::vector<NextStep> steps = {
-      around.repeats ? NextStep{command_text("rewind", {run}, to),
-                                "lists the calls to repeat and prompts; then resume"}
-                     : NextStep{command_text("rewind", {run}, to + " --yes"),
-                                "then resume to run the step again"}};
+      around.repeats
+          ? NextStep{command_text("rewind", {run}, to),
+                     "lists the calls to repeat and asks you to confirm; then resume the run"}
+          : NextStep{command_text("rewind", {run}, to + " --yes"),
+                     "resets the step; then resume to run the step again"}};
   add_undo(steps, state, run);
   return steps;
 }

@@ -79,7 +79,7 @@ void add_words(std::vector<NextStep>& steps, const RunState& state, const std::s
   if (const auto open = state.open_calls_of(path); !open.empty()) {
     const std::string& primitive = open.front()->primitive;
     steps.push_back({command_text("mark", {run, path, "call-done"}, kReason),
-                     primitive + " took effect: the step continues after it"});
+                     primitive + " took effect: the step continues after the call"});
     steps.push_back({command_text("mark", {run, path, "not-done"}, kReason),
                      "it did not take effect: the step retries the call"});
   } else if (!is_under(path, "undo")) {
@@ -199,8 +199,9 @@ std::vector<NextStep> steps_for_rival(const RunState& state) {
   const Json detail = detail_of(state);
   const std::string other(text_in(detail, "run"));
   if (text_in(state.error, "code") == code_text(Code::lock_held)) {
-    return {{command_text("logs", {other}, "-f"),
-             "follows the run that holds the lock; resume this run when that one ends"}};
+    return {
+        {command_text("logs", {other}, "-f"),
+         "shows the output of the run that holds the lock; resume this run after that run ends"}};
   }
   const std::string_view way_on = text_in(detail, "way_on");
   return {{command_text(way_on.empty() ? "resume" : way_on, {other}),

@@ -57,9 +57,8 @@ class Wording {
     std::string text = rewound.to;
     if (has_kept_results_behind(rewound)) {
       text +=
-          "; later steps keep their results. " +
-          state_option_.put_into(command_text("rewind", {run_}, "--to " + shell_word(rewound.to))) +
-          " reruns them too.";
+          "; later steps keep their results. To rerun them too, run: " +
+          state_option_.put_into(command_text("rewind", {run_}, "--to " + shell_word(rewound.to)));
     }
     line("forget", text);
   }

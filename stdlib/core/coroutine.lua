@@ -25,7 +25,7 @@ local function raise_or_return(ok, ...)
   error((...), 0)
 end
 
---- Makes a coroutine of a function.
+--- Creates a coroutine from a function.
 --- @param fn function
 --- @return thread
 function M.create(fn)
@@ -34,14 +34,14 @@ function M.create(fn)
   return co
 end
 
---- Goes on with a coroutine; what it waits for, the caller waits for.
+--- Resumes a coroutine. If the coroutine waits for an operation, the caller waits too.
 --- @param co thread
 --- @return boolean ok, any ...
 function M.resume(co, ...)
   return pass(co, raw_resume(co, ...))
 end
 
---- A function that goes on with a coroutine at every call and raises what it raises.
+--- Returns a function that resumes the coroutine on each call and propagates its errors.
 --- @param fn function
 --- @return function
 function M.wrap(fn)
@@ -51,8 +51,8 @@ function M.wrap(fn)
   end
 end
 
---- Gives values to the coroutine's caller.
---- @return any ... what the next resume is given
+--- Suspends the coroutine and passes values to its caller.
+--- @return any ... the arguments of the next resume
 function M.yield(...)
   if not ours[running()] then
     error('coroutine.yield was called outside a coroutine created by the recipe', 2)
@@ -60,7 +60,7 @@ function M.yield(...)
   return raw_yield(...)
 end
 
---- True where coroutine.yield may be called.
+--- Returns true if coroutine.yield may be called here.
 --- @return boolean
 function M.isyieldable()
   return ours[running()] == true

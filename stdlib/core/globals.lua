@@ -33,7 +33,7 @@ end
 ---   process.run { 'mail', '-s', 'released ' .. version, 'team@example.org' }
 --- end)
 --- ```
---- @param name string unique within the enclosing step
+--- @param name string must be unique within the enclosing step
 --- @param options? step.Options|function may be omitted
 --- @param fn? function the step's body; its return value is recorded as data
 --- @return any result
@@ -44,19 +44,19 @@ end
 
 --- @class step.Options
 --- @field retry? integer|step.Retry total number of attempts, such as retry = 3
---- @field timeout? string duration limit for each attempt
+--- @field timeout? string time limit for each attempt, such as "5m"
 --- @field probe? step.Probe determines the outcome of an interrupted attempt
 --- @field undo? step.Undo rolls the step back
 --- @field idempotent? boolean true if an interrupted attempt or a failed call is safe to repeat
 --- @field on_unknown? 'ask'|'rerun'|'fail' action to take when the outcome of a call is unknown (default: 'ask')
 --- @field renamed_from? string the step's previous name or full path, such as 'team/pay ada'
---- @field inputs? any values that are compared on resume; changes are reported
+--- @field inputs? any values that the step depends on; runbook reports if they have changed when the run resumes
 --- @field reads? boolean true if the step is read-only
 
 --- The retry policy of a step, with exponential backoff. After a transient error (a busy server, a timeout) the whole
 --- body runs again. After any other error only the failed call is retried, and only if it is read-only, is idempotent,
---- or is known to have had no effect. Programming errors in the recipe and `fail` end the step immediately. If `on` is
---- set, exactly the listed errors rerun the body.
+--- or is known to have had no effect. A call to `fail` or a programming error in the recipe ends the step immediately.
+--- If the `on` option is set, the body runs again only for the listed errors.
 --- ```lua
 --- local process = require 'process'
 --- step('copy the files', { retry = 3 }, function()
@@ -75,7 +75,8 @@ end
 --- @field on? string[] error codes to retry, such as { 'RB0612' }
 
 --- Rolls back a finished step. `runbook undo RUN` calls the undo functions of all finished steps in reverse order,
---- each as a separate step. `situation()` returns the run's failure and, in an `each`, the item and its key.
+--- each as a separate step. Inside an undo function, `situation()` returns the run's failure. In an `each` loop, it
+--- also returns the item and its key.
 --- ```lua
 --- local process = require 'process'
 --- step('add the user', { undo = function(name) process.run { 'userdel', name } end }, function()
@@ -86,8 +87,8 @@ end
 --- @alias step.Undo fun(result: any): any
 
 --- Determines whether an interrupted attempt took effect, and returns an `outcome`. A probe must be read-only. It
---- receives the calls that the attempt had started: { { primitive, arguments, intent, result? } }. `situation()`
---- returns the failure and, in an `each`, the item and its key.
+--- receives the calls that the attempt had started: { { primitive, arguments, intent, result? } }. Inside a probe,
+--- `situation()` returns the failure. In an `each` loop, it also returns the item and its key.
 --- ```lua
 --- local process = require 'process'
 --- local function look()
@@ -109,7 +110,7 @@ end
 --- @param name string
 --- @param options? group.Options|function may be omitted
 --- @param fn? function
---- @return any results of the function, which are not recorded
+--- @return any results the function's return values, which are not recorded
 function G.group(name, options, fn)
   name, options, fn = split(name, options, fn)
   return host.group(name, fn, options)
@@ -217,7 +218,8 @@ function G.each(name, list, options, fn)
     elseif is_map then
       key = places[index]
     elseif type(item) == 'table' then
-      error('each("' .. tostring(name) .. '"): items that are tables need key = "field" or key = function', 2)
+      error('each("' .. tostring(name) .. '"): items that are tables need key = "field" or key = function to name '
+        .. 'their steps', 2)
     else
       key = item
     end
@@ -262,8 +264,8 @@ function G.parallel(name, functions, options)
 end
 
 --- A step that polls until its function returns a value other than nil or false. An error that reports external state
---- (an HTTP status, an exit code, a missing file) counts as "not ready yet". `fail`, programming errors in the recipe
---- and rejected credentials end the wait.
+--- (an HTTP status, an exit code, a missing file) counts as "not ready yet". The wait ends with an error if the
+--- function calls `fail`, has a programming error, or uses credentials that are rejected.
 --- Errors: RB1201 · RB1202 · RB1206 · RB1214 · any error that ends the wait
 --- ```lua
 --- local http = require 'http'
@@ -281,8 +283,8 @@ function G.wait_until(name, options, fn)
 end
 
 --- @class wait_until.Options: step.Options
---- @field timeout? string duration limit for the whole wait (default: '10m')
---- @field every? string duration between polls (default: '5s')
+--- @field timeout? string time limit for the whole wait (default: '10m')
+--- @field every? string interval between polls (default: '5s')
 --- @field why? fun(): string returns a status message to show while waiting
 
 --- An approval gate: a step that waits until an operator approves or denies it.
@@ -344,7 +346,7 @@ function G.manual(name, options)
 end
 
 --- @class manual.Options: gate.Options
---- @field ask? table fields that the operator must fill in, declared as for `ask`
+--- @field ask? table fields that the operator must fill in, in the same format as the fields of the `ask` function
 
 --- Waits for a duration. A resumed run waits only for the remaining time.
 --- Errors: RB0816 · RB1201 · RB1202
@@ -355,7 +357,7 @@ end
 --- @param duration string such as "30s" or "24h"
 G.sleep = host.sleep
 
---- Runs a read-only function on every start and resume, before the next step.
+--- Runs a read-only function each time the run starts or resumes, before the next step executes.
 --- Errors: RB1214 · any error raised by the function
 --- ```lua
 --- local process = require 'process'
@@ -428,8 +430,9 @@ G.fail = host.fail
 
 --- Error handling: catch a failure with `pcall`, then roll back in the following steps. An uncaught error ends the
 --- session, and `runbook resume` continues at the failed step. Ctrl-C cannot be caught.
---- A step's `undo` function rolls it back when the operator runs `runbook undo RUN`. `on_fail` runs in each session
---- that fails, and `finally` runs once, at the end of the run. Outside steps, `error 'text'` is caught as a string.
+--- A step's `undo` function rolls the step back when the operator runs `runbook undo RUN`. An `on_fail` function runs
+--- in each session that fails. A `finally` function runs once, at the end of the run. If `error 'text'` is raised
+--- outside a step, `pcall` returns a plain string instead of an error table.
 --- Also: pcall rollback
 --- ```lua
 --- local process = require 'process'
@@ -462,8 +465,8 @@ G.fail = host.fail
 --- @param reason string
 G.skip = host.skip
 
---- Registers a function that runs once, when the run ends permanently (ok, cancelled or undone). The function may have
---- side effects. `situation()` returns how the run ended.
+--- Registers a function that runs once, when the run ends permanently (it succeeds, is cancelled or is undone). The
+--- function may have side effects. `situation()` returns how the run ended.
 --- Errors: RB1213
 --- ```lua
 --- local process = require 'process'
@@ -505,7 +508,7 @@ G.situation = host.situation
 --- @field failure? { code: string, message: string, hint: string, path: string? } the error of the run or attempt
 --- @field ended? 'ok'|'cancelled'|'undone' in `finally`: how the run ended
 
---- Returns the recipe's directory, relative to the project root. To locate a file in it, use recipe_file.
+--- Returns the recipe's directory, relative to the project root. To locate a file in it, use `recipe_file`.
 --- ```lua
 --- log('for details, see ' .. recipe_folder() .. '/README.md')
 --- ```
@@ -532,8 +535,9 @@ G.recipe_file = recipe_file
 --- @return number
 G.now = host.now
 
---- Returns a random number and records it. random() is in [0, 1), random(n) in 1…n, random(low, high) in low…high.
---- For secrets, use crypto.random with `keep` instead.
+--- Returns a random number and records it. random() returns a number in [0, 1), random(n) an integer from 1 to n, and
+--- random(low, high) an integer from low to high.
+--- For secrets, use crypto.random with the `keep` option instead.
 --- ```lua
 --- local port = random(20000, 30000)
 --- ```
@@ -543,7 +547,7 @@ G.now = host.now
 G.random = host.random
 
 --- Returns a UUID and records it. All attempts of a step get the same UUID, so it can serve as an idempotency key.
---- For secrets, use crypto.random with `keep` instead.
+--- For secrets, use crypto.random with the `keep` option instead.
 --- ```lua
 --- local http = require 'http'
 --- step('order', function()
@@ -564,8 +568,8 @@ G.uuid = host.uuid
 --- @return any
 G.env = host.env
 
---- Returns a reference to a secret, whose value never appears in the journal, logs or errors. The same name with a
---- different source is a separate secret.
+--- Returns a reference to a secret, whose value never appears in the journal, logs or errors. Two secrets that have
+--- the same name but different sources are separate secrets.
 --- Errors: RB1320 · RB1321 · RB1322
 --- ```lua
 --- local http = require 'http'
@@ -620,8 +624,9 @@ G.recipe = host.recipe
 --- @param name string
 --- @param read fun(): any returns the target's identity; must be read-only
 --- @param verify? fun(recorded: any, ended_calls: table[]): boolean|string|table replaces the default comparison
---- @param final? fun(recorded: any, ended_calls: table[]): boolean|string|table like verify, but called before the run
---- ends successfully and before `finally`; returning { warning = message } shows the warning and accepts the target
+--- @param final? fun(recorded: any, ended_calls: table[]): boolean|string|table like `verify`, but called before the
+--- run ends successfully and before `finally` functions run. Returning { warning = message } shows the warning and
+--- accepts the target
 G.target = host.target
 
 --- Constructors for the value that a step's probe returns.
@@ -658,7 +663,8 @@ G.outcome = {
 
 --- An exact integer from -2^255 to 2^256 - 1, for on-chain amounts. A value that cannot be represented exactly is
 --- rejected, never rounded. The operators + - * / % ^ and == ~= < <= accept bigints, integers up to 2^53, and strings
---- of digits. / and % truncate towards zero, as in Solidity. Table keys compare by identity, so use tostring(x).
+--- of digits. / and % truncate towards zero, as in Solidity. To use a bigint as a table key, convert it with
+--- tostring(x), because table keys are compared by identity.
 --- Errors: RB1312 not an integer · RB1313 exceeds 256 bits, or division by zero
 --- ```lua
 --- local price = bigint '0.05 ether'
@@ -667,7 +673,7 @@ G.outcome = {
 --- @class bigint
 --- @field to_hex fun(self: bigint): string hexadecimal form, such as '0x1f'
 --- @field to_number fun(self: bigint): number raises RB1313 if the value exceeds 2^53
---- @field format fun(self: bigint, unit?: string|integer): string such as '0.05', given a unit or a number of decimals
+--- @field format fun(self: bigint, unit?: string|integer): string amount in a unit (name or decimals), such as '0.05'
 --- @operator add(bigint|number|string): bigint
 --- @operator sub(bigint|number|string): bigint
 --- @operator mul(bigint|number|string): bigint

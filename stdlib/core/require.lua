@@ -27,9 +27,9 @@ local function at_session_end(callback)
   session_end[#session_end + 1] = callback
 end
 
---- Loads a module once and returns what it returned.
---- Errors: RB0202 syntax · RB0204 no such module
---- @param name string a built-in, part of the standard library, or lib/NAME.lua beside the recipe or above it
+--- Loads a module once and returns the module's return value.
+--- Errors: RB0202 syntax error · RB0204 no such module
+--- @param name string a built-in or standard library module, or lib/NAME.lua in the recipe's directory or a parent
 --- @return any
 return function(name)
   local value = loaded[name]

@@ -8,7 +8,7 @@ local function finish(handler, ok, ...)
   return false, handler(...)
 end
 
---- Calls fn(...) and gives true and its results, or false and what handler makes of the error.
+--- Calls fn(...). Returns true and fn's results, or, if fn raises an error, false and the result of handler(error).
 --- @param fn function
 --- @param handler function
 --- @return boolean ok, any ...

@@ -102,7 +102,7 @@ test('--paths old returns to the old paths after they have followed the project'
   const project = await movedProject(t, 1, payWith("p.file .. '.log'"));
   await exits(project, 11, 'runbook resume', 'new');
   const output = await exits(project, 11, 'runbook resume --paths old', 'new');
-  await exits(project, 0, `${hinted(output, /, (runbook resume .*) continues it/)} --approve go`, 'new');
+  await exits(project, 0, `${hinted(output, /without repeating any call: (runbook resume .*)/)} --approve go`, 'new');
   assert.deepEqual(project.lines('new/ledger'), ['paid']);
   assert.equal(project.read('new/used'), project.path('old/in'));
 });

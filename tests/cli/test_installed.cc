@@ -86,7 +86,7 @@ TEST_CASE("list shows installed recipes apart, by the name that one types", "[cl
   CHECK(package.type({"list"}).out == "Installed with runbook\n  web/greet  Greet\n");
   CHECK(package.type({"list", "web"}).out == "web/greet  Greet\n");
   CHECK_THAT(package.type({}).err,
-             ContainsSubstring("shows the recipes that are installed with runbook"));
+             ContainsSubstring("the recipes that are installed with runbook, run: runbook list"));
   CHECK_THAT(package.type({"__complete", "zsh", "run", "we"}).out, ContainsSubstring("web/greet"));
   package.write("own.lua", "recipe { summary = 'Own' }\n");
   CHECK(package.type({"list"}).out ==

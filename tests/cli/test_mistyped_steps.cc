@@ -89,7 +89,7 @@ TEST_CASE("The option --until stops after a loop that did not have the named ite
   write_dangerous_recipe(folder, "each('hosts', { 'web1' }, nothing)");
   const Ran ran = run_runbook({"run", "r.lua", "--until", "hosts/web7"}, folder.path());
   CHECK(ran.exit == 2);
-  CHECK_THAT(ran.err, ContainsSubstring("no such step and stopped after hosts"));
+  CHECK_THAT(ran.err, ContainsSubstring("no such step, so it stopped after hosts"));
   CHECK_FALSE(was_dropped(folder));
   CHECK(run_runbook({"resume"}, folder.path()).exit == 0);
   CHECK(was_dropped(folder));

@@ -38,7 +38,7 @@ TEST_CASE("A recipe whose needs are not met does not begin, and says all of them
   CHECK_THAT(ran.err,
              ContainsSubstring("test-cluster is version 1.20.0, but >=1.27 is required\n"));
   CHECK_THAT(ran.err, ContainsSubstring("test-devbox is not on PATH\n"));
-  CHECK_THAT(ran.err, ContainsSubstring("hint: runbook doctor r.lua checks all prerequisites"));
+  CHECK_THAT(ran.err, ContainsSubstring("hint: to check all prerequisites: runbook doctor r.lua"));
   CHECK_THAT(ran.err, ContainsSubstring("after installing: runbook run r.lua\n"));
   CHECK_FALSE(std::filesystem::exists(folder.path() / "done"));
   CHECK_THAT(run_runbook({"runs"}, folder.path()).out, !ContainsSubstring("needy"));

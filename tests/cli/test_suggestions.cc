@@ -82,7 +82,7 @@ TEST_CASE("show without a run or recipe of that name says where to look", "[cli]
   write_project(folder.path());
   const Ran ran = run_runbook({"show", "something else"}, folder.path());
   CHECK(ran.exit == 2);
-  CHECK_THAT(ran.err, ContainsSubstring("use runbook runs and runbook list to see the available"));
+  CHECK_THAT(ran.err, ContainsSubstring("to list the runs, use: runbook runs"));
 }
 
 TEST_CASE("help COMMAND is the help of that command", "[cli]") {

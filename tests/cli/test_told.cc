@@ -85,7 +85,7 @@ TEST_CASE("a command that is skipped while its file exists is not said to happen
   CHECK(run_runbook({"run", "make.lua"}, folder.path()).exit == 1);
   const std::vector<std::string> rewind = {"rewind", "@last", "--to", "make", "--yes"};
   const Ran kept = run_runbook(rewind, folder.path());
-  CHECK_THAT(kept.err, ContainsSubstring("will be skipped while made exists") &&
+  CHECK_THAT(kept.err, ContainsSubstring("will be skipped as long as made exists") &&
                            !ContainsSubstring("will be repeated"));
   CHECK(run_runbook({"resume"}, folder.path()).exit == 1);
   std::filesystem::remove(folder.path() / "made");
@@ -143,8 +143,9 @@ TEST_CASE("a rerun says that the steps behind it keep their results, and which u
   write("9090");
   const Ran changed = run_runbook(rerun, folder.path());
   INFO(changed.err);
-  CHECK_THAT(changed.err, ContainsSubstring("the result of choose the port has changed") &&
-                              ContainsSubstring("were not rerun: write it. runbook rewind "));
+  CHECK_THAT(changed.err,
+             ContainsSubstring("the result of choose the port has changed") &&
+                 ContainsSubstring("were not rerun: write it. To run it again: runbook rewind "));
   CHECK(run_runbook({"rewind", "@last", "--to", "choose the port", "--yes"}, folder.path()).exit ==
         0);
   CHECK(run_runbook({"resume"}, folder.path()).exit == 0);

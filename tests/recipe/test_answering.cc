@@ -31,7 +31,8 @@ TEST_CASE("Of two answers the first counts, and the second is told whose that wa
   const Error late = refused(Code::answered_already, h, say(Kind::approve, "go-live"));
   CHECK_THAT(late.message,
              ContainsSubstring("go-live was already denied by bob@ops-2 at 1970-01-01"));
-  CHECK_THAT(late.hint, ContainsSubstring("runbook resume 7f3a-lucky-heron asks again"));
+  CHECK_THAT(late.hint,
+             ContainsSubstring("to be asked again, run: runbook resume 7f3a-lucky-heron"));
 }
 
 TEST_CASE("A gate that has expired cannot be answered", "[steering]") {

@@ -235,7 +235,7 @@ TEST_CASE("a wrong use of gate, ask and manual is said with its line") {
       {"ask('a', { region = 'eu' })", "region must be a table with named fields, not string"},
       {"ask('a', { n = param.integer { mx = 3 } })", ""},
       {"ask('a', { s = param.secret { env = 'S' } })",
-       "s: env and file do not apply to a field that the operator answers"},
+       "s: the env and file options do not apply to a field that the operator answers"},
       {"manual('m', { text = 7 })", "manual \"m\": text must be a string"}};
   for (const Wrong& wrong : wrongs) {
     AskedRun run(std::string("step('first', function() end)\n") + wrong.recipe);

@@ -141,7 +141,7 @@ TEST_CASE("a default that has changed in the recipe is named, and the run keeps 
   CHECK(run.session().exit == 10);
   CHECK(run.notices ==
         std::vector<std::string>{
-            "rpc keeps its original default although the default in the recipe has changed; to "
+            "rpc keeps its original default although the default in the recipe has changed. To "
             "change the value, declare it with may_change = true and pass -p rpc=…"});
   run.write(with_parameter("param.string { default = 'us', may_change = true }"));
   run.options.parameters = {"rpc=us"};
@@ -168,9 +168,10 @@ TEST_CASE("finished steps have not seen what is first given to a resume, and tha
   run.options.parameters = {"rpc=mine"};
   CHECK(run.session().exit == 10);
   CHECK(run.notices ==
-        std::vector<std::string>{"the completed steps ran without the new parameter rpc; runbook "
-                                 "rewind " +
-                                 run.run + " --to first runs them again"});
+        std::vector<std::string>{
+            "the completed steps ran without the new parameter rpc. To run them again: runbook "
+            "rewind " +
+            run.run + " --to first"});
   run.options.parameters.clear();
   run.typed = {{"a"}};
   CHECK(run.session().exit == 0);

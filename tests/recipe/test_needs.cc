@@ -74,8 +74,9 @@ TEST_CASE("All needs that are not met are one error, with the versions and the w
             "  " +
             tools.path("test-other") +
             " is version 1.0, but >=2 is required\n"
-            "    -> install a matching version of test-other, or accept any version with \"*\" in "
-            "needs");
+            "    -> install a matching version of test-other, or accept any version by writing "
+            "\"*\" in "
+            "the recipe's `needs` table");
   CHECK_THAT(error.hint, ContainsSubstring("runbook doctor 'recipes/a b.lua'"));
   CHECK(error.detail.at(1) == Json{{"tool", "test-cluster"},
                                    {"needed", ">=1.27"},

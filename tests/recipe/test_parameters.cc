@@ -130,9 +130,8 @@ TEST_CASE("All wrong parameters are reported together, and unknown ones with the
       ContainsSubstring("\n  rcp is not a parameter of this recipe (-p); did you mean rpc?"));
   CHECK_THAT(error.message, ContainsSubstring("\n  count must be an integer"));
   CHECK_THAT(error.message, ContainsSubstring("\n  rpc is missing: set it with -p rpc=…"));
-  CHECK_THAT(
-      error.message,
-      ContainsSubstring("\n  region is missing (where to): set it with -p region=… or REGION=…"));
+  CHECK_THAT(error.message, ContainsSubstring("\n  region is missing (where to): set it with -p "
+                                              "region=… or the environment variable REGION=…"));
 }
 
 TEST_CASE("Later sources win: default, environment, files in order, -p", "[recipe]") {

@@ -19,7 +19,8 @@ end)
   run.session();
   const Error refused =
       expect_error(Code::step_not_found, [&] { run.steer_now(Kind::skip, "pay"); });
-  CHECK(refused.message == "pay is a group of steps; these have no result yet: pay/bob, pay/eve");
+  CHECK(refused.message ==
+        "pay is a group of steps; these steps have no result yet: pay/bob, pay/eve");
   CHECK_THAT(refused.hint, ContainsSubstring("skip " + run.run + " pay/bob"));
   run.steer_now(Kind::skip, "pay/bob");
   run.steer_now(Kind::skip, "pay/eve");
