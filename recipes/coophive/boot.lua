@@ -16,7 +16,8 @@ local p = recipe {
     node = param.enum {
       'docker', 'geth', 'anvil', 'running',
       default = 'docker',
-      help = 'node that serves rpc_url: geth in docker, a local geth or anvil, or a node that is already running',
+      help = 'how to run the chain: "docker" (geth in a container), "geth" or "anvil" (a local process), or "running" '
+        .. '(use the node already at rpc_url)',
     },
   }),
   lock = 'coophive',
@@ -42,7 +43,8 @@ local at = deployment.at(p, 'geth', people)
 deployment.put_old_aside(chain, at)
 local contracts = deployment.deploy(chain, at)
 local known = step('read the contracts back', function()
-  deployment.check(chain, at, contracts, 'to start over: runbook run recipes/coophive/clean, then boot')
+  deployment.check(chain, at, contracts, 'to start over, run: runbook run recipes/coophive/clean, then runbook run '
+    .. 'recipes/coophive/boot')
   return deployment.remember(chain, at, contracts, { rpc_url = p.rpc_url, ws_url = ws_url, chain_id = p.chain_id })
 end)
 money.give_tokens(chain, known.contracts.CoopHiveToken, people, SERVICES, eth.ether(100000))

@@ -29,8 +29,8 @@ wait_until('the faucet answers', {
   timeout = '1m',
   every = '1s',
   why = function()
-    return ('the faucet exits if it cannot reach %s, and containers cannot reach a chain that runs outside docker: '
-      .. 'docker logs coophive-faucet'):format(chain)
+    return ('the faucet exits if it cannot reach %s. Containers cannot reach a chain that runs outside docker. For '
+      .. 'details, run: docker logs coophive-faucet'):format(chain)
   end,
 }, function()
   return (pcall(http.get, 'http://127.0.0.1:8085/api/info')) -- or the reason above would not be said

@@ -22,10 +22,11 @@ chmod 755 bacalhau.new; mv bacalhau.new bacalhau]]
 
 local p = recipe {
   name = 'coophive/install',
-  summary = "Build the stack's dependencies and write its accounts",
+  summary = "Build the stack's dependencies and write its accounts to .env",
   params = parameters.of({ 'coophive' }, {
-    eth_faucet = param.path { default = '../eth-faucet', help = 'checkout of eth-faucet; cloned if it is missing' },
-    bacalhau_url = param.url { default = BACALHAU, help = 'URL of a tar.gz, downloaded if bacalhau is not on PATH' },
+    eth_faucet = param.path { default = '../eth-faucet', help = 'eth-faucet checkout; cloned if it is missing' },
+    bacalhau_url = param.url { default = BACALHAU, help = 'URL of the bacalhau release archive (tar.gz); downloaded '
+      .. 'only if bacalhau is not on PATH' },
   }),
   needs = { git = '*', go = '*', node = '>=16', yarn = '*' },
   lock = 'coophive',
@@ -94,7 +95,8 @@ step('see that docker has the GPU', function()
   if not docker.command({ 'info', '--format', '{{json .Runtimes}}', reads = true }).text:find('"nvidia"', 1, true) then
     fail {
       'docker cannot pass the GPU to containers: the nvidia runtime is missing',
-      hint = 'install nvidia-container-toolkit; nvidia-ctk runtime configure; systemctl restart docker; runbook resume',
+      hint = 'install nvidia-container-toolkit, then run: nvidia-ctk runtime configure; systemctl restart docker; '
+        .. 'runbook resume',
       exit = 40,
     }
   end

@@ -19,7 +19,7 @@ local public = require 'public'
 
 local p = recipe {
   name = 'coophive/production',
-  summary = 'Deploy the contracts on a public chain, and run the programs on hosts',
+  summary = 'Deploy the contracts on a public chain, and run the CoopHive programs on remote hosts',
   params = parameters.of({ 'coophive', 'chain_id' }, {
     rpc_url = param.url { may_change = true, help = 'JSON-RPC endpoint of the chain' },
     ws_url = param.url { help = 'WebSocket endpoint of the chain, as reachable from the hosts' },
@@ -29,16 +29,17 @@ local p = recipe {
     },
     url = param.url { help = 'public https:// URL of the solver' },
     certificate = param.string {
-      required = false, help = 'path of the TLS certificate on the host; if set, the nginx site is written too',
+      required = false, help = 'path of the TLS certificate on the host; if set, the recipe also writes the nginx site '
+        .. 'configuration',
     },
     certificate_key = param.string { required = false, help = "path of the certificate's private key on the host" },
     solver_port = param.integer { default = 8080, help = 'port that the solver listens on, behind its proxy' },
     bacalhau = param.string {
       default = 'bacalhau', may_change = true, help = 'local bacalhau binary: a path, or a name on PATH',
     },
-    offer_gpu = param.boolean { default = false, help = 'have the resource provider offer a GPU' },
+    offer_gpu = param.boolean { default = false, help = 'make the resource provider offer a GPU' },
     keys = param.path {
-      default = 'keys/coophive', help = 'directory of the keys; they are created once and never overwritten',
+      default = 'keys/coophive', help = 'directory for the account keys, which are created once and never overwritten',
     },
     service_funds = param.bigint { default = '0.1 ether', help = 'minimum balance of each account, for gas' },
     app_folder = param.string { default = '/app/coophive', help = 'directory for settings and data on the hosts' },
@@ -48,9 +49,10 @@ local p = recipe {
     },
     saas_url = param.url { required = false, help = 'public URL of the web application' },
     faucet_ether = param.integer {
-      default = 1, help = 'ether that the public faucet gives each requester, once a day',
+      default = 1, help = 'amount of ether that the public faucet gives each requester, at most once a day',
     },
-    eth_faucet = param.path { default = '../eth-faucet', help = 'checkout of eth-faucet, for saas_host' },
+    eth_faucet = param.path { default = '../eth-faucet', help = 'directory of the eth-faucet checkout; used only if '
+      .. 'saas_host is set' },
   }),
   needs = { curl = '*', go = '*', node = '>=16', ssh = { version = '>=8.4', with = { host = 'host' } }, yarn = '*' },
   lock = 'coophive/production',
@@ -65,21 +67,24 @@ local function refuse(is_wrong, message, hint)
   end
 end
 refuse(not p.url:find '^https://', p.url .. ' is not https: jobs would be sent unencrypted',
-  '-p url=https://…')
+  'pass an https URL: -p url=https://…')
 for _, url in ipairs { p.url, p.saas_url } do
-  refuse(not url:find '^%a+://[^/]+$', url .. ' must not have a path, because paths are appended to it',
+  refuse(not url:find '^%a+://[^/]+$', url .. ' must not have a path, because API paths are appended to this URL',
     'remove everything after the host and port')
 end
-refuse(not p.ws_url:find '^wss?://', p.ws_url .. ' is not a WebSocket URL', '-p ws_url=ws://…')
+refuse(not p.ws_url:find '^wss?://', p.ws_url .. ' is not a WebSocket URL', 'pass a ws or wss URL: -p ws_url=ws://…')
 refuse(p.certificate and not p.certificate_key or p.saas_host and not p.saas_url,
-  'certificate requires certificate_key, and saas_host requires saas_url', 'runbook show recipes/coophive/production')
+  'the certificate parameter requires certificate_key, and saas_host requires '
+    .. 'saas_url', 'to list the parameters, run: runbook show '
+    .. 'recipes/coophive/production')
 
 -- What can fail without money comes first.
 step('find bacalhau', function()
   if not programs.has_bacalhau(p.bacalhau) then
     fail {
       'cannot find the program ' .. p.bacalhau,
-      hint = 'recipes/coophive/install downloads it; or runbook resume -p bacalhau=PATH', exit = 40,
+      hint = 'download bacalhau with the recipe recipes/coophive/install. If it is already installed, run: runbook '
+        .. 'resume -p bacalhau=PATH', exit = 40,
     }
   end
 end)
@@ -116,7 +121,7 @@ local needed = step('see what the accounts need', function()
   end
   local gift, has = eth.ether(p.faucet_ether), chain:balance(people.faucet.address)
   if saas and has <= gift then -- its gas comes on top
-    log(('the faucet cannot pay out %s ether: send %s ether to %s'):format(gift:format 'ether',
+    log(("the faucet's balance is too low to pay out %s ether: send %s ether to %s"):format(gift:format 'ether',
       (gift + enough - has):format 'ether', people.faucet.address))
   end
   for name in pairs(amounts) do -- they have paid for gas since: who has a tenth left can go on
@@ -129,7 +134,7 @@ money.wait(chain, people, needed)
 local contracts = deployment.deploy(chain, at)
 local known = step('read the contracts back', function()
   local remembered = deployment.remember(chain, at, contracts) -- first: they stand, also if somebody has changed them
-  deployment.check(chain, at, contracts, 'the admin can revert the change; then run this recipe again')
+  deployment.check(chain, at, contracts, 'revert the change with the admin account, then run this recipe again')
   return remembered
 end)
 -- Without these no job runs: providers leave a deposit, and the solver pays for jobs from the chain.
@@ -166,8 +171,8 @@ wait_until('the solver has an offer', {
   timeout = '1m',
   every = '2s',
   why = function()
-    return 'the resource provider is running, but the solver has no offer from it: runbook run recipes/coophive/units '
-      .. '-p action=logs'
+    return 'the resource provider is running, but the solver has no offer from it. To see the logs, run: runbook run '
+      .. 'recipes/coophive/units -p action=logs'
   end,
 }, function()
   return #(http.get(p.url .. '/api/v1/resource_offers', { decode = 'json' }).value or {}) > 0

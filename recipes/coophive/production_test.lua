@@ -313,7 +313,7 @@ test('another chain than that of the contracts is refused', function()
   local first = options(other, machines)
   local again = test.run('production.lua', { after = run, params = first.params, calls = first.calls })
   test.equal({ again.status, again.exit, coophive.sent(other) or 0 }, { 'cancelled', 12, 0 })
-  assert(again.error.message:find('has no CoopHive%w+ at 0x%x+, where it was deployed'), again.error.message)
+  assert(again.error.message:find('has no CoopHive%w+ at the recorded address 0x%x+'), again.error.message)
 end)
 
 test('an rpc_url of another chain does not hide the contracts', function()
@@ -369,7 +369,7 @@ test('the web application and the faucet get keys and passwords of their own', f
   test.equal(removed, { '/app/coophive/saas.new', '/app/coophive/eth-faucet.new' }) -- of a copy that was cut off
   local calls = { ['eth.balance'] = eth.ether(1) }
   local again = test.run('production.lua', { after = run, params = first.params, calls = calls })
-  assert(table.concat(again.log, '\n'):find('the faucet cannot pay out 1 ether: send 0.1 ether to 0x', 1, true))
+  assert(table.concat(again.log, '\n'):find('balance is too low to pay out 1 ether: send 0.1 ether to 0x', 1, true))
 end)
 
 test('spaces, percent signs and backslashes in paths are escaped for systemd', function()

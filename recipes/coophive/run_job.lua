@@ -13,8 +13,9 @@ local p = recipe {
   name = 'coophive/run_job',
   summary = 'Run a job and print its result',
   params = parameters.of({ 'coophive' }, {
-    module = param.string { default = 'cowsay:v0.0.1', help = 'name:version, or github.com/NAME/REPOSITORY:VERSION' },
-    inputs = param.json { default = { Message = 'moo' }, help = 'module inputs, by name' },
+    module = param.string { default = 'cowsay:v0.0.1', help = 'module to run, as NAME:VERSION or '
+      .. 'github.com/OWNER/REPOSITORY:VERSION' },
+    inputs = param.json { default = { Message = 'moo' }, help = 'module inputs, as a JSON object of names and values' },
     deadline = param.duration { default = '30m', may_change = true, help = 'timeout for the job' },
     on_chain = param.boolean {
       default = false, help = 'order the job and receive its result through the contracts (cowsay only)',

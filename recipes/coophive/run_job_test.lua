@@ -94,7 +94,7 @@ test('a deal to which nobody agrees is named, and nothing is ordered', function(
     error 'it was ordered'
   end)
   test.equal({ run.status, run.error.message },
-    { 'failed', 'the deal Qm0 is stuck: it was never agreed, and it blocks its provider' })
+    { 'failed', 'the deal Qm0 is stuck: it never reached the agreed state, and it is blocking its resource provider' })
 end)
 
 test('a job that has failed is a failure, although its program says that it is completed', function()
@@ -119,7 +119,9 @@ test('where the program does not run, its last words are said, without its setti
   local said = 'error loading module: reference not found opts={Module:{Name:} Inputs:map[Message:it ended with 0]}'
   local run = job({ said, 'ended with 1' }, solver())
   test.equal(run.error.message, 'the job did not run: error loading module: reference not found')
-  test.equal(run.error.hint, 'cowsay:v0.0.1 is the tag v0.0.1 of github.com/coophive/coophive-module-cowsay')
+  test.equal(run.error.hint,
+    'check the module name. For example, cowsay:v0.0.1 refers to the tag v0.0.1 of '
+      .. 'github.com/coophive/coophive-module-cowsay')
 end)
 
 test('a program that ends without a result is not waited for', function()

@@ -52,7 +52,8 @@ wait_until('its API answers', { -- its page does so before
   timeout = '5m',
   every = '5s',
   why = function()
-    return 'the API needs the solver to be reachable from containers: docker compose --project-name coopsaas logs api'
+    return 'the API works only if containers can reach the solver. For details, run: docker compose --project-name '
+      .. 'coopsaas logs api'
   end,
 }, function()
   return (pcall(http.get, 'http://127.0.0.1/api/v1/modules')) -- or the reason above would not be said

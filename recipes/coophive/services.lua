@@ -19,7 +19,7 @@ local p = recipe {
   name = 'coophive/services',
   summary = 'Start solver, mediator, job creator, bacalhau and resource provider',
   params = parameters.of({ 'coophive' }, {
-    offer_gpu = param.boolean { default = false, help = 'have the resource provider offer a GPU' },
+    offer_gpu = param.boolean { default = false, help = 'make the resource provider offer a GPU' },
     restart = param.enum { values = programs.NAMES, required = false, help = 'program to restart' },
   }),
   needs = { runbook = '*', bacalhau = '*' },
@@ -27,7 +27,8 @@ local p = recipe {
 }
 
 local HINTS = {
-  solver = 'the solver hangs silently if it cannot pay or register: runbook run recipes/coophive/balances',
+  solver = 'the solver hangs silently if it cannot pay or register. To check its funds, run: runbook run '
+    .. 'recipes/coophive/balances',
   bacalhau = 'bacalhau needs docker and port 1234',
 }
 
@@ -72,7 +73,7 @@ for _, name in ipairs(programs.NAMES) do
   }, HINTS[name], name == 'solver' and 'resource-provider' or nil)
 end
 
-local look = "runbook run recipes/coophive/status shows each program's last log line"
+local look = "to see each program's last log line, run: runbook run recipes/coophive/status"
 wait_until('the solver has an offer', {
   timeout = '1m',
   every = '1s',

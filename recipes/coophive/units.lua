@@ -15,7 +15,7 @@ local p = recipe {
       'solver', 'mediator', 'job-creator', 'bacalhau', 'resource-provider', required = false,
       help = 'program to act on (default: all)',
     },
-    host = param.string { required = false, help = 'only the programs on this host (default: all hosts)' },
+    host = param.string { required = false, help = 'act only on the programs on this host (default: all hosts)' },
     lines = param.integer { default = 20, min = 1, help = 'number of log lines to show' },
   },
   needs = { ssh = '>=8.4' }, -- no lock: it helps where `production` has failed
@@ -36,7 +36,7 @@ for _, one in ipairs(known.units) do
 end
 if #chosen == 0 then
   fail {
-    'no deployed program matches', hint = 'runbook run recipes/coophive/units shows the host of each program',
+    'no deployed program matches', hint = 'to see the host of each program, run: runbook run recipes/coophive/units',
     final = true,
   }
 end

@@ -16,20 +16,21 @@ local p = recipe {
     'forwarder_bytecode_sha256', 'fresh_contracts', 'dons', 'receiver',
   }, {
     only_set_config = param.boolean {
-      default = false, help = 'only set the configuration; skip deployment and funding',
+      default = false, help = 'only set the OCR3 configuration; skip deployment and funding',
     },
     skip_funding = param.boolean { default = false, may_change = true, help = 'do not fund the transmitters' },
     fund_to = param.bigint { default = '0.05 ether', help = 'minimum balance of each transmitter after the run' },
     include_bootstrap = param.boolean {
       default = false,
-      help = 'make the bootstrap node a signer and transmitter too, as in June 2024',
+      help = 'also make the bootstrap node a signer and transmitter, as the June 2024 provisioning script did',
     },
     set_forwarder_config = param.boolean {
-      default = false, help = 'configure the forwarder with the signers whose reports it accepts',
+      default = false, help = 'also configure the forwarder with the list of signers to accept reports from',
     },
     don_id = param.integer {
       required = false,
-      help = 'DON ID for set_forwarder_config (default: the workflow DON)',
+      help = 'DON ID to configure in the forwarder when set_forwarder_config=true (default: the ID of the workflow '
+        .. 'DON)',
     },
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },

@@ -69,7 +69,7 @@ crib.test('what only a file tells of is taken over, if the chain agrees and no o
   crib.says(at:run(CONTRACTS), 'importing 0x')
   test.equal(at:sent(), crib.FIRST_RUN)
   local other = at:run(CONTRACTS, { namespace = 'crib-other' })
-  crib.says(other, 'another namespace, crib-test: ignoring it')
+  crib.says(other, 'ignoring an address in', 'belongs to another namespace, crib-test')
   test.equal(at:sent(), crib.FIRST_RUN + 3) -- the transmitters have funds
   at:run(CONTRACTS)
   at:run(CONTRACTS, { namespace = 'crib-other' })

@@ -13,7 +13,7 @@ local p = recipe {
     'namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'era', 'artefacts', 'ocr2_bundles',
     'p2p_port', 'templates', 'dons',
   }, {
-    only_replay = param.boolean { default = false, help = 'only replay the logs; do not create jobs' },
+    only_replay = param.boolean { default = false, help = 'only replay the configuration logs; do not create jobs' },
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },
   lock = function(p)

@@ -8,7 +8,7 @@ local parameters = require 'parameters'
 
 local p = recipe {
   name = 'crib/03_gen_crib',
-  summary = 'Write the node overrides with the contract addresses, and optionally redeploy the cluster',
+  summary = "Write the contract addresses to the nodes' helm overrides, and optionally redeploy the cluster",
   params = parameters.of({
     'namespace', 'any_namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'artefacts',
     'ocr2_bundles', 'devspace_folder', 'dons', 'capabilities_port', 'usual_ttl',
@@ -18,15 +18,18 @@ local p = recipe {
       '2024-10',
       'late',
       default = '2024-06',
-      help = 'cluster version; late has several DONs and a capabilities registry',
+      help = 'cluster version; "late" selects the version with several DONs and a capabilities registry',
     },
-    outpath = param.path { default = '../crib', help = 'existing directory for crib-cluster-overrides.yaml' },
+    outpath = param.path { default = '../crib', help = 'directory to write crib-cluster-overrides.yaml to; it must '
+      .. 'already exist' },
     redeploy = param.boolean {
       default = false,
-      help = 'redeploy the cluster with devspace and wait for its pods; requires context',
+      help = 'redeploy the cluster with devspace and wait for its pods; requires the context parameter',
     },
-    image_tag = param.string { required = false, help = 'image tag for redeploy (default: the running tag)' },
-    pod_timeout = param.duration { default = '10m', help = 'timeout for the pods to become ready, for redeploy' },
+    image_tag = param.string { required = false, help = 'image tag to deploy when redeploy=true (default: the tag that '
+      .. 'is currently running)' },
+    pod_timeout = param.duration { default = '10m', help = 'how long to wait for the pods to become ready when '
+      .. 'redeploy=true' },
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },
   lock = function(p)

@@ -18,7 +18,8 @@ local p = recipe {
     rpc_url = param.url {
       required = false, may_change = true, help = 'ignored: this recipe does not contact the chain',
     },
-    contracts = param.list { of = 'address', default = {}, help = 'additional contracts whose jobs are deleted' },
+    contracts = param.list { of = 'address', default = {}, help = 'addresses of additional contracts whose jobs should '
+      .. 'also be deleted' },
     names = param.list {
       default = { 'Keystone boot', 'Keystone', 'ocr3_bootstrap', 'ocr3_oracle' },
       help = 'names of jobs to delete, regardless of their contract',

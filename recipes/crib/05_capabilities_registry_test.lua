@@ -47,22 +47,22 @@ registry_test('only what the registry lacks is sent, and nothing over what it ho
   tell { dons = { don, prices }, registry = crib.created(0) }
   test.equal({ at:sent(), dons_on_chain(at) }, { 7, 2 })
   don.accepts_workflows = false
-  crib.says(tell({ dons = { don } }, 12), 'the registry has DON workflow with id 1', 'fresh_registry=true')
+  crib.says(tell({ dons = { don } }, 12), 'entry for DON workflow (id 1) does not match', 'fresh_registry=true')
   test.equal(at:sent(), 7)
   crib.says(tell({ dons = { crib.workflow_don(6) } }, 1), 'NodePartOfWorkflowDON')
   don.capabilities[1].id = 'other@1.0.0'
-  crib.says(tell({ dons = { don } }, 12), 'the registry has node2 with different capabilities')
+  crib.says(tell({ dons = { don } }, 12), 'the registry lists other capabilities for node2 than expected')
   test.equal(dons_on_chain(at), 2)
 end)
 
 registry_test('what is wrong with the DONs is said before anything is sent', function(at, tell)
   at:use_nodes(crib.read 'PublicKeys.json')
   crib.says(tell({}, 2), 'not enough nodes to populate all DONs: required 10, got 5')
-  crib.says(tell({ dons = require('data').array {} }, 2), 'dons is empty')
+  crib.says(tell({ dons = require('data').array {} }, 2), 'the dons parameter is empty')
   local don = crib.workflow_don(4)
   don.name, don.capabilities = 'a', { { id = 'x@1', type = 'oracle' } }
   crib.says(tell({ dons = { don } }, 2),
-    'DON a: f must be at least 1, and requires 3 f + 1 nodes plus the bootstrap node; '
+    'DON a: f must be at least 1, and the DON needs 3f + 1 nodes in addition to the bootstrap node; '
       .. 'DON a: the type of x@1 must be trigger')
   don.capabilities = require('data').array {}
   crib.says(tell({ dons = { don } }, 2), 'DON a: capabilities is required')

@@ -14,7 +14,8 @@ own.era = param.enum {
   '2024-10',
   'late',
   required = false,
-  help = "node version, for the built-in workflow; 2024-06 needs an id and a name (default: from the contracts)",
+  help = 'node version to generate the built-in workflow for; the 2024-06 format requires a workflow id and name '
+    .. '(default: detected from the contracts)',
 }
 
 local p = recipe {

@@ -13,7 +13,7 @@ local p = recipe {
   params = parameters.of({ 'namespace', 'node_list', 'context', 'kubeconfig' }, {
     names = param.list { default = {}, help = 'names of jobs to delete' },
     external_ids = param.list { default = {}, help = 'external ids of jobs to delete' },
-    workflow_ids = param.list { default = {}, help = 'workflow ids, as reported by the nodes' },
+    workflow_ids = param.list { default = {}, help = 'ids of the workflows to delete, as reported by the nodes' },
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },
   lock = function(p)

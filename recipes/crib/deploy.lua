@@ -12,7 +12,7 @@ local own = deployment.parameters()
 own.context = param.string { help = 'kube context of the cluster' }
 own.clean = param.boolean {
   default = false,
-  help = 'deploy from scratch; the next run of 01 or provision deploys new contracts',
+  help = 'deploy from scratch; the 01_deploy_contracts or provision recipe then deploys new contracts on its next run',
 }
 
 local p = recipe {

@@ -118,7 +118,7 @@ test('a job has the same id for the same text on the same node in the same role'
 end)
 
 test('templates that make no job are refused', function()
-  crib.refused('no line that begins with name =', jobspecs.posted, 'type = "x"\nsurname = "y"', 'an id')
+  crib.refused('no line that begins with "name ="', jobspecs.posted, 'type = "x"\nsurname = "y"', 'an id')
   crib.refused('{{ nobody }}, which has no value', jobspecs.render, 'a = "{{ nobody }}"', {})
   -- Of each name the first in a line; what has other blanks is no place.
   assert(jobspecs.render('{{ a }}{{ b }}{{ a }}\n{{ a }}{{a}}\n', { a = 1, b = '%1' }) == '1%1{{ a }}\n1{{a}}')

@@ -52,7 +52,7 @@ test('a NodeList file that nodes cannot be told from is refused', function()
   for lines, sentence in pairs {
     ['http://a u@chain.link first-secret\nhttp://b u@chain.link\n'] = 'wrong nodes list format: node 2 of ',
     ['http://a u@chain.link first-secret\nhttp://boot u@chain.link other-secret\n'] =
-      'the single boot node must come first: boot of ',
+      'the single boot node must come first, but boot is listed later in ',
     ['http://a u@chain.link first-secret\nhttp://a u@chain.link other-secret\n'] = 'a is listed in ',
     ['http:// u@chain.link first-secret\n'] = 'node 1 of',
     ['http:///x u@chain.link first-secret\n'] = 'has no host',

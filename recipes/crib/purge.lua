@@ -10,12 +10,12 @@ local removal = require 'removal'
 
 local p = recipe {
   name = 'crib/purge',
-  summary = 'Show the balances at stake, remove the cluster and namespace after approval, and create a new namespace',
+  summary = 'Show the funds that would be lost, remove the cluster and namespace after approval, and create a new one',
   params = parameters.of({
     'namespace', 'any_namespace', 'kubeconfig', 'rpc_url', 'chain_id', 'devspace_folder', 'node_list', 'return_to',
   }, {
     context = param.string { help = 'kube context of the cluster' },
-    new_namespace = param.string { may_change = true, help = 'namespace of the next cluster' },
+    new_namespace = param.string { may_change = true, help = 'namespace to create for the next cluster' },
   }),
   needs = { devspace = '>=6', kubectl = parameters.kubectl },
   lock = function(p)

@@ -33,7 +33,7 @@ own.era = param.enum {
   'late',
   default = '2024-06',
   may_change = true,
-  help = 'version of the nodes and contracts; late has several DONs',
+  help = 'version of the nodes and contracts; "late" selects the version with several DONs',
 }
 own.fund_below = param.bigint {
   default = '0.05 ether', help = 'top up a transmitter whose balance is below this amount',
@@ -41,12 +41,12 @@ own.fund_below = param.bigint {
 own.fund_to = param.bigint { default = '0.05 ether', help = 'balance of a transmitter after a top-up' }
 own.report_timeout = param.duration {
   default = '10m',
-  help = 'timeout for the nodes to see their funds, and again for the first report',
+  help = 'timeout for each of two waits: for the nodes to see their funds, and for the first report',
 }
 
 local p = recipe {
   name = 'crib/up',
-  summary = 'Bring a keystone cluster up, from its pods to reports on the chain',
+  summary = 'Bring up a keystone cluster: deploy and provision it, then wait for a report on the chain',
   params = parameters.of({
     'namespace', 'any_namespace', 'rpc_url', 'chain_id', 'key', 'node_list', 'kubeconfig', 'artefacts',
     'devspace_folder', 'usual_ttl', 'at', 'relative', 'ocr2_bundles', 'dons', 'operator', 'p2p_port',

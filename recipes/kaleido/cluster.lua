@@ -15,25 +15,28 @@ local p = recipe {
   params = {
     nodes = param.integer { default = 5, min = 3, max = 50, may_change = true, help = 'number of nodes in the chain' },
     racecourse = param.path {
-      required = false, help = 'checkout of the racecourse web application, with a Dockerfile',
+      required = false, help = "directory of the racecourse web application's checkout; must contain a Dockerfile",
     },
     keys = param.path {
-      default = 'keys/kaleido', help = 'directory of the keys; they are created once and never overwritten',
+      default = 'keys/kaleido', help = "directory for the chain's keys, which are created once and never overwritten",
     },
     profile = param.string { default = 'minikube', help = 'minikube profile' },
-    cpus = param.integer { default = 4, may_change = true, help = 'CPUs of the cluster, when it is created' },
-    memory = param.string { default = '4g', may_change = true, help = 'memory of the cluster, when it is created' },
-    disk = param.string { default = '64g', may_change = true, help = 'disk size of the cluster, when it is created' },
+    cpus = param.integer { default = 4, may_change = true, help = 'number of CPUs; applies only when the cluster is '
+      .. 'created' },
+    memory = param.string { default = '4g', may_change = true, help = 'cluster memory size; applies only when the '
+      .. 'cluster is created' },
+    disk = param.string { default = '64g', may_change = true, help = 'cluster disk size; applies only when the cluster '
+      .. 'is created' },
     manifests = param.path {
       required = false, help = 'directory of kaleido-project manifests to use instead of the built-in ones',
     },
     files = param.path {
       default = '../quorum-tools/examples/tmp',
-      help = 'with manifests: directory of the keys and genesis that setup.sh generated',
+      help = 'directory of the keys and genesis file that setup.sh generated; used only with the manifests parameter',
     },
     without = param.list {
       of = param.enum(given.CORRECTIONS), default = {}, may_change = true,
-      help = 'with manifests: corrections to skip',
+      help = 'built-in corrections that should not be applied to the manifests; used only with the manifests parameter',
     },
   },
   needs = { kubectl = '>=1.27', minikube = '>=1.24' },
@@ -41,7 +44,8 @@ local p = recipe {
 }
 
 if p.manifests and p.racecourse then
-  fail { 'manifests and racecourse cannot be combined: the manifests include a web application', exit = 2 }
+  fail { 'the parameters manifests and racecourse cannot be combined: the manifests include a web '
+    .. 'application', exit = 2 }
 end
 local chain, has_pages = p.manifests and given or ours, p.manifests or p.racecourse
 

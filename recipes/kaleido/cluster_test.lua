@@ -89,8 +89,8 @@ test('a chain does not grow: said before anything is changed, with the way on', 
   local more = test.run('cluster.lua', { after = run, params = { nodes = 7, profile = 'race' } })
   test.equal({ more.exit, more.error.message, more.error.hint }, {
     12, 'the chain has 5 nodes, and this recipe cannot add or remove nodes',
-    'runbook resume -p nodes=5 continues with the existing chain; '
-      .. 'runbook run recipes/kaleido/down -p profile=race deletes the chain',
+    'to continue with the existing chain, run: runbook resume -p nodes=5. '
+      .. 'To delete the chain instead, run: runbook run recipes/kaleido/down -p profile=race',
   })
   test.equal(cluster.state(), before)
   test.equal(more:resume({ params = { nodes = 5 } }).status, 'ok')

@@ -13,7 +13,7 @@ local p = recipe {
 }
 
 if p.profile == '' then -- as of a variable that is not set
-  fail { 'profile is empty', hint = 'minikube profile list shows the profiles', exit = 2 }
+  fail { 'the profile parameter is empty', hint = 'to list the profiles, run: minikube profile list', exit = 2 }
 end
 local is_agreed, problem = pcall(gate, 'delete the cluster', {
   text = ('The chain and all else in the cluster %s is lost. Keys stay.'):format(p.profile),

@@ -47,7 +47,7 @@ function accounts.of_env(file)
     if wrong ~= '' then
       fail {
         ('in %s, these keys are missing or are not 64 hex digits: %s'):format(file, wrong),
-        hint = 'add them; then runbook resume',
+        hint = 'add the keys to the file, then runbook resume',
       }
     end
     for _, name in ipairs(accounts.NAMES) do
@@ -60,8 +60,9 @@ function accounts.of_env(file)
       local address = eth.address_of(one.key)
       if one.address ~= '' and one.address:lower() ~= address:lower() then
         fail {
-          ('in %s, %s_PRIVATE_KEY belongs to %s, not to %s_ADDRESS'):format(file, variable, address, variable),
-          hint = 'correct one of them; then runbook resume',
+          ('in %s, %s_PRIVATE_KEY belongs to %s, which differs from '
+            .. '%s_ADDRESS'):format(file, variable, address, variable),
+          hint = 'correct the key or the address, then runbook resume',
         }
       end
       people[name] = { address = address, key = one.key }

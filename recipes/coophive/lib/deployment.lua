@@ -332,7 +332,8 @@ function deployment.check(chain, at, contracts, hint)
     local contract, getter, wanted = line:match '^(%w+)%.(%w+) = (%w+)$'
     local found = chain:call { getter .. '() returns (address)', to = addresses[contract] }
     if found:lower() ~= addresses[wanted]:lower() then
-      wrong[#wrong + 1] = ('%s of %s is %s, not %s, the %s'):format(getter, contract, found, addresses[wanted], wanted)
+      wrong[#wrong + 1] = ('%s of %s is %s, but should be %s (the address of '
+        .. '%s)'):format(getter, contract, found, addresses[wanted], wanted)
     end
   end
   if #wrong > 0 then
@@ -351,7 +352,8 @@ function deployment.refuse_other(chain, at, has_contracts)
     local contracts = noted(at).contracts
     if has_contracts and not contracts.CoopHiveController then
       fail {
-        ('the contracts are deployed, but %s has no record of them: they would be deployed again'):format(at.folder),
+        ('the contracts are deployed, but %s has no record of them, so continuing would deploy them '
+          .. 'again'):format(at.folder),
         hint = 'copy that directory from the checkout that deployed them; then runbook resume',
         exit = 40,
       }
@@ -359,8 +361,9 @@ function deployment.refuse_other(chain, at, has_contracts)
     local name, address = lost_contract(chain, contracts)
     if name then
       fail {
-        ('the chain at %s has no %s at %s, where it was deployed'):format(at.url, name, address),
-        hint = ('start a new run with the correct -p rpc_url=…; if that chain no longer exists, move %s away first')
+        ('the chain at %s has no %s at the recorded address %s'):format(at.url, name, address),
+        hint = ('start a new run with the correct -p rpc_url=…. If the original chain no longer exists, first move the '
+          .. 'directory %s elsewhere')
           :format(at.folder),
         exit = 12,
         final = true, -- the run keeps to the chain that it began with

@@ -227,7 +227,8 @@ function hosts.wait_for_jobs(host, folder, name)
     timeout = '12h',
     every = '10s',
     why = function()
-      return ("%s; to continue anyway: Ctrl-C, runbook skip @last '%s' --reason …, runbook resume"):format(
+      return ("%s. To continue without waiting, press Ctrl-C and run: runbook skip @last '%s' --reason …, then runbook "
+        .. 'resume'):format(
         seen, title)
     end,
   }, function()
@@ -242,7 +243,7 @@ function hosts.wait_for_jobs(host, folder, name)
     if has_waited and count_jobs(host, folder) > 0 then
       fail {
         ('new jobs that need %s have started'):format(name),
-        hint = ("runbook resume --rerun '%s' waits for them"):format(title),
+        hint = ("to wait for these jobs, run: runbook resume --rerun '%s'"):format(title),
       }
     end
   end

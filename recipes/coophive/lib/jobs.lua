@@ -11,7 +11,7 @@ local service = require 'service'
 local jobs = {}
 
 local SOLVER = 'http://127.0.0.1:8080'
-local LOOK = "runbook run recipes/coophive/status shows the location of each program's log"
+local LOOK = "to find each program's log, run: runbook run recipes/coophive/status"
 
 --- A value of an input as text. What is none stays as it was typed, in JSON: Lua would round a long number.
 local function text_of(value)
@@ -64,7 +64,8 @@ function jobs.wait_for_turn(p)
       local is_left = deal.state ~= 1 and looks[stage] > 30 -- a job may take long; to agree and to accept takes seconds
       if deal.state == 0 and is_left then
         fail {
-          ('the deal %s is stuck: it was never agreed, and it blocks its provider'):format(deal.id),
+          ('the deal %s is stuck: it never reached the agreed state, and it is blocking its resource '
+            .. 'provider'):format(deal.id),
           hint = 'runbook run recipes/coophive/services -p restart=solver; then runbook resume',
         }
       elseif deal.state < 3 and not is_left then
@@ -72,7 +73,7 @@ function jobs.wait_for_turn(p)
         return false
       end
     end
-    seen = 'no provider is free: runbook run recipes/coophive/status'
+    seen = 'no provider is free. For details, run: runbook run recipes/coophive/status'
     return #ask_solver 'resource_offers?not_matched=true' > 0
   end)
 end
@@ -136,8 +137,8 @@ function jobs.run(p, people, known)
       local said = service.logs('job', { lines = 1 })[1] or ''
       return said:match 'Deal agreed.*%a' or said:match 'Results .*%a'
         or said:find 'Reconnecting' and 'lost the connection to the solver; reconnecting'
-        or 'no provider has agreed yet; a provider needs tokens, and a GPU if the module requires one: runbook run '
-          .. 'recipes/coophive/status'
+        or 'no provider has agreed yet. A provider needs tokens, and also a GPU if the module requires one. For '
+          .. 'details, run: runbook run recipes/coophive/status'
     end,
   }, function()
     local lines = service.logs('job', { lines = 20 })
@@ -148,7 +149,8 @@ function jobs.run(p, people, known)
       local words = (lines[#lines - 1] or 'no output'):gsub(' opts={.*', '') -- all that the program was told
       fail {
         'the job did not run: ' .. words,
-        hint = words:find 'module' and 'cowsay:v0.0.1 is the tag v0.0.1 of github.com/coophive/coophive-module-cowsay'
+        hint = words:find 'module' and 'check the module name. For example, cowsay:v0.0.1 refers to the tag v0.0.1 of '
+          .. 'github.com/coophive/coophive-module-cowsay'
           or LOOK,
         final = true,
       }
@@ -197,8 +199,8 @@ function jobs.run_on_chain(p, people, known)
     timeout = p.deadline,
     every = '1s',
     why = function()
-      return 'no result has been submitted yet; jobs ordered while the job creator was down are never processed: '
-        .. 'runbook run recipes/coophive/status'
+      return 'no result has been submitted yet. Jobs ordered while the job creator was down are never processed. For '
+        .. 'details, run: runbook run recipes/coophive/status'
     end,
   }, function()
     local said = chain:call { 'getJobResult(uint256) returns (string)', { job }, to = contracts.ExampleClient }

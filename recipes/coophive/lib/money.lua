@@ -70,7 +70,7 @@ function money.wait(chain, people, wanted)
     timeout = '7d',
     every = '5s',
     why = function()
-      return ('waiting for ether: %s; runbook logs shows the addresses'):format(table.concat(lacking, ', '))
+      return ('waiting for ether: %s. To see the addresses, run: runbook logs'):format(table.concat(lacking, ', '))
     end,
   }, function()
     local lines = {}
@@ -117,7 +117,7 @@ function money.check(known, people)
   if #lacking > 0 then
     fail {
       table.concat(lacking, '; '),
-      hint = 'top them up with runbook run recipes/coophive/boot; then run this recipe again',
+      hint = 'top up the accounts, then run this recipe again. To top them up, run: runbook run recipes/coophive/boot',
       final = true,
     }
   end

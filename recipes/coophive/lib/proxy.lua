@@ -63,7 +63,8 @@ function proxy.write(host, p)
       fail {
         ('nginx on %s rejected the site configuration: %s')
           :format(host.name, tried.stderr:match '%[emerg%] ([^\n]+)' or tried.stderr),
-        hint = 'certificate and certificate_key must be files on that host; correct them, then start a new run',
+        hint = 'the certificate and certificate_key parameters must name files on that host. Correct them, then start '
+          .. 'a new run',
         final = true,
       }
     end

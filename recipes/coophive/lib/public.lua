@@ -90,14 +90,14 @@ function public.up(host, p, people, known)
       idempotent = true,
     }
   end)
-  local look = 'docker compose --project-name coopsaas logs %s, on ' .. host.name
+  local look = 'docker compose --project-name coopsaas logs %s (on the host ' .. host.name .. ')'
   proxy.wait('the web application answers', p.saas_url .. '/api/v1/modules', '5m',
-    'the API may start later than the web page: ' .. look:format 'api')
+    'the API may start later than the web page. For details, run: ' .. look:format 'api')
   wait_until('the faucet answers', {
     timeout = '1m',
     every = '2s',
     why = function()
-      return 'the faucet exits if it cannot reach the chain: ' .. look:format 'faucet'
+      return 'the faucet exits if it cannot reach the chain. For details, run: ' .. look:format 'faucet'
     end,
   }, function()
     return hosts.ask(host, 8085, '/api/info'):find('"account"', 1, true)

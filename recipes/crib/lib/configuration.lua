@@ -25,8 +25,9 @@ function configuration.on_chain(chain, contract, multichain)
   if #logs == 0 then
     fail {
       ('%s was configured in block %d, but the RPC node has no log of that event'):format(contract, block),
-      hint = ('if the contract is from %s: runbook resume -p era=%s; otherwise set rpc_url to a node that keeps logs '
-        .. 'that old'):format(multichain and 'June 2024' or 'October 2024', multichain and '2024-06' or '2024-10'),
+      hint = ('if the contract is the %s version, run: runbook resume -p era=%s. Otherwise, set rpc_url to a node that '
+        .. 'still has the logs of that '
+        .. 'block'):format(multichain and 'June 2024' or 'October 2024', multichain and '2024-06' or '2024-10'),
     }
   end
   return { count = count, block = block, digest = details.configDigest, set = logs[#logs].arguments }
@@ -73,7 +74,7 @@ function configuration.send(chain, options)
   if on_chain.count == 0 or digest_of(options, on_chain.count) ~= on_chain.digest then
     fail {
       ('the configuration of %s differs from the one that was just sent'):format(options.contract),
-      hint = 'another user or process is also configuring the contract: find it, then run this recipe again',
+      hint = 'another user or process is also configuring the contract. Find out which one, then run this recipe again',
     }
   end
   return on_chain

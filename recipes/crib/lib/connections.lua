@@ -84,7 +84,7 @@ function connections.check_ports(cluster, options)
       local all = { unpack(list) }
       look(table.remove(all, options.dons[1].bootstrap), all, options.capabilities_port)
     end
-    refuse(problems, 'fix the chart or the cluster, then resume')
+    refuse(problems, 'fix the helm chart or the cluster, then resume')
   end)
 end
 

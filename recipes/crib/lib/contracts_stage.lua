@@ -49,7 +49,8 @@ return function(p)
 
   step('check what was asked for', function()
     if p.only_set_config and not (found.ocr3 and found.forwarder) then
-      fail { 'there are no contracts to configure', hint = 'run without only_set_config', exit = 2 }
+      fail { 'there are no contracts to configure', hint = 'to deploy the contracts, run this recipe without the '
+        .. 'only_set_config parameter', exit = 2 }
     end
     for _, kind in ipairs { 'ocr3', 'forwarder' } do
       if not found[kind] then

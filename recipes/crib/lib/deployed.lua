@@ -77,8 +77,8 @@ end
 local function disagree(sentence, ...)
   fail {
     sentence:format(...),
-    hint = 'correct or move the file, or point rpc_url at the intended chain, then resume; or deploy new contracts: '
-      .. 'runbook resume -p fresh_contracts=true',
+    hint = 'correct or move deployed_contracts.json, or point rpc_url at the intended chain, then resume. To deploy '
+      .. 'new contracts instead, run: runbook resume -p fresh_contracts=true',
     exit = 12,
   }
 end
@@ -144,7 +144,8 @@ function deployed.look_for(chain, place, kind, file)
   local named = file and file[kind]
   local owner = named and owner_of(place, kind, named)
   if owner then
-    log(('%s lists the %s of another namespace, %s: ignoring it'):format(file.path, KINDS[kind].name, owner))
+    log(('ignoring an address in %s: that %s belongs to another namespace, '
+      .. '%s'):format(file.path, KINDS[kind].name, owner))
     named = nil
   end
   if recorded and named and named:lower() ~= recorded.address:lower() then
@@ -170,8 +171,9 @@ local function check_jobs(chain, place, folder, list)
     if found and is_kind('ocr3', found.type) and not owner_of(place, 'ocr3', address) then
       fail {
         ('the nodes have jobs for the OCR3 contract %s, which is unknown to this project'):format(address),
-        hint = ('copy deployed_contracts.json to %s from the project that deployed the contract, then resume; or '
-          .. 'deploy a new one with -p fresh_contracts=true (01 and provision)'):format(folder),
+        hint = ('copy deployed_contracts.json to %s from the project that deployed the contract, then resume. To '
+          .. 'deploy a new contract instead, pass -p fresh_contracts=true to the 01_deploy_contracts or provision '
+          .. 'recipe'):format(folder),
         exit = 12,
       }
     end
@@ -247,7 +249,7 @@ function deployed.check_bytecode(p, kind)
   if not file then
     fail {
       ('cannot deploy the %s: no bytecode was given'):format(KINDS[kind].name),
-      hint = ('pass its creation code as hex with -p %s_bytecode_file=FILE'):format(kind),
+      hint = ("pass a file with the contract's creation code in hex: -p %s_bytecode_file=FILE"):format(kind),
       exit = 2,
     }
   end
@@ -261,7 +263,9 @@ function deployed.check_bytecode(p, kind)
   local actual = crypto.sha256 { digits, hex = true }
   if pinned and actual ~= pinned:lower():gsub('^0x', '') then
     fail {
-      ('%s has sha256 %s, not %s'):format(file, actual, pinned), hint = 'the sha256 is computed over the decoded bytes',
+      ('%s has sha256 %s, but %s was '
+        .. 'expected'):format(file, actual, pinned), hint = 'the sha256 is computed over the decoded '
+        .. 'bytes, not over the hex text',
       exit = 2,
     }
   end
@@ -281,10 +285,11 @@ function deployed.deploy(chain, place, kind, bytecode_file, owner)
   }
   local found = look_at(chain, created.address) or fail {
     ('%s has no code, although its transaction succeeded in block %s'):format(created.address, tostring(created.block)),
-    hint = 'the RPC nodes that serve rpc_url are out of sync: resume when they agree',
+    hint = 'the RPC nodes that serve rpc_url are out of sync. Wait until they have caught up, then resume',
   }
   if not is_kind(kind, found.type) then
-    log(('%s, deployed from %s, reports type "%s": is that the right file?'):format(
+    log(('the contract %s reports an unexpected type. Check that %s is the right bytecode file; the reported type is '
+      .. '"%s"'):format(
       found.address, bytecode_file, found.type))
   end
   found.block = created.block

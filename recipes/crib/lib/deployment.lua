@@ -22,12 +22,12 @@ local OLD_PROVISIONER = { 'deploy-contracts', 'deploy-jobspecs', 'generate-crib'
 
 --- What devspace.yaml is told by the environment, as parameters: whatever is missing is named at once.
 local SETTINGS = {
-  DEVSPACE_IMAGE = { 'image', 'node image, without the tag' },
+  DEVSPACE_IMAGE = { 'image', 'container image of the nodes, without the tag' },
   DEVSPACE_INGRESS_CIDRS = { 'ingress_cidrs', 'CIDR ranges that may reach the nodes' },
   DEVSPACE_INGRESS_BASE_DOMAIN = { 'ingress_base_domain', "base domain of the nodes' host names" },
   DEVSPACE_INGRESS_CERT_ARN = { 'ingress_cert_arn', 'ARN of the certificate for the base domain' },
   CHAINLINK_CLUSTER_HELM_CHART_URI = { 'chart', 'helm chart of the cluster' },
-  KEYSTONE_ETH_WS_URL = { 'ws_url', 'WebSocket endpoint of the chain, for the nodes' },
+  KEYSTONE_ETH_WS_URL = { 'ws_url', 'WebSocket endpoint that the nodes use to reach the chain' },
 }
 
 --- Parameters of what deploys, for parameters.of.
@@ -36,7 +36,7 @@ function deployment.parameters()
     ttl = param.string {
       required = false,
       may_change = true,
-      help = 'namespace lifetime from now, such as 72h or 7d (default: keep the current expiry)',
+      help = 'time from now until the namespace expires, such as 72h or 7d (default: keep the current expiry)',
     },
     image_tag = param.string { required = false, help = 'image tag (default: the tag from devspace.yaml)' },
     pod_timeout = param.duration {
@@ -83,9 +83,10 @@ local function refuse_provisioner(kind, name, text)
   for _, command in ipairs(OLD_PROVISIONER) do
     if text:find(command, 1, true) then
       fail {
-        ('%s %s in devspace.yaml runs %s, which would deploy and fund everything a second time, with the key on the '
-          .. 'command line'):format(kind, name, command),
-        hint = 'remove that command: 01, 02 and 03 in recipes/crib, or provision, replace it',
+        ('%s %s in devspace.yaml runs %s, which would deploy and fund everything a second time and expose the private '
+          .. 'key on the command line'):format(kind, name, command),
+        hint = 'remove that command from devspace.yaml. It has been replaced by the crib recipes 01, 02 and 03, or the '
+          .. 'provision recipe',
         exit = 2,
       }
     end
@@ -113,7 +114,8 @@ function deployment.check_overrides(path, namespace)
     if owner and owner ~= namespace then
       fail {
         ('%s refers to the contracts of %s, not of %s'):format(path, owner, namespace),
-        hint = ('regenerate the file, then resume: runbook run recipes/crib/03_gen_crib -p namespace=%s; or provision')
+        hint = ('regenerate the file, then resume. To regenerate it, use the provision recipe or run: runbook run '
+          .. 'recipes/crib/03_gen_crib -p namespace=%s')
           :format(namespace),
         exit = 2,
       }

@@ -54,11 +54,12 @@ local function problems_of(don)
     end
   end
   expect(type(don.name) == 'string' and don.name ~= '', 'name is required')
-  expect(type(don.prefix) == 'string', 'prefix (for its node names) is required')
-  expect(is_whole(don.nodes, 2, 32), 'nodes must be from 2 to 32, including the bootstrap node')
-  expect(is_whole(don.bootstrap, 1, don.nodes or 1), 'bootstrap must be the position of its bootstrap node')
+  expect(type(don.prefix) == 'string', "prefix is required; it is used to name the DON's nodes")
+  expect(is_whole(don.nodes, 2, 32), 'nodes must be from 2 to 32 (this count includes the bootstrap node)')
+  expect(is_whole(don.bootstrap, 1, don.nodes or 1), 'bootstrap must be the position of the bootstrap node within the '
+    .. 'DON, starting at 1')
   expect(is_whole(don.f, 1, ((don.nodes or 2) - 2) / 3),
-    'f must be at least 1, and requires 3 f + 1 nodes plus the bootstrap node')
+    'f must be at least 1, and the DON needs 3f + 1 nodes in addition to the bootstrap node')
   expect(type(don.capabilities) == 'table' and #don.capabilities > 0, 'capabilities is required')
   for _, capability in ipairs(don.capabilities or {}) do
     expect(capabilities.TYPES[capability.type], 'the type of %s must be trigger, action, consensus or target',
@@ -82,7 +83,7 @@ local function check(list)
   end
   if #list == 0 or #problems > 0 then
     fail {
-      #list == 0 and 'dons is empty' or table.concat(problems, '; '),
+      #list == 0 and 'the dons parameter is empty' or table.concat(problems, '; '),
       hint = 'recipes/crib/README.md has an example',
       exit = 2,
     }
@@ -104,7 +105,7 @@ function dons.of(list, everybody)
   if #everybody < required then
     fail {
       ('not enough nodes to populate all DONs: required %d, got %d'):format(required, #everybody),
-      hint = 'set the node count of each DON: -P FILE.yaml, with dons in that file',
+      hint = 'set the node count of each DON in the dons parameter: put it in a YAML file and pass -P FILE.yaml',
       exit = 2,
     }
   end
@@ -151,7 +152,8 @@ function dons.workflow_don(list)
   end
   if #found ~= 1 then
     fail {
-      ('%d DONs accept workflows: exactly one must'):format(#found), hint = 'set accepts_workflows on one DON',
+      ('%d DONs accept workflows, but exactly one is '
+        .. 'required'):format(#found), hint = 'set accepts_workflows on one DON',
       exit = 2,
     }
   end
@@ -297,8 +299,9 @@ local function check_jobs(folder, list)
     fail {
       'the nodes do not all have jobs for the same contract, which suggests several DONs, but this project has no '
         .. 'record of them',
-      hint = ('copy deployed_contracts.json to %s from the project that provisioned the cluster, then resume; or '
-        .. 'cancel this run and start a new one with dons (recipes/crib/README.md has an example)'):format(folder),
+      hint = ('copy deployed_contracts.json to %s from the project that provisioned the cluster, then resume. '
+        .. 'Alternatively, cancel this run and start a new one with the dons parameter (see the example in '
+        .. 'recipes/crib/README.md)'):format(folder),
       exit = 12,
     }
   end

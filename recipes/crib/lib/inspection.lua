@@ -89,7 +89,8 @@ function inspection.reports(p, chain, place)
     taken = taken + (report.result and 1 or 0)
     last = (not last or report.block > last.block) and report or last
   end
-  return last and ('reports in the last %d blocks: %d, accepted: %d; the latest in block %s, for %s'):format(
+  return last and ('reports in the last %d blocks: %d, accepted: %d; the latest is in block %s, for the receiver '
+    .. '%s'):format(
     p.blocks, #list, taken, tostring(last.block), last.receiver)
     or ('no report has reached the forwarder %s in the last %d blocks'):format(forwarder, p.blocks)
 end

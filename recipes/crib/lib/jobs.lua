@@ -143,7 +143,7 @@ function jobs.everywhere(name, list, wanted_on, put)
       return results, written
     end
   end
-  fail { ('%s keeps losing the job that was created on it'):format(left[1].name), hint = "check the node's log" }
+  fail { ('the job on %s keeps disappearing after it is created'):format(left[1].name), hint = "check the node's log" }
 end
 
 --- Has the node look at the chain again from a block on, for the body of a step.
@@ -184,7 +184,7 @@ function jobs.ailing(list, contract)
     local there = jobs.of_contract(nodes.api(node):jobs(), contract)
     local problems = jobs.errors(there)
     if #there == 0 then
-      problems[1] = ('no job for %s: runbook run recipes/crib/02_deploy_jobspecs'):format(contract)
+      problems[1] = ('no job for %s. To create it, run: runbook run recipes/crib/02_deploy_jobspecs'):format(contract)
     end
     for _, problem in ipairs(problems) do
       log(problem)

@@ -28,7 +28,7 @@ return function(p)
     if on_chain.count == 0 then
       fail {
         ('%s has no configuration yet, so the jobs could not run'):format(contracts.ocr3.address),
-        hint = 'set the configuration with runbook run recipes/crib/01_deploy_contracts',
+        hint = 'to set the configuration, run: runbook run recipes/crib/01_deploy_contracts',
         exit = 2,
       }
     end

@@ -147,7 +147,7 @@ function jobspecs.posted(text, external_job_id)
     return ('%s\nexternalJobID = "%s"'):format(name, external_job_id)
   end, 1)
   if count == 0 then
-    fail { 'the job spec has no line that begins with name =', hint = 'check the template', exit = 2 }
+    fail { 'the job spec has no line that begins with "name ="', hint = 'check the template', exit = 2 }
   end
   return posted:sub(2)
 end

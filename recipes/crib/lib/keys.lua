@@ -79,12 +79,12 @@ local function bundle_of(options, chain_type, chosen_id)
   end
   refuse(options, ('found %d OCR2 bundles for %s, and %s of them is in use: %s'):format(
     #bundles, chain_type, #used == 0 and 'none' or 'more than one', list_of(bundles)),
-    ('choose one: ocr2_bundles={"%s":"<id>"}'):format(options.node), 2)
+    ('choose a bundle with the parameter ocr2_bundles={"%s":"<id>"}'):format(options.node), 2)
 end
 
 local function csa_key(options)
   if #options.csa == 0 then
-    refuse(options, 'did not find any CSA key', "nodes create one at startup: check the node's log")
+    refuse(options, 'did not find any CSA key', "a node normally creates its CSA key at startup; check the node's log")
   end
   return options.csa[1].public_key
 end

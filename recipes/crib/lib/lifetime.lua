@@ -23,7 +23,8 @@ local function seconds_of(options)
   local ok, seconds = pcall(time.duration, options.ttl)
   return ok and seconds or fail {
     ('%s is not a duration'):format(options.ttl),
-    hint = ('use a value such as 72h or 7d: runbook resume -p %s=7d'):format(options.parameter or 'ttl'),
+    hint = ('resume with a duration such as 72h or 7d, for example: runbook resume -p '
+      .. '%s=7d'):format(options.parameter or 'ttl'),
     exit = 2,
   }
 end
@@ -34,13 +35,14 @@ end
 function lifetime.typed(options)
   local ends = options.at and time.parse(options.at) or now() + seconds_of(options)
   if options.relative and not options.at then
-    log(('%s counts from the creation of the namespace'):format(options.ttl))
+    log(('the lifetime %s counts from the creation of the namespace, not from now'):format(options.ttl))
     return options.ttl
   end
   if ends <= now() then
     fail {
       ('%s is in the past: the namespace would be removed immediately'):format(time.format(ends, '%Y-%m-%dT%H:%M:%SZ')),
-      hint = 'runbook resume -p at=LATER; to remove a namespace, use recipes/crib/purge, which asks for approval',
+      hint = 'to set a future time, run: runbook resume -p at=TIME. To remove a namespace, use recipes/crib/purge, '
+        .. 'which asks for approval',
       exit = 2,
     }
   end

@@ -19,7 +19,8 @@ function namespaces.check(p)
   local problem = namespaces.problem(p, p.namespace)
   if problem then
     fail {
-      problem, hint = ('-p namespace=%sNAME; or -p any_namespace=yes if you own the namespace'):format(PREFIX),
+      problem, hint = ('pass -p namespace=%sNAME. If you own the namespace and want to use it anyway, pass -p '
+        .. 'any_namespace=yes'):format(PREFIX),
       exit = 2,
     }
   end

@@ -68,7 +68,7 @@ function node_keys.read(node, options)
     if made[kind] then
       fail {
         ('%s created a key (%s) but does not list it'):format(node.name, kind),
-        hint = "check the node's log; each retry would create another key",
+        hint = "check the node's log before you retry, because each retry creates another key",
       }
     end
     make[kind](api)

@@ -24,7 +24,7 @@ local function check_address(url, position, path)
     fail {
       ('wrong nodes list format: the address of node %d of %s %s'):format(position, path,
         named and 'contains credentials' or 'has no host'),
-      hint = 'an address is http://HOST:PORT; login and password are separate fields',
+      hint = 'write the address as http://HOST:PORT, and the login and password as separate fields',
       exit = 2,
     }
   end
@@ -34,7 +34,8 @@ local function read_row(row, position, path)
   if #row ~= 3 and #row ~= 4 then
     fail {
       ('wrong nodes list format: node %d of %s has %d fields'):format(position, path, #row),
-      hint = 'a line is URL LOGIN PASSWORD or URL REMOTE_URL LOGIN PASSWORD, separated by spaces',
+      hint = 'each line must be "URL LOGIN PASSWORD" or "URL REMOTE_URL LOGIN PASSWORD", with spaces between the '
+        .. 'fields',
       exit = 2,
     }
   end
@@ -55,14 +56,14 @@ local function check(found, path)
   local seen = {}
   for index, node in ipairs(found) do
     if index > 1 and node.url:find('boot', 1, true) then
-      fail { ('the single boot node must come first: %s of %s'):format(node.name, path), exit = 2 }
+      fail { ('the single boot node must come first, but %s is listed later in %s'):format(node.name, path), exit = 2 }
     elseif seen[node.name] then
       fail { ('%s is listed in %s twice'):format(node.name, path), exit = 2 }
     end
     seen[node.name] = true
   end
   if #found == 0 then
-    fail { path .. ' has no nodes', hint = 'a line is URL LOGIN PASSWORD', exit = 2 }
+    fail { path .. ' has no nodes', hint = 'add one line per node in the format "URL LOGIN PASSWORD"', exit = 2 }
   end
 end
 

@@ -14,7 +14,8 @@ function nodes.check_place(p)
   if not p.node_list and not p.context then
     fail {
       'either node_list or context is required to find the nodes',
-      hint = '-p node_list=FILE lists one node per line; -p context=NAME finds the nodes in Kubernetes',
+      hint = 'to read the nodes from a file (one per line), pass -p node_list=FILE. To find them in Kubernetes, pass '
+        .. '-p context=NAME',
       exit = 2,
     }
   end

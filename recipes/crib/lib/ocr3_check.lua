@@ -84,7 +84,7 @@ local function check_schedule(problems, schedule, node_count)
     sum = sum + nodes
   end
   if sum ~= node_count then
-    return ('TransmissionSchedule covers %d nodes, but there are %d; "auto" puts all nodes in one stage')
+    return ('TransmissionSchedule covers %d nodes, but there are %d (set it to "auto" to put all nodes in one stage)')
       :format(sum, node_count)
   end
 end

@@ -15,7 +15,7 @@ local overrides_file = require 'overrides_file'
 --- @return table what it gives out
 return function(p)
   if p.redeploy and not p.context then
-    fail { 'redeploy requires a kube context', hint = '-p context=NAME', exit = 2 }
+    fail { 'redeploy requires a kube context', hint = 'pass -p context=NAME', exit = 2 }
   end
   local chain = eth.chain { url = p.rpc_url, chain_id = p.chain_id }
   local place = deployed.place(chain, p.namespace)

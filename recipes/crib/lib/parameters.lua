@@ -36,7 +36,7 @@ local known = {
   },
   context = param.string {
     required = false,
-    help = 'kube context in which to find the nodes, if node_list is not set',
+    help = 'kube context in which to find the nodes; used only if the node_list parameter is not set',
   },
   kubeconfig = param.path { required = false, help = 'kubeconfig file to use instead of the default' },
   era = param.enum {
@@ -44,9 +44,9 @@ local known = {
     '2024-10',
     default = '2024-06',
     may_change = true,
-    help = 'version of the nodes and contracts; 2024-10 has multichain signers',
+    help = 'version of the nodes and contracts; version 2024-10 uses multichain signers',
   },
-  artefacts = param.path { default = 'artefacts', help = 'directory of deployed_contracts.json' },
+  artefacts = param.path { default = 'artefacts', help = 'directory that contains deployed_contracts.json' },
   ocr2_bundles = param.json {
     required = false,
     may_change = true,
@@ -56,32 +56,35 @@ local known = {
   capabilities_port = param.integer { default = 6691, help = 'port for peering between DONs' },
   dons = param.json {
     required = false,
-    help = 'list of DONs, see the README (default: workflow and streams-trigger, five nodes each)',
+    help = 'list of DONs, as described in the README (default: the DONs "workflow" and "streams-trigger", with five '
+      .. 'nodes each)',
   },
   operator = param.string { default = 'MY_NODE_OPERATOR', help = 'name of the node operator in the registry' },
   ttl = param.string {
     default = '72h',
     env = 'NS_TTL',
     may_change = true,
-    help = 'namespace lifetime from now, such as 72h or 7d',
+    help = 'time from now until the namespace expires, such as 72h or 7d',
   },
   usual_ttl = param.string {
     default = '72h',
     env = 'NS_TTL',
     may_change = true,
-    help = 'lifetime, from now, of a namespace that has no expiry yet',
+    help = 'time from now until the namespace expires; applies only if it has no expiry yet',
   },
   at = param.string {
     required = false,
     may_change = true,
-    help = 'expiry time of the namespace, instead of ttl: 2026-01-31T12:00:00Z',
+    help = 'time at which the namespace expires, such as 2026-01-31T12:00:00Z; overrides the ttl parameter',
   },
   relative = param.boolean {
     default = false,
-    help = 'use ttl unchanged as the label, so that it counts from the creation of the namespace',
+    help = 'write the ttl value to the namespace label unchanged, so that the lifetime counts from the creation of the '
+      .. 'namespace',
   },
-  devspace_folder = param.path { default = '../crib', help = 'directory of devspace.yaml' },
-  ocr_config = param.path { default = 'ocr_config.json', help = 'the OCR3 configuration: { "OracleConfig": { … } }' },
+  devspace_folder = param.path { default = '../crib', help = 'directory that contains devspace.yaml' },
+  ocr_config = param.path { default = 'ocr_config.json', help = 'JSON file with the OCR3 configuration: { '
+    .. '"OracleConfig": { … } }' },
   ocr_seed = param.secret {
     required = false,
     env = 'KEYSTONE_OCR_SEED',
@@ -94,7 +97,7 @@ local known = {
   },
   receiver = param.boolean {
     default = false,
-    help = 'deploy a contract that accepts all reports, as the default target of workflows',
+    help = 'deploy a contract that accepts all reports, and use it as the default target of workflows',
   },
   return_to = param.address {
     required = false,
@@ -102,7 +105,8 @@ local known = {
     help = "address that receives the nodes' funds before their keys are deleted (default: none)",
   },
   templates = param.path {
-    required = false, help = 'directory of job spec templates (default: the built-in templates for era)',
+    required = false, help = 'directory of job spec templates (default: the built-in templates for the version given '
+      .. 'by the era parameter)',
   },
 }
 

@@ -81,7 +81,8 @@ end
 local function differ(sentence, ...)
   fail {
     sentence:format(...),
-    hint = "the registry's owner can update it (updateNodes, updateDON); or deploy a new one: -p fresh_registry=true",
+    hint = "ask the registry's owner to update the entry with updateNodes or updateDON, or deploy a new registry with "
+      .. '-p fresh_registry=true',
     exit = 12,
   }
 end
@@ -109,9 +110,9 @@ local function missing_nodes(wanted, held)
     if not known then
       missing[#missing + 1] = node
     elseif known.signer:lower() ~= node.signer then
-      differ('the registry has %s with the signer %s, not %s', node.name, known.signer, node.signer)
+      differ('the registry lists the signer of %s as %s, but %s was expected', node.name, known.signer, node.signer)
     elseif not same_set(node.hashedCapabilityIds, known.hashedCapabilityIds) then
-      differ('the registry has %s with different capabilities: %s', node.name,
+      differ('the registry lists other capabilities for %s than expected: %s', node.name,
         table.concat(known.hashedCapabilityIds, ', '))
     end
   end
@@ -128,10 +129,11 @@ end
 
 local function check_don(don, known)
   if bigint(known.f) ~= don.f or known.acceptsWorkflows ~= don.accepts_workflows then
-    differ('the registry has DON %s with id %s and f = %s, and it %s workflows', don.name, tostring(known.id),
+    differ("the registry's entry for DON %s (id %s) does not match the requested settings: it has f = %s and %s "
+      .. 'workflows', don.name, tostring(known.id),
       tostring(known.f), known.acceptsWorkflows and 'accepts' or 'does not accept')
   elseif not same_set(config_texts(don.configs), config_texts(known.capabilityConfigurations)) then
-    differ('the registry has DON %s with id %s and different capabilities', don.name, tostring(known.id))
+    differ('the registry lists other capabilities for DON %s (id %s) than expected', don.name, tostring(known.id))
   end
 end
 

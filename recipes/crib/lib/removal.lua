@@ -10,7 +10,8 @@ local tolerant = require 'tolerant'
 local removal = {}
 
 local function refuse(sentence, ...)
-  fail { sentence:format(...), hint = 'runbook resume @last -p new_namespace=ANOTHER', exit = 2 }
+  fail { sentence:format(...), hint = 'to choose another name, run: runbook resume @last -p '
+    .. 'new_namespace=ANOTHER', exit = 2 }
 end
 
 local function check_name(p, name)

@@ -18,7 +18,8 @@ function workflows.parameters()
   return {
     workflow = param.path {
       required = false,
-      help = 'job spec in TOML (default: a built-in workflow that writes feed prices to target_address)',
+      help = "TOML file with the workflow's job spec (default: a built-in workflow that writes feed prices to "
+        .. 'target_address)',
     },
     workflow_owner = param.address { default = STAND_IN, help = 'owner of the built-in workflow' },
     feeds = param.list {
@@ -26,7 +27,8 @@ function workflows.parameters()
       help = "feed ids for the built-in workflow (default: BTC, LINK and the chain's native coin)",
     },
     write_target = param.string {
-      default = 'write_geth-testnet@1.0.0', help = 'write capability for the built-in workflow',
+      default = 'write_geth-testnet@1.0.0', help = 'id of the capability that the built-in workflow uses to write to '
+        .. 'the chain',
     },
     target_address = param.address {
       required = false,
@@ -39,8 +41,8 @@ end
 local function target_of(p, place)
   local address = p.target_address or deployed.address(place, p.artefacts, 'receiver')
   if not address then
-    log('no contract will receive the reports: set -p target_address=0x…, or deploy one with -p receiver=true (01 and '
-      .. 'provision)')
+    log('no contract will receive the reports. Set -p target_address=0x…, or deploy a receiver by passing -p '
+      .. 'receiver=true to the 01_deploy_contracts or provision recipe')
   end
   return address or STAND_IN
 end

@@ -38,7 +38,8 @@ function network.nodes(folder, count, range, is_there)
       fail {
         ('%s is missing %s, and new keys would not match the existing chain or keystore')
           :format(folder, table.concat(lost, ', ')),
-        hint = 'restore the files, then runbook resume; or start a new run with -p keys=FOLDER', exit = 12,
+        hint = 'restore the files, then runbook resume. To use another key directory, start a new run with -p '
+          .. 'keys=FOLDER', exit = 12,
       }
     end
     return files

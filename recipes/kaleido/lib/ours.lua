@@ -77,7 +77,7 @@ end
 
 --- What a person types to delete the chain: without its name another cluster would go.
 local function deletion_of(p)
-  return ('runbook run recipes/kaleido/down -p profile=%s deletes the chain'):format(p.profile)
+  return ('To delete the chain instead, run: runbook run recipes/kaleido/down -p profile=%s'):format(p.profile)
 end
 
 --- Fails if the chain has another number of nodes, be it one that is there or the one that this run has begun.
@@ -91,7 +91,8 @@ local function see_chain(cluster, p)
   if chain.count ~= p.nodes then
     fail {
       ('the chain has %d nodes, and this recipe cannot add or remove nodes'):format(chain.count),
-      hint = ('runbook resume -p nodes=%d continues with the existing chain; %s'):format(chain.count, deletion_of(p)),
+      hint = ('to continue with the existing chain, run: runbook resume -p nodes=%d. '
+        .. '%s'):format(chain.count, deletion_of(p)),
       exit = 12,
     }
   end
@@ -113,7 +114,7 @@ function ours.up(cluster, p, range)
   if there and there ~= network.files(nodes)['static-nodes.json'] then
     fail {
       'the existing chain was created with different keys than those in ' .. p.keys,
-      hint = "start a new run with the chain's keys: -p keys=FOLDER; " .. deletion_of(p), exit = 12,
+      hint = "start a new run with the chain's keys: -p keys=FOLDER. " .. deletion_of(p), exit = 12,
     }
   end
   step('hand over the keys', function()
