@@ -9,7 +9,7 @@ local joined, refuse = handles.joined, handles.refuse
 
 --- @class compose.Shared
 --- @field folder? path Compose project directory; default: the root of the runbook project
---- @field files? string[] Compose files, relative to folder; later files override earlier ones; default: compose.yaml
+--- @field files? string[] Compose files, relative to `folder`; later files take precedence; default: compose.yaml
 --- @field profiles? string[] Compose profiles to enable
 --- @field env? table environment variables for the Compose files; the values never appear in a command line
 --- @field context? string Docker context (see `docker context ls`); default: the current context
@@ -107,7 +107,8 @@ local function check_project(options, names)
   if missed then
     refuse('RB0306',
       ('compose would not use %s: without the folder option, paths are relative to %s'):format(missed, options.folder),
-      ('set folder = "%s" and make files relative to it, or set folder = "." to keep the project root'):format(
+      ('set folder = "%s" and make the paths in the files option relative to that directory, or set folder = "." to '
+        .. 'keep the project root'):format(
         directory))
   end
 end
@@ -176,8 +177,8 @@ local function wanted_services(options)
   return wanted
 end
 
---- Creates or updates the project's containers and waits until each service is healthy, running, or has exited with 0.
---- A service that has exited, such as a migration, runs again on every call.
+--- Creates or updates the project's containers and waits until each service is healthy, is running, or has exited with
+--- status 0. A service that has exited, such as a migration, runs again on every call.
 --- Effect: idempotent
 --- Errors: RB0901 · RB0612 · RB0611 · RB0613 · RB0905 · RB0306
 --- @param options compose.up.Options
@@ -223,8 +224,8 @@ end
 --- @field [integer] string the command and its arguments
 --- @field reads? boolean the command is read-only, so it can be repeated at any time
 --- @field idempotent? boolean the command is safe to repeat
---- @field check? boolean false returns a non-zero exit status as a result instead of an error
---- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it as value
+--- @field check? boolean if false, a non-zero exit status is returned in the result instead of raising an error
+--- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the `value` field
 --- @field stdin? string standard input of the command
 --- @field keep? any name of a secret in which to store the command's output
 
@@ -233,7 +234,7 @@ end
 --- @field stdout string
 --- @field stderr string
 --- @field text string stdout without its trailing newline
---- @field value any stdout, parsed as specified by decode
+--- @field value any stdout, parsed as specified by the decode option
 --- @field ms integer duration in milliseconds
 
 local STARTS_CONTAINERS = { create = true, run = true, scale = true, up = true }

@@ -104,22 +104,22 @@ Result output() {
 }
 
 Function run_function() {
-  return {
-      .name = "run",
-      .effect = Effect::once,
-      .effect_of = effect_by_options,
-      .summary = "Runs a command defined in devspace.yaml.",
-      .options = project_options({positional({"command", Type::string, Required::yes,
-                                              "name of an entry under commands: in devspace.yaml"}),
-                                  {"args", Type::strings, Required::no,
-                                   "arguments, available to the command as ${1}, ${2} …"},
-                                  kReadsOption,
-                                  kIdempotentOption,
-                                  kCheckOption,
-                                  kKeepOption}),
-      .returns = output(),
-      .errors = project_errors({Code::process_signalled}),
-      .run = run_command};
+  return {.name = "run",
+          .effect = Effect::once,
+          .effect_of = effect_by_options,
+          .summary = "Runs a command defined in devspace.yaml.",
+          .options = project_options(
+              {positional({"command", Type::string, Required::yes,
+                           "name of an entry in the `commands` section of devspace.yaml"}),
+               {"args", Type::strings, Required::no,
+                "arguments, available to the command as ${1}, ${2} …"},
+               kReadsOption,
+               kIdempotentOption,
+               kCheckOption,
+               kKeepOption}),
+          .returns = output(),
+          .errors = project_errors({Code::process_signalled}),
+          .run = run_command};
 }
 
 Function enter_function() {

@@ -212,8 +212,9 @@ Task<std::optional<Outcome>> judge_failed(Call& call, helm::Revision release) {
       Error(Code::devspace_failed,
             fmt::format("helm release {} in namespace {} failed (revision {}){}{}", release.name,
                         release.space, release.revision, why.empty() ? "" : ": ", why),
-            fmt::format("see: {} get pods; {} get events; then runbook resume to deploy again",
-                        kubectl, kubectl))
+            fmt::format(
+                "for details, run: {} get pods; {} get events; then runbook resume to deploy again",
+                kubectl, kubectl))
           .with_effect(EffectDone::none));
 }
 
@@ -268,22 +269,23 @@ Task<Outcome> probe_deploy(Call& call) {
 }
 
 std::vector<Option> deploy_options() {
-  return project_options({{"override_image_tag", Type::string, Required::no,
-                           "value of --override-image-tag, for a pipeline that defines this flag"},
-                          {"clean", Type::boolean, Required::no,
-                           "pass --clean, for a pipeline that defines this flag"},
-                          {"flags", Type::table, Required::no,
-                           "other devspace or pipeline flags: { [\"skip-build\"] = true }"},
-                          {"pipeline", Type::string, Required::no,
-                           "pipeline to run instead of deploy (devspace run-pipeline)"}});
+  return project_options(
+      {{"override_image_tag", Type::string, Required::no,
+        "value of --override-image-tag, for a pipeline that defines this flag"},
+       {"clean", Type::boolean, Required::no,
+        "pass --clean, for a pipeline that defines this flag"},
+       {"flags", Type::table, Required::no,
+        "other devspace or pipeline flags: { [\"skip-build\"] = true }"},
+       {"pipeline", Type::string, Required::no,
+        "pipeline to run instead of the deploy pipeline (uses devspace run-pipeline)"}});
 }
 
 Result deployed() {
   return table_with(
       {{"namespace", "string"},
        {"deployments", "table<string, table>",
-        "{ outcome, with, revision } by deployment name: outcome is deployed, or skipped if "
-        "nothing changed; with is helm or kubectl"},
+        "maps each deployment name to { outcome, with, revision }. `outcome` is \"deployed\", or "
+        "\"skipped\" if nothing changed; `with` is \"helm\" or \"kubectl\""},
        {"ms", "integer?",
         "duration in milliseconds; nil if the call was resolved after an interruption"}});
 }
@@ -294,9 +296,9 @@ std::vector<Function> deploy_functions() {
   Function deploy{.name = "deploy",
                   .effect = Effect::once,
                   .summary =
-                      "Runs the project's deploy pipeline. An interrupted deploy is resolved from "
-                      "helm's release records. If a release is stuck in a pending status, the call "
-                      "fails and shows the recovery commands.",
+                      "Runs the project's deploy pipeline. After an interruption, runbook "
+                      "determines the outcome from helm's release records. If a release is stuck "
+                      "in a pending status, the call fails and shows the recovery commands.",
                   .options = deploy_options(),
                   .returns = deployed(),
                   .errors = project_errors({Code::devspace_pending}),

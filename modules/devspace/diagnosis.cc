@@ -52,25 +52,25 @@ std::optional<Reading> of_cluster(const tool::Failure& failure, const std::strin
 
 constexpr std::string_view kNoFlag = "the command or its pipeline does not define this flag";
 constexpr std::string_view kFlags =
-    "see devspace COMMAND --help, and the pipeline's flags: section in devspace.yaml";
+    "check the pipeline's `flags` section in devspace.yaml, or run: devspace COMMAND --help";
 
 /// Words of devspace 6 itself, and of the helm in it. The message is ours; what devspace said
 /// stands behind it.
 constexpr std::array kOwnRows{
     Row{"Cannot find a devspace.yaml", Code::devspace_config, "devspace.yaml was not found",
-        "set cwd to the directory that contains devspace.yaml"},
+        "set the cwd option to the directory that contains devspace.yaml"},
     Row{"Unrecognized config version", Code::devspace_config,
         "the config version of devspace.yaml is not supported",
         "correct the version in devspace.yaml, or install a devspace release that supports it"},
     Row{"couldn't find command", Code::devspace_unknown, "devspace.yaml has no such command",
-        "devspace list commands shows the available commands"},
+        "to list the available commands, run: devspace list commands"},
     Row{"couldn't find pipeline", Code::devspace_unknown, "devspace.yaml has no such pipeline",
-        "see the pipelines: section in devspace.yaml"},
+        "see the `pipelines` section in devspace.yaml"},
     Row{"Couldn't find profile", Code::devspace_unknown, "devspace.yaml has no such profile",
-        "devspace list profiles shows the available profiles"},
+        "to list the available profiles, run: devspace list profiles"},
     Row{"unknown command", Code::devspace_unknown, "devspace has no such command",
-        "devspace --help lists the built-in commands; for a command in devspace.yaml, use "
-        "project:run { … }"},
+        "for a command defined in devspace.yaml, use project:run { … }; to list the built-in "
+        "commands, run: devspace --help"},
     Row{"unknown flag", Code::devspace_unknown, kNoFlag, kFlags},
     Row{"unknown shorthand flag", Code::devspace_unknown, kNoFlag, kFlags},
     Row{"couldn't find environment variable", Code::devspace_variable,
@@ -136,7 +136,7 @@ Reading of_helm(const tool::Failure& failure, const FailedDeployment& failed,
   }
   if (has("cannot unmarshal") || has("cannot be handled as a")) {
     return {Code::devspace_failed, said,
-            "a value has the wrong type, possibly because a variable is not set; check with "
+            "a value has the wrong type, possibly because a variable is not set; to check, run: "
             "devspace print"};
   }
   return of_cluster_or_devspace(failure, failed.reason)

@@ -24,8 +24,8 @@ const std::vector<Option>& shared_options() {
       {"config", Type::path, Required::no, "configuration file; default: devspace.yaml"},
       {"profiles", Type::strings, Required::no, "profiles to apply, in order"},
       {"vars", Type::table, Required::no,
-       "values for the variables in devspace.yaml; a secret is passed as an environment variable, "
-       "so devspace.yaml must not give that variable a fixed value"},
+       "values for the variables in devspace.yaml. Secrets are passed as environment variables, so "
+       "devspace.yaml must not set a fixed value for a secret variable"},
       tool::kEnvOption,
       tool::kTimeoutOption};
   return shared;

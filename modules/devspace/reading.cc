@@ -68,8 +68,8 @@ Task<Json> connect(Call& call) {
 
 Function connect_function() {
   Function function = kubectl::connect_function(
-      "Looks up the cluster of a context in the kubeconfig. devspace.project records the result as "
-      "its target.");
+      "Looks up the cluster that a kubeconfig context refers to. devspace.project records the "
+      "result as a target of the run.");
   function.options = project_options({});
   function.run = connect;
   return function;

@@ -4,42 +4,44 @@ local fs, json, process = require 'fs', require 'json', require 'process'
 local joined = handles.joined
 
 local NO_PLUGIN = 'docker has no such command, or its plugin is not installed'
-local INSTALL_COMPOSE = 'apt-get install docker-compose-plugin; https://docs.docker.com/compose/install/'
-local INSTALL_PLUGIN = 'docker --help lists the commands; for compose: ' .. INSTALL_COMPOSE
+local INSTALL_COMPOSE = 'run: apt-get install docker-compose-plugin (see https://docs.docker.com/compose/install/)'
+local INSTALL_PLUGIN = 'to list the commands, run: docker --help; to install compose, ' .. INSTALL_COMPOSE
 
 -- As handles.explained takes them.
 client.MEANINGS = {
   { 'cannot connect to the docker daemon', 'the Docker daemon is not reachable',
-    'systemctl start docker; docker context ls', true },
+    'to start the daemon, run: systemctl start docker; to check the context, run: docker context ls', true },
   { 'failed to connect to the docker api', 'the Docker daemon is not reachable',
-    'systemctl start docker; docker context ls', true },
+    'to start the daemon, run: systemctl start docker; to check the context, run: docker context ls', true },
   { 'embedded struct field info', 'the Docker daemon is not reachable',
-    'systemctl start docker; docker context ls', true },
+    'to start the daemon, run: systemctl start docker; to check the context, run: docker context ls', true },
   { 'permission denied while trying to connect', 'this user has no permission to access the Docker daemon',
     'sudo usermod -aG docker $USER; then log in again' },
   { 'is not a docker command', NO_PLUGIN, INSTALL_PLUGIN },
   { 'docker: unknown command', NO_PLUGIN, INSTALL_PLUGIN },
-  { 'port is already allocated', 'the port is already in use', 'docker ps shows which container uses the port' },
-  { 'address already in use', 'the port is already in use', 'ss -ltnp shows which process uses the port' },
+  { 'port is already allocated', 'the port is already in use', 'to see which container uses the port, run: docker ps' },
+  { 'address already in use', 'the port is already in use', 'to see which process uses the port, run: ss -ltnp' },
   { 'unauthorized', 'the registry rejected the credentials', 'logins = { ["ghcr.io"] = { user = …, password = … } }' },
   { 'no basic auth', 'the registry requires credentials', 'logins = { ["ghcr.io"] = { user = …, password = … } }' },
   { 'access denied', 'the image does not exist, or access to it is denied',
-    'docker image ls; for a private image, set logins = …' },
-  { 'manifest unknown', 'the registry has no such tag for this image', 'docker image ls lists the local images' },
-  { 'no such image', 'there is no such image', 'docker image ls lists the local images' },
+    'for a private image, set logins = …; to list the local images, run: docker image ls' },
+  { 'manifest unknown', 'the registry has no such tag for this image', 'to list the local images, run: docker image '
+    .. 'ls' },
+  { 'no such image', 'there is no such image', 'to list the local images, run: docker image ls' },
   { 'unable to find image', 'the image was not found locally and cannot be pulled',
-    'check the image name; docker image ls lists the local images' },
+    'check the image name; to list the local images, run: docker image ls' },
   { 'is already in use by container', 'the container name is already in use',
     'remove the existing container with docker.remove' },
   { 'client version', 'the client and daemon API versions are incompatible',
-    'check docker version, and upgrade the older of the two' },
+    'upgrade the client or the daemon, whichever is older; to compare them, run: docker version' },
   { '/v2/": ', 'the image was not found locally, and its registry is not reachable',
-    'docker image ls lists the local images', true },
-  { 'daemon: network', 'there is no such network', 'docker network ls; docker.command { "network", "create", … }' },
-  { 'no such container', 'there is no such container', 'docker ps --all lists the containers' },
+    'to list the local images, run: docker image ls', true },
+  { 'daemon: network', 'there is no such network', 'to list the networks, run: docker network ls; to create one, call '
+    .. 'docker.command { "network", "create", … }' },
+  { 'no such container', 'there is no such container', 'to list the containers, run: docker ps --all' },
   { 'unable to resolve docker endpoint', 'there is no such context', 'docker context ls' },
   { 'executable file not found', 'the executable was not found in the image',
-    'check the command, which follows the image name' },
+    'check the command given after the image name' },
   { 'dockerfile: no such file', 'there is no Dockerfile in this directory',
     'set file = "…" to use a different Dockerfile' },
   { 'unable to prepare context: path', 'the build context directory does not exist',
@@ -47,8 +49,9 @@ client.MEANINGS = {
   { 'no configuration file provided', 'there is no compose.yaml in this directory', 'set the folder or files option' },
   { 'compose.yaml: ', 'the Compose file is invalid', 'correct the reported error in the Compose file' },
   { 'buildx component is missing', 'build secrets require BuildKit, and the buildx plugin is not installed',
-    'apt-get install docker-buildx-plugin; https://docs.docker.com/build/install-buildx/' },
-  { 'no space left on device', 'the Docker daemon has run out of disk space', 'docker system df shows the disk usage' },
+    'run: apt-get install docker-buildx-plugin (see https://docs.docker.com/build/install-buildx/)' },
+  { 'no space left on device', 'the Docker daemon has run out of disk space', 'to see the disk usage, run: docker '
+    .. 'system df' },
 }
 
 -- The same for compose. Said by a build or by a container, such words would mean something else.
@@ -57,7 +60,7 @@ local MEANINGS_OF_COMPOSE = joined({}, client.MEANINGS, {
   -- docker 20.10 prints its whole usage text after that message, so only the end of the text is among the last lines.
   { "run 'docker command --help'", 'the compose plugin is not installed', INSTALL_COMPOSE },
   { 'no such service', 'the Compose files do not define this service',
-    'docker compose config --services lists the services' },
+    'to list the services, run: docker compose config --services' },
   { 'is missing a value', 'a variable that the Compose files require has no value',
     'set the reported variable with env = { NAME = … }' },
   { 'services.', 'the Compose file is invalid', 'correct the reported error in the Compose file' },

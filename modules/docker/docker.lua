@@ -18,8 +18,8 @@ local joined, refuse = handles.joined, handles.refuse
 --- @field [integer] string the image, then the command and its arguments
 --- @field name? string container name
 --- @field env? table environment variables of the container; the values never appear in a command line
---- @field ports? string[] { "127.0.0.1:8080:80" }
---- @field volumes? string[] { "data:/var/lib/data", "/srv/site:/site:ro" }
+--- @field ports? string[] ports to publish: { "127.0.0.1:8080:80" }
+--- @field volumes? string[] volumes to mount: { "data:/var/lib/data", "/srv/site:/site:ro" }
 --- @field network? string network to connect the container to: "shop"
 --- @field flags? string[] extra arguments for docker run: { "--init", "--memory", "1g" }
 
@@ -51,14 +51,14 @@ end
 --- @field stdin? string standard input of the command
 --- @field reads? boolean the command is read-only, so it can be repeated at any time
 --- @field idempotent? boolean the command is safe to repeat
---- @field check? boolean false returns a non-zero exit status as a result instead of an error
+--- @field check? boolean if false, a non-zero exit status is returned in the result instead of raising an error
 
 --- @class docker.Output
 --- @field code integer exit status
 --- @field stdout string
 --- @field stderr string
 --- @field text string stdout without its trailing newline
---- @field value any stdout, parsed as specified by decode
+--- @field value any stdout, parsed as specified by the decode option
 
 -- With these nothing would be left to tell what became of the command.
 local NOT_ONCE = { ['--rm'] = true, ['--detach'] = true, ['-d'] = true }
@@ -174,7 +174,7 @@ end
 --- @field tag string image name and tag: "site:1.4"
 --- @field file? path path of the Dockerfile; default: Dockerfile in the build context
 --- @field args? table build arguments; they can be read from the image, so do not use them for secrets
---- @field secrets? table build secrets: { npm = token }; RUN --mount=type=secret,id=npm reads /run/secrets/npm
+--- @field secrets? table build secrets: with { npm = token }, RUN --mount=type=secret,id=npm sees /run/secrets/npm
 --- @field flags? string[] extra arguments for docker build: { "--target", "release" }
 
 --- Builds an image.
@@ -226,8 +226,8 @@ end
 --- @field env? table environment variables for the docker CLI
 --- @field reads? boolean the command is read-only, so it can be repeated at any time
 --- @field idempotent? boolean the command is safe to repeat
---- @field check? boolean false returns a non-zero exit status as a result instead of an error
---- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it as value
+--- @field check? boolean if false, a non-zero exit status is returned in the result instead of raising an error
+--- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the `value` field
 --- @field stdin? string standard input of the command
 --- @field keep? any name of a secret in which to store the command's output
 

@@ -83,7 +83,7 @@ local function interruption(call, state)
   elseif handles.interrupting_signal(code) then
     return state.OOMKilled and 'it ran out of memory' or 'it was interrupted by ' .. handles.interrupting_signal(code)
   elseif code == LOST_WITH_DAEMON and client_status ~= code then
-    return 'docker also reports this for a container that was lost with its daemon'
+    return 'docker also reports this status if the daemon stopped while the container was running'
   end
 end
 
@@ -111,7 +111,8 @@ local function of_exited(call, container)
   remove_cidfile(call)
   return outcome.failed {
     code = 'RB0612', message = ('the command in %s %s'):format(intent.image, containers.ailment(container)),
-    hint = lines and 'see the last lines of its output' or 'runbook logs shows its output before the interruption',
+    hint = lines and 'see the last lines of its output' or "to see the command's output before the interruption, run: "
+      .. 'runbook logs',
     detail = { exit = code, lines = lines },
   }
 end

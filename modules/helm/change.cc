@@ -95,7 +95,7 @@ Task<Error> with_hook(Call& call, Error error, Json record) {
     const std::string problem = co_await problem_of(call, hook);
     error.message +=
         fmt::format("; the failed hook is {}{}{}", hook, problem.empty() ? "" : ": ", problem);
-    error.hint = fmt::format("{} logs {}; fix the cause, then runbook resume",
+    error.hint = fmt::format("for details, run: {} logs {}; fix the cause, then runbook resume",
                              typed_kubectl(call, call.text("namespace")), hook);
   }
   co_return error;
@@ -310,8 +310,8 @@ void add_wait_options(std::vector<Option>& options) {
   options.push_back(with_fallback({"wait",
                                    Type::string,
                                    Required::no,
-                                   "ready: wait for all resources; legacy: use helm 3's wait "
-                                   "strategy in helm 4; no: wait only for hooks",
+                                   "\"ready\" waits for all resources; \"legacy\" makes helm 4 use "
+                                   "helm 3's wait strategy; \"no\" waits only for hooks",
                                    {"ready", "legacy", "no"}},
                                   "ready"));
   options.push_back(

@@ -127,7 +127,7 @@ void add_login(const Call& call, tool::Command& command) {
   if (!chart.starts_with(kRegistry) || user.empty() || password.empty()) {
     refuse(Code::option_invalid, "login: requires an oci:// chart, a username and a password",
            "set login = { username = \"…\", password = secret(…) }; for a password-protected "
-           "archive, download it with http.get and pass the file as chart");
+           "archive, download it with http.get and pass the file in the chart option");
   }
   const std::size_t begin = kRegistry.size();
   const std::string host = chart.substr(begin, chart.find('/', begin) - begin);
@@ -149,7 +149,7 @@ void add_flags(const Call& call, std::vector<std::string>& words, bool is_fetchi
           Code::option_invalid,
           fmt::format("flags: {} is not allowed: it has its own option, or it would expose secrets",
                       name),
-          "runbook explain helm.upgrade lists the options");
+          "to list the options, run: runbook explain helm.upgrade");
     }
     if (is_among(kFetchFlags, name) == is_fetching) {
       words.push_back(flag_of(name, value));
@@ -166,17 +166,18 @@ std::vector<Option> with_chart(std::vector<Option> more) {
            {"chart", Type::string, Required::yes,
             "directory, archive, chart reference such as \"bitnami/nginx\", oci://… or URL"}),
        {"version", Type::string, Required::no,
-        "chart version; default: the latest, which is logged"},
+        "chart version; default: the latest version (its number is logged)"},
        {"repository", Type::url, Required::no,
-        "URL of the chart repository, instead of a repository name in chart"},
+        "URL of the chart repository; if set, omit the repository name from the chart option"},
        {"value_files", Type::strings, Required::no,
         "values files, relative to the project root; the last one takes precedence"},
        {"values", Type::table, Required::no,
-        "values that override value_files; may contain secrets"},
+        "chart values, which override those from the value_files option; may contain secrets"},
        {"reuse_values", Type::boolean, Required::no,
-        "merge with the values of the last revision, which are otherwise discarded"},
+        "merge the given values with those of the last revision; by default, the old values are "
+        "discarded"},
        {"login", Type::table, Required::no,
-        "registry credentials for an oci:// chart: { username =, password = }"},
+        "registry credentials for an oci:// chart: { username = …, password = … }"},
        {"flags", Type::table, Required::no,
         "other flags for helm upgrade: { [\"skip-schema-validation\"] = true }"}},
       more);

@@ -14,7 +14,7 @@ const Option kReleaseOption =
     positional({"release", Type::string, Required::yes, "name of the release"});
 const Option kTimeoutOption =
     with_fallback({"timeout", Type::duration, Required::no,
-                   "timeout for each of helm's waits: every hook, then the pods"},
+                   "timeout that applies separately to each hook and to the wait for the pods"},
                   "10m");
 
 namespace {
@@ -39,12 +39,13 @@ const ToolProgram& program() {
       .version_in = first_version,
       .install = "https://helm.sh/docs/intro/install/",
       // No command of helm tries context, cluster or login alone.
-      .checks = {{.what = "releases",
-                  .arguments = {"list", "--short", "--output=json", "--kube-context={context}",
-                                "--kubeconfig={kubeconfig}", "--namespace={namespace}"},
-                  .hint = "unknown context: kubectl config get-contexts; no response: kubectl "
-                          "cluster-info; unauthorized: log in to the cluster again; forbidden: "
-                          "specify the namespace in needs"}}};
+      .checks = {
+          {.what = "releases",
+           .arguments = {"list", "--short", "--output=json", "--kube-context={context}",
+                         "--kubeconfig={kubeconfig}", "--namespace={namespace}"},
+           .hint = "if the context is unknown, run: kubectl config get-contexts; if there is no "
+                   "response, run: kubectl cluster-info; if unauthorized, log in to the cluster "
+                   "again; if forbidden, specify the namespace in the recipe's `needs`"}}};
   return helm;
 }
 
@@ -76,8 +77,8 @@ tool::Command command_of(Call& call, std::string name, const std::vector<std::st
     if (!call.has(option)) {
       refuse(Code::option_missing,
              fmt::format("helm {}: the recipe does not specify a {}", name, option),
-             fmt::format("use local cluster = helm.cluster {{ namespace = \"…\" }} and cluster:…, "
-                         "or set {} = \"…\"",
+             fmt::format("create a handle with local cluster = helm.cluster {{ namespace = \"…\" "
+                         "}} and call its methods, or set {} = \"…\"",
                          option));
     }
     command.arguments.push_back(flag + call.text(option));

@@ -17,7 +17,8 @@ constexpr std::size_t kMostOfReason = 600;
 /// In a hint HELM, KUBECTL and RELEASE stand for what a person types.
 constexpr std::string_view kHistory = "see: HELM history RELEASE";
 constexpr std::string_view kNoAccess = "the kubeconfig has no such context";
-constexpr std::string_view kUpdate = "helm repo update; helm repo list shows the repositories";
+constexpr std::string_view kUpdate =
+    "to refresh the index, run: helm repo update; to list the repositories, run: helm repo list";
 
 constexpr Row hook_failed(std::string_view words) {
   return {words, Code::helm_hook, "a chart hook failed"};
@@ -54,16 +55,16 @@ constexpr std::array kReasons{
         "paths are relative to the project root"},
     Row{"non-absolute URLs should be in form of repo_name/path_to_chart", Code::helm_chart,
         "the chart directory does not exist",
-        "paths are relative to the project root; for a chart in a repository, use "
-        "repository/chart: \"bitnami/nginx\""},
+        "paths are relative to the project root; for a chart in a repository, use the form "
+        "repository/chart, such as \"bitnami/nginx\""},
     Row{"Chart.yaml file is missing", Code::helm_chart, "the directory does not contain a chart"},
     Row{"missing in charts/ directory", Code::helm_chart, "chart dependencies are missing",
         "helm dependency build CHART"},
     Row{"no cached repo found", Code::helm_chart, "the repository index is not cached", kUpdate},
     Row{"try 'helm repo update'", Code::helm_chart, "the repository has no such chart", kUpdate},
     Row{"Error: repo ", Code::helm_chart, "no directory or repository has this name",
-        "paths are relative to the project root; add a repository with helm repo add NAME URL, or "
-        "set repository = \"URL\" and omit the repository name from chart"},
+        "paths are relative to the project root. To add a repository, run: helm repo add NAME URL; "
+        "or set repository = \"URL\" and omit the repository name from the chart option"},
     Row{" not found in ", Code::helm_chart, "the repository has no such chart",
         "helm search repo CHART --versions"},
     Row{"is not a valid chart repository", Code::helm_chart,
@@ -89,8 +90,8 @@ constexpr std::array kReasons{
         "paths are relative to the project root"},
     // What is in the cluster
     Row{"release: not found", Code::helm_not_found, "there is no such release",
-        "HELM list --deployed --failed --pending --uninstalling --uninstalled lists the releases "
-        "in the namespace"},
+        "to list the releases in the namespace, run: HELM list --deployed --failed --pending "
+        "--uninstalling --uninstalled"},
     Row{"release has no ", Code::helm_not_found, "there is no such revision", kHistory},
     hook_failed("hooks failed"), hook_failed("failed pre-"), hook_failed("failed post-"),
     conflict("conflict occurred while applying object"), conflict("Apply failed with"),
@@ -111,7 +112,8 @@ constexpr std::array kReasons{
     Row{"still exists. status:", Code::helm_failed, "objects of the release still exist",
         "check the remaining objects and their finalizers: KUBECTL get all"},
     Row{"unknown flag", Code::tool_version, "this version of helm does not support the flag",
-        "check helm version; correct the flags option, or install a different version of helm"}};
+        "correct flags = { … } in the recipe, or install a different version of helm (to see the "
+        "installed version, run: helm version)"}};
 
 /// What stands between the two; empty if one of them is missing.
 std::string_view between(std::string_view text, std::string_view begin, std::string_view end) {
@@ -195,7 +197,7 @@ std::optional<Row> unchangeable(std::string_view reason, std::string& hint) {
     hint =
         "revert the change to the field: recreating the PersistentVolumeClaim would lose its data";
   } else if (!name.empty()) {
-    hint = fmt::format("KUBECTL delete {}/{}{}. {}", kind, name,
+    hint = fmt::format("delete the object: KUBECTL delete {}/{}{}. {}", kind, name,
                        kind == "StatefulSet" ? " --cascade=orphan" : "", kAgain);
   }
   return Row{{}, Code::kubernetes_invalid, "a field is immutable"};

@@ -184,19 +184,20 @@ Function diff_function() {
           "Shows the changes that an upgrade would make to the last revision, with secret values "
           "redacted. Manual changes to live objects are not shown (use kubectl.diff). A chart that "
           "generates random passwords always differs.",
-      .options = kubectl::with_namespace(with_chart(
-          {{"crds", Type::boolean, Required::no,
-            "show the changes to CustomResourceDefinitions that upgrade makes with crds = true"}})),
+      .options =
+          kubectl::with_namespace(with_chart({{"crds", Type::boolean, Required::no,
+                                               "show the changes to CustomResourceDefinitions that "
+                                               "helm.upgrade makes with crds = true"}})),
       .returns = table_with(
           {{"changed", "boolean", "true if the upgrade would change anything"},
            {"text", "string", "one line per field: ~ changed, + added, - removed, ! a warning"},
            {"outdated_crds", "string[]?",
-            "CRDs of the chart that the upgrade would leave missing or different; nil if none was "
-            "found"},
+            "the chart's CRDs that would still be missing or different in the cluster after the "
+            "upgrade; nil if there are none"},
            {"hooks", "string[]", "the hooks that would run, such as \"pre-upgrade Job/migrate\""},
            {"chart", "string", "such as \"web-1.2.0\""},
            {"version", "string",
-            "chart version; pass it to upgrade to deploy the version that was compared"}}),
+            "chart version; pass it to helm.upgrade to deploy the version that was compared"}}),
       .errors =
           with_errors({Code::helm_chart, Code::helm_values, Code::helm_pending, Code::helm_owned,
                        Code::kubernetes_invalid, Code::kubernetes_type_unknown, Code::tool_output,

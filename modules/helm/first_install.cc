@@ -52,7 +52,7 @@ Error install_conflict(Code code, const FailedInstall& install, const std::strin
                            "the hook {}, and upgrading would skip the hook {}",
                            release, fmt::join(install.repeated, ", "),
                            fmt::join(install.skipped, ", ")),
-               fmt::format("to install again with all hooks and keep the existing objects: {} "
+               fmt::format("to install again with all hooks and keep the existing objects, run: {} "
                            "delete secret {}; then runbook resume",
                            kubectl, secret))
       .with_effect(EffectDone::none);

@@ -121,8 +121,8 @@ std::optional<int> helm_at_work(const std::string& run, const std::string& relea
 }
 
 Error pending_error(const Call& call, Code code, const Revision& release) {
-  const char* undo = release.revision > 1 ? "rollback {} restores the previous revision"
-                                          : "uninstall {} removes the partial install";
+  const char* undo = release.revision > 1 ? "rollback {} (restores the previous revision)"
+                                          : "uninstall {} (removes the partial install)";
   const std::string helm = fmt::format("{} {}", typed_helm(call, release.space),
                                        fmt::format(fmt::runtime(undo), shell_word(release.name)));
   return Error(
@@ -130,9 +130,10 @@ Error pending_error(const Call& call, Code code, const Revision& release) {
              fmt::format("helm release {} in namespace {} is {} (revision {}): another operation "
                          "is in progress or was interrupted",
                          release.name, release.space, release.status, release.revision),
-             fmt::format("if another operation is in progress, wait for it. Otherwise {} delete "
-                         "secret {} discards the interrupted revision, or {}. Then runbook resume",
-                         typed_kubectl(call, release.space), release.secret(), helm),
+             fmt::format(
+                 "if another operation is in progress, wait for it. Otherwise run either {} delete "
+                 "secret {} (discards the interrupted revision) or {}. Then runbook resume",
+                 typed_kubectl(call, release.space), release.secret(), helm),
              {{"release", release.name},
               {"namespace", release.space},
               {"revision", release.revision},

@@ -88,8 +88,8 @@ Task<Json> history(Call& call) {
 
 Function connect_function() {
   return kubectl::connect_function(
-      "Looks up the cluster of a context in the kubeconfig. helm.cluster records the result as its "
-      "target.");
+      "Looks up the cluster that a kubeconfig context refers to. helm.cluster records the result "
+      "as a target of the run.");
 }
 
 Function status_function() {
@@ -97,7 +97,7 @@ Function status_function() {
           .effect = Effect::read,
           .summary =
               "Returns helm's record of a release, or nil if the release does not exist. The "
-              "status deployed does not mean that the pods are healthy; check them with "
+              "status \"deployed\" does not mean that the pods are healthy; check them with "
               "kubectl.rollout_status.",
           .options = kubectl::with_namespace(
               {kReleaseOption,
@@ -116,8 +116,8 @@ Function status_function() {
                        {"updated", "string", "time of the last update"},
                        {"notes", "string", "the chart's rendered NOTES.txt"},
                        {"values", "table",
-                        "user-supplied values; \"(redacted)\" if the key looks like a secret or "
-                        "the value is in one of the chart's Secrets"},
+                        "user-supplied values; a value is replaced by \"(redacted)\" if its key "
+                        "looks like a secret or it appears in one of the chart's Secrets"},
                        {"manifest", "table[]?", "one table per object"}}},
           .errors = with_errors({Code::yaml_invalid}),
           .run = status};

@@ -114,7 +114,7 @@ std::vector<Field> revision_fields(std::vector<Field> more) {
       {{"release", "string"},
        {"namespace", "string"},
        {"revision", "integer"},
-       {"status", "string", "deployed, or superseded if a newer revision was deployed"},
+       {"status", "string", "\"deployed\", or \"superseded\" if a newer revision was deployed"},
        {"chart", "string", "such as \"web-1.2.0\""},
        {"app_version", "string", "the chart's appVersion"},
        {"newest", "integer?", "the latest revision, if another operation has created a newer one"}},
@@ -139,8 +139,9 @@ Outcome unless_hook_begun(const Call& call, const Json& record, const char* mome
     return Outcome::not_done();
   }
   return for_person(fmt::format(
-      "helm was interrupted after it started the chart hook {}, which would run again. See: {} get "
-      "{}; in future runs, set repeat_hooks = true to rerun hooks without asking",
+      "helm was interrupted after it started the chart hook {}, which would run again if the call "
+      "were repeated. To check the hook, run: {} get {}; in future runs, set repeat_hooks = true "
+      "to rerun hooks without asking",
       hook, typed_kubectl(call, call.text("namespace")), hook.substr(0, hook.find(','))));
 }
 

@@ -104,10 +104,11 @@ std::vector<std::string> kept_in(const std::string& out) {
 }
 
 Outcome hook_not_completed(const Call& call, const std::string& evidence) {
-  return for_person(fmt::format(
-      "helm removed release {}, but a post-delete hook did not complete, and helm cannot run it "
-      "again: {}. See: {} get jobs,pods; do the hook's work by hand, then mark the call as done",
-      call.text("release"), evidence, typed_kubectl(call, call.text("namespace"))));
+  return for_person(
+      fmt::format("helm removed release {}, but a post-delete hook did not complete, and helm "
+                  "cannot run it again: {}. To check the hook, run: {} get jobs,pods; do the "
+                  "hook's work by hand, then mark the call as done",
+                  call.text("release"), evidence, typed_kubectl(call, call.text("namespace"))));
 }
 
 /// Returns the outcome of an uninstall whose records are gone and whose helm is not known to have
@@ -246,8 +247,8 @@ Function uninstall_function() {
                {"namespace", "string"},
                {"was_there", "boolean"},
                {"kept", "string[]?",
-                "remaining objects: those with the keep resource policy, such as "
-                "\"PersistentVolumeClaim/data\", and the chart's CustomResourceDefinitions; nil if "
+                "objects that were not deleted: the chart's CustomResourceDefinitions and objects "
+                "with the resource policy \"keep\", such as \"PersistentVolumeClaim/data\". nil if "
                 "the release did not exist or the call was resolved after an interruption"}}),
           .errors = with_errors({Code::helm_pending, Code::helm_hook, Code::kubernetes_not_ready}),
           .identity = change_identity,

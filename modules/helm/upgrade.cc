@@ -105,11 +105,11 @@ std::vector<Option> upgrade_options() {
         "create the namespace if it does not exist"},
        {.name = "crds",
         .type = Type::boolean,
-        .help = "first apply the CustomResourceDefinitions in crds/ of the chart and its enabled "
-                "subcharts; helm itself applies them only on install"},
+        .help = "first apply the CustomResourceDefinitions in the crds/ directories of the chart "
+                "and its enabled subcharts; helm itself applies them only on install"},
        {"take_ownership", Type::boolean, Required::no, "adopt objects that already exist"},
        {"rollback_on_failure", Type::boolean, Required::no,
-        "on failure, roll back to the previous revision, or uninstall after a first install"}});
+        "on failure, roll back to the previous revision; a failed first install is uninstalled"}});
   add_wait_options(options);
   return kubectl::with_namespace(std::move(options));
 }
@@ -121,14 +121,14 @@ Function upgrade_function() {
           .effect = Effect::once,
           .summary =
               "Installs or upgrades a release, waits until it is ready, and reports its progress. "
-              "An interrupted call is resolved from helm's release records; if a chart hook had "
-              "started, the operator decides how to continue.",
+              "After an interruption, runbook determines the outcome from helm's release records. "
+              "If a chart hook had started, the operator decides how to continue.",
           .options = upgrade_options(),
           .returns = table_with(
               revision_fields({{"installed", "boolean", "true if no revision was deployed before"},
                                {"outdated_crds", "string[]?",
-                                "CRDs of the chart that are missing from the cluster or "
-                                "differ there; nil if none was found"}})),
+                                "the chart's CRDs that are missing or different in the cluster; "
+                                "nil if none were found"}})),
           .errors = with_errors({Code::helm_chart, Code::helm_values, Code::helm_pending,
                                  Code::helm_owned, Code::helm_hook, Code::kubernetes_not_ready,
                                  Code::kubernetes_will_not_heal, Code::kubernetes_conflict,

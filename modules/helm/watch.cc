@@ -208,8 +208,9 @@ Error with_reason(const Call& call, Error error, const std::string& name, const 
     return error;
   }
   if (!unready.pod.empty()) {
-    error.hint = fmt::format("{} describe pod {}; fix the cause, then runbook resume",
-                             typed_kubectl(call, call.text("namespace")), unready.pod);
+    error.hint =
+        fmt::format("for details, run: {} describe pod {}; fix the cause, then runbook resume",
+                    typed_kubectl(call, call.text("namespace")), unready.pod);
   }
   return error;
 }

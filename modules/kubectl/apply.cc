@@ -67,8 +67,8 @@ void add_chosen(const Call& call, tool::Command& command) {
   }
   if (!call.has("kind") || !call.has("selector")) {
     refuse(Code::option_missing, "kubectl delete: no objects are specified",
-           "set object = \"deployment/web\", both kind and selector, or one of file, text and "
-           "objects");
+           "set object = \"deployment/web\"; or set both kind and selector; or set one of the "
+           "options file, text and objects");
   }
   refuse_option_like("kind", call.text("kind"));
   command.arguments.push_back(call.text("kind"));
@@ -112,12 +112,14 @@ Function apply_function() {
               {{"server_side", Type::boolean, Required::no,
                 "use server-side apply, which tracks the manager of each field"},
                {"force_conflicts", Type::boolean, Required::no,
-                "with server_side: take ownership of fields that another field manager owns"},
+                "take ownership of fields that another field manager owns; requires the "
+                "server_side option"},
                {"field_manager", Type::string, Required::no, "name of the field manager"},
                {"dry_run", Type::boolean, Required::no,
                 "validate on the server without changing anything"},
                {"all_namespaces", Type::boolean, Required::no,
-                "use the namespace in each manifest; also for cluster-scoped kinds"}})),
+                "use the namespace specified in each manifest; also set this for cluster-scoped "
+                "kinds"}})),
           .returns = {"table[]", "",
                       object_fields({{"outcome", "string",
                                       "created, configured, unchanged or serverside-applied"}})},
@@ -131,7 +133,8 @@ Function apply_function() {
 Function delete_function() {
   std::vector<Option> options = with_manifests(
       {{"object", Type::string, Required::no, "kind and name: \"deployment/web\""},
-       {"kind", Type::string, Required::no, "resource type, used with selector: \"pods\""},
+       {"kind", Type::string, Required::no,
+        "resource type, such as \"pods\"; requires the selector option"},
        kSelectorOption,
        with_fallback({"wait", Type::boolean, Required::no,
                       "wait until finalizers have run and the objects are deleted"},

@@ -102,22 +102,26 @@ std::vector<Option> marking_options(const char* option, std::string_view help) {
       {positional({"object", Type::string, Required::no, "kind and name: \"namespace/web\""}),
        positional({option, Type::table, Required::yes, help}),
        {"kind", Type::string, Required::no,
-        "instead of object: all objects of this kind that match selector"},
+        "alternative to the object option: change all objects of this kind that match the "
+        "selector"},
        kSelectorOption,
        {"overwrite", Type::boolean, Required::no, "overwrite an existing value"},
        kAllNamespacesOption});
 }
 
 Function label_function() {
-  return {.name = "label",
-          .effect = Effect::idempotent,
-          .summary = "Sets labels on objects.",
-          .options = marking_options("labels", "{ tier = \"front\" }; false removes a label"),
-          .returns = {"table[]", "",
-                      object_fields({{"outcome", "string", "labeled, unlabeled or not labeled"}})},
-          .errors = with_errors({Code::kubernetes_not_found, Code::kubernetes_conflict,
-                                 Code::kubernetes_invalid, Code::kubernetes_type_unknown}),
-          .run = label};
+  return {
+      .name = "label",
+      .effect = Effect::idempotent,
+      .summary = "Sets labels on objects.",
+      .options = marking_options(
+          "labels", "labels to set, such as { tier = \"front\" }; the value false removes a label"),
+      .returns = {"table[]", "",
+                  object_fields(
+                      {{"outcome", "string", "\"labeled\", \"unlabeled\" or \"not labeled\""}})},
+      .errors = with_errors({Code::kubernetes_not_found, Code::kubernetes_conflict,
+                             Code::kubernetes_invalid, Code::kubernetes_type_unknown}),
+      .run = label};
 }
 
 Function annotate_function() {
@@ -125,7 +129,9 @@ Function annotate_function() {
       .name = "annotate",
       .effect = Effect::idempotent,
       .summary = "Sets annotations on objects.",
-      .options = marking_options("annotations", "{ owner = \"ops\" }; false removes an annotation"),
+      .options = marking_options(
+          "annotations",
+          "annotations to set, such as { owner = \"ops\" }; the value false removes an annotation"),
       .returns = {"table[]", "", object_fields({{"outcome", "string", "annotated"}})},
       .errors = with_errors({Code::kubernetes_not_found, Code::kubernetes_conflict,
                              Code::kubernetes_invalid, Code::kubernetes_type_unknown}),

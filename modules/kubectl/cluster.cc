@@ -172,8 +172,8 @@ Function events_function() {
           .summary = "Lists the events of a namespace or of one object.",
           .options = with_namespace(
               {positional({"object", Type::string, Required::no,
-                           "only events of this object, such as \"pod/web-1\""}),
-               {"warnings", Type::boolean, Required::no, "only events of type Warning"},
+                           "list only the events of this object, such as \"pod/web-1\""}),
+               {"warnings", Type::boolean, Required::no, "list only events of type Warning"},
                kAllNamespacesOption}),
           .returns = {"table[]",
                       "oldest first",
@@ -207,7 +207,7 @@ Function connect_function(std::string_view summary) {
           .summary = summary,
           .options = with_namespace({}),
           .returns = {"table",
-                      "defaults to the current context and that context's namespace",
+                      "if the options are omitted, describes the current context and its namespace",
                       {{"context", "string"},
                        {"server", "string", "URL of the API server"},
                        {"namespace", "string"}}},
@@ -216,8 +216,8 @@ Function connect_function(std::string_view summary) {
 }
 
 std::vector<Function> cluster_functions() {
-  return {connect_function("Looks up the cluster of a context in the kubeconfig. kubectl.cluster "
-                           "records the result as its target."),
+  return {connect_function("Looks up the cluster that a kubeconfig context refers to. "
+                           "kubectl.cluster records the result as a target of the run."),
           contexts_function(),
           current_context_function(),
           version_function(),

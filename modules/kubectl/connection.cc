@@ -12,7 +12,7 @@ namespace runbook::kubectl {
 const Option kObjectOption =
     positional({"object", Type::string, Required::yes, "kind and name: \"deployment/web\""});
 const Option kAllNamespacesOption{"all_namespaces", Type::boolean, Required::no,
-                                  "use all namespaces; also for cluster-scoped kinds"};
+                                  "use all namespaces; also set this for cluster-scoped kinds"};
 const Option kSelectorOption{"selector", Type::string, Required::no,
                              "label selector: \"app=web,tier!=cache\""};
 const Option kKubeconfigOption{
@@ -51,10 +51,11 @@ void add_kubeconfig(Call& call, tool::Command& command) {
 
 void append_context(const Call& call, const Request& request, std::vector<std::string>& arguments) {
   if (!call.has("context")) {
-    refuse(Code::option_missing,
-           fmt::format("kubectl {}: the recipe does not specify a context", request.name),
-           "use local cluster = kubectl.cluster { namespace = \"…\" } and cluster:…, or set "
-           "context = \"…\" (kubectl config get-contexts lists the contexts)");
+    refuse(
+        Code::option_missing,
+        fmt::format("kubectl {}: the recipe does not specify a context", request.name),
+        "create a handle with local cluster = kubectl.cluster { namespace = \"…\" } and call its "
+        "methods, or set context = \"…\" (to list the contexts, run: kubectl config get-contexts)");
   }
   arguments.push_back(fmt::format("--context={}", call.text("context")));
 }
@@ -67,7 +68,7 @@ void append_namespace(const Call& call, const Request& request,
   if (!call.has("namespace")) {
     refuse(Code::option_missing,
            fmt::format("kubectl {}: the recipe does not specify a namespace", request.name),
-           "set namespace = \"…\" here or in kubectl.cluster { }; for all namespaces or a "
+           "set namespace = \"…\" in this call or in kubectl.cluster { }; for all namespaces or a "
            "cluster-scoped kind, set all_namespaces = true");
   }
   arguments.push_back(fmt::format("--namespace={}", call.text("namespace")));
@@ -88,8 +89,8 @@ const tool::Tool& program() {
                      {"config", "view", "--minify",
                       "--output=jsonpath={.contexts[0].name} at {.clusters[0].cluster.server}",
                       "--context={context}", "--kubeconfig={kubeconfig}"},
-                 .hint =
-                     "kubectl config get-contexts lists the contexts; specify one in the recipe"},
+                 .hint = "specify an existing context in the recipe; to list the contexts, run: "
+                         "kubectl config get-contexts"},
                 {.what = "cluster",
                  .arguments = {"get", "--raw=/readyz", "--request-timeout=5s",
                                "--context={context}", "--kubeconfig={kubeconfig}"},

@@ -17,8 +17,8 @@ std::string pod_of(const Call& call) {
   const std::string kind = kind_of(object);
   if (kind != "pod" && kind != "pods" && kind != "po") {
     refuse(Code::option_invalid, fmt::format("kubectl cp: {} is not a pod", object),
-           "use object = \"pod/web-1\"; kubectl.list { \"pods\", selector = … } returns the pod "
-           "names");
+           "use object = \"pod/web-1\"; to find the pod names, call kubectl.list { \"pods\", "
+           "selector = … }");
   }
   return object.substr(kind.size() + 1);
 }
@@ -94,18 +94,21 @@ Function cp_function() {
   return {
       .name = "cp",
       .effect = Effect::idempotent,
-      .summary = "Copies a file or directory to or from a container. The container must have tar.",
+      .summary =
+          "Copies a file or directory to or from a container. tar must be installed in the "
+          "container.",
       .options = with_namespace(
           {positional({"object", Type::string, Required::yes, "\"pod/web-1\""}),
            {"path", Type::string, Required::yes, "path in the container"},
            {"upload", Type::string, Required::no,
             "local file or directory to copy to the container, relative to the project root"},
-           {"download", Type::path, Required::no, "instead of upload: local path to copy to"},
+           {"download", Type::path, Required::no,
+            "local path to copy to from the container; alternative to the upload option"},
            {"container", Type::string, Required::no, "default: the first container of the pod"},
            with_fallback({"timeout", Type::duration, Required::no, "timeout for the whole copy"},
                          "10m")}),
-      .returns = table_with({{"uploaded", "string?", "local path, after an upload"},
-                             {"downloaded", "string?", "local path, after a download"}}),
+      .returns = table_with({{"uploaded", "string?", "local path that was uploaded"},
+                             {"downloaded", "string?", "local path that was downloaded to"}}),
       .errors = with_errors({Code::file_not_found, Code::kubernetes_not_found,
                              Code::kubernetes_exec_failed, Code::process_timed_out,
                              Code::secret_in_arguments}),

@@ -127,7 +127,7 @@ Function create_namespace_function() {
   return {.name = "create_namespace",
           .effect = Effect::idempotent,
           .summary =
-              "Ensures that a namespace exists with these labels and annotations. Fails if the "
+              "Ensures that a namespace exists with the given labels and annotations. Fails if the "
               "namespace is terminating.",
           .options = with_cluster({kNameOption, kLabelsOption, kAnnotationsOption}),
           .returns = table_with({{"kind", "string", "namespace"},

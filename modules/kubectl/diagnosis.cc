@@ -94,7 +94,7 @@ constexpr std::array kRows{
     Row{"the object has been modified", Code::kubernetes_conflict,
         "the object was modified concurrently", "try again: runbook resume", Prospect::passes},
     Row{"Apply failed with", Code::kubernetes_conflict, "another field manager owns the field",
-        "find the owner: kubectl get … --show-managed-fields; to take ownership, set "
+        "to find the owner, run: kubectl get … --show-managed-fields; to take ownership, set "
         "force_conflicts = true"},
     Row{"already has a value", Code::kubernetes_conflict, "the key already has a different value",
         "set overwrite = true to replace the value"},
@@ -116,8 +116,8 @@ constexpr std::array kRows{
         "set server_side = true, which does not write that annotation"},
     Row{"cannot unmarshal string into", Code::kubernetes_invalid,
         "a field is a string, but the cluster expects a number or a boolean",
-        "write the value without quotes; yaml.decode keeps 0400 and yes as strings, but "
-        "kubectl.apply { text = … } does not"},
+        "write the value without quotes. yaml.decode reads 0400 and yes as strings; to have "
+        "kubectl parse the YAML instead, use kubectl.apply { text = … }"},
     Row{"is invalid", Code::kubernetes_invalid, "the cluster rejected a field"},
     Row{"(Invalid)", Code::kubernetes_invalid, "the cluster rejected a field"},
     Row{"(BadRequest)", Code::kubernetes_invalid, "the cluster cannot parse the request"},
@@ -126,7 +126,7 @@ constexpr std::array kRows{
     Row{"cannot be handled as", Code::kubernetes_invalid, "the cluster cannot parse the request"},
     Row{"no objects passed to", Code::kubernetes_invalid, "the input contains no manifest"},
     Row{"unable to find specified revision", Code::kubernetes_not_found,
-        "the revision does not exist", "kubectl rollout history lists the revisions"},
+        "the revision does not exist", "to list the revisions, run: kubectl rollout history"},
     Row{"no rollout history found", Code::kubernetes_not_found, "there is no earlier revision"},
     // After all the others, whose words may stand in the same line
     Row{"(Forbidden)", Code::kubernetes_forbidden, "permission denied"},

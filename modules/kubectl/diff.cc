@@ -35,7 +35,8 @@ Function diff_function() {
           .options = with_namespace(with_manifests(
               {{"server_side", Type::boolean, Required::no, "compare using server-side apply"},
                {"all_namespaces", Type::boolean, Required::no,
-                "use the namespace in each manifest; also for cluster-scoped kinds"}})),
+                "use the namespace specified in each manifest; also set this for cluster-scoped "
+                "kinds"}})),
           .returns = table_with(
               {{"changed", "boolean", "true if applying the manifests would change anything"},
                {"text", "string", "unified diff; identical changes produce identical text"}}),

@@ -148,10 +148,11 @@ Task<Intent> prepare_exec(Call& call) {
 }
 
 Task<Outcome> probe_exec(Call& call) {
-  co_return Outcome::cannot_tell(fmt::format(
-      "runbook cannot check whether the command in {} took effect, and it may still be running; to "
-      "resolve this automatically, set idempotent = true, or give the step a probe or on_unknown",
-      call.text("object")));
+  co_return Outcome::cannot_tell(
+      fmt::format("runbook cannot check whether the command in {} took effect, and it may still be "
+                  "running. To resolve such calls automatically, set idempotent = true, or set the "
+                  "step's probe or on_unknown option",
+                  call.text("object")));
 }
 
 std::vector<Option> exec_options() {
@@ -166,7 +167,7 @@ std::vector<Option> exec_options() {
        {"container", Type::string, Required::no, "default: the first container of the pod"},
        {"stdin", Type::bytes, Required::no, "standard input of the command; may contain secrets"},
        {"timeout", Type::duration, Required::no,
-        "stops kubectl after this time; the command may keep running in the container"},
+        "time after which kubectl is stopped; the command may keep running in the container"},
        kCheckOption,
        kDecodeOption,
        kReadsOption,
@@ -184,9 +185,9 @@ Function exec_function() {
       .effect = Effect::once,
       .effect_of = effect_by_options,
       .summary =
-          "Runs a command in a container and waits for it to exit. Its output goes to the step's "
-          "log. After an interruption the operator decides whether it runs again, unless `reads`, "
-          "`idempotent` or `as` is set.",
+          "Runs a command in a container and waits for it to exit. The output goes to the step's "
+          "log. If the command is interrupted, the operator decides whether to run it again, "
+          "unless the `reads`, `idempotent` or `as` option is set.",
       .options = exec_options(),
       .returns = table_with(
           tool::with_decoded_output({{"code", "integer", "exit status of the command"}})),

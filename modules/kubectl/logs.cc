@@ -154,8 +154,8 @@ Function logs_function() {
       .name = "logs",
       .effect = Effect::read,
       .summary =
-          "Reads container logs and copies them to the step's log. With follow, streams them until "
-          "the containers exit, a given line appears or the timeout expires.",
+          "Reads container logs and copies them to the step's log. With follow = true, streams the "
+          "logs until the containers exit, a given line appears or the timeout expires.",
       .options = with_namespace(
           {positional(
                {"object", Type::string, Required::no,
@@ -167,20 +167,22 @@ Function logs_function() {
            with_fallback({"tail", Type::integer, Required::no,
                           "number of recent lines per container; -1 for all lines"},
                          200),
-           {"since", Type::duration, Required::no, "only lines newer than this duration"},
+           {"since", Type::duration, Required::no, "read only lines newer than this duration"},
            {"previous", Type::boolean, Required::no,
             "read the logs of the container's previous instance"},
            {"timestamps", Type::boolean, Required::no, "prefix each line with a timestamp"},
            {"follow", Type::boolean, Required::no, "stream new lines as they are written"},
            {"until_line", Type::string, Required::no,
-            "with follow: stop at the first line that contains this string; fail if no line does"},
-           with_fallback(
-               {"timeout", Type::duration, Required::no,
-                "with follow: how long to stream, and how long to wait for a running container"},
-               "10m")}),
-      .returns = table_with(
-          {{"lines", "string[]", "at most the last 1000 lines"},
-           {"ended", "string", "why reading stopped: end (of the log), line or timeout"}}),
+            "with follow = true, stop at the first line that contains this string, and fail if "
+            "there is no such line"},
+           with_fallback({"timeout", Type::duration, Required::no,
+                          "with follow = true, how long to stream the logs and how long to wait "
+                          "for a running container"},
+                         "10m")}),
+      .returns = table_with({{"lines", "string[]", "at most the last 1000 lines"},
+                             {"ended", "string",
+                              "why reading stopped: \"end\" (of the log), \"line\" (until_line "
+                              "matched) or \"timeout\""}}),
       .errors = with_errors({Code::kubernetes_not_found, Code::kubernetes_not_ready,
                              Code::kubernetes_will_not_heal, Code::kubernetes_invalid}),
       .run = logs};

@@ -23,7 +23,7 @@ const Option kTextOption{
 const Option kObjectsOption{"objects", Type::list, Required::no,
                             "manifests as a list of tables, one per object"};
 const Option kRecursiveOption{"recursive", Type::boolean, Required::no,
-                              "if file is a directory, include its subdirectories"};
+                              "if the file option is a directory, include its subdirectories"};
 
 /// `path`, or what kubectl reads of a folder.
 std::vector<fs::path> files_at(const fs::path& path, bool is_recursive) {
@@ -75,7 +75,7 @@ bool has_manifests(const Call& call) {
   const auto given =
       std::ranges::count_if(kSources, [&](const char* name) { return call.has(name); });
   if (given > 1) {
-    refuse(Code::option_invalid, "file, url, text and objects are mutually exclusive");
+    refuse(Code::option_invalid, "the options file, url, text and objects are mutually exclusive");
   }
   return given == 1;
 }
@@ -83,7 +83,8 @@ bool has_manifests(const Call& call) {
 Task<void> add_manifests(Call& call, tool::Command& command) {
   if (!has_manifests(call)) {
     refuse(Code::option_missing, "no manifest is specified",
-           "set file = \"web.yaml\", url, text, or objects = { { apiVersion = \"v1\", … } }");
+           "set one of these options: file = \"web.yaml\", url, text, or objects = { { apiVersion "
+           "= \"v1\", … } }");
   }
   if (call.has("file")) {
     std::function<void()> check = [&call] {

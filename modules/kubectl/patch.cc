@@ -141,20 +141,20 @@ Function patch_function() {
       .effect = Effect::idempotent,
       .effect_of = effect_of_patch,
       .summary =
-          "Patches fields of an object. A JSON patch is non-idempotent (once); the other types are "
-          "idempotent.",
+          "Patches fields of an object. A JSON patch is non-idempotent (effect class `once`); the "
+          "other patch types are idempotent.",
       .options = with_namespace(
           {kObjectOption,
            positional(
                {"patch", Type::data, Required::yes,
                 "table of fields, or a JSON string; with type = \"json\", a list of operations"}),
-           with_fallback(
-               {"type",
-                Type::string,
-                Required::no,
-                "patch type; strategic merges lists by key and does not support custom resources",
-                {"strategic", "merge", "json"}},
-               "strategic")}),
+           with_fallback({"type",
+                          Type::string,
+                          Required::no,
+                          "patch type; \"strategic\" merges lists by key and does not support "
+                          "custom resources",
+                          {"strategic", "merge", "json"}},
+                         "strategic")}),
       .returns =
           table_with(object_fields({{"outcome", "string", "patched"},
                                     {"changed", "boolean", "false if the patch changed nothing"}})),

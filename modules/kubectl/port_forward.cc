@@ -179,13 +179,13 @@ std::vector<Option> forward_options() {
                       "port number on 127.0.0.1, or \"auto\" to choose a free port"},
                      "auto"),
        {"name", Type::string, Required::no,
-        "service name, unique within the run; default: derived from object, such as "
+        "service name, unique within the run; default: derived from the object option, such as "
         "\"service-web\""},
        with_fallback({"restart",
                       Type::string,
                       Required::no,
-                      "when to restart kubectl, which exits if its pod terminates; \"always\": "
-                      "immediately and on resume",
+                      "restart policy for kubectl, which exits if the pod terminates; \"always\" "
+                      "restarts kubectl immediately, and also when the run is resumed",
                       {"never", "on-resume", "always"}},
                      "always"),
        with_fallback(

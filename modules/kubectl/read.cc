@@ -14,8 +14,9 @@ const Option kKeepValueOption{
     .name = "keep",
     .type = Type::data,
     .help =
-        "{ name = \"/data/password\" } stores that value (decoded, for a Secret) as the secret "
-        "`name` and leaves it in the result; for a list, use \"name *\" and \"/*/data/password\""};
+        "values to store as secrets of the run instead of redacting them: { name = "
+        "\"/data/password\" } stores that value (decoded, for a Secret) as the secret `name`; for "
+        "a list, use { [\"name *\"] = \"/*/data/password\" }"};
 
 Json pointers_of(const Call& call) {
   if (!call.keeps()) {
@@ -39,7 +40,8 @@ Task<Json> get(Call& call) {
   const Json found = co_await read_json(call, std::move(command));
   if (found.is_null() && call.keeps()) {
     refuse(Code::kubernetes_not_found,
-           fmt::format("kubectl get: {} does not exist, so keep has no value to store", object));
+           fmt::format("kubectl get: {} does not exist, so the keep option has no value to store",
+                       object));
   }
   co_return found.is_null() ? found : redacted_but(found, keep);
 }
@@ -73,7 +75,8 @@ Function get_function() {
           .effect = Effect::read,
           .summary =
               "Reads an object. Secret values, and ConfigMap values whose keys look like "
-              "credentials, are \"(redacted)\" unless keep stores them as secrets of the run.",
+              "credentials, are replaced by \"(redacted)\" unless the keep option stores them as "
+              "secrets of the run.",
           .options = with_namespace({kObjectOption, kKeepValueOption}),
           .returns = {"table?", "the live object, or nil if it does not exist"},
           .errors = with_errors(
@@ -84,9 +87,10 @@ Function get_function() {
 Function list_function() {
   return {.name = "list",
           .effect = Effect::read,
-          .summary = "Lists the objects of a kind. Secret values are redacted, as in get.",
+          .summary = "Lists the objects of a kind. Secret values are redacted, as in kubectl.get.",
           .options = with_namespace({positional({"kind", Type::string, Required::yes,
-                                                 "\"pods\", or several: \"deployments,services\""}),
+                                                 "resource type, such as \"pods\", or several "
+                                                 "types, such as \"deployments,services\""}),
                                      kSelectorOption,
                                      {"field_selector", Type::string, Required::no,
                                       "field selector: \"status.phase=Running\""},

@@ -62,8 +62,8 @@ void refuse_hidden_values(std::string kinds) {
       if (bare == hidden) {
         refuse(Code::option_invalid,
                fmt::format("kubectl wait: jsonpath would expose the values of {}", kind),
-               "use wait_until with kubectl.get, which redacts the values and can keep one as a "
-               "secret");
+               "use wait_until with kubectl.get, which redacts the values and can store a value as "
+               "a secret");
       }
     }
   }
@@ -142,12 +142,13 @@ std::vector<Code> waiting_errors() {
 Function wait_function() {
   std::vector<Option> options = with_waiting(
       {positional({"object", Type::string, Required::no, "kind and name: \"deployment/web\""}),
-       {"kind", Type::string, Required::no, "resource type, used with selector: \"pods\""},
+       {"kind", Type::string, Required::no,
+        "resource type, such as \"pods\"; requires the selector option"},
        kSelectorOption,
        {"condition", Type::string, Required::no, "\"Available\", \"Complete\", \"Ready=False\""},
        {"jsonpath", Type::string, Required::no, "\".status.readyReplicas\""},
        {"value", Type::data, Required::no,
-        "expected value at jsonpath; default: any non-empty value"},
+        "expected value of the jsonpath expression; default: any non-empty value"},
        {"deleted", Type::boolean, Required::no, "wait until the objects are deleted"},
        kAllNamespacesOption});
   return {.name = "wait",
@@ -156,9 +157,10 @@ Function wait_function() {
               "Waits until objects meet a condition, have a JSONPath value or are deleted, and "
               "reports their progress. Fails early if a pod cannot recover.",
           .options = std::move(options),
-          .returns = {"table[]", "empty with deleted = true",
+          .returns = {"table[]", "empty if deleted = true is set",
                       object_fields(
-                          {{"value", "string?", "the value at jsonpath, if that option is set"}})},
+                          {{"value", "string?",
+                            "value of the jsonpath expression, if the jsonpath option is set"}})},
           .errors = waiting_errors(),
           .run = wait};
 }

@@ -211,7 +211,8 @@ class Wait {
                     fmt::format("waited {} for {}: {}", format_duration(timeout_), goal_.aim, why));
     if (!looked.problems.empty()) {
       error.hint = fmt::format(
-          "kubectl --context={} --namespace={} describe pod {}; fix the cause, then runbook resume",
+          "for details, run: kubectl --context={} --namespace={} describe pod {}; fix the cause, "
+          "then runbook resume",
           call_.text("context"), call_.text("namespace"), looked.problems.front().pod);
     }
     if (looked.problems.size() > 1) {

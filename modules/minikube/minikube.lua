@@ -7,20 +7,24 @@ local joined = handles.joined
 
 -- As handles.explained takes them. What is not here is told in minikube's own sentence.
 local MEANINGS = {
-  { 'due to provider_docker_not_found', 'docker is not installed', 'apt-get install docker.io; or driver = "…"' },
+  { 'due to provider_docker_not_found', 'docker is not installed', 'run: apt-get install docker.io; or select another '
+    .. 'driver with driver = "…"' },
   { 'newgrp', 'this user has no permission to use docker',
-    'sudo usermod -aG docker $USER; log in again; runbook resume' },
-  { 'due to provider_docker_', 'docker is not responding', 'systemctl start docker; docker version' },
-  { 'due to drv_docker_not_running', 'docker is not responding', 'systemctl start docker; docker version' },
+    'run: sudo usermod -aG docker $USER; log in again, then runbook resume' },
+  { 'due to provider_docker_', 'docker is not responding', 'to start docker, run: systemctl start docker; to check it, '
+    .. 'run: docker version' },
+  { 'due to drv_docker_not_running', 'docker is not responding', 'to start docker, run: systemctl start docker; to '
+    .. 'check it, run: docker version' },
   { 'due to drv_as_root', 'this driver cannot be used as root', 'run as a non-root user in the docker group' },
-  { 'due to drv_not_detected', 'no usable driver was found', 'install docker; minikube start --help' },
+  { 'due to drv_not_detected', 'no usable driver was found', 'install docker; to list the other drivers, run: minikube '
+    .. 'start --help' },
   { 'due to guest_image_load', 'the image was not found locally or in its registry',
-    'docker image ls; docker pull' },
+    'check the image name with docker image ls, or fetch the image with docker pull' },
   { 'due to inet_', 'a required download failed', "check this machine's internet connection", true },
   { 'host is not running: state=', 'the cluster is stopped', 'minikube start; then runbook resume' },
   { 'control plane node must be running', 'the cluster is stopped', 'minikube start; then runbook resume' },
   { '" not found. run "minikube profile list"', 'there is no such cluster',
-    'minikube profile list shows the clusters' },
+    'to list the clusters, run: minikube profile list' },
 }
 
 --- @class minikube.Options
@@ -64,11 +68,11 @@ end
 
 --- @class minikube.start.Options: minikube.Options
 --- @field cpus? integer number of CPUs
---- @field memory? string "4g"
---- @field disk? string "64g"
---- @field driver? string docker, kvm2 …; default: chosen by minikube
+--- @field memory? string amount of memory, such as "4g"
+--- @field disk? string disk size, such as "64g"
+--- @field driver? string driver, such as "docker" or "kvm2"; default: chosen by minikube
 --- @field kubernetes? string Kubernetes version: "v1.33.1"
---- @field addons? string[] { "ingress" }
+--- @field addons? string[] addons to enable, such as { "ingress" }
 --- @field flags? string[] extra arguments for minikube start
 
 --- @class minikube.Cluster
@@ -119,7 +123,7 @@ end
 --- in the cluster are skipped.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613 · RB1404 an image was not loaded
---- @param names string[] { "shop/api:1.4" }
+--- @param names string[] image names, such as { "shop/api:1.4" }
 --- @param options? minikube.Options
 function M.images(names, options)
   local missing = missing_of(names, options)
@@ -171,8 +175,8 @@ end
 --- @field [integer] string the command and its arguments
 --- @field reads? boolean the command is read-only, so it can be repeated at any time
 --- @field idempotent? boolean the command is safe to repeat
---- @field check? boolean false returns a non-zero exit status as a result instead of an error
---- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it as value
+--- @field check? boolean if false, a non-zero exit status is returned in the result instead of raising an error
+--- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the `value` field
 --- @field stdin? string standard input of the command
 
 --- @class minikube.Output
@@ -180,7 +184,7 @@ end
 --- @field stdout string
 --- @field stderr string
 --- @field text string stdout without its trailing newline
---- @field value any stdout, parsed as specified by decode
+--- @field value any stdout, parsed as specified by the decode option
 
 --- Runs any other minikube command.
 --- Effect: once

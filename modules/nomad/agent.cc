@@ -45,8 +45,9 @@ std::string_view capability_for(std::string_view method, std::string_view path) 
 Error as_unreachable(Error error, bool is_read) {
   for (const char* alert : {"alert certificate required", "alert bad certificate"}) {
     if (error.message.find(alert) != std::string::npos) {
-      Error unknown(Code::nomad_login, "the cluster requires a client certificate",
-                    "set client_cert and client_key in nomad.cluster, then runbook resume");
+      Error unknown(
+          Code::nomad_login, "the cluster requires a client certificate",
+          "set the client_cert and client_key options of nomad.cluster, then runbook resume");
       return unknown.with_effect(EffectDone::none);
     }
   }
@@ -77,8 +78,9 @@ Agent::Agent(Call& call)
   const bool is_plain =
       call.has("token") && call.host().secrets != nullptr && !call.holds_secret(call.text("token"));
   if (is_plain) {
-    refuse(Code::option_invalid, "the token is not declared as a secret",
-           "declare it: secret(\"nomad\", { env = \"NOMAD_TOKEN\" }), or param.secret");
+    refuse(
+        Code::option_invalid, "the token is not declared as a secret",
+        "declare the token with secret(\"nomad\", { env = \"NOMAD_TOKEN\" }) or with param.secret");
   }
 }
 
@@ -233,13 +235,14 @@ std::vector<Option> with_agent(std::vector<Option> own) {
       {{"address", Type::url, Required::yes,
         "URL of the cluster, such as https://nomad.example:4646"},
        {"token", Type::secret, Required::no, "ACL token, if the cluster has ACLs enabled"},
-       {"region", Type::string, Required::no, "default: the region of the agent at address"},
+       {"region", Type::string, Required::no,
+        "default: the region of the agent given by the address option"},
        {"namespace", Type::string, Required::no,
         "default: the namespace in the job file, or \"default\""},
        {"ca_file", Type::path, Required::no,
         "CA bundle (PEM) to use instead of the system trust store"},
        {"client_cert", Type::path, Required::no, "client certificate (PEM) for mutual TLS"},
-       {"client_key", Type::path, Required::no, "private key (PEM) for client_cert"},
+       {"client_key", Type::path, Required::no, "private key (PEM) of the client certificate"},
        with_fallback(
            {"request_timeout", Type::duration, Required::no, "timeout for each API request"},
            "30s")});

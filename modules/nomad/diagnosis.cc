@@ -28,7 +28,7 @@ constexpr std::array kRows{
     leaderless("No cluster leader", "the cluster has no leader"),
     leaderless("Not ready to serve consistent reads", "the new cluster leader is not ready yet"),
     Row{"No path to region", Code::nomad_not_found, "there is no such region",
-        "nomad server members shows the regions"},
+        "to list the regions, run: nomad server members"},
     Row{"ACL token not found", Code::nomad_login, "the token is not recognised"},
     Row{"ACL token expired", Code::nomad_login, "the token has expired"},
     Row{"token is invalid", Code::nomad_login, "the token is invalid"},
@@ -41,8 +41,8 @@ constexpr std::array kRows{
         "resume"},
     Row{"dispatch, and scale are disabled", Code::nomad_refused,
         "job registration is disabled in the cluster",
-        "check with nomad operator scheduler get-config; once registration is enabled, runbook "
-        "resume"},
+        "to check the setting, run: nomad operator scheduler get-config; once registration is "
+        "enabled, run: runbook resume"},
     Row{"Permission denied", Code::nomad_forbidden, "the token lacks the required permission"},
     Row{"filesystem function disabled", Code::nomad_job_invalid,
         "the job file reads other files, which the API does not allow"},
@@ -52,11 +52,11 @@ constexpr std::array kRows{
         "set variables = { NAME = … }, then runbook resume"},
     Row{"Failed to parse job", Code::nomad_job_invalid, "the job file cannot be parsed"},
     Row{"in nonexistent namespace", Code::nomad_not_found, "there is no such namespace",
-        "list the namespaces with nomad namespace list, or create one with nomad namespace apply "
-        "NAME"},
+        "to list the namespaces, run: nomad namespace list; to create one, run: nomad namespace "
+        "apply NAME"},
     Row{"nforcing ", Code::nomad_changed, "the job was modified concurrently"},
     Row{"cannot update", Code::nomad_job_invalid, "the type of an existing job cannot be changed",
-        "nomad job stop -purge ID, then runbook resume"},
+        "remove the existing job with nomad job stop -purge ID, then runbook resume"},
     invalid("validation failed"),
     invalid("error occurred:"),
     invalid("errors occurred:"),

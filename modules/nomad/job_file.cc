@@ -24,7 +24,7 @@ std::string source_name(const Call& call) {
 std::string source_of(const Call& call) {
   const int given = int{call.has("file")} + int{call.has("text")} + int{call.has("job")};
   if (given != 1) {
-    refuse(Code::option_invalid, "specify exactly one of file, text and job",
+    refuse(Code::option_invalid, "specify exactly one of the options file, text and job",
            "cluster:run_job { \"web.nomad.hcl\", variables = { image = \"web:2\" } }");
   }
   if (call.has("job")) {
@@ -47,7 +47,8 @@ Json job_of_json(const Call& call, const std::string& source) {
     refuse(Code::nomad_job_invalid,
            fmt::format("{} is not a job in Nomad's API format: it lacks an ID or a TaskGroups list",
                        source_name(call)),
-           "nomad job run -output FILE prints that format; pass HCL in the file or text option");
+           "pass HCL in the file or text option, or convert it to the API format with: nomad job "
+           "run -output FILE");
   }
   return job;
 }
@@ -175,7 +176,7 @@ void choose_namespace(const Call& call, Agent& agent, Json& job) {
     refuse(Code::nomad_job_invalid,
            fmt::format("the job specifies namespace {}, but the recipe specifies {}", own,
                        call.text("namespace")),
-           "remove one of the two, then runbook resume");
+           "remove the namespace from the job or from the recipe, then runbook resume");
   }
   if (!own.empty()) {
     agent.enter(own);
@@ -238,14 +239,14 @@ std::vector<Option> with_job(std::vector<Option> own) {
           {positional({"file", Type::path, Required::no,
                        "job file in HCL, or in the JSON format of nomad job run -output"}),
            {"text", Type::string, Required::no,
-            "instead of file: the job specification as a string"},
+            "the job specification as a string; alternative to the file option"},
            {"job", Type::table, Required::no,
-            "instead of file: the job as a table in the API's format"},
+            "the job as a table in the API's format; alternative to the file option"},
            {"variables", Type::table, Required::no,
             "values for the job file's variables; may contain secrets"},
            {"var_files", Type::strings, Required::no,
-            "variable files (HCL or JSON), relative to the project root; the last one wins, and "
-            "`variables` overrides them"},
+            "variable files (HCL or JSON), relative to the project root; later files override "
+            "earlier ones, and the `variables` option overrides all files"},
            {"keep_counts", Type::boolean, Required::no,
             "preserve the current counts of existing task groups"}}),
       own);

@@ -30,7 +30,7 @@ Task<Json> connect(Call& call) {
       co_await agent.find("/v1/namespace/" + percent_encode(agent.space()));
   if (!space) {
     refuse(Code::nomad_not_found, fmt::format("there is no namespace {}", agent.space()),
-           "list the namespaces with nomad namespace list, or create one with nomad namespace "
+           "to list the namespaces, run: nomad namespace list; to create one, run: nomad namespace "
            "apply NAME");
   }
   Json result = {{"address", call.text("address")}, {"namespace", agent.space()}};
@@ -170,7 +170,7 @@ std::string task_to_read(const Call& call, const Json& allocation) {
 Task<Json> logs(Call& call) {
   const std::int64_t lines = call.integer_or("lines", 0);
   if (lines < 1 || lines > kMostLines) {
-    refuse(Code::option_invalid, fmt::format("lines must be from 1 to {}", kMostLines));
+    refuse(Code::option_invalid, fmt::format("the lines option must be from 1 to {}", kMostLines));
   }
   Agent agent(call);
   const Json allocation = co_await allocation_to_read(call, agent);
@@ -192,7 +192,7 @@ Function connect_function() {
           .effect = Effect::read,
           .summary =
               "Checks that the cluster responds and the namespace exists. nomad.cluster records "
-              "the result as its target.",
+              "the result as a target of the run.",
           .options = with_agent({}),
           .returns =
               table_with({{"address", "string"}, {"namespace", "string"}, {"region", "string?"}}),
@@ -206,29 +206,31 @@ Function job_function() {
       .effect = Effect::read,
       .summary =
           "Returns a job's status, allocations and specification. Values that look like secrets "
-          "are \"(redacted)\" unless keep stores them as secrets of the run.",
+          "are replaced by \"(redacted)\" unless the keep option stores them as secrets of the "
+          "run.",
       .options = with_agent(
           {positional({"id", Type::string, Required::yes, "job ID"}),
            {"version", Type::integer, Required::no, "job version; default: the current version"},
            {.name = "keep",
             .type = Type::data,
-            .help = "{ password = \"/spec/TaskGroups/0/Tasks/0/Env/DB_PASSWORD\" } stores that "
-                    "string as the secret `password` and leaves it in the result"}}),
-      .returns = {"table?",
-                  "nil if there is no such job or version",
-                  {{"id", "string"},
-                   {"type", "string", "service, batch, system or sysbatch"},
-                   {"status", "string", "pending, running or dead"},
-                   {"stopped", "boolean", "true if the job was stopped"},
-                   {"version", "integer"},
-                   {"index", "integer",
-                    "Nomad's JobModifyIndex, which uniquely identifies this version"},
-                   {"stable", "boolean", "true if Nomad marked this version as stable"},
-                   {"groups", "table<string, table>",
-                    "count, running, failed and queued for each task group"},
-                   {"allocations", "table[]",
-                    "id, name, node, status, version, and the failure reason (why)"},
-                   {"spec", "table", "the job specification in the API's format"}}},
+            .help = "values to store as secrets of the run instead of redacting them: { password = "
+                    "\"/spec/TaskGroups/0/Tasks/0/Env/DB_PASSWORD\" } stores that string as the "
+                    "secret `password`"}}),
+      .returns =
+          {"table?",
+           "nil if there is no such job or version",
+           {{"id", "string"},
+            {"type", "string", "service, batch, system or sysbatch"},
+            {"status", "string", "pending, running or dead"},
+            {"stopped", "boolean", "true if the job was stopped"},
+            {"version", "integer"},
+            {"index", "integer", "Nomad's JobModifyIndex, which uniquely identifies this version"},
+            {"stable", "boolean", "true if Nomad marked this version as stable"},
+            {"groups", "table<string, table>",
+             "the fields count, running, failed and queued for each task group"},
+            {"allocations", "table[]",
+             "list of { id, name, node, status, version, why }; `why` is the failure reason"},
+            {"spec", "table", "the job specification in the API's format"}}},
       .errors = with_agent_errors({Code::secret_missing}),
       .run = job};
 }
@@ -240,7 +242,8 @@ Function logs_function() {
           .options = with_agent(
               {positional({"id", Type::string, Required::no,
                            "job ID; reads the job's newest allocation, preferring a failed one"}),
-               {"allocation", Type::string, Required::no, "instead of id: an allocation ID"},
+               {"allocation", Type::string, Required::no,
+                "allocation ID; alternative to the id option"},
                {"task", Type::string, Required::no,
                 "task name; required if the allocation has several tasks"},
                with_fallback({"lines", Type::integer, Required::no, "number of lines"}, 100)}),

@@ -7,11 +7,11 @@ local M, handles = ...
 --- @field token? string ACL token (a secret), if the cluster has ACLs enabled
 --- @field vault_token? string Vault token (a secret) to submit with jobs, if the cluster requires one
 --- @field consul_token? string Consul token (a secret) to submit with jobs, if the cluster requires one
---- @field region? string default: the region of the agent at address
+--- @field region? string default: the region of the agent given by the address option
 --- @field namespace? string default: the namespace in the job file, or "default"
 --- @field ca_file? string CA bundle (PEM) to use instead of the system trust store
 --- @field client_cert? string client certificate (PEM) for mutual TLS
---- @field client_key? string private key (PEM) for client_cert
+--- @field client_key? string private key (PEM) of the client certificate
 --- @field request_timeout? string timeout for each API request; default: 30s
 --- @field cluster? string name of the handle and its target; default: "cluster", then "cluster 2" …
 

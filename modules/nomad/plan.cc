@@ -118,21 +118,22 @@ Task<Plan> plan_of(Agent& agent, const JobFile& file) {
 }
 
 Function plan_function() {
-  return {.name = "plan",
-          .effect = Effect::read,
-          .summary = "Shows the changes that registering a job would make (a dry run).",
-          .options = with_job(with_agent({})),
-          .returns = table_with(
-              {{"id", "string"},
-               {"index", "integer", "job modify index; pass it to run_job as check_index"},
-               {"changed", "boolean"},
-               {"text", "string", "the diff, one line per change, with secrets redacted"},
-               {"groups", "table<string, table>", "planned allocation changes for each task group"},
-               {"unplaceable", "string?", "the reason, if allocations cannot be placed"},
-               {"warnings", "string?"},
-               {"next_launch", "string?", "next launch time of a periodic job"}}),
-          .errors = with_agent_errors({Code::nomad_job_invalid, Code::file_not_found}),
-          .run = plan};
+  return {
+      .name = "plan",
+      .effect = Effect::read,
+      .summary = "Shows the changes that registering a job would make (a dry run).",
+      .options = with_job(with_agent({})),
+      .returns = table_with(
+          {{"id", "string"},
+           {"index", "integer", "job modify index; pass it in the check_index option of run_job"},
+           {"changed", "boolean"},
+           {"text", "string", "the diff, one line per change, with secrets redacted"},
+           {"groups", "table<string, table>", "planned allocation changes for each task group"},
+           {"unplaceable", "string?", "why allocations cannot be placed, if that is the case"},
+           {"warnings", "string?"},
+           {"next_launch", "string?", "next launch time of a periodic job"}}),
+      .errors = with_agent_errors({Code::nomad_job_invalid, Code::file_not_found}),
+      .run = plan};
 }
 
 }  // namespace runbook::nomad

@@ -60,8 +60,9 @@ Function run_function() {
           .effect = Effect::once,
           .effect_of = effect_of_method,
           .summary =
-              "Sends any other API request with the cluster's token and namespace. GET is a read; "
-              "other methods are non-idempotent (once) unless idempotent or reads is set.",
+              "Sends any other API request with the cluster's token and namespace. GET requests "
+              "are read-only. Other methods are non-idempotent (effect class `once`) unless the "
+              "`idempotent` or `reads` option is set.",
           .options = with_agent(
               {positional({"method", Type::string, Required::yes, "GET, PUT, POST or DELETE"}),
                positional({"path", Type::string, Required::yes, "such as /v1/job/import/dispatch"}),

@@ -24,7 +24,7 @@ const Json& wanted_version(const Call& call, const Agent& agent, const Json& ver
                fmt::format(
                    "version {} of job {} is a stopped version: reverting to it would stop the job",
                    number_in(job, "Version"), id),
-               "set version to an earlier version, or use stop_job");
+               "set the version option to an earlier version, or use stop_job");
       }
       return job;
     }

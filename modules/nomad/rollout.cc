@@ -190,7 +190,7 @@ class Rollout {
           problems.size() == 1 ? "" : fmt::format(" (and {} more)", problems.size() - 1));
       const std::string check = co_await failing_check(agent_, worst.allocation);
       error.message += check.empty() ? "" : "; failing health check: " + check;
-      error.hint = fmt::format("{} shows details; fix the cause, then runbook resume",
+      error.hint = fmt::format("for details, run: {}; fix the cause, then runbook resume",
                                agent_.command("alloc status", worst.allocation));
       const std::vector<std::string> lines = co_await last_lines(call_, agent_, worst);
       error.detail["lines"] = lines;
@@ -258,10 +258,10 @@ Task<Json> follow(Call& call, Agent& agent, JobVersion version) {
 std::vector<Option> with_rollout(std::vector<Option> own) {
   return with_agent(joined(
       std::move(own),
-      {with_fallback(
-           {"wait", Type::boolean, Required::no,
-            "wait for the job to run; false returns as soon as Nomad accepts the request"},
-           true),
+      {with_fallback({"wait", Type::boolean, Required::no,
+                      "wait for the job to run; if false, the call returns as soon as Nomad "
+                      "accepts the request"},
+                     true),
        {"watch", Type::duration, Required::no,
         "how long the job must run without a restart to count as healthy"},
        with_fallback(

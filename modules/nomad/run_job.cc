@@ -154,9 +154,9 @@ Function run_job_function() {
       .name = "run_job",
       .effect = Effect::once,
       .summary =
-          "Registers a job, at most once, and waits until it is running (service, system), "
-          "complete (batch) or registered (periodic, parameterized). A failed job is retried even "
-          "if it is unchanged.",
+          "Registers a job, at most once, and waits for it: service and system jobs until they are "
+          "running, batch jobs until they complete, and periodic and parameterized jobs until they "
+          "are registered. A failed job is retried even if it is unchanged.",
       .options = with_job(with_rollout(
           {{"check_index", Type::integer, Required::no,
             "index from an approved plan; the call fails if the job was modified after that plan"},

@@ -64,8 +64,9 @@ Task<void> until_ended(Call& call, Agent& agent, std::string id, std::int64_t in
       co_return;
     }
     if (clock.steady() >= deadline) {
-      Error late(Code::nomad_timed_out, fmt::format("job {} is stopped, but after {} allocation {}",
-                                                    id, format_duration(timeout), running));
+      Error late(Code::nomad_timed_out,
+                 fmt::format("job {} is stopped, but after {}, allocation {}", id,
+                             format_duration(timeout), running));
       throw late.with_effect(EffectDone::done);
     }
     call.waits(running, gives_up);

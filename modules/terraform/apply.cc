@@ -40,14 +40,15 @@ constexpr const char* kScript =
 [[noreturn]] void reject_other_workspace(const SavedPlan& plan) {
   const std::string call = plan.about.at("call");
   const std::string step = shell_word(call.substr(std::min(call.find(' ') + 1, call.size())));
-  refuse(Code::option_invalid,
-         fmt::format("the plan {} was created for a different directory, backend or workspace",
-                     plan.id()),
-         fmt::format("if the project was moved or copied, plan again: {}\n"
-                     "that keeps earlier approvals; to review the new plan at its gate: {}\n"
-                     "otherwise call apply on the workspace that made the plan",
-                     command_text("resume", {"@last"}, "--rerun " + step),
-                     command_text("rewind", {"@last"}, "--to " + step)));
+  refuse(
+      Code::option_invalid,
+      fmt::format("the plan {} was created for a different directory, backend or workspace",
+                  plan.id()),
+      fmt::format("if the project was moved or copied, plan again (earlier approvals are kept): "
+                  "{}\nto plan again and review the new plan at its approval gate: {}\nif the "
+                  "project was not moved or copied, call apply on the workspace that made the plan",
+                  command_text("resume", {"@last"}, "--rerun " + step),
+                  command_text("rewind", {"@last"}, "--to " + step)));
 }
 
 SavedPlan get_plan(Call& call) {
@@ -327,12 +328,13 @@ Result applied() {
         "failed check blocks; nil if runbook was killed during the apply"},
        {"warnings", "string[]?",
         "other terraform warnings; nil if runbook was killed during the apply"},
-       {"left", "table?", "a new plan, if unapproved changes remain after an interrupted apply"}});
+       {"left", "table?",
+        "a new plan, returned if an interrupted apply left changes that are not approved"}});
 }
 
-const Option kArgumentsOption{
-    "args", Type::strings, Required::no,
-    "extra plan arguments, if no saved plan is given: \"-target=ADDRESS\" …"};
+const Option kArgumentsOption{"args", Type::strings, Required::no,
+                              "extra arguments for terraform plan, such as \"-target=ADDRESS\"; "
+                              "used only if no saved plan is given"};
 
 Option may_lose(Required required) {
   return {"may_lose", Type::strings, required,
@@ -372,7 +374,9 @@ Function apply_function() {
 Function destroy_function() {
   return {.name = "destroy",
           .effect = Effect::once,
-          .summary = "Destroys all resources in the workspace. Each one must match may_lose.",
+          .summary =
+              "Destroys all resources in the workspace. Every resource must match an address in "
+              "the may_lose option.",
           .options = with_variables({may_lose(Required::yes), kArgumentsOption}),
           .returns = applied(),
           .errors = apply_errors(),

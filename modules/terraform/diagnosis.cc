@@ -29,20 +29,22 @@ constexpr std::string_view kHttpLogin =
     "set the credentials with env = { TF_HTTP_USERNAME = …, TF_HTTP_PASSWORD = … }; then runbook "
     "resume";
 constexpr std::string_view kAwsLogin =
-    "check the credentials with aws sts get-caller-identity, or renew them with aws sso login; "
-    "then runbook resume";
+    "to check the credentials, run: aws sts get-caller-identity; to renew them, run: aws sso "
+    "login; then runbook resume";
 constexpr Row missing(std::string_view words) {
   return {words, Code::terraform_provider, "a provider or module is unavailable",
-          "{terraform} providers shows which module requires it; check the network or the mirror, "
-          "then runbook resume"};
+          "to see which module requires the provider, run: {terraform} providers; check the "
+          "network or the mirror, then runbook resume"};
 }
 constexpr Row unset(std::string_view words, std::string_view sentence) {
   return {words, Code::terraform_config, sentence,
           "correct vars = { NAME = … } in the recipe, then runbook resume"};
 }
 constexpr Row silent(std::string_view words) {
-  return {words, Code::tool_failed, "the backend or a provider did not respond",
-          "check that it is running and reachable; then runbook resume", Prospect::passes};
+  return {
+      words, Code::tool_failed, "the backend or a provider did not respond",
+      "check that the backend or the provider's API is running and reachable; then runbook resume",
+      Prospect::passes};
 }
 constexpr Row other_workspace(std::string_view words) {
   return {words, Code::terraform_workspace, "the backend does not accept this workspace",
@@ -51,8 +53,8 @@ constexpr Row other_workspace(std::string_view words) {
 constexpr Row moved(std::string_view words) {
   return {words, Code::terraform_backend,
           "the backend configuration has changed since this directory was initialised",
-          "{terraform} init -migrate-state copies the state to the new backend; init -reconfigure "
-          "switches without copying it"};
+          "to copy the state to the new backend, run: {terraform} init -migrate-state; to switch "
+          "without copying the state, use -reconfigure instead"};
 }
 
 // The first that is found counts: that a state is not stored must not be lost among other errors.
@@ -71,7 +73,7 @@ constexpr std::array kRows{
     moved("configuration block has changed"),
     Row{"Saving a generated plan is currently not supported", Code::terraform_backend,
         "the workspace uses remote execution, which does not support saved plans",
-        "set its execution mode to Local"},
+        "set the workspace's execution mode to Local"},
     Row{"workspaces not supported", Code::terraform_workspace,
         "this backend does not support named workspaces", "remove the workspace option"},
     Row{"Currently selected workspace", Code::terraform_workspace, "there is no such workspace"},
@@ -80,13 +82,14 @@ constexpr std::array kRows{
     other_workspace("is not consistent with the workspace"),
     other_workspace("Invalid workspace selection"),
     Row{"Failed to read variables file", Code::terraform_config, "a variables file is unreadable",
-        "correct the file, or var_files (paths are relative to cwd); then runbook resume"},
+        "correct the file or the var_files option (paths are relative to the cwd option); then "
+        "runbook resume"},
     unset("No value for required variable", "a required variable has no value"),
     unset("Ephemeral variable must be set", "an ephemeral variable has no value"),
     unset("Invalid value for input variable", "a variable has a value of the wrong type"),
     unset("Invalid value for variable", "the value of a variable failed validation"),
     Row{"No configuration files", Code::terraform_config, "the directory has no .tf files",
-        "set cwd to the directory that contains the .tf files"},
+        "set the cwd option to the directory that contains the .tf files"},
     missing("Failed to query available provider"),
     missing("Failed to install provider"),
     missing("Inconsistent dependency lock file"),
@@ -176,8 +179,8 @@ Error locked_error(const Lock& lock) {
                 "the state is locked (lock ID {}); this backend does not report the lock holder",
                 lock.id)
           : fmt::format("the state is locked by {}{}{}", lock.who, since, action),
-      fmt::format("wait for the lock to be released, then runbook resume; only if the holder is no "
-                  "longer running: {} force-unlock {}",
+      fmt::format("wait for the lock to be released, then runbook resume. Only if the lock holder "
+                  "is no longer running, run: {} force-unlock {}",
                   kTyped, shell_word(lock.id)),
       {{"lock", lock.id}, {"who", lock.who}, {"since", lock.created}});
   return tool::with_prospect(std::move(error), Prospect::passes);
@@ -261,7 +264,7 @@ Error diagnose(const tool::Failure& failure) {
   if (!tests.empty()) {
     return tool::with_prospect(
         Error(Code::tool_failed, fmt::format("{}: {} {}", failure.command, tests, said),
-              "runbook logs shows all failed tests; fix them, then runbook resume"),
+              "to see all failed tests, run: runbook logs; fix them, then runbook resume"),
         Prospect::stays);
   }
   if (!all.empty() && !all.front().place.empty() && all.front().address.empty()) {

@@ -99,11 +99,11 @@ std::string doubt_message(const std::vector<std::string>& resources,
       fmt::format("terraform was killed, and may have invoked {}. ", fmt::join(actions, ", "));
   if (!resources.empty()) {
     message += fmt::format(
-        "It may also have created {}: import ({} import ADDRESS ID) or delete any that is not in "
-        "the state. ",
+        "It may also have created {}. If such a resource exists but is not in the state, import it "
+        "({} import ADDRESS ID) or delete it. ",
         fmt::join(resources, ", "), program);
   }
-  return message + "If the actions may run again: runbook resume --rerun STEP";
+  return message + "If it is safe to invoke the actions again, run: runbook resume --rerun STEP";
 }
 
 }  // namespace runbook::terraform

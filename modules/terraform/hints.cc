@@ -37,8 +37,8 @@ void explain_variable_backend(Call& call, Error& error) {
   error.message =
       "the backend depends on variables, and the directory was initialised for another backend";
   error.hint = fmt::format(
-      "to switch without moving any state: rm {}, then runbook resume; to use several backends "
-      "from one directory, select them with backend = {{ … }}",
+      "to switch without moving any state, run: rm {}, then runbook resume. To use several "
+      "backends from one directory, select them with backend = {{ … }}",
       shell_word(record.string()));
 }
 
@@ -58,8 +58,8 @@ void explain_empty_table(const Call& call, Error& error) {
   for (const auto& [name, value] : variables.items()) {
     if (contains_empty_object(value) && (mentions("var." + name) || mentions('"' + name + '"'))) {
       error.hint = fmt::format(
-          "an empty Lua table is an object: write require(\"data\").array {{}} for an empty list "
-          "in vars.{}, then runbook resume",
+          "an empty Lua table is passed as an object; write require(\"data\").array {{}} for an "
+          "empty list in vars.{}, then runbook resume",
           name);
     }
   }

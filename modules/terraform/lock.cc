@@ -71,7 +71,8 @@ Task<Json> unlock(Call& call) {
            fmt::format("the state lock {} is held by {}, and there is no evidence that it belongs "
                        "to a killed terraform process of this run",
                        lock->id, lock->who.empty() ? "an unknown user" : lock->who),
-           fmt::format("if the holder is no longer running: infra:unlock(\"{}\")", lock->id));
+           fmt::format("if the lock holder is no longer running, call infra:unlock(\"{}\")",
+                       lock->id));
   }
   // The backend "http" frees whatever lock there is, so the question comes first.
   tool::Command command = command_of(call, {"force-unlock", "-force", lock->id});
@@ -114,8 +115,8 @@ Function unlock_function() {
   return {.name = "unlock",
           .effect = Effect::idempotent,
           .summary =
-              "Releases a state lock that a killed terraform process of this run left, or the lock "
-              "with the given ID.",
+              "Releases the state lock if it was left by a killed terraform process of this run, "
+              "or if it has the given ID.",
           .options =
               with_variables({positional({"id", Type::string, Required::no,
                                           "lock ID; a lock with a different ID is not released"})}),

@@ -140,7 +140,7 @@ Function plan_function() {
   return {
       .name = "plan",
       .effect = Effect::idempotent,
-      .summary = "Creates and saves a plan, which apply then executes exactly.",
+      .summary = "Creates and saves a plan. terraform.apply then applies exactly that plan.",
       .options = with_variables({{"destroy", Type::boolean, Required::no, "create a destroy plan"},
                                  {"args", Type::strings, Required::no,
                                   "extra arguments: \"-target=ADDRESS\", \"-replace=ADDRESS\""}}),
@@ -148,10 +148,10 @@ Function plan_function() {
           {{"id", "string", "id of the saved plan"},
            {"at", "string", "creation time"},
            {"changes", "table[]",
-            "each { address, action, reason, attributes, note }; action is create, update, "
+            "list of { address, action, reason, attributes, note }; `action` is create, update, "
             "replace, delete, forget, import or move"},
-           {"outputs", "table[]", "each { name, action }: outputs that change"},
-           {"actions", "table[]", "each { address, trigger }: provider actions that are invoked"},
+           {"outputs", "table[]", "outputs that change, as a list of { name, action }"},
+           {"actions", "table[]", "provider actions to invoke, as a list of { address, trigger }"},
            {"failed_checks", "string[]", "check blocks that fail, with their messages"},
            {"warnings", "string[]", "other terraform warnings"},
            {"lost", "string[]",

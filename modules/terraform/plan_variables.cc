@@ -142,8 +142,8 @@ EphemeralValues ephemeral_values(Call& call, const SavedPlan& plan) {
           fmt::format("the ephemeral variable \"{}\" had a value when the plan was made, and has "
                       "none now; plans do not store ephemeral values",
                       name),
-          fmt::format("set it as for the plan (vars, a file in var_files, or {}{}), then "
-                      "runbook resume",
+          fmt::format("set the variable to the value used for the plan (in the vars option, a file "
+                      "listed in var_files, or the environment variable {}{}), then runbook resume",
                       kEnvironmentPrefix, name));
     }
   }

@@ -97,7 +97,7 @@ Function connect_function() {
           .effect = Effect::read,
           .summary =
               "Initialises the directory and returns its backend and workspace. "
-              "terraform.workspace records the result as its target.",
+              "terraform.workspace records the result as a target of the run.",
           .options = with_variables({}),
           .returns = table_with({{"program", "string"},
                                  {"backend", "string", "such as \"s3 states/infra.tfstate\""},
@@ -110,17 +110,18 @@ Function output_function() {
   Option keep = kKeepOption;
   keep.help = "names of the secrets that store the sensitive outputs";
   keep.fallback = Json{{"output *", "/secrets/*"}};
-  return {
-      .name = "output",
-      .effect = Effect::read,
-      .summary = "Returns the outputs by name. Sensitive values become secrets of the run.",
-      .options = with_variables(
-          {keep,
-           {"plain", Type::strings, Required::no,
-            "fields of sensitive outputs that are not secret: \"user\", \"login.host\""}}),
-      .returns = {"table", "omits sensitive values that cannot be masked, unless plain lists them"},
-      .errors = with_errors({}),
-      .run = output};
+  return {.name = "output",
+          .effect = Effect::read,
+          .summary = "Returns the outputs by name. Sensitive values become secrets of the run.",
+          .options = with_variables(
+              {keep,
+               {"plain", Type::strings, Required::no,
+                "fields of sensitive outputs that are not secret: \"user\", \"login.host\""}}),
+          .returns = {"table",
+                      "sensitive values that cannot be masked are omitted, unless they are listed "
+                      "in the `plain` option"},
+          .errors = with_errors({}),
+          .run = output};
 }
 
 }  // namespace runbook::terraform

@@ -6,10 +6,10 @@ local M, handles = ...
 --- @field cwd? string directory that contains the .tf files; default: the project root
 --- @field workspace? string workspace name; default: "default"
 --- @field program? string "terraform" or "tofu"
---- @field backend? table partial backend configuration; pass credentials in env
+--- @field backend? table partial backend configuration; pass credentials in the env option
 --- @field create? boolean allow a workspace that does not exist or has no state yet
 --- @field vars? table input variables; may contain secrets
---- @field var_files? string[] variables files, relative to cwd
+--- @field var_files? string[] variables files, relative to the directory given by the cwd option
 --- @field env? table environment variables for terraform and its providers; may contain secrets
 --- @field timeout? string timeout for each command
 --- @field lock_timeout? string how long to wait for the state lock; default: 1m
@@ -111,9 +111,9 @@ end
 
 local apply = Workspace.apply
 
---- Applies a saved plan: `infra:apply(approved)`. After an interrupted apply, applies the remaining changes, and first
---- requests approval for any that were not in the approved plan.
---- Without a saved plan: `infra:apply { may_lose = { "aws_eip.*" } }`.
+--- Applies a saved plan: `infra:apply(approved)`. After an interrupted apply, applies the remaining changes. If some of
+--- those were not in the approved plan, requests approval for them first.
+--- To apply without a saved plan: `infra:apply { may_lose = { "aws_eip.*" } }`.
 --- @param planned? table the result of plan or approve, or a table of options
 --- @param options? table
 --- @return table { add, change, destroy, plan, failed_checks, warnings }
@@ -143,9 +143,9 @@ function M.output(options)
   return result.values
 end
 
---- Returns a workspace handle and records its state as a target of the run. A resume against a different state is
---- rejected. Handles are identified by creation order, so create them outside steps. If a step writes the .tf files,
---- create the handle after that step.
+--- Returns a workspace handle and records its state as a target of the run. The run cannot be resumed against a
+--- different state. Handles are identified by creation order, so create them outside steps. If a step writes the .tf
+--- files, create the handle after that step.
 --- Errors: RB3503 no such workspace · RB3511 the backend has changed · RB1209 the target has changed
 --- @param options? terraform.WorkspaceOptions
 --- @return terraform.Workspace

@@ -25,7 +25,8 @@ Task<void> push_state(Call& call, fs::path file) {
            fmt::format(
                "the state from an earlier apply is in {} and cannot be pushed to the backend: {}",
                file.string(), error.message),
-           fmt::format("fix the cause, then push the state with runbook resume or {} state push {}",
+           fmt::format("fix the cause, then push the state with runbook resume, or manually with: "
+                       "{} state push {}",
                        typed(call), shell_word(file.string())));
   }
   fs::remove(file);
@@ -99,17 +100,16 @@ Task<void> store_unsaved_state(Call& call) {
     }
     refuse(Code::terraform_state_unsaved,
            fmt::format("{} is an incomplete state file and cannot be pushed", file.string()),
-           fmt::format("import the resources that it lists and that exist ({} import ADDRESS ID), "
-                       "delete the file, then runbook resume",
+           fmt::format("import each resource that is listed in the file and really exists ({} "
+                       "import ADDRESS ID), delete the file, then runbook resume",
                        typed(call)));
   }
   if (!applied) {
-    refuse(
-        Code::terraform_state_unsaved,
-        fmt::format("{} contains unsaved state from another apply", file.string()),
-        fmt::format(
-            "if it belongs to this workspace: {} state push errored.tfstate; then delete the file",
-            typed(call)));
+    refuse(Code::terraform_state_unsaved,
+           fmt::format("{} contains unsaved state from another apply", file.string()),
+           fmt::format("if the state belongs to this workspace, run: {} state push "
+                       "errored.tfstate; then delete the file",
+                       typed(call)));
   }
   co_await push_state(call, file);
 }

@@ -104,7 +104,8 @@ void require_variable_files(Call& call, const std::vector<std::string>& files) {
     if (!std::filesystem::exists(folder_of(call) / file, unreadable) && !unreadable) {
       refuse(Code::terraform_config,
              fmt::format("the variables file {} does not exist", path.string()),
-             "create it, or correct var_files (paths are relative to cwd); then runbook resume");
+             "create the file, or correct the var_files option (paths are relative to the cwd "
+             "option); then runbook resume");
     }
   }
 }

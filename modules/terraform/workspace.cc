@@ -153,11 +153,11 @@ struct Versions {
   std::map<std::string, std::string> by_program_and_path;
 };
 
-const Option kBackendOption{
-    .name = "backend",
-    .type = Type::table,
-    .help =
-        "partial backend configuration: { key = \"staging.tfstate\" }; pass credentials in env"};
+const Option kBackendOption{.name = "backend",
+                            .type = Type::table,
+                            .help =
+                                "partial backend configuration, such as { key = "
+                                "\"staging.tfstate\" }; pass credentials in the env option"};
 const Option kLockTimeoutOption = with_fallback(
     {"lock_timeout", Type::duration, Required::no, "how long to wait for the state lock"}, "1m");
 
@@ -209,7 +209,8 @@ std::vector<Option> with_workspace(std::vector<Option> own) {
 std::vector<Option> with_variables(std::vector<Option> own) {
   own.push_back({"vars", Type::table, Required::no,
                  "input variables, which override all variables files; may contain secrets"});
-  own.push_back({"var_files", Type::strings, Required::no, "variables files, relative to cwd"});
+  own.push_back({"var_files", Type::strings, Required::no,
+                 "variables files, relative to the directory given by the cwd option"});
   return with_workspace(std::move(own));
 }
 

@@ -54,7 +54,8 @@ local function reads(asking, options)
   function M.get(call)
     local keep, record = pointers(call), asking:find(call, 'get')
     if not record and keep then
-      data.refuse('RB3104', ('kubectl get: %s does not exist, so keep has no value to store'):format(call.object))
+      data.refuse('RB3104',
+        ('kubectl get: %s does not exist, so the keep option has no value to store'):format(call.object))
     end
     return record and redaction.shown(world:shown(record), keep)
   end

@@ -185,7 +185,7 @@ test('terraform: the hint plans again in a copy of the project', { skip: !exists
   await exits(project, 10, 'runbook run r.lua', 'old');
   await project.sh('cp -a old new');
   const output = await exits(project, 1, 'runbook resume --approve go', 'new');
-  await exits(project, 0, hinted(output, /plan again: (runbook resume .*--rerun 'make plan')/), 'new');
+  await exits(project, 0, hinted(output, /plan again .*kept\): (runbook resume .*--rerun 'make plan')/), 'new');
   assert.match(project.read('new/terraform.tfstate'), /terraform_data/);
   assert.doesNotMatch(project.read('old/terraform.tfstate'), /terraform_data/);
 });

@@ -1,5 +1,5 @@
 local compose = require "compose"
 local shop = compose.project { "shop", folder = "shop" }
-step("end the shop", function()
+step("stop the shop", function()
   shop:down { volumes = true }  -- compose.down
 end)

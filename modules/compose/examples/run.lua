@@ -1,5 +1,5 @@
 local compose = require "compose"
 local shop = compose.project { "shop", folder = "shop" }
-step("fill the database", function()
+step("seed the database", function()
   shop:run { "exec", "-T", "db", "./seed.sh", idempotent = true }  -- compose.run
 end)

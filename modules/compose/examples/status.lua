@@ -1,5 +1,5 @@
 local compose = require "compose"
 local shop = compose.project { "shop", folder = "shop" }
-local services = step("look at the shop", function()
+local services = step("check the services", function()
   return shop:status()  -- compose.status
 end)

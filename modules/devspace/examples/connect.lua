@@ -1,4 +1,4 @@
 local devspace = require "devspace"
-local server = step("where", function()
+local server = step("look up the API server", function()
   return devspace.connect { context = "staging" }.server
 end)

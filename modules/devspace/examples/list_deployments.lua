@@ -1,4 +1,4 @@
 local devspace = require "devspace"
 local project = devspace.project {
   cwd = "crib", context = "staging", namespace = "crib-a" }
-step("look", function() return project:list_deployments() end)
+step("list the deployments", function() return project:list_deployments() end)

@@ -1,4 +1,4 @@
 local devspace = require "devspace"
-local tag = step("look", function()
+local tag = step("read the variables", function()
   return devspace.list_vars { cwd = "crib" }.IMAGE_TAG
 end)

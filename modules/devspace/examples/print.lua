@@ -1,5 +1,5 @@
 local devspace = require "devspace"
-step("look", function()
+step("read the configuration", function()
   local printed = devspace.print { cwd = "crib", profiles = { "keystone" } }
   return printed.config.deployments.app.helm
 end)

@@ -1,4 +1,4 @@
 local devspace = require "devspace"
-step("choose the namespace", function()
+step("set the default namespace", function()
   return devspace.use_namespace { context = "staging", namespace = "crib-a" }
 end)

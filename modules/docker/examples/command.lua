@@ -1,4 +1,4 @@
 local docker = require "docker"
-local names = step("look at the networks", function()
+local names = step("list the networks", function()
   return docker.command { "network", "ls", "--format", "{{.Name}}", reads = true, decode = "lines" }.value
 end)

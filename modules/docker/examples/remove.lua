@@ -1,4 +1,4 @@
 local docker = require "docker"
-step("take the old ones away", function()
+step("remove the old containers", function()
   docker.remove { "geth", "faucet" }
 end)

@@ -1,4 +1,4 @@
 local helm = require "helm"
-local server = step("where", function()
+local server = step("look up the API server", function()
   return helm.connect { context = "admin" }.server
 end)

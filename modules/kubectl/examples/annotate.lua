@@ -1,5 +1,5 @@
 local kubectl = require "kubectl"
 local cluster = kubectl.cluster { context = "admin", namespace = "web" }
-step("say whose it is", function()
+step("record the owner", function()
   return cluster:annotate("deployment/web", { owner = "ops" })  -- kubectl.annotate
 end)

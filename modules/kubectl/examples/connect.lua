@@ -1,4 +1,4 @@
 local kubectl = require "kubectl"
-local server = step("where", function()
+local server = step("look up the API server", function()
   return kubectl.connect { context = "admin" }.server
 end)

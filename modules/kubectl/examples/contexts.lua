@@ -1,2 +1,2 @@
 local kubectl = require "kubectl"
-local names = step("look", function() return kubectl.contexts {} end)
+local names = step("list the contexts", function() return kubectl.contexts {} end)

@@ -1,5 +1,5 @@
 local kubectl = require "kubectl"
 local cluster = kubectl.cluster { context = "admin", namespace = "web" }
-step("look for trouble", function()
+step("list the warnings", function()
   return cluster:events { warnings = true }  -- kubectl.events
 end)

@@ -1,4 +1,4 @@
 local kubectl = require "kubectl"
-step("keep it for a week", function()
+step("label the namespace", function()
   return kubectl.label { "namespace/web", { keep = "7d" }, overwrite = true, context = "admin" }
 end)

@@ -1,5 +1,5 @@
 local kubectl = require "kubectl"
-step("take the release back", function()
+step("roll back the deployment", function()
   return kubectl.rollout_undo { "deployment/web",
     context = "admin", namespace = "web" }
 end)

@@ -1,5 +1,5 @@
 local kubectl = require "kubectl"
 local cluster = kubectl.cluster { context = "admin", namespace = "web" }
-local ready = step("ask whether the cluster is ready", function()
+local ready = step("check cluster readiness", function()
   return cluster:run { "get", "--raw=/readyz", reads = true }.text
 end)

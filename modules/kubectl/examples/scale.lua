@@ -1,5 +1,5 @@
 local kubectl = require "kubectl"
 local cluster = kubectl.cluster { context = "admin", namespace = "web" }
-step("three pods", function()
+step("scale to three replicas", function()
   return cluster:scale("deployment/web", 3)  -- kubectl.scale
 end)

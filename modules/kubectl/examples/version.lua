@@ -1,5 +1,5 @@
 local kubectl = require "kubectl"
 local cluster = kubectl.cluster { context = "admin" }
-step("note the version", function()
+step("read the version", function()
   return cluster:version().server  -- kubectl.version
 end)

@@ -1,5 +1,5 @@
 local kubectl = require "kubectl"
 local cluster = kubectl.cluster { context = "admin" }
-step("note who acts", function()
+step("identify the user", function()
   return cluster:whoami().name  -- kubectl.whoami
 end)

@@ -1,4 +1,4 @@
 local minikube = require "minikube"
-step("bring the image", function()
+step("load the image", function()
   minikube.images { "shop/api:1.4" }
 end)

@@ -1,5 +1,5 @@
 local minikube, service = require "minikube", require "service"
-step("show the pages to the cluster", function()
+step("mount the site directory", function()
   return minikube.mount("pages", { to = "/tmp/pages" })
 end)
 finally(function() service.stop("minikube-mount") end)

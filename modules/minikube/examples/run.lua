@@ -1,4 +1,4 @@
 local minikube = require "minikube"
-local address = step("find the cluster", function()
+local address = step("get the cluster address", function()
   return minikube.run { "ip", reads = true }.text
 end)

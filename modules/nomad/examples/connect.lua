@@ -1,4 +1,4 @@
 local nomad = require "nomad"
-local reached = step("is it there", function()
+local reached = step("check the connection", function()
   return nomad.connect { address = env "NOMAD_ADDR", namespace = "default" }
 end)

@@ -1,6 +1,6 @@
 local nomad = require "nomad"
 local cluster = nomad.cluster { address = env "NOMAD_ADDR" }
-local said = step("read its log", function()
+local said = step("read the log", function()
   return cluster:logs { "web", lines = 20 }  -- nomad.logs
 end)
 output { last = said.text }

@@ -1,3 +1,3 @@
 local nomad = require "nomad"
 local cluster = nomad.cluster { address = env "NOMAD_ADDR" }
-step("stop it", function() return cluster:stop_job("web") end)  -- nomad.stop_job
+step("stop the job", function() return cluster:stop_job("web") end)  -- nomad.stop_job

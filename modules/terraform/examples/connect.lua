@@ -1,5 +1,5 @@
 local terraform = require "terraform"
-local state = step("look which state it is", function()
+local state = step("look up the backend", function()
   return terraform.connect { cwd = "infra" }
 end)
 log(state.backend)

@@ -1,6 +1,6 @@
 local terraform = require "terraform"
 local infra = terraform.workspace { cwd = "infra" }
-local resources = step("list what there is", function()
+local resources = step("list the resources", function()
   return infra:run { "state", "list", reads = true, decode = "lines" }.value -- terraform.run
 end)
 log(#resources)

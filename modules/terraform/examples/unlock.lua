@@ -1,5 +1,5 @@
 local terraform = require "terraform"
 local infra = terraform.workspace { cwd = "infra" }
-step("free what a killed runner has left", function()
+step("release a stale state lock", function()
   return infra:unlock() -- terraform.unlock
 end)

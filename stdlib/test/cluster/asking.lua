@@ -8,10 +8,10 @@ local selection = helpers.part 'cluster/selection'
 local Asking = {}
 Asking.__index = Asking
 
-local cluster_hint = 'use local cluster = kubectl.cluster { namespace = "…" } and cluster:…, or set context = "…" '
-  .. '(kubectl config get-contexts lists the contexts)'
-local namespace_hint = 'set namespace = "…" here or in kubectl.cluster { }; for all namespaces or a cluster-scoped '
-  .. 'kind, set all_namespaces = true'
+local cluster_hint = 'create a handle with local cluster = kubectl.cluster { namespace = "…" } and call its methods, '
+  .. 'or set context = "…" (to list the contexts, run: kubectl config get-contexts)'
+local namespace_hint = 'set namespace = "…" in this call or in kubectl.cluster { }; for all namespaces or a '
+  .. 'cluster-scoped kind, set all_namespaces = true'
 
 --- Fails where the kubeconfig has no such context.
 function Asking:check_context(context, verb)
@@ -171,7 +171,7 @@ function Asking.has_manifests(call)
     given = given + (call[option] and 1 or 0)
   end
   if given > 1 then
-    data.refuse('RB0306', 'file, url, text and objects are mutually exclusive')
+    data.refuse('RB0306', 'the options file, url, text and objects are mutually exclusive')
   end
   return given == 1
 end
@@ -180,7 +180,7 @@ end
 function Asking:manifests(call, verb)
   if not self.has_manifests(call) then
     data.refuse('RB0308', 'no manifest is specified',
-      'set file = "web.yaml", url, text, or objects = { { apiVersion = "v1", … } }')
+      'set one of these options: file = "web.yaml", url, text, or objects = { { apiVersion = "v1", … } }')
   end
   local found = {}
   if call.file then

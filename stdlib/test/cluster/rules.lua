@@ -110,7 +110,7 @@ function M.check_managers(record, manager, manifest)
     local s = #conflicts == 1 and '' or 's'
     data.refuse('RB3107', ('kubectl apply: another field manager owns the field: Apply failed with %d conflict%s: '
       .. 'conflict%s with "%s": %s'):format(#conflicts, s, s, who, table.concat(conflicts, '; ')),
-      'find the owner: kubectl get … --show-managed-fields; to take ownership, set force_conflicts = true')
+      'to find the owner, run: kubectl get … --show-managed-fields; to take ownership, set force_conflicts = true')
   end
 end
 

@@ -60,7 +60,7 @@ return function(asking, options)
       return wait_for_end(call, aim, records())
     elseif call.jsonpath and hidden_kinds[kind.kind] then
       data.refuse('RB0306', ('kubectl wait: jsonpath would expose the values of %s'):format((words:match '^[^/]+')),
-        'use wait_until with kubectl.get, which redacts the values and can keep one as a secret')
+        'use wait_until with kubectl.get, which redacts the values and can store a value as a secret')
     end
     local look = call.condition and waiting.has_condition(call.condition)
       or waiting.has_value(call.jsonpath, call.value)
@@ -215,7 +215,7 @@ return function(asking, options)
         'kubectl.cp { "pod/web-1", path = "/etc/web.conf", upload = "web.conf" }')
     elseif kind.kind ~= 'Pod' then
       data.refuse('RB0306', ('kubectl cp: %s is not a pod'):format(call.object),
-        'use object = "pod/web-1"; kubectl.list { "pods", selector = … } returns the pod names')
+        'use object = "pod/web-1"; to find the pod names, call kubectl.list { "pods", selector = … }')
     end
     local pod = started(call, 'cp')
     pod.files = pod.files or {}

@@ -198,7 +198,8 @@ local function give_up(wait, goal, progress, troubles)
   if troubles[1] then
     why = troubles[1].text .. (#troubles > 1 and (' (and %d more)'):format(#troubles - 1) or '') .. '; ' .. why
   end
-  local describe = 'kubectl --context=%s --namespace=%s describe pod %s; fix the cause, then runbook resume'
+  local describe = 'for details, run: kubectl --context=%s --namespace=%s describe pod %s; '
+    .. 'fix the cause, then runbook resume'
   local hint = troubles[1] and describe:format(goal.call.context, goal.call.namespace, troubles[1].pod) or nil
   if progress.over or troubles[1] and troubles[1].over then
     data.refuse('RB3110', ('gave up waiting for %s: %s'):format(goal.aim, why), hint)

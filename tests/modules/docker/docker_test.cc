@@ -190,7 +190,7 @@ TEST_CASE("What goes wrong with containers is said, and what helps", "[.docker]"
       std::tuple("docker.build('.', { tag = 'site:1' })",
                  "there is no Dockerfile in this directory", "to use a different Dockerfile"),
       std::tuple("docker.up { 'box:1', 'true', name = 'one', ports = { '8099:80', '8099:81' } }",
-                 "the port is already in use", "docker ps shows which container uses the port"));
+                 "the port is already in use", "which container uses the port, run: docker ps"));
   const DockerProject project;
   const Ran ran = project.run(step_of(call));
   INFO(ran.err);

@@ -70,7 +70,7 @@ TEST_CASE("doctor tells what keeps helm from its releases, and what mends it", "
   };
   check({"-p", "place=admin"}, 0, "releases: [", "");
   check({"-p", "place=nope"}, 40, "context \"nope\" does not exist", "kubectl config get-contexts");
-  check({"-p", "place=nobody"}, 40, "secrets is forbidden", "specify the namespace in needs");
+  check({"-p", "place=nobody"}, 40, "secrets is forbidden", "namespace in the recipe's `needs`");
   check({"-p", "place=admin", "-p", "config=config"}, 40, "provide credentials", "log in");
   check({"-p", "place=down", "-p", "config=config"}, 40, "connection refused", "cluster-info");
 }

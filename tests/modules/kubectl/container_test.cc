@@ -217,7 +217,7 @@ TEST_CASE("kubectl.exec is of the class that the recipe says, and leaves no trac
   const Json options = in_container({"migrate"});
   const Outcome seen = calls.probe("exec", options, calls.prepare("exec", options));
   CHECK(seen.kind == Outcome::Kind::cannot_tell);
-  CHECK_THAT(seen.text, ContainsSubstring("idempotent = true, or give the step a probe"));
+  CHECK_THAT(seen.text, ContainsSubstring("idempotent = true, or set the step's probe"));
 }
 
 TEST_CASE("kubectl.cp copies both ways", "[kubectl]") {
