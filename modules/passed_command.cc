@@ -121,7 +121,7 @@ Json output_of(const Call& call, const Output& ran, const std::string& what) {
 }
 
 std::vector<Field> with_decoded_output(std::vector<Field> own) {
-  own.push_back({"value", "any", "stdout, parsed as specified by decode"});
+  own.push_back({"value", "any", "stdout, parsed as specified by the decode option"});
   own.push_back({"truncated", "boolean?", "true if the output was truncated"});
   return with_output(std::move(own));
 }

@@ -176,7 +176,8 @@ double Bigint::number() const {
   if (*this > Bigint(kLargestWhole) || *this < Bigint(-kLargestWhole)) {
     refuse(Code::bigint_arithmetic,
            fmt::format("{} is beyond 2^53, where Lua numbers lose precision", text()),
-           "compute with the bigint directly, or format it: tostring(x), x:format(\"ether\")");
+           "compute with the bigint directly, or convert it to a string with tostring(x) or "
+           "x:format(\"ether\")");
   }
   return static_cast<double>(Exact::wide(*this).convert_to<std::int64_t>());
 }

@@ -297,7 +297,8 @@ std::string dump_json(const Json& value) {
   } catch (const Json::type_error&) {
     const std::string path = invalid_string_path(value, "value");
     throw Error(Code::json_invalid, fmt::format("{} is not valid UTF-8", path),
-                "encode bytes first: crypto.base64_encode or crypto.hex_encode", {{"field", path}});
+                "encode binary data first, with crypto.base64_encode or crypto.hex_encode",
+                {{"field", path}});
   }
 }
 

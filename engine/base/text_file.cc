@@ -59,8 +59,8 @@ std::string unmarked(std::string bytes) {
 /// Where the text cannot be read, and why; empty if it can.
 std::string problem_of(std::string_view text) {
   if (text.find('\0') != std::string_view::npos) {
-    return "contains NUL bytes, so it is binary or UTF-16 without a byte-order mark; save the file "
-           "as UTF-8";
+    return "contains NUL bytes, so it is either a binary file or UTF-16 without a byte-order mark; "
+           "save the file as UTF-8";
   }
   const std::size_t wrong = invalid_utf8(text);
   if (wrong == std::string_view::npos) {

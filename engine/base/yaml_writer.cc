@@ -92,7 +92,7 @@ std::string scalar(const Json& value) {
     const auto& text = value.get_ref<const std::string&>();
     if (!is_utf8(text)) {
       refuse(Code::yaml_invalid, "a string is not valid UTF-8",
-             "encode bytes first: crypto.base64_encode or crypto.hex_encode");
+             "encode binary data first, with crypto.base64_encode or crypto.hex_encode");
     }
     return is_plain_word(text) ? text : in_quotes(text);
   }

@@ -29,12 +29,12 @@ Pipe make_pipe(const std::string& program) {
 FileDescriptor make_input(const std::string& program, std::string_view input) {
   FileDescriptor file(memfd_create("input", MFD_CLOEXEC));
   if (!file.valid()) {
-    throw_spawn_failed(program, "cannot create a memory file for its input", errno);
+    throw_spawn_failed(program, "cannot create an in-memory file for its standard input", errno);
   }
   while (!input.empty()) {
     const ssize_t count = write(file.get(), input.data(), input.size());
     if (count < 0 && errno != EINTR) {
-      throw_spawn_failed(program, "not enough memory for its input", errno);
+      throw_spawn_failed(program, "not enough memory for its standard input", errno);
     }
     input.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
   }

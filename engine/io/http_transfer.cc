@@ -322,7 +322,7 @@ std::string HttpTransfer::reason_of_failure(const HttpRequest& request) const {
     return fmt::format("the response is larger than {} bytes", request.max_bytes);
   }
   if (resend_refused_) {
-    return "the server closed the keep-alive connection before responding; the request may have "
+    return "the server closed the keep-alive connection before responding. The request may have "
            "been received, so it was not sent again";
   }
   if (result == CURLE_OPERATION_TIMEDOUT) {

@@ -172,17 +172,18 @@ const char* stage_text(LaunchStage stage) {
     case LaunchStage::clone:
       return "the system could not create another process";
     case LaunchStage::session:
-      return "cannot create a session for it";
+      return "cannot create a process session (setsid)";
     case LaunchStage::report:
-      return "the reaper process has exited, so nothing would stop the command after a crash";
+      return "runbook's cleanup process (the reaper) has exited, so the command could not be "
+             "stopped if runbook crashed";
     case LaunchStage::terminal:
-      return "cannot give it the terminal";
+      return "cannot attach the process to the terminal";
     case LaunchStage::streams:
       return "cannot set up its standard streams";
     case LaunchStage::directory:
       return "cannot enter its working directory";
     case LaunchStage::parent:
-      return "cannot set it to exit with its supervisor";
+      return "cannot configure the process to exit when its supervisor exits";
     case LaunchStage::execute:
       return "it cannot be executed";
   }

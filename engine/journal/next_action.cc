@@ -118,8 +118,8 @@ std::optional<Error> wrong_old_name(const RunState& state, const SessionView& vi
   const std::string_view near = closest_match(request.renamed_from, left);
   const std::string old(near.empty() ? left.front() : near);
   return looks_former(request.path, old,
-                      fmt::format("renamed_from = \"{}\" in \"{}\" matches no step of this run, "
-                                  "and the finished step \"{}\" is no longer in the recipe",
+                      fmt::format("renamed_from = \"{}\" in step \"{}\" matches no step of this "
+                                  "run, and the finished step \"{}\" is no longer in the recipe",
                                   request.renamed_from, request.path, old));
 }
 
@@ -245,8 +245,8 @@ CallAction next_call_action(const RunState& state, const CallRequest& request,
     return Act{};
   }
   return Stuck{
-      fmt::format("{} calls {} with different arguments than the call that attempt {} {}; an "
-                  "operator must decide whether to make this call as well",
+      fmt::format("{} calls {} with different arguments than the call that attempt {} {}. An "
+                  "operator must decide whether to make the new call as well",
                   request.step, request.primitive, unclaimed->attempt,
                   unclaimed->end == CallState::End::ok ? "finished" : "began")};
 }

@@ -26,9 +26,10 @@ void refuse_secret(const SecretVault& vault, const std::string& key, const Json&
 /// State that an older runbook wrote may refer to secrets: never to those of this run.
 void refuse_reference(const SecretVault& vault, const std::string& key, const Json& value) {
   if (vault.from_references(value) != value) {
-    refuse(Code::secret_missing,
-           fmt::format("the project state key {} refers to a secret of the run that wrote it", key),
-           "save it again with the secret's location (a path or a name) instead of the secret");
+    refuse(
+        Code::secret_missing,
+        fmt::format("the project state key {} refers to a secret of the run that wrote it", key),
+        "save the key again, with the secret's location (a path or a name) instead of the secret");
   }
 }
 

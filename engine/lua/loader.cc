@@ -304,7 +304,7 @@ int Loader::refuse_module(lua_State* L, const std::string& name) {
   refuse(Code::module_not_found,
          located(L, fmt::format("there is no module \"{}\"{}", name,
                                 suggestion.empty() ? " and no file " + file : suggestion)),
-         "require loads built-in modules, the standard library, and lib/NAME.lua next to the "
+         "require() can load built-in modules, the standard library, and lib/NAME.lua next to the "
          "recipe or in a parent directory");
 }
 

@@ -37,7 +37,8 @@ Outcome read_outcome(const Json& found) {
     return Outcome::cannot_tell(text_of(found));
   }
   refuse(Code::option_invalid,
-         "a probe must return outcome.done(…), failed, not_done, in_progress or cannot_tell");
+         "a probe must return outcome.done(…), outcome.failed(…), outcome.not_done(), "
+         "outcome.in_progress(…) or outcome.cannot_tell(…)");
 }
 
 }  // namespace runbook::lua

@@ -214,10 +214,10 @@ void report_replaced_fields(Session& session, const std::string& step, const Jso
         event::ValueRecorded{.function = "secret", .key = kReportedMark + name, .value = true});
   }
   session.notice(fmt::format(
-      "a result {} contains the value of a secret field that was read earlier. It was replaced by "
-      "[secret {}] and no longer equals the original string. If the field is not secret, list it "
-      "where it is read, as in plain = {{ 'host' }} (for consul.get: public = true), and start a "
-      "new run",
+      "a result {} contains the value of a secret field that was read earlier. That value was "
+      "replaced by [secret {}], so the result no longer equals the original string. If the field "
+      "is not secret, add plain = {{ 'FIELD' }} to the call that reads it (for consul.get, add "
+      "public = true), and start a new run",
       step.empty() ? "outside steps" : fmt::format("in step \"{}\"", step), *found.begin()));
 }
 

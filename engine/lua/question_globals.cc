@@ -27,17 +27,18 @@ void refuse_options_of_bodies(const StepSpec& spec, const Json& options) {
        {"retry", "timeout", "idempotent", "reads", "on_unknown", "inputs", "probe", "undo"}) {
     if (options.contains(name)) {
       refuse_question(
-          spec, fmt::format("{} does not apply to a question{}", name,
-                            std::string_view(name) == "timeout" ? "; use expires instead" : ""));
+          spec, fmt::format(
+                    "{} does not apply to a question{}", name,
+                    std::string_view(name) == "timeout" ? "; use the expires option instead" : ""));
     }
   }
   if (spec.options.probe || spec.options.undo) {
-    refuse_question(spec, "probe and undo do not apply to a question");
+    refuse_question(spec, "the probe and undo options do not apply to a question");
   }
 }
 
 std::vector<std::string> read_by(const StepSpec& spec, const Json& by) {
-  const std::string problem = "by must be a user name, \"@group\", or a list of them";
+  const std::string problem = "option \"by\" must be a user name, \"@group\", or a list of them";
   std::vector<std::string> names;
   for (const Json& name : by.is_array() ? by : Json::array({by})) {
     if (!name.is_string() || name.get_ref<const std::string&>().empty() || name == "@") {
@@ -59,13 +60,13 @@ QuestionSpec read_options(const StepSpec& spec, const Json& options) {
   }
   if (options.contains("expires")) {
     if (!options["expires"].is_string()) {
-      refuse_question(spec, "expires must be a duration such as \"4h\"");
+      refuse_question(spec, "option \"expires\" must be a duration such as \"4h\"");
     }
     question.expires = parse_duration(options["expires"].get<std::string>());
   }
   if (options.contains("text")) {
     if (!options["text"].is_string()) {
-      refuse_question(spec, "text must be a string");
+      refuse_question(spec, "option \"text\" must be a string");
     }
     question.text = options["text"].get<std::string>();
   }

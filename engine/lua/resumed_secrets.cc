@@ -191,8 +191,9 @@ std::string supply_advice(const Session& session, const std::string& name) {
                        source.substr(kEnvSource.size()), name);
   }
   if (!is_rotated && source.starts_with(kFileSource)) {
-    return fmt::format("restore the value that the secret \"{}\" had at that time in the file {}",
-                       name, source.substr(kFileSource.size()));
+    return fmt::format(
+        "restore the value that the secret \"{}\" had at that time by writing it to the file {}",
+        name, source.substr(kFileSource.size()));
   }
   return fmt::format(
       "set any environment variable to the value that the secret \"{}\" had at that time", name);
@@ -266,10 +267,10 @@ std::optional<Outcome> check_maskable(Session& session, const CallState& call,
   if (advice.empty()) {
     return std::nullopt;
   }
-  Outcome outcome = Outcome::cannot_tell(fmt::format(
-      "its output was not read, because it may contain a secret whose value is missing or has "
-      "changed, and so cannot be masked. Before you try again, {}",
-      fmt::join(advice, ", and ")));
+  Outcome outcome = Outcome::cannot_tell(
+      fmt::format("its output was not read. The output may contain a secret that cannot be masked, "
+                  "because the secret's value is missing or has changed. Before you try again, {}",
+                  fmt::join(advice, ", and ")));
   Error error(Code::outcome_unknown,
               fmt::format("{} was interrupted in {}: {}", call.step, call.primitive, outcome.text));
   error.detail["needs_secret"] = true;

@@ -51,7 +51,8 @@ Task<std::string> lock_name(Globals& globals, const RecipeTable& table, Scope& s
   }
   if (globals.session.vault.mentions(name.get<std::string>())) {
     throw Error(Code::recipe_header_invalid,
-                "recipe{ lock } contains a secret, so other runs cannot compare it");
+                "recipe{ lock } contains a secret, so other runs cannot compare it with their own "
+                "lock names");
   }
   co_return name.get<std::string>();
 }
@@ -134,7 +135,7 @@ int global_setup(Globals& globals, lua_State* L) {
 int global_output(Globals& globals, lua_State* L) {
   const Json values = globals.stored(L, 1, "output");
   if (!values.is_object()) {
-    refuse(Code::option_invalid, "output needs a table of named results");
+    refuse(Code::option_invalid, "output() needs a table of named results");
   }
   bool news = false;
   for (const auto& [name, value] : values.items()) {

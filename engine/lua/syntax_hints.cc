@@ -9,7 +9,8 @@ namespace runbook::lua {
 namespace {
 
 constexpr std::string_view kNoAttributes =
-    "recipes are Lua 5.1, which has no attributes: remove it (runbook explain lua)";
+    "recipes are Lua 5.1, which has no attributes such as <const>: remove the attribute (runbook "
+    "explain lua)";
 constexpr std::string_view kNoBitOperators =
     "recipes are Lua 5.1, which has no bitwise operators: use bit.band, bit.bor or bit.lshift "
     "(runbook explain lua)";

@@ -38,7 +38,7 @@ Error target_error(const std::string& run, const std::string& name, const Json& 
     error.hint = !reruns.empty()
                      ? fmt::format("to repeat only the lost work: {}",
                                    command_text("resume", {run}, reruns.substr(1)))
-                     : fmt::format("switch back, or redo the lost work: {}",
+                     : fmt::format("switch back to the original target, or redo the lost work: {}",
                                    command_text("rewind", {run},
                                                 "--to " + shell_word(step.get<std::string>())));
   }

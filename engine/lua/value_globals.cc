@@ -49,7 +49,7 @@ int global_random(Globals& globals, lua_State* L) {
   const auto bound = [L](int index) {
     const Json value = to_json(L, index, "random");
     if (!value.is_number_integer()) {
-      refuse(Code::option_invalid, "random takes integers");
+      refuse(Code::option_invalid, "the arguments of random() must be integers");
     }
     return value.get<std::int64_t>();
   };

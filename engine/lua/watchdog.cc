@@ -170,7 +170,7 @@ void Watchdog::give_up() const {
   const std::string line = fmt::format(
       "error RB0304: {} ran for longer than limits.lua_time ({}) and cannot be interrupted. The "
       "run is saved: correct the recipe or raise the limit, then runbook resume\n",
-      primitive != nullptr ? primitive : "a library function (a string pattern?)",
+      primitive != nullptr ? primitive : "a library function (possibly a string pattern match)",
       format_duration(std::chrono::milliseconds(limit_ms_.load())));
   if (write(STDERR_FILENO, line.data(), line.size()) < 0) {
     _exit(70);  // nobody can be told

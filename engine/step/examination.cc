@@ -161,8 +161,8 @@ Task<void> wait_for_open_call(Session& session, const CallState& call) {
         std::exchange(is_in_progress, found.kind == Outcome::Kind::in_progress);
     if (is_in_progress && !was_in_progress) {
       session.notice(fmt::format(
-          "waiting for {} in {} to finish. To end the run now, without its finally steps: Ctrl-C, "
-          "then {}",
+          "waiting for {} in {} to finish. To end the run now, without its finally steps, press "
+          "Ctrl-C and then run: {}",
           call.primitive, call.step, command_text("cancel", {session.journal.run()}, "--force")));
     }
     co_return found;

@@ -199,7 +199,8 @@ void Database::check_place() {
     throw Error(Code::journal_unwritable,
                 fmt::format("{} was {} while it was in use", path_,
                             moved != 0 ? "deleted or replaced" : "truncated"),
-                "the record of this run is lost: check what it has done before you start it again");
+                "the record of this run is lost; check what the run has already done before you "
+                "start the recipe again");
   }
   size_ = size;
 }

@@ -301,7 +301,8 @@ std::unique_ptr<Store> open_sqlite_store(const std::filesystem::path& folder, Op
     create_store_files(folder);
   } else if (!has_store_files(folder)) {
     throw Error(Code::store_unreadable, fmt::format("there is no store at {}", folder.string()),
-                "create it with runbook run, or select another directory with --state");
+                "to create it, start a run with runbook run; to use a store in another directory, "
+                "pass --state DIR");
   }
   const std::string network = network_filesystem(folder);
   if (!network.empty()) {

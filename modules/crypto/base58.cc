@@ -34,9 +34,10 @@ std::string in_base(std::string_view digits, unsigned from, unsigned to) {
 
 std::string_view sized(std::string_view input) {
   if (input.size() > kMostBase58) {
-    refuse(Code::option_invalid,
-           fmt::format("base58 is meant for keys and ids: {} bytes exceeds the limit of {}",
-                       input.size(), kMostBase58));
+    refuse(
+        Code::option_invalid,
+        fmt::format("base58 is meant for keys and ids: the input has {} bytes, but the limit is {}",
+                    input.size(), kMostBase58));
   }
   return input;
 }

@@ -64,8 +64,8 @@ Json x25519(Call& call) {
   std::size_t size = point.size();
   if (EVP_PKEY_derive(context.get(), octets_of(point), &size) != 1) {
     refuse(Code::option_invalid,
-           "crypto.x25519: public is a low-order point, so the shared secret would be zero for any "
-           "private key",
+           "crypto.x25519: the public key is a low-order point, so the shared secret would be zero "
+           "for any private key",
            "this is not a valid public key: ask its owner for the correct key");
   }
   return to_hex(point);
@@ -109,8 +109,8 @@ Function derive_key_declared() {
                   with_fallback(
                       {"bytes", Type::integer, Required::no, "key length in bytes, up to 32"}, 32)},
       .returns = {"string",
-                  "the first bytes of HMAC-SHA256(secret, label) as hex; unlike hmac_sha256, the "
-                  "result is secret if an input contains a secret"},
+                  "the leading bytes of HMAC-SHA256(secret, label), as hex. Unlike the result of "
+                  "hmac_sha256, it is a secret if an input contains a secret"},
       .errors = {Code::option_invalid},
       .reveals = true,
       .compute = derive_key};

@@ -72,7 +72,7 @@ Task<Json> random(Call& call) {
 
 const Option kData = positional({"data", Type::bytes, Required::yes, "any bytes"});
 const Option kHex{"hex", Type::boolean, Required::no,
-                  "true: decode data from hex (with or without 0x) first"};
+                  "true: treat `data` as hex (with or without 0x) and decode it first"};
 
 Option text_option(std::string_view help) {
   return positional({"text", Type::string, Required::yes, help});
@@ -150,8 +150,9 @@ Function random_function() {
       .name = "random",
       .effect = Effect::read,
       .summary =
-          "Random bytes from the operating system. For a password or a key, set keep: otherwise "
-          "a step that returns the value stores it in the journal in plain text.",
+          "Returns random bytes from the operating system. For a password or a key, set the keep "
+          "option; otherwise, a step that returns the value stores it in the journal in plain "
+          "text.",
       .options = {with_fallback(positional({"bytes", Type::integer, Required::no,
                                             "number of bytes, up to 1024"}),
                                 32),
@@ -162,7 +163,7 @@ Function random_function() {
                                  {"hex", "base64", "base64url"}},
                                 "hex"),
                   {"keep", Type::string, Required::no, "makes the result a secret with this name"}},
-      .returns = {"string", "the encoded bytes; secret if keep is set"},
+      .returns = {"string", "the encoded bytes; a secret if the keep option is set"},
       .errors = {Code::option_invalid, Code::secret_too_short},
       .run = random};
 }

@@ -62,8 +62,8 @@ Task<Json> glob(Call& call) {
   const std::string pattern = call.text("pattern");
   const bool is_absolute = pattern.starts_with('/');
   if (is_absolute && call.has("root")) {
-    refuse(Code::option_invalid, "fs.glob: root cannot be used with an absolute pattern",
-           "remove root, or use a relative pattern");
+    refuse(Code::option_invalid, "fs.glob: the root option cannot be used with an absolute pattern",
+           "remove the root option, or use a relative pattern");
   }
   return blocking(call,
                   [pattern, is_absolute, root = call.text_or("root", call.host().root.string())] {
@@ -141,9 +141,9 @@ Function rows_function() {
           .summary = "Reads a file of whitespace-separated columns. Blank lines are ignored.",
           .options = {path_option("path", "the file"),
                       {"keep", Type::data, Required::no,
-                       "fields to treat as secrets, as { name = \"/json/pointer\" }: /*/2 is the "
-                       "third field of every line, and /*/- is the last; a * in the name is "
-                       "replaced by the line's position"}},
+                       "fields to treat as secrets, as { name = \"/json/pointer\" }. For example, "
+                       "/*/2 selects the third field of every line, and /*/- selects the last "
+                       "field. A * in the secret's name is replaced by the line's position"}},
           .returns = {"string[][]", "the fields of each line"},
           .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
                      Code::encoding_invalid, Code::secret_missing, Code::secret_too_short},
@@ -171,11 +171,12 @@ Function csv_function() {
               "names. Empty rows are ignored.",
           .options = {path_option("path", "the file"),
                       {"separator", Type::string, Required::no,
-                       "the cell separator; default: whichever of , ; | and tab is most frequent "
-                       "in the first row"},
+                       "the cell separator; default: comma, semicolon, | or tab, whichever is most "
+                       "frequent in the first row"},
                       {"keep", Type::data, Required::no,
-                       "cells to treat as secrets, as { name = \"/json/pointer\" }: /*/password is "
-                       "the password column; a * in the name is replaced by the row's position"}},
+                       "cells to treat as secrets, as { name = \"/json/pointer\" }. For example, "
+                       "/*/password selects the password column. A * in the secret's name is "
+                       "replaced by the row's position"}},
           .returns = {"table<string, string>[]", "one table per row, keyed by column name"},
           .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
                      Code::encoding_invalid, Code::option_invalid, Code::secret_missing,
@@ -220,19 +221,19 @@ Function list_function() {
 }
 
 Function glob_function() {
-  return {
-      .name = "glob",
-      .effect = Effect::read,
-      .summary = "Returns the sorted paths that match a shell-style pattern.",
-      .options =
-          {positional({"pattern", Type::string, Required::yes,
-                       "supports * ? [] and ** for any depth; hidden files match only if named "
-                       "explicitly; an absolute pattern returns absolute paths"}),
-           {"root", Type::path, Required::no,
-            "the directory to search, in which * and [] are literal; default: the project root"}},
-      .returns = {"string[]", "relative to root"},
-      .errors = {Code::file_unreadable, Code::option_invalid},
-      .run = glob};
+  return {.name = "glob",
+          .effect = Effect::read,
+          .summary = "Returns the sorted paths that match a shell-style pattern.",
+          .options = {positional(
+                          {"pattern", Type::string, Required::yes,
+                           "the pattern; supports *, ?, [] and ** (any depth). Hidden files match "
+                           "only if named explicitly. An absolute pattern returns absolute paths"}),
+                      {"root", Type::path, Required::no,
+                       "the directory to search (wildcards in this path are not expanded); "
+                       "default: the project root"}},
+          .returns = {"string[]", "the matching paths, relative to the root option"},
+          .errors = {Code::file_unreadable, Code::option_invalid},
+          .run = glob};
 }
 
 Function write_function() {
@@ -246,7 +247,7 @@ Function write_function() {
                   positional({"content", Type::bytes, Required::yes, "the content to write"}),
                   {"mode", Type::string, Required::no, "octal, such as \"0600\""},
                   {"bytes", Type::boolean, Required::no,
-                   "true: decode content from base64 and write the bytes"},
+                   "true: treat `content` as base64 and write the decoded bytes"},
                   kParents},
       .returns = table_with({{"path", "string"},
                              {"size", "integer", "in bytes"},
@@ -257,17 +258,18 @@ Function write_function() {
 }
 
 Function copy_function() {
-  return {.name = "copy",
-          .effect = Effect::idempotent,
-          .summary =
-              "Copies a file, or a directory recursively. Symbolic links are copied as links. "
-              "Other files at the destination are kept.",
-          .options = {path_option("from", "the source path"),
-                      path_option("to", "the full destination path, not its parent directory"),
-                      kParents},
-          .returns = table_with({{"path", "string", "the destination path"}}),
-          .errors = {Code::file_not_found, Code::file_unwritable, Code::option_invalid},
-          .run = copy};
+  return {
+      .name = "copy",
+      .effect = Effect::idempotent,
+      .summary =
+          "Copies a file, or a directory recursively. Symbolic links are copied as links. "
+          "Other files at the destination are kept.",
+      .options = {path_option("from", "the source path"),
+                  path_option("to", "the full path of the copy (not the directory to copy into)"),
+                  kParents},
+      .returns = table_with({{"path", "string", "the destination path"}}),
+      .errors = {Code::file_not_found, Code::file_unwritable, Code::option_invalid},
+      .run = copy};
 }
 
 Function remove_function() {

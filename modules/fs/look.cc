@@ -90,8 +90,8 @@ Json read_text(const fs::path& path, bool bytes) {
   }
   if (!is_utf8(content)) {
     refuse(Code::encoding_invalid, fmt::format("{} is not valid UTF-8", path.string()),
-           "use fs.text, which also reads UTF-16 and reports the invalid line, or set bytes = true "
-           "to read binary data as base64");
+           "for text, use fs.text, which also reads UTF-16 and reports the invalid line; for "
+           "binary data, set bytes = true to read it as base64");
   }
   return content;
 }

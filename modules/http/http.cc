@@ -61,9 +61,10 @@ std::vector<Option> common_options() {
       positional(
           {"url", Type::url, Required::yes, "the request URL, starting with http:// or https://"}),
       {"query", Type::table, Required::no,
-       "query parameters, which are percent-encoded; a list value repeats the key"},
+       "query parameters, which are percent-encoded automatically; if a value is a list, the "
+       "parameter is sent once per item"},
       {"headers", Type::table, Required::no,
-       "request headers by name; a list value repeats the header"},
+       "request headers by name; if a value is a list, the header is sent once per item"},
       {"basic", Type::table, Required::no,
        "HTTP Basic credentials: { user = \"name\", password = secret }"},
       {"bearer", Type::secret, Required::no, "token for Bearer authorization"},
@@ -88,9 +89,9 @@ std::vector<Option> common_options() {
                "root"},
       {"http2", Type::boolean, Required::no, "true: use HTTP/2 if the server supports it"},
       {"keep", Type::data, Required::no,
-       "store the response body as a secret with this name, or select fields with { name = "
-       "\"/json/pointer into value\" }; with { \"/pointer\" }, every string under the pointer "
-       "becomes a secret and the body is omitted"},
+       "a name stores the whole response body as a secret. { name = \"/json/pointer\" } stores one "
+       "field of the decoded body as a secret. { \"/json/pointer\" } stores every string under the "
+       "pointer as a secret, and omits the body from the result"},
       kPlainOption};
 }
 
@@ -120,7 +121,7 @@ Result response() {
        {"headers", "table<string, string>", "response headers, with lowercase names"},
        {"body", "string?", "the response body; nil if it is not UTF-8"},
        {"base64", "string?", "the response body as base64, if it is not UTF-8"},
-       {"value", "any", "the decoded body or nil; a null field reads as nil, see json.decode"},
+       {"value", "any", "the decoded body, or nil; JSON null fields read as nil (see json.decode)"},
        {"ms", "integer", "duration in milliseconds"}});
 }
 
@@ -152,10 +153,11 @@ Function acting(std::string_view name, std::string_view summary, Task<Json> (*ru
 }
 
 Function request_function() {
-  Function function = acting("request",
-                             "Sends a request with any method. GET and HEAD are read-only; other "
-                             "methods are sent at most once unless reads or idempotent is set.",
-                             request);
+  Function function =
+      acting("request",
+             "Sends a request with any method. GET and HEAD are read-only. Other methods are sent "
+             "at most once, unless the `reads` or `idempotent` option is set.",
+             request);
   function.effect_of = effect_of_request;
   function.options =
       joined({{"method", Type::string, Required::yes, "the HTTP method: GET, POST, …"}},
@@ -169,18 +171,25 @@ Module http_module() {
   return {
       .name = "http",
       .summary = "HTTP requests. TLS certificates are always verified.",
-      .functions = {
-          reading("get", "Sends a GET request.", get),
-          reading("head", "Sends a HEAD request, which returns only the headers.", head),
-          acting("post",
-                 "Sends a POST request, at most once unless reads or idempotent is set. A request "
-                 "that was sent but got no response is not repeated.",
-                 post),
-          acting("put", "Sends a PUT request, at most once unless idempotent is set.", put),
-          acting("patch", "Sends a PATCH request, at most once unless idempotent is set.", patch),
-          acting("delete", "Sends a DELETE request, at most once unless idempotent is set.",
-                 remove),
-          request_function()}};
+      .functions = {reading("get", "Sends a GET request.", get),
+                    reading("head", "Sends a HEAD request, which returns only the headers.", head),
+                    acting("post",
+                           "Sends a POST request. It is sent at most once, even if no response "
+                           "arrives, unless the `reads` or `idempotent` option is set.",
+                           post),
+                    acting("put",
+                           "Sends a PUT request. It is sent at most once, unless the `idempotent` "
+                           "option is set.",
+                           put),
+                    acting("patch",
+                           "Sends a PATCH request. It is sent at most once, unless the "
+                           "`idempotent` option is set.",
+                           patch),
+                    acting("delete",
+                           "Sends a DELETE request. It is sent at most once, unless the "
+                           "`idempotent` option is set.",
+                           remove),
+                    request_function()}};
 }
 
 }  // namespace runbook

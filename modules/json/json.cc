@@ -8,8 +8,8 @@ namespace runbook {
 namespace {
 
 constexpr std::string_view kDecoded =
-    "the decoded value; a null field reads as nil, but appears as data.null in pairs and in lists; "
-    "data.is_null(value) accepts both";
+    "the decoded value. A null field reads as nil, but null appears as data.null in lists and when "
+    "iterating with pairs(). data.is_null(value) is true for both forms";
 
 Json encode(Call& call) {
   const Json& value = call.options().at("value");

@@ -190,7 +190,7 @@ std::vector<Option> with_common_options(std::vector<Option> own) {
   return joined(
       std::move(own),
       {{"headers", Type::table, Required::no,
-        "request headers by name; a list value repeats the header"},
+        "request headers by name; if a value is a list, the header is sent once per item"},
        {"basic", Type::table, Required::no,
         "HTTP Basic credentials: { user = \"name\", password = secret }"},
        {"bearer", Type::secret, Required::no, "token for Bearer authorization"},
@@ -239,8 +239,8 @@ Function batch_function() {
           .effect = Effect::once,
           .effect_of = effect_of_batch,
           .summary =
-              "Makes several calls in one request. A rejected call returns its error instead of "
-              "raising it.",
+              "Makes several calls in one request. If a call is rejected, its error is returned in "
+              "the result instead of being raised.",
           .options = with_common_options(
               {url_option(), positional({"calls", Type::list, Required::yes,
                                          "list of { method = \"name\", params = { … } }"})}),

@@ -90,8 +90,8 @@ std::string signal_text(int signal) {
 std::string hint_for_status(const Ended& ended) {
   constexpr int kClosedPipe = 128 + SIGPIPE;
   if (ended.script != nullptr && ended.result.exit == kClosedPipe) {
-    return "a pipe was closed early (SIGPIPE), which process.sh treats as a failure: make the next "
-           "program read all of its input, or add || true after the pipeline";
+    return "a pipe was closed early (SIGPIPE), which process.sh treats as a failure. Make the next "
+           "program in the pipeline read all of its input, or add || true after the pipeline";
   }
   if (ended.was_silent()) {
     return ended.script != nullptr ? "add set -x to the script to log each command before it runs"
@@ -132,7 +132,8 @@ Error bad_status(const Ended& ended) {
   }
   if (has_lost_connection(ended)) {
     return failure(Code::process_failed, message + ": its connection was lost", ended,
-                   "the command may still be running; check that before runbook resume")
+                   "the command may still be running; check whether it is before you run runbook "
+                   "resume")
         .with_effect(EffectDone::unknown);
   }
   message += ended.was_silent() ? "; it printed nothing" : "";
@@ -230,8 +231,9 @@ void check_kept(const Ended& ended) {
   if (ended.call.keeps() && ended.result.truncated) {
     throw failure(
         Code::process_failed,
-        fmt::format("the output of {} was truncated, so keep cannot store the whole secret",
-                    ended.name()),
+        fmt::format(
+            "the output of {} was truncated, so the keep option cannot store the whole secret",
+            ended.name()),
         ended,
         "make the command print only the secret; redirect other output to a file or /dev/null");
   }

@@ -71,8 +71,8 @@ Task<Intent> prepare(Call& call) {
 Task<Outcome> probe(Call& call) {
   if (!call.has("creates")) {
     Outcome outcome = Outcome::cannot_tell(
-        "runbook cannot check whether a command took effect; set creates = to a path that it "
-        "creates, or set reads = or idempotent = to allow a rerun");
+        "runbook cannot check whether a command took effect; set creates = PATH if the command "
+        "creates a file, or set reads = true or idempotent = true if it is safe to run again");
     outcome.is_over = true;  // the session has waited for its end
     co_return outcome;
   }
@@ -166,31 +166,34 @@ const Option kJson{"json", Type::data, Required::no,
                    "a value to send as JSON on standard input; may contain secrets"};
 const Option kTimeout{
     "timeout", Type::duration, Required::no,
-    "time limit, after which the process group gets SIGINT, SIGTERM and SIGKILL, 10s apart"};
+    "time limit. When it expires, the process group gets SIGINT, SIGTERM and SIGKILL, 10s apart"};
 const Option kGrace{.name = "grace",
                     .type = Type::duration,
                     .help =
-                        "grace period for a program that aborts on a second signal: it gets one "
-                        "SIGINT, and SIGKILL only after this time; terraform, tofu and helm get "
-                        "10m by default, even inside a script"};
+                        "time that the program is given to shut down: it gets a single SIGINT, "
+                        "then SIGKILL after this time. Use it for programs that abort on a second "
+                        "signal. Default for terraform, tofu and helm, even inside a script: 10m"};
 const Option kCreates{.name = "creates",
                       .type = Type::path,
                       .help =
-                          "skip the command if this path exists before the first attempt; if the "
-                          "path is missing after an interruption, the command counts as not done"};
-const Option kKeep{.name = "keep",
-                   .type = Type::data,
-                   .help =
-                       "store stdout as a secret with this name, or select fields with { name = "
-                       "\"/json/pointer into value\" }; with { \"/pointer\" }, every string under "
-                       "the pointer becomes a secret and stdout is omitted; an entry { name = "
-                       "\"token\", fields = { \"Token\" } } matches JSON fields at any depth"};
-const Option kUnencrypted{
-    "unencrypted", Type::strings, Required::no,
-    "for module authors, with keep: JSON pointers to fields that the source stores unencrypted; "
-    "these are not treated as secrets unless their name suggests one"};
+                          "a path that the command creates. The command is skipped if the path "
+                          "exists before the first attempt. If the path is missing after an "
+                          "interruption, the command is treated as not done"};
+const Option kKeep{
+    .name = "keep",
+    .type = Type::data,
+    .help =
+        "a name stores all of stdout as a secret. { name = \"/json/pointer\" } stores one field of "
+        "the decoded output as a secret. { \"/json/pointer\" } stores every string under the "
+        "pointer as a secret, and omits stdout from the result. An entry { name = \"token\", "
+        "fields = { \"Token\" } } selects JSON fields by name, at any depth"};
+const Option kUnencrypted{"unencrypted", Type::strings, Required::no,
+                          "for module authors, used with the keep option: JSON pointers to fields "
+                          "that the source stores unencrypted. These fields are treated as secrets "
+                          "only if their names look like names of secrets"};
 const Option kBytes{"bytes", Type::boolean, Required::no,
-                    "true: return all of stdout as base64 in value, for binary output"};
+                    "true: return all of stdout, base64-encoded, in the result's `value` field; "
+                    "use this for binary output"};
 const Option kInteractive{
     "interactive", Type::boolean, Required::no,
     "true: attach the command to the terminal; its output is not captured or logged"};
@@ -198,33 +201,35 @@ const Option kQuiet{
     "quiet", Type::boolean, Required::no,
     "true: omit the output from the step's log; it still appears in the result and in errors"};
 
-const Option kRemote{
-    .name = "remote",
-    .type = Type::boolean,
-    .help =
-        "true: the program relays another command's exit status, as ssh and docker exec do; 129, "
-        "130, 137 and 143 then mean that the command was interrupted and its outcome is unknown"};
+const Option kRemote{.name = "remote",
+                     .type = Type::boolean,
+                     .help =
+                         "true: the program passes on another command's exit status, as ssh and "
+                         "docker exec do. Exit statuses 129, 130, 137 and 143 then mean that the "
+                         "other command was interrupted and its outcome is unknown"};
 
 const Option kStartMarker{"start_marker", Type::string, Required::no,
-                          "a line that ends a preamble, such as a login banner; the result's "
-                          "stdout and stderr each start after this line"};
+                          "a line that marks the end of unwanted output, such as a login banner; "
+                          "the result's stdout and stderr each start after this line"};
 
-const Option kChannel{"channel", Type::table, Required::no,
-                      "{ name, server }, for modules: sends the last argument as a request to a "
-                      "long-lived process, which is started with `server` in its place"};
+const Option kChannel{
+    "channel", Type::table, Required::no,
+    "for module authors: { name, server }. Sends the last argument as a request to a long-lived "
+    "process. That process is started with the same command, with `server` as its last argument"};
 
 Result output() {
-  return table_with(
-      {{"code", "integer", "the exit status"},
-       {"stdout", "string", "standard output, up to 1 MiB (64 MiB with decode)"},
-       {"stderr", "string", "standard error, with the same limit as stdout"},
-       {"text", "string", "stdout without its trailing newline"},
-       {"value", "any",
-        "stdout, parsed as specified by decode; a null field reads as nil, see json.decode"},
-       {"ms", "integer", "duration in milliseconds"},
-       {"truncated", "boolean?", "true if the output was truncated"},
-       {"replaced", "boolean?", "true if invalid UTF-8 bytes were replaced"},
-       {"skipped", "boolean?", "true if the command was skipped because `creates` existed"}});
+  return table_with({{"code", "integer", "the exit status"},
+                     {"stdout", "string", "standard output, up to 1 MiB (64 MiB with decode)"},
+                     {"stderr", "string", "standard error, with the same limit as stdout"},
+                     {"text", "string", "stdout without its trailing newline"},
+                     {"value", "any",
+                      "stdout, parsed as specified by the decode option; null fields read as nil "
+                      "(see json.decode)"},
+                     {"ms", "integer", "duration in milliseconds"},
+                     {"truncated", "boolean?", "true if the output was truncated"},
+                     {"replaced", "boolean?", "true if invalid UTF-8 bytes were replaced"},
+                     {"skipped", "boolean?",
+                      "true if the command was skipped because the `creates` path existed"}});
 }
 
 std::vector<Code> errors() {
@@ -249,10 +254,10 @@ Module process_module() {
            .summary =
                "Runs a program and waits for it to exit. Takes a list of arguments, not a shell "
                "command line. Output goes to the step's log. Background processes keep running "
-               "after the command exits, as in a shell, but those still attached to its output are "
-               "killed before a retry. If the session is killed while the command runs, all "
-               "processes it started are stopped; use service.start for a process that must "
-               "survive. After such an interruption, an operator decides whether to run the "
+               "after the command exits, as in a shell. Before a retry, any that still hold the "
+               "command's output open are killed. If the session is killed while the command runs, "
+               "all of the command's processes are stopped; use service.start for a process that "
+               "must survive. After such an interruption, an operator decides whether to run the "
                "command again, unless `creates`, `reads`, `idempotent` or `as` is set.",
            .options =
                {{.name = "argv",
@@ -294,8 +299,8 @@ Module process_module() {
                       "(including in a pipeline) or unset variable. For background processes and "
                       "recovery after an interruption, see process.run.",
            .options = {positional({"script", Type::string, Required::yes,
-                                   "the script; bash reads it from a separate file descriptor, so "
-                                   "it may contain secrets and stdin stays available"}),
+                                   "the script, which may contain secrets. Bash reads it from a "
+                                   "separate file descriptor, so stdin stays available"}),
                        kCwd,
                        kEnv,
                        kStdin,

@@ -158,8 +158,9 @@ Task<Outcome> probe_start(Call& call) {
   const int port = call.intent().at("port").get<int>();
   const ServiceStatus status = services_of(call).status(name);
   if (!status.running) {
-    co_return status.supervised ? Outcome::in_progress("its supervisor is about to start it")
-                                : Outcome::not_done();
+    co_return status.supervised
+        ? Outcome::in_progress("the service's supervisor is about to start it")
+        : Outcome::not_done();
   }
   const ready::Rule rule = rule_of(call, port);
   const auto log_begin = call.intent().at("log_begin").get<std::uint64_t>();
@@ -241,14 +242,14 @@ std::vector<Option> start_options() {
           {"port", Type::data, Required::no,
            "a port number, or \"auto\" to choose a free port, which is reused on restart"},
           {"ready", Type::table, Required::no,
-           "readiness conditions, which must all hold: { log = \"text\", port = true, http = URL, "
-           "status = 200, timeout = \"1m\", every = \"50ms\" }; or a function to poll: fn or { fn, "
-           "timeout =, every = }"},
+           "when the service counts as ready. Either a table of conditions that must all hold, { "
+           "log = \"text\", port = true, http = URL, status = 200, timeout = \"1m\", every = "
+           "\"50ms\" }, or a function to poll, given alone or as { fn, timeout = …, every = … }"},
           with_fallback({"restart",
                          Type::string,
                          Required::no,
-                         "when to restart a service that has exited; \"always\" restarts it "
-                         "immediately as well as on resume",
+                         "when to restart a service that has exited; \"always\" restarts it as "
+                         "soon as it exits, and also when the run resumes",
                          {"never", "on-resume", "always"}},
                         "never"),
           with_fallback(
@@ -316,8 +317,8 @@ std::vector<Function> looking_functions() {
        .run = logs},
       {.name = "wait",
        .effect = Effect::read,
-       .summary = "Waits one polling interval for a service. Used by service.start when ready is a "
-                  "function.",
+       .summary = "Waits one polling interval for a service. service.start calls this when its "
+                  "`ready` option is a function.",
        .options = {kName,
                    {"waited", Type::integer, Required::no, "milliseconds waited so far"},
                    with_fallback({"timeout", Type::duration, Required::no,

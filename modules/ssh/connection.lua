@@ -65,27 +65,28 @@ end
 local WAYS = {
   { 'identification has changed',
     'the host key of HOST has changed: the host was reinstalled, or the connection is being intercepted',
-    'if the host was reinstalled: FORGET; then SSH by hand, and runbook resume', 'host key' },
+    'if the host was reinstalled, remove its old key: FORGET; then accept the new key by running SSH manually, then '
+      .. 'runbook resume', 'host key' },
   { 'host key verification failed', 'HOST presents the host key KEY, which WHY',
-    'compare the fingerprint on HOST: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub; then SSH by hand, or host_key '
-      .. '= "PRINT"',
+    'check the fingerprint by running this on HOST: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub; if it matches, '
+      .. 'accept the key by running SSH manually, or set host_key = "PRINT"',
     'host key' },
   { 'unprotected private key', 'ssh ignores the private key because other users can read it', 'chmod 600 FILE',
     'login' },
   { 'not accessible: no such file', 'the private key for HOST does not exist', 'correct the key option', 'login' },
   { 'permission denied (', 'HOST rejected the login',
-    'SSH -v shows which keys are tried; add a key that has a passphrase with ssh-add; then runbook resume', 'login' },
+    'to see which keys are tried, run: SSH -v; if the key has a passphrase, load it with ssh-add; then runbook '
+      .. 'resume', 'login' },
   { 'could not resolve', 'cannot resolve the host name '
     .. 'HOST', 'correct the name in the recipe or in ~/.ssh/config', 'unreachable' },
   { 'connection refused', 'HOST refused the connection',
     'check the port option, and that sshd is running on the host (systemctl status ssh); then runbook '
       .. 'resume', 'unreachable', true },
   { 'timed out', 'the connection to HOST timed '
-    .. 'out', 'check that the host is up and reachable (VPN, the jump option); then runbook '
-    .. 'resume',
+    .. 'out', 'check that the host is up and reachable (it may need a VPN or the jump option); then runbook resume',
     'unreachable', true },
-  { 'no route to host', 'HOST cannot be reached', 'check the route to the host (VPN, the jump option); then runbook '
-    .. 'resume',
+  { 'no route to host', 'HOST cannot be reached', 'check the route to the host (it may need a VPN or the jump option); '
+    .. 'then runbook resume',
     'unreachable', true },
   { 'configuration option', 'ssh is too old', 'install OpenSSH 8.4 or later (8.5 for the host_key option)' },
   { '', 'the connection to HOST was lost', 'check the last lines of output; then runbook resume', 'unreachable', true },
@@ -101,7 +102,7 @@ local function explain_way(problem, options, said)
     WHY = options.host_key and 'does not match the host_key option' or 'is not in known_hosts',
   }
   if why:find 'KEY' then
-    hint = options.host_key and hint:gsub('SSH by hand, or ', '') or hint
+    hint = options.host_key and hint:gsub('accept the key by running SSH manually, or ', '') or hint
     names.KEY = shown_key(options)
     names.PRINT = names.KEY:match 'SHA256:%S+' or 'SHA256:…'
   end
@@ -111,7 +112,7 @@ end
 
 -- Hints for the reasons that the host script gives when it does not start a command; true if a retry may help.
 local REJECTIONS = {
-  { 'sudo refuses', 'set the sudo option to the correct password, as a secret; the password was tried only once' },
+  { 'sudo refuses', 'pass the correct password, as a secret, in the sudo option; the password was tried only once' },
   { 'no sudo', 'install sudo on the host, or log in as root' },
   { 'still runs', 'wait for that process to end, or kill it on the host; then runbook resume' },
   { 'home directory', 'give the user a writable home directory (mkhomedir_helper USER); then runbook resume' },
@@ -126,7 +127,7 @@ local HINTS = {
   { 'sudo: a password', 'sudo = secret("SUDO_PASSWORD", { env = "SUDO_PASSWORD" })' },
   { ': not found', 'check that the program is installed on the host; a non-interactive login may have a different '
     .. 'PATH, so use an absolute path' },
-  { '', 'check the last lines of output; runbook logs shows all of it' },
+  { '', 'check the last lines of output; for the full output, run: runbook logs' },
 }
 
 --- Removes the host script's final report from the lines and returns it: "exit status 3" or "did not begin: …". Returns

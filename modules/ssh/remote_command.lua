@@ -242,8 +242,8 @@ end
 function command.run(options, words, shown, name)
   local is_once = effect_of(options) == 'once'
   if options.keep and is_once then
-    refuse('RB0306', 'keep requires reads = true or idempotent = true, because the host records the output of other '
-      .. 'commands', 'reads = true')
+    refuse('RB0306', 'keep requires reads = true or idempotent = true, because the output of any other command is '
+      .. 'saved on the host', 'reads = true')
   end
   local sent, input = words, options.stdin or ''
   if options.env then
@@ -317,7 +317,8 @@ end
 --- @param reason string
 --- @return table
 local function unknown(intent, reason)
-  return outcome.cannot_tell(('%s: %s, so it may have taken effect (the step option on_unknown decides without asking)')
+  return outcome.cannot_tell(('%s: %s, so it may have taken effect (to decide such cases automatically, set the step '
+    .. 'option on_unknown)')
     :format(intent.text, reason))
 end
 

@@ -15,9 +15,9 @@ local QUIET, refuse = connection.QUIET, handles.refuse
 --- @field port? integer default: from the ssh configuration
 --- @field jump? string jump hosts, as for ssh -J: "ops@bastion"
 --- @field key? path the private key file; no other keys are tried, not even those of ssh-agent
---- @field host_key? string "SHA256:…": the expected host key fingerprint; default: check known_hosts
+--- @field host_key? string the expected host key fingerprint ("SHA256:…"); default: check known_hosts
 --- @field config? path a configuration file to use instead of ~/.ssh/config
---- @field sudo? any true runs commands as root with passwordless sudo; or the sudo password, as a secret
+--- @field sudo? any run commands as root: true for passwordless sudo, or the sudo password as a secret
 
 --- A remote host. Every function of the module is also a method: `web:run { 'uptime', reads = true }`.
 --- @class ssh.Host
@@ -51,15 +51,15 @@ end
 
 --- @class ssh.CommandOptions: ssh.HostOptions
 --- @field stdin? string standard input; may contain secrets
---- @field env? table environment variables, sent through stdin, so they may be secrets; false removes one
---- @field timeout? duration the host kills the command after this time; the outcome of a once call is then unknown
---- @field check? boolean false returns a non-zero exit status instead of raising an error
+--- @field env? table environment variables; may contain secrets (they are sent through stdin); false unsets one
+--- @field timeout? duration kill the command after this time; a non-idempotent command then has an unknown outcome
+--- @field check? boolean false: return a non-zero exit status instead of raising an error
 --- @field decode? 'json'|'yaml'|'lines' parse stdout in this format into the result's value field
 --- @field reads? boolean the command has no side effects, so it is always safe to repeat
 --- @field idempotent? boolean running the command twice has the same effect as running it once
---- @field keep? any store stdout as a secret with this name; requires reads or idempotent
---- @field as? string the probe to use instead of the host's record: "shelf.put" is shelf.probe.put
---- @field intent? table data for that probe; pass intent.command to ssh.probe.run to read the host's record
+--- @field keep? any store stdout as a secret with this name; requires reads = true or idempotent = true
+--- @field as? string a custom probe that checks the outcome after an interruption: "shelf.put" uses shelf.probe.put
+--- @field intent? table data for the `as` probe, which can pass intent.command to ssh.probe.run to get the result
 
 --- @class ssh.run.Options: ssh.CommandOptions
 --- @field [integer] string the program and its arguments, without a shell
@@ -142,7 +142,7 @@ function M.read(path, options)
   end
   if result.replaced then
     refuse('RB0815', ('%s on %s is not valid UTF-8'):format(path, options.host),
-      'copy_from transfers any bytes; to edit the file in place, run sed on the host')
+      'use copy_from, which also transfers binary files; to edit the file in place, run sed on the host')
   end
   return result.stdout
 end
@@ -164,8 +164,8 @@ function M.write(path, content, options)
 end
 
 --- @class ssh.copy_to.Options: ssh.HostOptions
---- @field mode? string "0640", for every copied file; default: the source's, but never more open than a replaced file
---- @field owner? string "www-data:www-data", for every copied file and new directory; default: unchanged, else the user
+--- @field mode? string mode of each copy ("0640"); default: the source's mode, limited by that of a replaced file
+--- @field owner? string "user:group" for each copy and new directory; default: the existing owner, or the remote user
 
 --- Copies a file or directory to a host. Symbolic links are preserved; other files at the destination are kept.
 --- Effect: idempotent
@@ -221,8 +221,8 @@ end
 --- @field pid integer
 --- @field log string the path of the log file
 
---- Forwards a local port to a remote port, like ssh -L, and waits until it accepts connections. The tunnel is a service
---- of the run with a separate connection; service.stop closes it.
+--- Forwards a local port to a remote port, like ssh -L, and waits until it accepts connections. The tunnel runs as a
+--- service and uses its own SSH connection. Close it with service.stop.
 --- Effect: idempotent
 --- Errors: RB0901 · RB0903 · RB0905 · RB1404 the host cannot be reached
 --- @param remote_port integer the destination port

@@ -115,7 +115,8 @@ end
 local HINTS = {
   { 'not been booted with systemd', 'systemd is not running on that machine; select another machine with the host '
     .. 'option' },
-  { 'failed to connect to bus', "the user's systemd instance is not running: loginctl enable-linger" },
+  { 'failed to connect to bus', "the user's systemd instance is not running; to enable it, run: loginctl "
+    .. 'enable-linger' },
   { 'authentication required', 'SUDO' },
   { 'access denied', 'SUDO' },
   { 'permission denied', 'SUDO' },
@@ -123,7 +124,7 @@ local HINTS = {
     .. 'root' },
   { 'is not executable', 'install the program first, or correct ExecStart; verify = false skips this check' },
   { 'unknown key', 'correct the line that the message names; verify = false skips this check' },
-  { ' not found', 'systemctl list-unit-files lists the units; systemd.unit creates a new one' },
+  { ' not found', 'list the units with systemctl list-unit-files, or create the unit with systemd.unit' },
   { ' is masked', 'unmask the unit with systemctl unmask' },
   { '', 'check the last lines of output; then runbook resume' },
 }
@@ -178,7 +179,7 @@ end
 --- @class systemd.status.Result
 --- @field name string
 --- @field exists boolean
---- @field active boolean the unit is running, or a timer or socket is waiting
+--- @field active boolean true if the unit is running, or is a timer or socket that is waiting
 --- @field state string "active", "inactive", "failed", "activating" …
 --- @field sub string the sub-state: "running", "exited", "auto-restart" …
 --- @field enabled string the unit file state: "enabled", "disabled", "static" …
@@ -216,15 +217,15 @@ end
 --- @class systemd.restart.Result: systemd.status.Result
 
 --- @class systemd.unit.Options: systemd.PlaceOptions
---- @field enable? boolean false does not enable the unit; default: true
---- @field start? boolean false does not start the unit; default: true
---- @field verify? boolean false skips the check with systemd-analyze; default: true
+--- @field enable? boolean false: do not enable the unit; default: true
+--- @field start? boolean false: do not start the unit; default: true
+--- @field verify? boolean false: skip the check with systemd-analyze; default: true
 
 --- Verifies, installs, enables and starts a unit, and restarts it if the unit file has changed. Does nothing if the
 --- unit is up to date. The call fails if the service exits within a second.
 --- Effect: idempotent
 --- Errors: RB0612 the unit is invalid or not running · RB1404 the host cannot be reached
---- @param name string "web.service", "backup.timer"
+--- @param name string the unit name, such as "web.service" or "backup.timer"
 --- @param text string the unit file; all users can read it, so it must not contain secrets
 --- @param options? systemd.unit.Options
 --- @return systemd.unit.Result
@@ -242,10 +243,11 @@ function M.unit(name, text, options)
   return (read_status(name, result.stdout))
 end
 
---- Restarts or starts a unit, at most once. The call fails if the service exits within a second.
+--- Restarts a unit, or starts it if it is stopped. The restart happens at most once. The call fails
+--- if the service exits within a second.
 --- Effect: once
 --- Errors: RB0612 the unit is not running · RB1404 the host cannot be reached
---- @param name string "web"
+--- @param name string the unit name, such as "web"
 --- @param options? systemd.PlaceOptions
 --- @return systemd.restart.Result
 function M.restart(name, options)
@@ -304,7 +306,7 @@ function M.probe.restart(call)
     return outcome.failed {
       code = 'RB0612',
       message = ('%s was restarted, but is not running: %s'):format(intent.unit, status.result),
-      hint = ('journalctl --unit=%s shows the cause'):format(intent.unit),
+      hint = ('to see the cause, run: journalctl --unit=%s'):format(intent.unit),
       detail = { unit = intent.unit, exit = 4, lines = M.logs(intent.unit, { lines = 20, user = intent.user }) },
     }
   end
@@ -314,7 +316,7 @@ end
 --- Returns the status of a unit. For a unit that does not exist, `exists` is false.
 --- Effect: read
 --- Errors: RB0612 systemd is not running · RB1404 the host cannot be reached
---- @param name string "web"
+--- @param name string the unit name, such as "web"
 --- @param options? systemd.PlaceOptions
 --- @return systemd.status.Result
 function M.status(name, options)
@@ -328,7 +330,7 @@ end
 --- Returns a unit's last lines from the systemd journal.
 --- Effect: read
 --- Errors: RB0612 the journal cannot be read · RB1404 the host cannot be reached
---- @param name string "web"
+--- @param name string the unit name, such as "web"
 --- @param options? systemd.logs.Options
 --- @return string[] lines with timestamps
 function M.logs(name, options)

@@ -44,7 +44,7 @@ std::vector<Option> options_after(Option first) {
                      "how to handle a missing variable: raise an error, or render an empty string",
                      {"error", "empty"}},
                     "error"),
-      {"html", Type::boolean, Required::no, "true: escape {{name}} for HTML"},
+      {"html", Type::boolean, Required::no, "true: HTML-escape the values of {{name}} tags"},
       {"partials", Type::table, Required::no, "partial templates by name, for {{> name}}"}};
 }
 

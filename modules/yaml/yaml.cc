@@ -29,9 +29,9 @@ Json decode_all(Call& call) {
   return parse_yaml_documents(call.text("text"), call.text_or("name", "text"));
 }
 
-const Option kText =
-    positional({"text", Type::string, Required::yes,
-                "YAML text; parsed with the YAML 1.2 core schema, so no and yes are strings"});
+const Option kText = positional({"text", Type::string, Required::yes,
+                                 "YAML text; parsed with the YAML 1.2 core schema, so `yes` and "
+                                 "`no` are strings, not booleans"});
 const Option kName{"name", Type::string, Required::no, "name of the input, used in error messages"};
 
 std::vector<Function> writers() {
@@ -54,12 +54,13 @@ std::vector<Function> writers() {
 std::vector<Function> readers() {
   return {{.name = "decode",
            .summary = "Decodes one YAML document. Rejects features that parsers handle "
-                      "inconsistently: duplicate keys, merge keys and unknown tags. Returns 012 "
-                      "and integers beyond 2^53 as strings.",
+                      "inconsistently: duplicate keys, merge keys and unknown tags. Integers with "
+                      "a leading zero (012) or beyond 2^53 are returned as strings.",
            .options = {kText, kName},
            .returns = {"any",
-                       "the decoded value, or nil if there is no document; a null field reads as "
-                       "nil, but appears as data.null in pairs; data.is_null(value) accepts both"},
+                       "the decoded value, or nil if there is no document. A null field reads as "
+                       "nil, but appears as data.null when iterating with pairs(). "
+                       "data.is_null(value) is true for both forms"},
            .errors = {Code::yaml_invalid},
            .compute = decode},
           {.name = "decode_all",

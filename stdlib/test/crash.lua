@@ -210,8 +210,8 @@ local function notes_of(references, settings)
     end
   end
   if settings.is_generated then
-    notes['commands and requests were mocked, so an incorrect idempotent, reads or probe option cannot be detected; to '
-      .. 'check these options, write a test with test.real or a stateful mock'] = true
+    notes['commands and requests were mocked, so an incorrect `idempotent`, `reads` or `probe` option cannot be '
+      .. 'detected. To check these options, write a test with test.real or a stateful mock'] = true
   end
   local list = data.array {}
   for note in pairs(notes) do
@@ -226,7 +226,7 @@ local function differing(reference, other)
   local _, same = compare.differing(results_of(reference.ending), results_of(other.ending))
   if next(paths) and same == 0 then
     error('there is nothing to compare: the two baseline runs have only their step states in common\n  add state = '
-      .. 'function(run) … end next to calls, and return the values that a crash must not change', 0)
+      .. 'function(run) … end to the options of test.run, and return the values that a crash must not change', 0)
   end
   for _, path in ipairs(reference.run.options.may_differ or {}) do
     paths[path] = true

@@ -146,8 +146,8 @@ local function why_of_one(suspect)
     return text .. (' was repeated because it has reads = true, but it changes %s. Remove reads = true')
       :format(suspect.call.changed_file)
   elseif suspect.call.is_local then
-    return text .. ' was repeated. The value that it writes must not depend on its own earlier write: read the old '
-      .. 'value in a separate step'
+    return text .. ' was repeated. The value that this call writes must not depend on what it wrote earlier: read the '
+      .. 'old value in a separate step'
   elseif suspect.call.options.idempotent then
     return text .. ' was repeated because it has idempotent = true. If the call is not safe to repeat, remove that '
       .. 'option and add a probe that checks whether the call took effect'

@@ -45,7 +45,7 @@ end
 function M.run(recipe, options)
   local after = (options or {}).after
   if after ~= nil and not tested_run.is_run(after) then
-    error('after must be a run returned by test.run', 2)
+    error('the `after` option must be a run returned by test.run', 2)
   end
   count = count + 1
   local trial = crash.trial()
@@ -63,9 +63,9 @@ function M.run(recipe, options)
 end
 
 --- @class test.Options
---- @field after? test.Run an earlier run whose directory this run starts in; its files, project state, services,
---- env and mocks carry over, and `calls` takes precedence over those mocks
---- @field fresh? boolean start even if the recipe has an unfinished run in that directory, like --fresh
+--- @field after? test.Run start in the directory of this earlier run. Its files, project state, services,
+--- environment and mocks carry over; mocks given in `calls` take precedence
+--- @field fresh? boolean start even if the recipe has an unfinished run in the `after` directory, like --fresh
 --- @field timeout? string|false stop each session after this duration, like --timeout
 --- @field calls? table mocks, by call name: { ['process.run'] = { stdout = 'v1' } }
 --- @field params? table parameters of the recipe
@@ -74,11 +74,11 @@ end
 --- @field env? table environment variables, including secrets; PATH is inherited
 --- @field answers? table answers by step: true or false for a gate, { field = value } or false for a question
 --- @field files? table files in the run's directory: { 'values.yaml' } copies a file that is next to the test,
---- { ['a.txt'] = 'text' } writes a file, and { ['node_modules'] = test.real } links to the project's own
+--- { ['a.txt'] = 'text' } writes a file, and { ['node_modules'] = test.real } links to the project's directory
 --- @field state? fun(run: test.Run): any returns additional values that a crash must not change
 --- @field may_differ? string[] values that a crash may change, named as in the failure message: 'outputs.attempts'
 --- @field may_ask? string[] steps, including their nested steps, that may need an operator's decision after a crash;
---- a * matches any part of one name: 'mail', 'hosts/*/restart'
+--- * is a wildcard within one step name. Examples: 'mail', 'hosts/*/restart'
 
 --- @class test.Run
 --- @field status string 'ok', 'failed', 'waiting', 'interrupted', 'unknown', 'cancelled' or 'undone'
@@ -102,8 +102,8 @@ function M.failure(code, message, fields)
   return failure.new(code, message, fields)
 end
 
---- In `calls`: makes the real call instead of mocking it; test.real(function(call) … end) runs the function first. In
---- `files`: links to the project's own file or directory.
+--- Uses the real thing instead of a mock. In `calls`, it makes the real call; test.real(function(call) … end) runs
+--- the given function before the call. In `files`, it links to the project's own file or directory.
 M.real = answers.real
 
 --- Compares two values field by field, and raises an error that shows the first difference.
@@ -124,8 +124,8 @@ function M.in_order(...)
 end
 
 --- @class test.ClusterOptions
---- @field objects? table[] manifests of objects that already exist and are running; their namespaces are created too,
----   a given `status` never changes, and a ResourceQuota applies to all objects created later
+--- @field objects? table[] manifests of objects that already exist and are running. Their namespaces are created too.
+---   A `status` given in a manifest never changes. A ResourceQuota applies to all objects created later
 --- @field namespaces? string[] additional, empty namespaces
 --- @field version? string Kubernetes version (default: 1.32)
 --- @field starts? string how long pods take to become ready (default: 3s)
@@ -138,8 +138,8 @@ end
 --- @field ports? table<string, integer> port on 127.0.0.1 that kubectl.port_forward returns, keyed by 'service/web'
 --- @field urls? table<string, string> manifests, by the URL they are downloaded from
 --- @field kinds? string[] custom resource kinds: 'Widget.example.com', or 'Site*.example.com' if cluster-scoped
---- @field status? table<string, fun(object: table, seconds: number): table> by kind, simulates a controller that sets
----   the status; `seconds` is the time since the object last changed
+--- @field status? table<string, fun(object: table, seconds: number): table> mock controllers, by kind. Each returns
+---   an object's status; `seconds` is the time since the object last changed
 --- @field contexts? string[] kubeconfig contexts, the current context first (default: any name is accepted)
 --- @field server? string URL of the API server
 --- @field user? string name of the authenticated user (default: admin)
@@ -156,10 +156,10 @@ end
 --- @field chain_id? integer default: 31337
 --- @field genesis? string hash of block 0
 --- @field accounts? table<string, string|bigint> balances by address: '10 ether'
---- @field contracts? table<string, table<string, function>> mock contracts, by address or by the name of the artefact
+--- @field contracts? table<string, table<string, function>> mock contracts, by address or by the name of the artifact
 ---   passed to eth.deploy: { balanceOf = function(state, call, account) return state[account] or 0 end }
 --- @field storage? table<string, table<string, string>> 32-byte words by address and slot, both in hex
---- @field sender? string sender address for calls that pass a private key that no eth.chain handle uses
+--- @field sender? string sender address to assume when a call's private key does not belong to an eth.chain handle
 --- @field gas_price? string|bigint default: 1 gwei
 --- @field block_time? string interval between blocks (default: one block per transaction)
 
@@ -177,7 +177,7 @@ end
 --- @field unhealthy? string the failure that its health check reports
 --- @field version? string default: 2.14.0
 --- @field chain_ids? (string|integer)[] EVM chains that the node has a key for (default: all)
---- @field balance? string|bigint balance of each of these keys (default: 1 ether)
+--- @field balance? string|bigint balance of each EVM key (default: 1 ether)
 --- @field keys? table<string, string> { eth, p2p, csa, ocr2, aptos }: address, peer ID and key IDs (default: generated)
 --- @field jobs? string[] TOML specs of the jobs that already exist
 --- @field errors? table<string, string> error message of a job, by job name
@@ -191,7 +191,8 @@ function M.nodes(options)
   return helpers.part 'nodes'(options or {})
 end
 
---- Returns a mock for `calls` that replays the results that `runbook test --record` saved from the real tools.
+--- Returns a mock for `calls` that replays recorded results of the real tools.
+--- Record them with `runbook test --record`.
 --- @param name? string name of the recording, if the test file uses several
 --- @return table
 function M.recorded(name)

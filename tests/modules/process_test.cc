@@ -269,7 +269,7 @@ TEST_CASE_METHOD(ProcessCalls, "A secret is not kept of a stream that was cut of
   const Error error = error_of("run", with(options, "keep", "token"));
   CHECK(error.code == Code::process_failed);
   CHECK(error.effect == EffectDone::done);  // it ran: nobody may run it again for this
-  CHECK_THAT(error.message, ContainsSubstring("was truncated, so keep cannot store"));
+  CHECK_THAT(error.message, ContainsSubstring("was truncated, so the keep option cannot store"));
   CHECK_FALSE(error.detail.contains("lines"));
 }
 

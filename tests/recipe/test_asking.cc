@@ -227,16 +227,17 @@ TEST_CASE("a wrong use of gate, ask and manual is said with its line") {
   const std::vector<Wrong> wrongs = {
       {"gate('g', { bye = 'x' })", "a step has no option \"bye\"; did you mean by?"},
       {"gate('g', { by = 7 })",
-       "gate \"g\": by must be a user name, \"@group\", or a list of them"},
+       "gate \"g\": option \"by\" must be a user name, \"@group\", or a list of them"},
       {"gate('g', { timeout = '4h' })",
-       "gate \"g\": timeout does not apply to a question; use expires instead"},
-      {"gate('g', { expires = 4 })", "gate \"g\": expires must be a duration such as \"4h\""},
+       "gate \"g\": timeout does not apply to a question; use the expires option instead"},
+      {"gate('g', { expires = 4 })",
+       "gate \"g\": option \"expires\" must be a duration such as \"4h\""},
       {"ask('a')", "ask \"a\": at least one field is required"},
       {"ask('a', { region = 'eu' })", "region must be a table with named fields, not string"},
       {"ask('a', { n = param.integer { mx = 3 } })", ""},
       {"ask('a', { s = param.secret { env = 'S' } })",
        "s: the env and file options do not apply to a field that the operator answers"},
-      {"manual('m', { text = 7 })", "manual \"m\": text must be a string"}};
+      {"manual('m', { text = 7 })", "manual \"m\": option \"text\" must be a string"}};
   for (const Wrong& wrong : wrongs) {
     AskedRun run(std::string("step('first', function() end)\n") + wrong.recipe);
     const RunReport report = run.session();

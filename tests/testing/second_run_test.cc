@@ -100,7 +100,7 @@ end)
   INFO(ran.out << ran.err);
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.out,
-             ContainsSubstring("after must be a run returned by test.run") &&
+             ContainsSubstring("the `after` option must be a run returned by test.run") &&
                  ContainsSubstring("that run no longer exists, because its test has ended"));
 }
 

@@ -83,8 +83,9 @@ TEST_CASE("A crash test of a recipe without a test says what it cannot detect") 
   folder.write("r.lua", "step('a', function() end)");
   const Ran ran = run_runbook({"test", "--crash", "--cuts", "1", "r.lua"}, folder.path());
   CHECK(ran.exit == 0);
-  CHECK_THAT(ran.out, ContainsSubstring(
-                          "an incorrect idempotent, reads or probe option cannot be detected"));
+  CHECK_THAT(
+      ran.out,
+      ContainsSubstring("an incorrect `idempotent`, `reads` or `probe` option cannot be detected"));
 }
 
 TEST_CASE("may_ask takes a prefix or a pattern, and reports an entry that matches nothing") {

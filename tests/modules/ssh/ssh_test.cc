@@ -175,8 +175,8 @@ TEST_CASE("Who does not get into a host learns why, and what helps", "[ssh]") {
       {"unknown", "presents the host key ssh-ed25519 SHA256:Tpv8WZDG",
        "host_key = \"SHA256:Tpv8WZDG"},
       {"changed", "the host key of changed has changed",
-       "known_hosts\" -R \"[127.0.0.1]:2222\"; then ssh changed"},
-      {"stranger", "stranger rejected the login", "ssh stranger -v shows"},
+       "known_hosts\" -R \"[127.0.0.1]:2222\"; then accept the new key by running ssh changed"},
+      {"stranger", "stranger rejected the login", "run: ssh stranger -v;"},
       {"refusing", "refusing refused the connection", "systemctl status ssh"},
       {"nowhere", "cannot resolve the host name nowhere", "~/.ssh/config"},
   }));
