@@ -23,7 +23,7 @@ local ask, refuse = command.ask, command.refuse
 --- @field region? string region that calls are sent to
 --- @field arn string ARN of the caller
 
---- Returns the caller's identity. aws.account records the account and the region as its target.
+--- Returns the caller's identity. aws.account records the account and the region as a target of the run.
 --- Effect: read
 --- Errors: RB0612 · RB0611 · RB1404 the account does not match `id`
 --- @param options? aws.Options
@@ -31,8 +31,9 @@ local ask, refuse = command.ask, command.refuse
 function M.connect(options)
   local login = ask(options, { 'sts', 'get-caller-identity' })
   if options.id and options.id ~= login.Account then
-    refuse(('%s is authenticated to account %s, not %s'):format(options.profile or 'aws', login.Account, options.id),
-      'correct the profile or id option; aws configure list-profiles')
+    refuse(('%s is authenticated to account %s, but account %s was '
+      .. 'expected'):format(options.profile or 'aws', login.Account, options.id),
+      'correct the profile option or the id option. To list the profiles, run: aws configure list-profiles')
   end
   local region = options.region
   if not region then -- "region  eu-central-1  config-file  ~/.aws/config"
@@ -47,7 +48,7 @@ end
 --- @field input? table API parameters by their AWS names, which may contain secrets: { UserName = "ada" }
 --- @field reads? boolean the command is read-only, so it can be rerun at any time
 --- @field idempotent? boolean the command is safe to repeat, for example because it has a client token
---- @field missing? string[] error codes that mean "not found" and give a result without a value: { "NoSuchEntity" }
+--- @field missing? string[] AWS error codes to return as an empty result, such as { "NoSuchEntity" }
 --- @field keep? any parts of the response to treat as secrets: { ["password of ada"] = "/Password" }
 --- @field binary? "raw"|"base64" encoding of binary parameters; default: raw for AWS CLI 1, base64 for AWS CLI 2
 
@@ -83,11 +84,11 @@ end
 
 --- @class aws.key.Options: aws.Options
 --- @field description? string description for a newly created key
---- @field policy? any[] policy statements; each replaces the statement with the same Sid, and all others are kept
+--- @field policy? any[] policy statements to add; each replaces any existing statement with the same Sid
 
 --- @class aws.Key
 --- @field id string
---- @field arn string ARN of the caller
+--- @field arn string ARN of the key
 
 --- Ensures that a KMS key exists for an alias, creating it at most once, and that its policy has the given statements.
 --- Effect: once
@@ -114,7 +115,8 @@ function M.key(alias, options)
   local found = there or made and json.decode(made.stdout) or known
   if not found then
     refuse(('the call that creates the KMS key %s was marked as done, but no such key is visible'):format(alias),
-      ('aws kms create-alias --alias-name %s --target-key-id …; then runbook resume'):format(alias))
+      ('give the key its alias: aws kms create-alias --alias-name %s --target-key-id …; '
+        .. 'then runbook resume'):format(alias))
   end
   local key = found.KeyMetadata
   if not there and not keys.create_alias(options, alias, key.KeyId) then
@@ -122,7 +124,8 @@ function M.key(alias, options)
   end
   if not key.Enabled then
     refuse(('the KMS key %s is not enabled: %s'):format(alias, key.KeyState),
-      ('aws kms cancel-key-deletion --key-id %s; aws kms enable-key --key-id %s'):format(key.KeyId, key.KeyId))
+      ('to restore the key, run: aws kms cancel-key-deletion --key-id %s; aws kms enable-key --key-id '
+        .. '%s'):format(key.KeyId, key.KeyId))
   end
   if options.policy then
     keys.complete_policy(options, key.KeyId, options.policy)
@@ -169,7 +172,7 @@ local function shown_keys(options, user)
   return table.concat(shown, '; ')
 end
 
---- Creates an access key for an IAM user once. A key whose secret was lost in an interruption is deleted and replaced.
+--- Creates one access key for an IAM user. If an interruption loses the key's secret, the key is deleted and replaced.
 --- Effect: once
 --- Errors: RB0612 · RB0611
 --- @param user string IAM user name
@@ -190,13 +193,14 @@ function M.access_key(user, options)
     })
     if not is_made and made.detail and made.detail.error == 'LimitExceeded' then
       refuse(('%s has reached the limit of access keys: %s'):format(user, shown_keys(options, user)),
-        ('aws iam delete-access-key --user-name %s --access-key-id …; then runbook resume'):format(user))
+        ('delete an unused key: aws iam delete-access-key --user-name %s --access-key-id …; '
+          .. 'then runbook resume'):format(user))
     elseif not is_made then
       error(made, 0)
     elseif not made then
       refuse(('the call that creates an access key for %s was marked as done, so its secret is lost'):format(user),
-        ('aws iam list-access-keys --user-name %s, and delete the unused key; then runbook resume --rerun STEP'):format(
-          user))
+        ('delete the unused key (to find it, run: aws iam list-access-keys --user-name %s); '
+          .. 'then runbook resume --rerun STEP'):format(user))
     elseif made.value.AccessKey then
       return { id = made.value.AccessKey.AccessKeyId, secret = made.value.AccessKey.SecretAccessKey }
     end
@@ -303,7 +307,7 @@ end
 --- @class aws.Image
 --- @field id string
 
---- Copies an AMI to the region of the call and waits, without a time limit, until the copy is available.
+--- Copies an AMI to the configured region and waits, without a time limit, until the copy is available.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB1404 the copy has failed
 --- @param image string ID of the source AMI, such as "ami-0123456789abcdef0"
@@ -326,9 +330,9 @@ end
 --- @field profile? string profile in ~/.aws/config; default: from the environment
 --- @field account? string name of the handle and its target; default: "account", then "account 2" …
 
---- A handle for an account and a region. Every function of the module is available as a method: `shop:bucket
---- 'shop-logs'`. Read its fields only inside steps, where AWS has been queried. `env` is available immediately if the
---- region is specified.
+--- A handle for an account and a region. Every function of the module is available as a method, such as
+--- `shop:bucket 'shop-logs'`. The handle's fields come from AWS, so read them only inside steps. The exception is
+--- `env`, which can be read anywhere if the region option is set.
 --- @class aws.Account
 --- @field name string name of the handle
 --- @field id string 12-digit account ID
@@ -342,7 +346,7 @@ local Account = handles.class(M, 'profile')
 --- ```lua
 --- local aws = require 'aws'
 --- local shop = aws.account { profile = 'shop', region = 'eu-central-1' }
---- step('make the bucket', function() return shop:bucket 'shop-logs' end)
+--- step('create the bucket', function() return shop:bucket 'shop-logs' end)
 --- ```
 --- Errors: RB0612 no valid credentials · RB1404 the account does not match `id` · RB1209 the target has changed
 --- @param options? aws.AccountOptions

@@ -21,7 +21,8 @@ local function binary_arguments(service, options)
   if not options.binary then
     for _, parameter in ipairs(BINARY_PARAMETERS[service] or {}) do
       if (options.input or {})[parameter] then
-        log(('aws.call: AWS CLI 2 reads %s as base64, AWS CLI 1 as raw bytes; set binary = "base64" or "raw"'):format(
+        log(('aws.call: AWS CLI 2 reads %s as base64, but AWS CLI 1 reads it as raw bytes; set binary = "base64" or '
+          .. '"raw"'):format(
           parameter))
       end
     end

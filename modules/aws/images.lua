@@ -31,7 +31,7 @@ local function check_state(options, copy, original)
   if image.State ~= 'pending' and image.State ~= 'transient' and image.State ~= 'available' then
     local reason = (image.StateReason or {}).Message or 'its state is ' .. image.State
     command.refuse(('the copy %s of %s has failed: %s'):format(copy, original, reason),
-      'runbook resume starts a new copy')
+      'to start a new copy, run: runbook resume')
   end
 end
 

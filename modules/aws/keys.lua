@@ -90,7 +90,7 @@ local function merged(there, wanted)
   for _, statement in ipairs(wanted) do
     if not statement.Sid then
       handles.refuse('RB0306', 'aws.key: a policy statement has no Sid',
-        'add Sid = "…", which identifies the statement in later runs')
+        'add Sid = "…" to the statement, so that later runs can identify it')
     end
     by_sid[statement.Sid] = statement
   end
@@ -129,7 +129,7 @@ local function put_policy(options, key, policy)
     local missing = missing_people(options, policy.Statement)
     if missing[1] then
       command.refuse(('the key policy refers to principals that do not exist: %s'):format(
-        table.concat(missing, ', ')), 'aws iam list-users; aws iam list-roles')
+        table.concat(missing, ', ')), 'to list the existing principals, run: aws iam list-users; aws iam list-roles')
     end
     problem.message = 'the key policy is invalid, or a newly created principal is not visible to KMS yet'
     problem.hint, problem.transient = 'wait a minute; then runbook resume', true

@@ -3,18 +3,18 @@ local M, handles = ...
 
 --- @class chainlink.NodeOptions
 --- @field url string URL of the node
---- @field name? string name of the node in messages; default: its address
+--- @field name? string name to show for the node in messages; default: the node's address
 --- @field email? string email address of the API user
 --- @field password? string password of the API user (a secret)
---- @field credentials? string contents of the node's API credentials file (a secret); replaces email and password
+--- @field credentials? string contents of the node's API credentials file (a secret), instead of email and password
 --- @field api_key? string API access key (a secret); an alternative to email and password
---- @field api_secret? string API secret for api_key (a secret)
+--- @field api_secret? string API secret that belongs to the api_key option (a secret)
 --- @field ca_file? string CA bundle (PEM) to use instead of the system trust store
 --- @field timeout? string timeout for a whole call; default: 1m
 --- @field request_timeout? string timeout for each request; default: 30s
 
 --- A handle for a node and its credentials. Every primitive is available as a method and takes the same options
---- (`runbook explain chainlink.create_job`); the handle supplies its own.
+--- (`runbook explain chainlink.create_job`); the handle's own options are added automatically.
 --- @class chainlink.Node
 --- @field name? string
 --- @field url string

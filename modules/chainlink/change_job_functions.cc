@@ -148,7 +148,7 @@ Task<Error> with_loss(Node& node, std::string id, Error failure) {
     const std::optional<Resource> old = co_await find_job(node, id);
     if (!old) {
       failure.message += fmt::format("; the node had already deleted job {}", id);
-      failure.hint = "correct the spec, then runbook resume, which creates the job";
+      failure.hint = "correct the spec, then runbook resume to create the new job";
     }
   } catch (const Error&) {  // what cannot be seen is not said
   }
@@ -207,9 +207,9 @@ Json job_identity(Call& call) {
 }
 
 std::vector<Option> spec_options(std::vector<Option> more) {
-  more.push_back(
-      {"toml", Type::string, Required::yes,
-       "job spec (TOML); if it has no externalJobID, one is inserted after the name line"});
+  more.push_back({"toml", Type::string, Required::yes,
+                  "job spec (TOML); if the spec has no externalJobID, runbook inserts one after "
+                  "the line that sets the job's name"});
   more.push_back(
       {"external_id", Type::string, Required::no,
        "externalJobID for the job (a UUID); default: derived from the run, the node and the spec"});
@@ -220,8 +220,8 @@ Function create_job_declared() {
   return {.name = "create_job",
           .effect = Effect::once,  // names are unique, and a job without a name is made twice
           .summary =
-              "Creates a job once. If the node's response is inconclusive, the job is looked up by "
-              "externalJobID and name.",
+              "Creates a job at most once. If the node's response is inconclusive, the job is "
+              "looked up by externalJobID and name.",
           .options = spec_options({}),
           .returns = table_with(job_fields()),
           .errors = with_connection_errors(
@@ -237,8 +237,8 @@ Function replace_job_declared() {
       .name = "replace_job",
       .effect = Effect::once,  // the node deletes the old job and then makes the new one
       .summary =
-          "Replaces the spec of a job once. The node deletes the old job first; if only the "
-          "deletion took effect, the new job is created.",
+          "Replaces the spec of a job at most once. The node deletes the old job before it creates "
+          "the new one. If only the deletion took effect, runbook creates the new job.",
       .options = spec_options({{"id", Type::data, Required::yes, "numeric job ID on the node"}}),
       .returns = table_with(job_fields()),
       .errors = with_connection_errors(
@@ -255,7 +255,7 @@ Function delete_job_declared() {
           .summary = "Deletes a job. Succeeds if the job does not exist.",
           .options = with_connection(selecting_options()),
           .returns = {"table",
-                      "only deleted is set if the job did not exist",
+                      "if the job did not exist, only the deleted field is set",
                       {{"deleted", "boolean", "false if the job did not exist"},
                        {"id", "string?"},
                        {"name", "string?"},

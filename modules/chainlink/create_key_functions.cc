@@ -141,9 +141,9 @@ std::vector<Function> create_key_functions() {
   return {
       creating<ocr2_kind>({
           .name = "create_ocr2_key",
-          .summary =
-              "Creates an OCR2 key bundle once (the node creates a new bundle for every request). "
-              "After an interruption, the node's bundles are compared with the earlier list.",
+          .summary = "Creates an OCR2 key bundle at most once. The node creates a new bundle for "
+                     "every request, so after an interruption runbook compares the node's bundles "
+                     "with those that existed before the call.",
           .options = with_connection(
               {{"chain_type", Type::string, Required::yes,
                 "a chain type that the node supports, such as evm, aptos, solana or tron"}}),
@@ -151,7 +151,9 @@ std::vector<Function> create_key_functions() {
       }),
       creating<aptos_kind>({
           .name = "create_aptos_key",
-          .summary = "Creates an Aptos key once (the node creates a new key for every request).",
+          .summary =
+              "Creates an Aptos key at most once. The node creates a new key for every request, so "
+              "runbook first looks for the new key when it resumes an interrupted call.",
           .options = with_connection({}),
           .returns = table_with(aptos_key_fields()),
       })};

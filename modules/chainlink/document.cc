@@ -19,7 +19,7 @@ Resource read_resource(const Node& node, const Json& data) {
   const Json attributes = data.is_object() ? data.value("attributes", Json()) : Json();
   const bool has_id = id.is_string() || id.is_number_integer();
   if (!has_id || !attributes.is_object()) {
-    throw node.strange_answer("an item has no id or no attributes");
+    throw node.strange_answer("an item in the response has no id or no attributes");
   }
   return {id.is_string() ? id.get<std::string>() : id.dump(), attributes};
 }
@@ -67,7 +67,7 @@ Task<std::vector<Resource>> all_pages(Node& node, std::string path) {
       co_return all;
     }
   }
-  throw node.strange_answer(fmt::format("the pagination of {} does not end", path));
+  throw node.strange_answer(fmt::format("the pagination of {} never reaches a last page", path));
 }
 
 std::string text_of(const Node& node, const Json& attributes, const char* name) {
@@ -84,7 +84,7 @@ Json text_or_null(const Node& node, const Json& attributes, const char* name) {
     return nullptr;
   }
   if (!found->is_string()) {
-    throw node.strange_answer(fmt::format("{} of an item is not a string", name));
+    throw node.strange_answer(fmt::format("the field {} of an item is not a string", name));
   }
   return *found;
 }
@@ -98,7 +98,7 @@ Json amount_or_null(const Node& node, const Json& attributes, const char* name) 
   const bool is_amount = !digits.empty() && digits.size() <= kMostDigits &&
                          std::ranges::all_of(digits, [](char c) { return c >= '0' && c <= '9'; });
   if (!is_amount) {
-    throw node.strange_answer(fmt::format("{} of an item is not an amount", name));
+    throw node.strange_answer(fmt::format("the field {} of an item is not an amount", name));
   }
   return {{"$bigint", digits}};
 }

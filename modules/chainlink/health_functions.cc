@@ -53,23 +53,23 @@ Task<Json> build_info(Call& call) {
 }  // namespace
 
 std::vector<Function> health_functions() {
-  return {
-      {.name = "health",
-       .effect = Effect::read,
-       .summary = "Checks whether the node is ready and healthy. Requires no credentials.",
-       .options = with_connection({}),
-       .returns = table_with({{"ready", "boolean"},
-                              {"healthy", "boolean"},
-                              {"checks", "table[]", "list of { name, status, output }"}}),
-       .errors = with_connection_errors({}),
-       .run = health},
-      {.name = "build_info",
-       .effect = Effect::read,
-       .summary = "Returns the node's version. Logs in, so it is a cheap way to test credentials.",
-       .options = with_connection({}),
-       .returns = table_with({{"version", "string"}, {"commit", "string?"}}),
-       .errors = with_connection_errors({}),
-       .run = build_info}};
+  return {{.name = "health",
+           .effect = Effect::read,
+           .summary = "Checks whether the node is ready and healthy. Requires no credentials.",
+           .options = with_connection({}),
+           .returns = table_with({{"ready", "boolean"},
+                                  {"healthy", "boolean"},
+                                  {"checks", "table[]", "list of { name, status, output }"}}),
+           .errors = with_connection_errors({}),
+           .run = health},
+          {.name = "build_info",
+           .effect = Effect::read,
+           .summary = "Returns the node's version. The call logs in to the node, so it is also a "
+                      "quick way to test credentials.",
+           .options = with_connection({}),
+           .returns = table_with({{"version", "string"}, {"commit", "string?"}}),
+           .errors = with_connection_errors({}),
+           .run = build_info}};
 }
 
 }  // namespace runbook::chainlink

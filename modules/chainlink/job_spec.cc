@@ -53,7 +53,7 @@ std::string own_id(const toml::table& table) {
   if (text.empty()) {
     refuse(Code::option_invalid,
            fmt::format("the {} in the job spec is empty or not a string", kIdKey),
-           "set it to a UUID, or omit it to have one generated");
+           "set the field to a UUID, or omit it so that runbook generates one");
   }
   return read_uuid(kIdKey, text);
 }

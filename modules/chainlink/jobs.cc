@@ -36,10 +36,11 @@ Json errors_of(const Node& node, const Resource& job) {
 void check_selection(const Call& call) {
   const int given = int{call.has("id")} + int{call.has("external_id")} + int{call.has("name")};
   if (given != 1) {
-    refuse(Code::option_invalid, "specify exactly one of id, external_id and name");
+    refuse(Code::option_invalid, "specify exactly one of the options id, external_id and name");
   }
   if (call.has("name") && call.text("name").empty()) {
-    refuse(Code::option_invalid, "name must not be empty: several jobs can be unnamed");
+    refuse(Code::option_invalid,
+           "option \"name\" must not be empty, because several jobs can be unnamed");
   }
   if (call.has("external_id")) {
     read_uuid("external_id", call.text("external_id"));
@@ -73,7 +74,8 @@ std::vector<Field> job_fields() {
           {"type", "string"},
           {"external_id", "string", "externalJobID of the job"},
           {"contract_id", "string?",
-           "this field and the next three are nil for job types that do not have them"},
+           "nil for job types that have no contract; the workflow fields are nil for jobs that are "
+           "not workflows"},
           {"workflow_id", "string?"},
           {"workflow_owner", "string?"},
           {"workflow_name", "string?"},
@@ -128,10 +130,10 @@ Task<std::optional<Resource>> find_job_named(Node& node, std::string name) {
 }
 
 std::vector<Option> selecting_options() {
-  return {
-      {"id", Type::data, Required::no, "numeric job ID on the node"},
-      {"external_id", Type::string, Required::no, "externalJobID of the job; an alternative to id"},
-      {"name", Type::string, Required::no, "job name; an alternative to id"}};
+  return {{"id", Type::data, Required::no, "numeric job ID on the node"},
+          {"external_id", Type::string, Required::no,
+           "externalJobID of the job; an alternative to the id option"},
+          {"name", Type::string, Required::no, "job name; an alternative to the id option"}};
 }
 
 Task<std::optional<Resource>> find_selected(Node& node) {

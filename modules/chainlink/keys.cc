@@ -122,7 +122,8 @@ std::vector<Field> ocr2_key_fields() {
           {"onchain_public_key", "string", "hex"},
           {"offchain_public_key", "string", "hex"},
           {"config_public_key", "string", "hex"},
-          {"raw", "table", "the three keys as returned by the node, with their prefixes"}};
+          {"raw", "table",
+           "the bundle's three public keys as returned by the node, including their prefixes"}};
 }
 
 std::vector<Field> aptos_key_fields() {

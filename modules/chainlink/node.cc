@@ -99,9 +99,11 @@ void Node::check_login() {
   const bool has_key = call_.has("api_key") || call_.has("api_secret");
   const int ways = int{has_key} + int{call_.has("email")} + int{call_.has("credentials")};
   if (ways != 1) {
-    refuse(Code::option_invalid, fmt::format("{}: specify exactly one of: email and password, "
-                                             "credentials, or api_key and api_secret",
-                                             name_));
+    refuse(
+        Code::option_invalid,
+        fmt::format(
+            "{}: specify exactly one of: email and password; credentials; api_key and api_secret",
+            name_));
   }
   const char* secret = has_key ? "api_secret" : call_.has("email") ? "password" : "credentials";
   if (!call_.has(secret) || (has_key && !call_.has("api_key"))) {
@@ -172,9 +174,10 @@ Task<HttpResponse> Node::patiently(const NodeRequest& request, const std::string
     }
     const std::chrono::milliseconds wait = retry_after(response).value_or(pause);
     if (wait >= left()) {
-      throw Error(Code::chainlink_rate_limited,
-                  fmt::format("{} is rate limiting requests: {}", name_, words_of(response.body)),
-                  "increase timeout or send fewer concurrent requests, then runbook resume")
+      throw Error(
+          Code::chainlink_rate_limited,
+          fmt::format("{} is rate limiting requests: {}", name_, words_of(response.body)),
+          "increase the timeout option or send fewer concurrent requests, then runbook resume")
           .with_transient()
           .with_effect(EffectDone::none);
     }

@@ -12,15 +12,16 @@ std::vector<Option> with_connection(std::vector<Option> more) {
   return joined(
       std::move(more),
       {{"url", Type::url, Required::yes, "URL of the node, such as https://node1.example"},
-       {"node", Type::string, Required::no, "name of the node in messages; default: its address"},
+       {"node", Type::string, Required::no,
+        "name to show for the node in messages; default: the node's address"},
        {"email", Type::string, Required::no, "email address of the API user"},
        {"password", Type::secret, Required::no, "password of the API user"},
        {"credentials", Type::secret, Required::no,
-        "email and password on two lines, as in the node's API credentials file; an alternative to "
-        "email and password"},
+        "email address and password on two lines, as in the node's API credentials file; an "
+        "alternative to the email and password options"},
        {"api_key", Type::secret, Required::no,
-        "API access key; an alternative to email and password"},
-       {"api_secret", Type::secret, Required::no, "API secret for api_key"},
+        "API access key; an alternative to the email and password options"},
+       {"api_secret", Type::secret, Required::no, "API secret that belongs to the api_key option"},
        {"ca_file", Type::string, Required::no,
         "CA bundle (PEM) to use instead of the system trust store, relative to the project root"},
        with_fallback({"timeout", Type::duration, Required::no,

@@ -29,19 +29,20 @@ Task<Json> replay(Call& call) {
 }  // namespace
 
 std::vector<Function> replay_functions() {
-  return {{.name = "replay",
-           .effect = Effect::idempotent,  // logs that were seen already are not processed again
-           .summary = "Makes the node replay a chain's logs from a given block, so that a job sees "
-                      "events emitted before it was created.",
-           .options = with_connection(
-               {{"block", Type::data, Required::yes,
-                 "first block to replay (at least 1), such as the block of setConfig"},
-                {"chain_id", Type::data, Required::yes, "EVM chain ID, such as 1 or \"1\""}}),
-           .returns = table_with({{"block", "string", "block number as a decimal string"},
-                                  {"chain_id", "string", "chain ID as a decimal string"},
-                                  {"message", "string?", "message from the node"}}),
-           .errors = with_connection_errors({Code::chainlink_not_found}),
-           .run = replay}};
+  return {
+      {.name = "replay",
+       .effect = Effect::idempotent,  // logs that were seen already are not processed again
+       .summary = "Makes the node replay a chain's logs from a given block, so that a job sees "
+                  "events that were emitted before the job was created.",
+       .options = with_connection(
+           {{"block", Type::data, Required::yes,
+             "first block to replay (at least 1), such as the block in which setConfig was called"},
+            {"chain_id", Type::data, Required::yes, "EVM chain ID, such as 1 or \"1\""}}),
+       .returns = table_with({{"block", "string", "block number as a decimal string"},
+                              {"chain_id", "string", "chain ID as a decimal string"},
+                              {"message", "string?", "message from the node"}}),
+       .errors = with_connection_errors({Code::chainlink_not_found}),
+       .run = replay}};
 }
 
 }  // namespace runbook::chainlink

@@ -15,7 +15,7 @@ local crypto, http = require 'crypto', require 'http'
 -- As handles.meaning takes them: Consul's words, what they mean, what helps, detail.reason, and whether it may pass.
 local MEANINGS = {
   { 'acl not found', 'the token has expired or was deleted', 'provide a new token; then runbook resume', 'token' },
-  { 'permission denied', 'the token lacks the permission',
+  { 'permission denied', 'the token lacks the permission for this request',
     "check the token's policies: consul acl token read -self", 'right' },
   { 'no cluster leader', 'the cluster has no leader',
     'check that a quorum of servers is up; then runbook resume', 'leader', true },
@@ -60,7 +60,7 @@ end
 --- @field datacenter string
 --- @field cluster string cluster ID; "" if Connect is disabled
 
---- Identifies the cluster; consul.cluster records it as its target.
+--- Identifies the cluster, which consul.cluster records as a target of the run.
 --- Effect: read
 --- Errors: RB0701 · RB0702 · RB0703 · RB0704
 --- @param options consul.Options
@@ -95,8 +95,8 @@ end
 --- @field public? boolean the value is not a secret: it is recorded unmasked and can be compared with a string
 
 --- @class consul.Entry
---- @field value string the value; a secret of the run unless public is set
---- @field index integer ModifyIndex of the key, to pass as check to put
+--- @field value string the value; a secret of the run unless the public option is set
+--- @field index integer ModifyIndex of the key, for the check option of consul.put
 
 --- The path of a key. People type a slash before it, as to `consul kv`, and Consul's keys begin with none. "/" alone
 --- stays, and is refused: it would be all keys, also for delete.
@@ -123,7 +123,7 @@ function M.get(key, options)
 end
 
 --- @class consul.put.Options: consul.Options
---- @field check? integer check-and-set: write only if the index still equals this one from get; 0: only if new
+--- @field check? integer write only if the key still has this index (see consul.get); 0 writes only a new key
 
 --- Writes a key. Skips the write if the key already has this value.
 --- Effect: idempotent
@@ -148,7 +148,7 @@ function M.put(key, value, options)
   end
   error({
     code = 'RB0704', message = ('consul: %s was changed by another client'):format(key), transient = is_current,
-    hint = 'inspect the current value; then runbook resume', detail = { reason = 'changed' },
+    hint = "inspect the key's current value; then runbook resume", detail = { reason = 'changed' },
   }, 0)
 end
 
@@ -162,7 +162,7 @@ end
 --- @param options consul.delete.Options
 function M.delete(key, options)
   if key == '' then
-    handles.refuse('RB0306', 'consul.delete: the key is empty, which as a prefix matches every key',
+    handles.refuse('RB0306', 'consul.delete: the key is empty, and an empty prefix would match every key',
       'specify a key or prefix, such as "web/"')
   end
   ask(options, 'DELETE', path_of(key), { query = options.below and { recurse = true }, idempotent = true })
@@ -210,9 +210,10 @@ end
 
 --- @class consul.Answer
 --- @field status integer HTTP status; 404 is not an error for GET
---- @field value any the decoded response; its strings are secrets of the run unless public is set
+--- @field value any the decoded response; its strings are secrets unless the public option is set
 
---- Sends any other API request. GET is a read; other methods are sent at most once unless idempotent or reads is set.
+--- Sends any other API request. GET is treated as read-only. Requests with other methods are sent at most once,
+--- unless the `idempotent` or `reads` option is set.
 --- Effect: once
 --- Errors: RB0704 · RB0701 · RB0702 · RB0703 · RB0706
 --- @param method string HTTP method: "GET", "PUT", "DELETE" …

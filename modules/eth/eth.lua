@@ -33,22 +33,22 @@ end
 --- @class eth.ChainOptions
 --- @field url string JSON-RPC endpoint of the node
 --- @field key? string private key of the sender (a secret)
---- @field keystore? string encrypted keystore file; an alternative to key
+--- @field keystore? string encrypted keystore file; an alternative to the key option
 --- @field password? string keystore password (a secret)
---- @field account? string address of an unlocked account on the node; an alternative to key
+--- @field account? string address of an unlocked account on the node; an alternative to the key option
 --- @field chain_id? integer expected chain ID; any other chain is rejected
 --- @field confirmations? integer required confirmations for each transaction; default: 1
 --- @field fees? table { max_fee, max_spend, max_priority_fee, gas_price }, in wei
 --- @field gas? integer|bigint gas limit for each transaction; default: estimated
 --- @field timeout? string how long to wait for each transaction; default: 10m
---- @field in_flight? integer maximum pending transactions per sender; the limit starts at 16; default: 1024
+--- @field in_flight? integer maximum pending transactions per sender, raised gradually from 16; default: 1024
 --- @field headers? table HTTP headers to send with each request
 --- @field request_timeout? string timeout for each request
 --- @field patience? string how long to retry a request that gets no response
 --- @field chain? string name of the handle and its target; default: "chain", then "chain 2" …
 
 --- A handle for a chain and a sender. The primitives that contact a node are available as methods. Each method takes
---- the options of its primitive (`runbook explain eth.send`); the handle supplies its own.
+--- the options of its primitive (`runbook explain eth.send`); the handle's own options are added automatically.
 --- @class eth.Chain
 --- @field name string
 --- @field sender? string address of the sender
@@ -72,7 +72,7 @@ for _, name in ipairs({ 'call', 'estimate' }) do
   end
 end
 
---- Waits until a transaction has the handle's number of confirmations.
+--- Waits until a transaction has the number of confirmations that is configured on the handle.
 --- @param ... any transaction hash, or a table of options
 --- @return eth.wait.Result receipt
 function Chain.wait(chain, ...)

@@ -9,54 +9,61 @@ local QUIET = {
   LC_ALL = 'C.UTF-8',
 }
 
-local NO_WAY = 'check the network or VPN with git ls-remote URL; then runbook resume'
-local NO_REPOSITORY = 'check the address and your access with git ls-remote URL'
+local NO_WAY = 'check the network or VPN (to test it, run: git ls-remote URL); then runbook resume'
+local NO_REPOSITORY = 'to check the address and your access, run: git ls-remote URL'
 -- As handles.explained takes them; FOLDER is that of the repository, URL the remote's, LOCK and OWNED the paths
 -- that git names.
 local MEANINGS = {
   { 'dubious ownership', 'the repository belongs to another user',
-    'run as its owner, or trust it: git config --global --add safe.directory OWNED; then runbook resume' },
+    "run as the repository's owner, or trust the repository: git config --global --add safe.directory OWNED; "
+      .. 'then runbook resume' },
   { 'not a git repository', 'the directory is not in a git repository',
     'set the repository\'s directory: folder = "…"' },
   { 'please tell me who you are', 'no author identity is configured',
-    'git config --global user.name "…"; git config --global user.email "…"; then runbook resume' },
+    'set an identity: git config --global user.name "…"; git config --global user.email "…"; then runbook resume' },
   { 'hook declined', 'the remote rejected the push: the ref is protected, or a hook declined it',
     "see the remote's message above; you may need to push to a separate branch for review" },
-  { '(already exists)', 'the tag already exists on the remote and points elsewhere',
-    'compare with git ls-remote --tags; a push does not move an existing tag' },
-  { 'would clobber existing tag', 'a tag has moved on the remote', 'git -C FOLDER fetch --force --tags' },
+  { '(already exists)', 'the tag already exists on the remote and points to a different commit',
+    "a push does not move an existing tag. To see the remote's tags, run: git ls-remote --tags" },
+  { 'would clobber existing tag', 'a tag has moved on the remote', 'to update the local tags, run: git -C FOLDER fetch '
+    .. '--force --tags' },
   { '[rejected]', 'the remote has commits that are missing locally',
-    'git -C FOLDER pull --rebase; then runbook resume' },
-  { 'does not match any', 'no such local branch or tag', 'git -C FOLDER branch; git -C FOLDER tag' },
+    'rebase onto the remote branch: git -C FOLDER pull --rebase; then runbook resume' },
+  { 'does not match any', 'no such local branch or tag', 'to list the branches and tags, run: git -C FOLDER branch; '
+    .. 'git -C FOLDER tag' },
   { 'did not match any', 'no such branch, tag, commit or file',
-    'git -C FOLDER status; git -C FOLDER branch --all' },
-  { 'remote branch', 'the remote has no such branch or tag', 'git ls-remote URL lists its refs' },
-  { "couldn't find remote ref", 'the remote does not have a branch or tag that this clone fetches',
-    'git -C FOLDER config --get-all remote.origin.fetch lists its refspecs; git ls-remote URL lists the remote refs' },
-  { 'not our ref', 'the remote does not have this commit', 'git ls-remote URL shows its branches and tags' },
+    'to list the changed files and the branches, run: git -C FOLDER status; git -C FOLDER branch --all' },
+  { 'remote branch', 'the remote has no such branch or tag', "to list the remote's refs, run: git ls-remote URL" },
+  { "couldn't find remote ref", 'this clone is configured to fetch a branch or tag that the remote does not have',
+    "compare the clone's refspecs (git -C FOLDER config --get-all remote.origin.fetch) with the remote's refs (git "
+      .. 'ls-remote URL)' },
+  { 'not our ref', 'the remote does not have this commit', "to list the remote's branches and tags, run: git ls-remote "
+    .. 'URL' },
   { 'untracked working tree file', 'the update would overwrite untracked files',
     'stash them: git -C FOLDER stash -u; then runbook resume' },
-  { 'would be overwritten', 'local changes would be overwritten', 'git -C FOLDER stash; then runbook resume' },
+  { 'would be overwritten', 'local changes would be overwritten', 'stash the changes: git -C FOLDER stash; '
+    .. 'then runbook resume' },
   { 'not possible to fast-forward', 'the local and remote branches have diverged',
-    'git -C FOLDER pull --rebase; then runbook resume' },
+    'rebase onto the remote branch: git -C FOLDER pull --rebase; then runbook resume' },
   { 'host key verification failed', 'host key verification failed',
     'connect once manually with ssh, and verify the host key' },
   { 'authentication failed', 'the remote rejected the credentials',
-    "use a new token; then runbook resume --may-change NAME (the name of the token's secret)" },
+    'use a new token; then runbook resume --may-change NAME (NAME is the secret that holds the token)' },
   { 'could not read username', 'the remote requires credentials', 'password = secret("token", { env = "GIT_TOKEN" })' },
-  { 'permission denied (publickey', 'the remote rejected the ssh key', 'ssh-add -l lists the keys' },
+  { 'permission denied (publickey', 'the remote rejected the ssh key', 'to list the keys in your ssh agent, run: '
+    .. 'ssh-add -l' },
   { 'could not resolve host', "cannot resolve the remote's host name",
-    'correct the address and test it with git ls-remote URL; then runbook resume', true },
+    'correct the address (to test it, run: git ls-remote URL); then runbook resume', true },
   { 'failed to connect', 'the remote is unreachable', NO_WAY, true },
   { 'connection refused', 'the remote is unreachable', NO_WAY, true },
   { 'onnection timed out', 'the remote is unreachable', NO_WAY, true },
   { 'hung up unexpectedly', 'the connection to the remote was lost', 'runbook resume', true },
   { 'does not appear to be a git repo', 'no such remote, or no repository at its address',
-    'list remotes with git -C FOLDER remote -v, or add one with git -C FOLDER remote add NAME ADDRESS' },
+    'to list the remotes, run: git -C FOLDER remote -v (to add one, run: git -C FOLDER remote add NAME ADDRESS)' },
   { "fatal: repository '", 'the repository does not exist, or access is denied', NO_REPOSITORY },
   { 'could not read from remote', 'the repository does not exist, or access is denied', NO_REPOSITORY },
   { 'index.lock', 'another git process is running in this repository, or has crashed',
-    'if no git process is running: rm LOCK; then runbook resume' },
+    'if no git process is running, remove the lock file: rm LOCK; then runbook resume' },
 }
 
 local UNUSABLE_REPOSITORY = { { 'dubious ownership' }, { 'not a git repository' } }

@@ -127,7 +127,7 @@ local function check_out_commit(clone, ref)
   if not resolve(clone, ref .. '^{commit}') then
     if not ref:find '^%x+$' or #ref < 40 then
       reject(clone, ('the remote has no branch or tag %s, and the clone has no such commit'):format(ref),
-        ("git ls-remote %s lists the remote's refs; a shallow clone needs the full commit ID"):format(
+        ("a shallow clone needs the full commit ID. To list the remote's refs, run: git ls-remote %s"):format(
           client.without_credentials(clone.url)))
     end
     fetch_one(clone, ref, true)
@@ -164,7 +164,8 @@ local function check_out(clone, previous_tip)
     check_out_branch(clone, ref, previous_tip)
   elseif ref and came_from_remote(options, ref) then
     reject(clone, ('the branch %s no longer exists on the remote'):format(ref),
-      ('git ls-remote %s lists the refs; select one with ref = "…"'):format(client.without_credentials(clone.url)))
+      ('select another branch with ref = "…". To list the remote\'s refs, run: git ls-remote '
+        .. '%s'):format(client.without_credentials(clone.url)))
   elseif options.ref and kind == 'tag' then
     check_out_detached(clone, 'refs/tags/' .. ref)
   elseif options.ref then
@@ -201,11 +202,11 @@ local function reject_local_changes(clone, submodule)
       'stash them: git -C FOLDER stash; then runbook resume')
   elseif submodule then
     reject(clone, ('the submodule %s of %s has local changes or commits'):format(submodule, folder),
-      ('git -C %s status shows them: push or stash them; then runbook resume'):format(
+      ('push or stash the changes (to see them, run: git -C %s status); then runbook resume'):format(
         handles.shell_line { folder .. '/' .. submodule }))
   elseif local_changes.has_detached_commits(clone.options) then
     reject(clone, ('%s has commits that are not on any branch'):format(folder),
-      ('keep them: git -C FOLDER branch %s; then runbook resume'):format(unused_branch(clone, 'saved')))
+      ('keep them on a new branch: git -C FOLDER branch %s; then runbook resume'):format(unused_branch(clone, 'saved')))
   end
 end
 

@@ -12,7 +12,7 @@ local git, look = client.run, client.query
 
 --- @class git.Login
 --- @field password? secret password or token for an HTTPS remote
---- @field user? string user name for password; many servers accept any name with a token
+--- @field user? string user name to send with the password; many servers accept any name if the password is a token
 --- @field env? table additional environment variables
 --- @field timeout? duration timeout for each command
 
@@ -34,8 +34,8 @@ end
 --- @field ref? string branch, tag or commit; default: the remote's default branch
 --- @field flags? string[] extra arguments for git clone: { '--depth', '1' }
 
---- Clones a repository atomically, or updates an existing clone. A clone with local commits or modified files from
---- before this run is rejected; local changes are never discarded.
+--- Clones a repository atomically, or updates an existing clone. Local changes are never discarded: the call fails
+--- if the clone has local commits or modified files from before this run.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613 · RB0306 · RB0616
 --- @param url url repository URL, user@host:path, or a local directory
@@ -147,7 +147,7 @@ end
 --- @field reads? boolean the command is read-only, so it can be rerun at any time
 --- @field idempotent? boolean the command is safe to repeat
 --- @field check? boolean if false, a non-zero exit status is returned instead of raising an error
---- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in value
+--- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the value field of the result
 --- @field stdin? string data for standard input
 --- @field keep? any name of a secret in which to store the whole output
 
@@ -156,7 +156,7 @@ end
 --- @field stdout string
 --- @field stderr string
 --- @field text string stdout without the trailing newline
---- @field value any stdout parsed according to decode
+--- @field value any stdout parsed in the format given by the decode option
 --- @field ms integer duration in milliseconds
 
 -- Commands that print the URLs of remotes as they are configured.

@@ -60,8 +60,8 @@ bool removes_stale(const Call& call) {
 void check_chain(const Call& call, const Chain& chain) {
   const std::string wanted = std::to_string(call.integer_or("chain_id", 0));
   if (call.has("chain_id") && wanted != chain.id()) {
-    refuse(Code::chain_mismatch,
-           fmt::format("network {} is chain {}, not {}", call.text("network"), chain.id(), wanted));
+    refuse(Code::chain_mismatch, fmt::format("network {} is chain {}, but chain {} was expected",
+                                             call.text("network"), chain.id(), wanted));
   }
 }
 
@@ -146,7 +146,9 @@ void check_expected(const Call& call, const DeploymentsFolder& folder,
     absent.emplace_back("left pending transactions");
   }
   if (!absent.empty()) {
-    missing(absent, "check the step's log; set expect = {} if the scripts save no deployments");
+    missing(
+        absent,
+        "check the step's log. If the scripts are not meant to save deployments, set expect = {}");
   }
 }
 
@@ -164,7 +166,7 @@ Task<std::string> doubt(Chain& chain, DeploymentsFolder folder, Json intent) {
     const Outcome outcome = co_await examine_accounts(chain, std::move(folder), std::move(intent));
     co_return outcome.kind == Outcome::Kind::not_done ? std::string() : outcome.text;
   } catch (const Error& error) {
-    co_return "could not check which transactions its accounts sent: " + error.message;
+    co_return "could not check which transactions the deploy's accounts sent: " + error.message;
   }
 }
 
@@ -285,14 +287,16 @@ std::vector<Option> deploy_options() {
       {"tags", Type::strings, Required::no,
        "run only the deploy scripts that have one of these tags"},
       {"expect", Type::strings, Required::no,
-       "deployments that must be on the chain afterwards; default: at least one"},
-      with_fallback({"stale",
-                     Type::string,
-                     Required::no,
-                     "action if the contracts in the deployments directory are not on the chain: "
-                     "\"refuse\" fails; \"remove\" deletes the directory and redeploys",
-                     {"refuse", "remove"}},
-                    "refuse"),
+       "names of the deployments that must be on the chain after the deploy; by default, at least "
+       "one deployment must exist"},
+      with_fallback(
+          {"stale",
+           Type::string,
+           Required::no,
+           "what to do if the contracts in the deployments directory are not on the chain: "
+           "\"refuse\" raises an error, and \"remove\" deletes the directory and redeploys",
+           {"refuse", "remove"}},
+          "refuse"),
       {"chain_id", Type::integer, Required::no, "expected chain ID; any other chain is rejected"},
       kUrlOption,
       kSenderOption,
@@ -315,12 +319,13 @@ Function deploy_function() {
           "Runs hardhat deploy (hardhat-deploy). Resolves the pending transactions of an "
           "interrupted deploy first, and verifies the deployments against the chain afterwards.",
       .options = deploy_options(),
-      .returns = table_with({{"network", "string"},
-                             {"chain_id", "integer"},
-                             {"contracts", "table<string, table>",
-                              "keyed by name: { address, transaction_hash, block, args, libraries, "
-                              "new }; new is false if an existing deployment was reused"},
-                             {"ms", "integer", "duration in milliseconds"}}),
+      .returns = table_with(
+          {{"network", "string"},
+           {"chain_id", "integer"},
+           {"contracts", "table<string, table>",
+            "deployments keyed by name: { address, transaction_hash, block, args, libraries, new "
+            "}. The `new` field is false if an existing deployment was reused"},
+           {"ms", "integer", "duration in milliseconds"}}),
       .errors = {Code::hardhat_missing, Code::hardhat_config, Code::hardhat_compile_failed,
                  Code::hardhat_unreachable, Code::hardhat_network_unknown, Code::hardhat_compiler,
                  Code::hardhat_prompted, Code::hardhat_deployment_missing, Code::hardhat_failed,

@@ -137,23 +137,24 @@ std::string point_or_text(const std::string& text) {
 
 Sentence missing(const Failure& failure) {
   return {Code::hardhat_missing, fmt::format("Hardhat is not installed locally in {}", failure.cwd),
-          "run npm install in that directory"};
+          "in that directory, run: npm install"};
 }
 
 Sentence no_project(const Failure& failure) {
   return {Code::hardhat_config, fmt::format("{} has no Hardhat configuration", failure.cwd),
-          "set cwd to the directory that contains hardhat.config"};
+          "set the cwd option to the directory that contains hardhat.config"};
 }
 
 Sentence bad_config(const std::string& text) {
-  return {
-      Code::hardhat_config, "hardhat.config is invalid: " + point_or_text(text),
-      "an unset environment variable causes an invalid account; pass it with env = { NAME = … }"};
+  return {Code::hardhat_config, "hardhat.config is invalid: " + point_or_text(text),
+          "an account is invalid if the environment variable that holds its key is unset; pass the "
+          "variable with env = { NAME = … }"};
 }
 
 Sentence no_compiler(const std::string& text) {
   return {Code::hardhat_compiler, "Hardhat has no Solidity compiler: " + point_or_text(text),
-          "allow the download, or configure Hardhat to use the compiler from the npm package solc",
+          "allow Hardhat to download the compiler, or configure it to use the compiler from the "
+          "npm package solc",
           true};
 }
 
@@ -238,8 +239,8 @@ constexpr std::array<Phrase, 5> kPhrases{{
      "use one network name per chain, or remove the directory"},
     {"Unknown Signer for account", Code::hardhat_config,
      "a deploy script sends from an account that the network has no key for",
-     "pass the environment variables that hardhat.config reads with env = { NAME = … }; a .env "
-     "file named by DOTENV_CONFIG_PATH is loaded too late"},
+     "use env = { NAME = … } to pass the environment variables that hardhat.config reads. A .env "
+     "file named by DOTENV_CONFIG_PATH is loaded too late to provide keys"},
     {"Cannot find module", Code::hardhat_config, "a package is not installed", "npm install"},
     {"EADDRINUSE", Code::hardhat_failed, "the Hardhat node could not listen: the port is in use",
      "port = \"auto\""},

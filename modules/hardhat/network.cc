@@ -18,9 +18,10 @@ const Option kSenderOption{
     .name = "sender",
     .type = Type::string,
     .help =
-        "deployer account, locked so that no other run sends from it during the deploy; default: "
-        "the network's account. If the network has several accounts, none is locked, but all are "
-        "checked after an interruption"};
+        "deployer account, which is locked during the deploy so that no other run sends from it; "
+        "default: the network's account. If this option is omitted and the network has several "
+        "accounts, no account is locked, but the transactions of all accounts are checked after an "
+        "interruption"};
 
 namespace {
 

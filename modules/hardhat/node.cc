@@ -147,8 +147,8 @@ Function node_function() {
   return {.name = "node",
           .effect = Effect::once,
           .summary =
-              "Starts hardhat node as a service of the run and waits until it responds. Stop it "
-              "with service.stop.",
+              "Starts a Hardhat node as a service of the run and waits until the node responds. To "
+              "stop the node, use service.stop.",
           .options = {with_fallback({"name", Type::string, Required::no,
                                      "service name, unique within the run"},
                                     "hardhat-node"),

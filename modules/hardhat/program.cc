@@ -9,18 +9,20 @@ namespace runbook::hardhat {
 
 const Option kCwdOption{"cwd", Type::path, Required::no,
                         "directory that contains hardhat.config; default: the project root"};
-const Option kNetworkOption{"network", Type::string, Required::no,
-                            "network name from hardhat.config; default: its default network"};
+const Option kNetworkOption{
+    "network", Type::string, Required::no,
+    "network name from hardhat.config; default: the default network of that configuration"};
 const Option kConfigOption{"config", Type::path, Required::no,
                            "configuration file to use instead of hardhat.config"};
-const Option kEnvOption{.name = "env",
-                        .type = Type::table,
-                        .help =
-                            "environment variables for hardhat.config and the scripts, including "
-                            "secrets; false unsets a variable. They override a .env file"};
-const Option kTimeoutOption{
-    "timeout", Type::duration, Required::no,
-    "when it expires, the process group gets SIGINT, SIGTERM and SIGKILL, 10s apart"};
+const Option kEnvOption{
+    .name = "env",
+    .type = Type::table,
+    .help =
+        "environment variables for hardhat.config and the scripts; values may be secrets, and "
+        "false unsets a variable. These variables override those in a .env file"};
+const Option kTimeoutOption{"timeout", Type::duration, Required::no,
+                            "timeout for the command. When it expires, the process group receives "
+                            "SIGINT, SIGTERM and SIGKILL, 10s apart"};
 
 namespace {
 
@@ -40,8 +42,8 @@ tool::Tool hardhat_tool() {
 tool::Command project_command(Call& call) {
   if (call.options().value("env", Json::object()).contains("DOTENV_CONFIG_PATH")) {
     refuse(Code::option_invalid,
-           "env: DOTENV_CONFIG_PATH is read too late: the configuration imports its accounts "
-           "before it loads that file",
+           "env: DOTENV_CONFIG_PATH is read too late: hardhat.config reads its accounts before it "
+           "loads the file that this variable names",
            "pass the environment variables directly: env = { DEPLOYER_KEY = p.key }");
   }
   tool::Command command{.cwd = project_of(call)};

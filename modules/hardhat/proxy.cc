@@ -28,14 +28,14 @@ Task<std::string> implementation_of(Chain& chain, std::string proxy) {
 Error other_implementation(const Deployment& proxy, const std::string& on_chain,
                            const std::string& in_file) {
   const std::string name = proxy.name.substr(0, proxy.name.rfind(kProxy));
-  return Error(
-             Code::hardhat_deployment_missing,
-             fmt::format("{} at {} is a proxy for {}, but its deployment file specifies {}", name,
-                         proxy.address(), on_chain, in_file),
-             fmt::format("upgrade the proxy to the implementation in the file, or remove {}{}.json "
-                         "so that hardhat deploy creates a new implementation and upgrades to it",
-                         name, kImplementation),
-             {{"address", proxy.address()}, {"chain", on_chain}, {"file", in_file}})
+  return Error(Code::hardhat_deployment_missing,
+               fmt::format("{} at {} is a proxy for {}, but its deployment file specifies {}", name,
+                           proxy.address(), on_chain, in_file),
+               fmt::format("upgrade the proxy to the implementation in the deployment file. "
+                           "Alternatively, remove {}{}.json, so that the next deploy creates a new "
+                           "implementation and upgrades the proxy to it",
+                           name, kImplementation),
+               {{"address", proxy.address()}, {"chain", on_chain}, {"file", in_file}})
       .with_effect(EffectDone::none);
 }
 

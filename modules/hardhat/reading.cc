@@ -17,8 +17,8 @@ Task<Json> deployments(Call& call) {
   const DeploymentsFolder folder(deployments_of(call));
   if (!std::filesystem::is_directory(folder.path())) {
     refuse(Code::file_not_found, fmt::format("{} does not exist", folder.path().string()),
-           "hardhat deploy --network NAME creates it; set cwd to the directory that contains "
-           "hardhat.config");
+           "set the cwd option to the directory that contains hardhat.config. If nothing is "
+           "deployed yet, run: hardhat deploy --network NAME");
   }
   Json contracts = Json::object();
   for (const Deployment& deployment : folder.read()) {
@@ -81,18 +81,19 @@ Task<Json> ignition(Call& call) {
 Function deployments_function() {
   Option network = kNetworkOption;
   network.required = Required::yes;
-  network.help = "name of a subdirectory of deployments/";
+  network.help = "network name, which is the name of a subdirectory of deployments/";
   return {.name = "deployments",
           .effect = Effect::read,
           .summary = "Reads the deployments that hardhat-deploy saved for a network.",
           .options = {network,
                       {"abi", Type::boolean, Required::no, "include the ABI of each contract"},
                       kCwdOption},
-          .returns = table_with(
-              {{"chain_id", "integer?", "nil if there is no .chainId file"},
-               {"contracts", "table<string, table>",
-                "keyed by name: { address, transaction_hash, block, args, libraries, abi }"},
-               {"pending", "table[]", "pending transactions: list of { hash, name }"}}),
+          .returns =
+              table_with({{"chain_id", "integer?", "nil if there is no .chainId file"},
+                          {"contracts", "table<string, table>",
+                           "deployments keyed by name: { address, transaction_hash, block, args, "
+                           "libraries, abi }"},
+                          {"pending", "table[]", "pending transactions: list of { hash, name }"}}),
           .errors = {Code::file_not_found, Code::file_unreadable, Code::json_invalid,
                      Code::hardhat_deployment_missing},
           .is_local = true,
@@ -111,9 +112,9 @@ Function ignition_function() {
                {"chain_id", "integer?", "nil if the Ignition journal does not record it"},
                {"contracts", "table<string, string>", "addresses keyed by \"Module#Name\""},
                {"futures", "table<string, table>",
-                "keyed by ID: { state, from, address, error, transactions = { { hash, nonce, block "
-                "} } }; state is ok, failed, held or open"},
-               {"open", "string[]", "IDs of the futures in state open"}}),
+                "Ignition futures keyed by ID: { state, from, address, error, transactions = { { "
+                "hash, nonce, block } } }. The state is \"ok\", \"failed\", \"held\" or \"open\""},
+               {"open", "string[]", "IDs of the Ignition futures whose state is \"open\""}}),
           .errors = {Code::file_not_found, Code::file_unreadable, Code::json_invalid,
                      Code::option_missing},
           .is_local = true,

@@ -131,8 +131,8 @@ Task<Outcome> examine_account(Chain& chain, const DeploymentsFolder& folder, Not
   const std::vector<std::string> found = co_await unnoted(chain, folder, noted, mined);
   if (!found.empty()) {
     co_return Outcome::cannot_tell(
-        fmt::format("{} created {} since the deploy started, but no file in {} records it: hardhat "
-                    "deploy would deploy it a second time",
+        fmt::format("{} created {} since the deploy started, but no file in {} records it. Running "
+                    "hardhat deploy again would deploy it a second time",
                     noted.account, fmt::join(found, ", "), folder.path().string()));
   }
   co_return Outcome::not_done();

@@ -108,10 +108,11 @@ Task<Json> test(Call& call) {
 }
 
 const Option kJsonOption{"json", Type::boolean, Required::no,
-                         "parse stdout as JSON and return it in value"};
+                         "parse stdout as JSON and return it in the value field of the result"};
 
 Result printed() {
-  return table_with(tool::with_output({{"value", "any", "stdout parsed as JSON, if json is set"}}));
+  return table_with(
+      tool::with_output({{"value", "any", "stdout parsed as JSON, if the json option is set"}}));
 }
 
 std::vector<Code> task_errors() {
@@ -138,44 +139,48 @@ Function compile_function() {
 }
 
 Function run_function() {
-  return {.name = "run",
-          .effect = Effect::once,
-          .effect_of = effect_of_task,
-          .summary = "Runs a script with hardhat run.",
-          .options = {positional({"script", Type::string, Required::yes,
-                                  "path of the script, relative to cwd"}),
-                      kNetworkOption,
-                      with_fallback({"compile", Type::boolean, Required::no,
-                                     "set to false to skip compilation"},
-                                    true),
-                      kJsonOption, kReadsOption, kIdempotentOption, kEnvOption, kCwdOption,
-                      kConfigOption, kTimeoutOption},
-          .returns = printed(),
-          .errors = task_errors(),
-          .run = run_script};
+  return {
+      .name = "run",
+      .effect = Effect::once,
+      .effect_of = effect_of_task,
+      .summary = "Runs a script with hardhat run.",
+      .options = {positional(
+                      {"script", Type::string, Required::yes,
+                       "path of the script, relative to the directory given by the cwd option"}),
+                  kNetworkOption,
+                  with_fallback(
+                      {"compile", Type::boolean, Required::no, "set to false to skip compilation"},
+                      true),
+                  kJsonOption, kReadsOption, kIdempotentOption, kEnvOption, kCwdOption,
+                  kConfigOption, kTimeoutOption},
+      .returns = printed(),
+      .errors = task_errors(),
+      .run = run_script};
 }
 
 Function test_function() {
-  return {.name = "test",
-          .effect = Effect::idempotent,
-          .summary = "Runs the project's tests. A failing test is an error.",
-          .options = {{"files", Type::strings, Required::no,
-                       "test files to run, relative to cwd; default: all"},
-                      {"grep", Type::string, Required::no,
-                       "run only the tests whose names match this pattern"},
-                      kNetworkOption,
-                      kEnvOption,
-                      kCwdOption,
-                      kConfigOption,
-                      kTimeoutOption},
-          .returns = {"table",
-                      "test counts",
-                      {{"passing", "integer"},
-                       {"failing", "integer"},
-                       {"pending", "integer"},
-                       {"ms", "integer", "duration in milliseconds"}}},
-          .errors = task_errors(),
-          .run = test};
+  return {
+      .name = "test",
+      .effect = Effect::idempotent,
+      .summary = "Runs the project's tests. A failing test is an error.",
+      .options =
+          {{"files", Type::strings, Required::no,
+            "test files to run, relative to the directory given by the cwd option; default: all"},
+           {"grep", Type::string, Required::no,
+            "run only the tests whose names match this pattern"},
+           kNetworkOption,
+           kEnvOption,
+           kCwdOption,
+           kConfigOption,
+           kTimeoutOption},
+      .returns = {"table",
+                  "test counts",
+                  {{"passing", "integer"},
+                   {"failing", "integer"},
+                   {"pending", "integer"},
+                   {"ms", "integer", "duration in milliseconds"}}},
+      .errors = task_errors(),
+      .run = test};
 }
 
 Function task_function() {
@@ -184,7 +189,7 @@ Function task_function() {
           .effect_of = effect_of_task,
           .summary = "Runs any other Hardhat task of the project.",
           .options = {positional({"name", Type::string, Required::yes,
-                                  "task name, as listed by hardhat help"}),
+                                  "task name, as listed by `hardhat help`"}),
                       {"args", Type::strings, Required::no,
                        "task arguments, such as { \"--amount\", \"1000\" }"},
                       kNetworkOption,

@@ -7,16 +7,17 @@ local joined = handles.joined
 
 -- As handles.explained takes them.
 local MEANINGS = {
-  { 'cannot connect to socket', 'cannot connect to the Nix daemon', 'systemctl start nix-daemon', true },
+  { 'cannot connect to socket', 'cannot connect to the Nix daemon', 'to start the daemon, run: systemctl start '
+    .. 'nix-daemon', true },
   { 'unable to download', 'a download failed', 'check the URL in the output above', true },
   { 'could not find a flake.nix', 'flake.nix not found', 'set folder = "…" to the directory that contains flake.nix' },
   { 'does not provide attribute', 'the flake has no such attribute',
-    "run nix flake show in the flake's directory to list the attributes" },
+    "to list the attributes, run this in the flake's directory: nix flake show" },
 }
 
 --- @class nix.Options
 --- @field folder? path directory of the flake; default: the project root
---- @field flake? string flake reference to use instead, such as "github:input-output-hk/bitte"
+--- @field flake? string flake reference to use instead of a directory, such as "github:input-output-hk/bitte"
 --- @field program? string nix executable, such as "/opt/nix/bin/nix"; default: nix on PATH
 --- @field flags? string[] extra arguments for nix: { "--impure" }
 --- @field env? table additional environment variables; a PATH given here is also used to find nix
@@ -42,7 +43,8 @@ local function untracked(options, said)
     return ('git does not track %s, so nix does not see it'):format(file), handles.shell_line(joined(add, { file }))
   elseif missing and first('--', missing) then
     return ('.gitignore excludes %s, so nix does not see it'):format(missing),
-      'if every user on this machine may read the file: ' .. handles.shell_line(joined(add, { '--force', missing }))
+      'add the file only if every user on this machine may read '
+        .. 'it: ' .. handles.shell_line(joined(add, { '--force', missing }))
   end
 end
 
@@ -87,12 +89,12 @@ function M.eval(attribute, options)
 end
 
 --- @class nix.build.Options: nix.Options
---- @field link? path symlink to create to the result, which protects it from garbage collection
+--- @field link? path path of a symlink to the build result; the link protects the result from garbage collection
 
 --- Builds an attribute of a flake. Returns immediately if it is already built.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613
---- @param attribute string such as "nomadJobs.web"; "" for the default package; "openssl^bin" to select an output
+--- @param attribute string attribute path, such as "nomadJobs.web" or "openssl^bin"; "" builds the default package
 --- @param options? nix.build.Options
 --- @return string path in the Nix store
 function M.build(attribute, options)
@@ -112,7 +114,7 @@ end
 --- @field reads? boolean the command is read-only, so it can be rerun at any time
 --- @field idempotent? boolean the command is safe to repeat
 --- @field check? boolean if false, a non-zero exit status is returned instead of raising an error
---- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in value
+--- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the value field of the result
 --- @field stdin? string data for standard input
 --- @field keep? any name of a secret in which to store the whole output
 
@@ -121,7 +123,7 @@ end
 --- @field stdout string
 --- @field stderr string
 --- @field text string stdout without the trailing newline
---- @field value any stdout parsed according to decode
+--- @field value any stdout parsed in the format given by the decode option
 --- @field ms integer duration in milliseconds
 
 --- Runs a program from a flake, in the flake's directory.
@@ -148,8 +150,8 @@ env -0]]
 -- Those of a build, which have no meaning outside of it.
 local OF_BUILD = { NIX_BUILD_TOP = 1, TMP = 1, TMPDIR = 1, TEMP = 1, TEMPDIR = 1, OLDPWD = 1, shellHook = 1 }
 
---- Returns the environment variables that a flake's dev shell sets, including PATH. Pass them to any command with `env
---- = nix.shell()`.
+--- Returns the environment variables that a flake's dev shell sets, including PATH. To use them in a command, pass
+--- `env = nix.shell()`.
 --- Effect: read
 --- Errors: RB0612 · RB0611 · RB0613
 --- @param options? nix.Options

@@ -8,9 +8,10 @@ local joined = handles.joined
 -- As handles.explained takes them.
 local MEANINGS = {
   { 'failed to get the data key', 'no key that can decrypt {file} is available',
-    'the end of the file lists its keys; age: env = { SOPS_AGE_KEY_FILE = "…" }, KMS: env = { AWS_PROFILE = "…" }' },
-  { 'could not decrypt value', '{file} was modified outside sops', 'git log -p {file} shows the changes' },
-  { 'mac mismatch', '{file} was modified outside sops', 'git log -p {file} shows the changes' },
+    'the file\'s sops metadata lists the keys that can decrypt it. For an age key, set env = { SOPS_AGE_KEY_FILE = "…" '
+      .. '}; for a KMS key, set env = { AWS_PROFILE = "…" }' },
+  { 'could not decrypt value', '{file} was modified outside sops', 'to see the changes, run: git log -p {file}' },
+  { 'mac mismatch', '{file} was modified outside sops', 'to see the changes, run: git log -p {file}' },
   { 'non-existent file', '{file} does not exist', 'relative paths are resolved from the project root' },
   { 'metadata not found', '{file} is not encrypted', 'encrypt it with sops.encrypt' },
   { 'already being encrypted', 'the data for {file} is already encrypted', 'write it unchanged with fs.write' },
@@ -143,16 +144,18 @@ end
 --- @field plain? string[] fields that are not secret, by name or path: { "host", "database.port" }
 --- @field raw? boolean return the whole decrypted file as one secret, in its own format and with all its documents
 
---- Decrypts a file. Its strings become secrets of the run, except in plain fields. Equal secrets compare equal.
+--- Decrypts a file. Its strings become secrets of the run, except for the fields listed in the `plain` option. Secrets
+--- can be compared with each other using ==.
 --- Effect: read
 --- Errors: RB0612 · RB0611 · RB0613 · RB0306 no such key, or several YAML documents
 --- @param file path file encrypted by sops
 --- @param options? sops.decrypt.Options
---- @return any values of the file, or only the value at key; the file's bytes for type binary or with raw
+--- @return any values in the file, or the one that `key` selects; the file's bytes if it is binary or `raw` is set
 function M.decrypt(file, options)
   if options.raw and (options.key ~= nil or options.plain) then
-    handles.refuse('RB0306', 'sops.decrypt: raw returns the whole file, so it cannot be combined with key or plain',
-      'remove one of them')
+    handles.refuse('RB0306', 'sops.decrypt: the raw option returns the whole file, so it cannot be combined with key '
+      .. 'or plain',
+      'remove the raw option, or remove the key and plain options')
   end
   local format = type_of(file, options)
   local stored, has_more_documents = stored_values(file, format)
@@ -163,7 +166,8 @@ function M.decrypt(file, options)
   end
   local function refuse_documents(problem)
     handles.refuse('RB0306', ('sops.decrypt: %s has several YAML documents, %s'):format(file, problem),
-      'raw = true returns all of them as one secret, for the stdin of a command; or keep one document per file')
+      'keep one document per file, or set raw = true to get all documents as one secret, which can be passed to a '
+        .. "command's stdin")
   end
   if has_more_documents and options.key == nil then
     refuse_documents 'and a table can hold only the first'
@@ -188,7 +192,7 @@ end
 
 --- @class sops.encrypt.Options: sops.Options
 --- @field kms? any ARN of a KMS key, or a list of them
---- @field age? any age public key, or a list of them; without kms and age, .sops.yaml determines the recipients
+--- @field age? any age public key, or a list of them; if neither `kms` nor `age` is set, .sops.yaml selects the keys
 
 --- Writes an encrypted file atomically. The plaintext is never written to disk.
 --- Effect: idempotent

@@ -40,7 +40,7 @@ local function refused(options, method, path, operation)
   local own = request(options, 'GET', 'auth/token/lookup-self', { expect = { 200, 403 }, keep = { '/data/id' } })
   -- Only the policy "default" allows that lookup. Any valid token may list the mounts that it can use.
   if own.status == 403 and request(options, 'GET', MOUNTS, { expect = { 200, 403 } }).status == 403 then
-    return 'the token has expired or was revoked', 'get a new token with vault login; then runbook resume', 'token'
+    return 'the token has expired or was revoked', 'get a new token (vault login); then runbook resume', 'token'
   end
   local token = own.status == 200 and own.value.data or {}
   local who = token.display_name and 'the token of ' .. token.display_name or 'the token'
@@ -48,17 +48,17 @@ local function refused(options, method, path, operation)
     return ('path "%s" { capabilities = [%s] }'):format(of_path, NEEDS[of_method] or '"create", "update"')
   end
   if not operation then
-    return who .. ' lacks the permission', 'one of its policies needs: ' .. rule(path, method), 'right'
+    return who .. ' lacks the permission', 'add this rule to a policy of the token: ' .. rule(path, method), 'right'
   end
   local mount, name = operation.path:match '^([^/]*)/?(.*)'
   for _, policy in ipairs(token.policies or {}) do
     if policy == 'root' then
-      return 'no secrets engine is mounted at this path', 'check the path: vault secrets list shows the mounts', 'right'
+      return 'no secrets engine is mounted at this path', 'to list the mounts, run: vault secrets list', 'right'
     end
   end
   local place = ('%s/%s/%s'):format(mount, operation.method == 'LIST' and 'metadata' or 'data', name)
   return ('%s lacks the permission, or no secrets engine is mounted at this path'):format(who),
-    ('check the path with vault secrets list; for KV version 2 at %s/, one of its policies needs: %s'):format(
+    ('check the path (vault secrets list). For KV version 2 at %s/, a policy of the token needs this rule: %s'):format(
       mount, rule(place, operation.method)), 'right'
 end
 
@@ -130,7 +130,7 @@ end
 --- @field cluster string cluster ID
 --- @field name string
 
---- Identifies the cluster; vault.server records it as its target. Fails if the server is sealed.
+--- Identifies the cluster, which vault.server records as a target of the run. Fails if the server is sealed.
 --- Effect: read
 --- Errors: RB0701 · RB0702 · RB0703 · RB0704 the server is sealed or not initialized
 --- @param options vault.Options
@@ -170,8 +170,8 @@ local function read(options, place, metadata)
 end
 
 --- @class vault.Secret
---- @field data table the values; strings are secrets of the run, except in plain fields. Equal secrets compare equal
---- @field version integer version to pass as check to put; 0 if the secrets engine is not versioned
+--- @field data table the fields; strings are secrets (comparable with ==) unless listed in the plain option
+--- @field version integer version, for the check option of vault.put; 0 if the secrets engine is not versioned
 
 --- @class vault.get.Options: vault.Options
 --- @field plain? string[] fields that are not secret, by name or path: { "host", "database.port" }
@@ -179,7 +179,7 @@ end
 --- Reads a secret from a KV secrets engine. Returns nil if the secret does not exist or was deleted.
 --- Effect: read
 --- Errors: RB0704 the token has expired or lacks the permission · RB0701 · RB0702 · RB0703
---- @param path string path as for `vault kv get`, such as "secret/web"
+--- @param path string secret path in the form that `vault kv get` accepts, such as "secret/web"
 --- @param options vault.get.Options
 --- @return vault.Secret?
 function M.get(path, options)
@@ -203,8 +203,8 @@ end
 local function put_unread(options, path, place, metadata, data)
   if not metadata then
     if options.check then
-      fail(('vault: check requires permission to read %s: its secrets engine is not versioned'):format(path),
-        ('remove check, or add to a policy: path "%s" { capabilities = ["read"] }'):format(place), 'right')
+      fail(('vault: option check requires permission to read %s: its secrets engine is not versioned'):format(path),
+        ('remove the check option, or add to a policy: path "%s" { capabilities = ["read"] }'):format(place), 'right')
     end
     ask(options, 'PUT', place, { json = data, idempotent = true })
     return 0
@@ -214,19 +214,19 @@ local function put_unread(options, path, place, metadata, data)
   })
   if answer.status == 400 then
     fail(('vault: %s was not written: %s'):format(path, table.concat(answer.value.errors, '; ')),
-      'the token cannot read the secret, so an interrupted write by this run looks like a write by another client: '
-        .. 'compare with vault kv get ' .. path, 'changed')
+      "the token cannot read the secret, so runbook cannot tell its own interrupted write from another client's. To "
+        .. 'inspect the secret, run: vault kv get ' .. path, 'changed')
   end
   return answer.value.data.version
 end
 
 --- @class vault.put.Options: vault.get.Options
---- @field check? integer check-and-set: write only if the version still equals this one from get; 0: only if new
+--- @field check? integer write only if the secret is still at this version; 0 writes only if it does not exist
 
---- Writes a secret, replacing all its fields. Skips the write if the token can read the secret and it is unchanged.
+--- Writes a secret, replacing all its fields. If the token can read the secret, an unchanged secret is not rewritten.
 --- Effect: idempotent
 --- Errors: RB0704 · RB0701 · RB0702 · RB0703
---- @param path string path as for `vault kv put`, such as "secret/web"
+--- @param path string secret path in the form that `vault kv put` accepts, such as "secret/web"
 --- @param data table fields to write, such as { password = secret }
 --- @param options vault.put.Options
 --- @return integer version
@@ -245,7 +245,7 @@ function M.put(path, data, options)
     fail(('vault: %s already exists'):format(path), 'inspect the existing secret', 'changed')
   elseif options.check and options.check ~= version and (there or options.check ~= 0) then -- 0 also if it was deleted
     fail(('vault: %s was changed by another client: its version is %d, not %d'):format(path, version, options.check),
-      'inspect the secret; then runbook resume --rerun the step that read it', 'changed')
+      'inspect the secret; then runbook resume --rerun STEP (STEP is the step that read the secret)', 'changed')
   elseif not metadata then
     ask(options, 'PUT', place, { json = data, idempotent = true })
     return version
@@ -310,10 +310,10 @@ end
 --- @field path? string mount path of the auth method, such as "github-employees"; default: the method's name
 --- @field json? table login parameters of the auth method: { token = secret }, or for aws { role = "ada" }
 --- @field program? string vault executable for the aws method; default: vault on PATH
---- @field env? table environment variables for that executable, such as AWS_PROFILE or PATH
+--- @field env? table environment variables for the vault executable, such as AWS_PROFILE or PATH
 
---- Logs in and returns a Vault token. Tokens expire, so call it in setup(function() … end), which runs in every
---- session. The aws method runs the vault CLI with the AWS credentials of the environment; all others use HTTP.
+--- Logs in and returns a Vault token. Tokens expire, so log in inside setup(function() … end), which runs in every
+--- session. The "aws" method runs the vault CLI with the environment's AWS credentials; other methods use HTTP.
 --- Effect: read
 --- Errors: RB0704 · RB0612 · RB0611 · RB0701 · RB0702 · RB0703
 --- @param method string auth method: "aws", "github", "approle", "userpass" …
@@ -339,7 +339,7 @@ function M.login(method, options)
   if not is_done then
     local why = table.concat((result.detail or {}).lines or {}, '\n'):match '%* ([^\n]+)'
     result.message = why and 'vault login aws: ' .. why or result.message
-    result.hint = why and 'check your AWS identity with aws sts get-caller-identity' or result.hint
+    result.hint = why and 'to check your AWS identity, run: aws sts get-caller-identity' or result.hint
     error(result, 0)
   end
   return result.value.auth.client_token
@@ -360,7 +360,7 @@ local SECRETS = {
 
 --- @class vault.Answer
 --- @field status integer HTTP status; 404 is not an error for GET and LIST
---- @field value any the decoded response; strings in its data are secrets of the run unless public is set
+--- @field value any the decoded response; strings in its data are secrets unless the public option is set
 
 --- Sends any other API request. GET and LIST are reads; other methods are non-idempotent by default.
 --- Effect: once
@@ -388,8 +388,8 @@ end
 local Server = handles.class(M, 'address')
 
 --- Creates a handle for a Vault cluster and records it as a target of the run. A different cluster is rejected on
---- resume. Handles are identified by creation order, so create them outside steps. The server must be unsealed, which
---- vault.health { address = … } reports.
+--- resume. Handles are identified by creation order, so create them outside steps. The server must be unsealed; to
+--- check its state, call vault.health { address = … }.
 --- Errors: RB1209 the target has changed · RB0701 · RB0702 · RB0703 · RB0704
 --- @param options vault.ServerOptions
 --- @return vault.Server

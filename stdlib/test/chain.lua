@@ -31,7 +31,8 @@ return function(options)
 
   local function sender_of(call)
     if not (call.key or call.keystore or call.account) then
-      data.refuse('RB0306', 'no sender: specify key, keystore and password, or account')
+      data.refuse('RB0306', 'no sender: specify the key option, the keystore and password options, or the account '
+        .. 'option')
     end
     local address = call.sender or call.account or options.sender -- a test is not told keys
     return eth.to_checksum_address(address or error('the mock chain cannot derive an address from a secret key: set '

@@ -101,7 +101,7 @@ end
 local function selected(node, call)
   local given = (call.id ~= nil and 1 or 0) + (call.external_id and 1 or 0) + (call.name and 1 or 0)
   if given ~= 1 then
-    data.refuse('RB0306', 'specify exactly one of id, external_id and name')
+    data.refuse('RB0306', 'specify exactly one of the options id, external_id and name')
   end
   return find_job(node, 'id', call.id ~= nil and tostring(call.id) or nil)
     or find_job(node, 'external_id', call.external_id and call.external_id:lower())
@@ -227,7 +227,7 @@ function M.replace_job(node, call)
   if not made then
     if type(job) == 'table' then
       job.message = ('%s; the node had already deleted job %s'):format(job.message, id)
-      job.hint = 'correct the spec, then runbook resume, which creates the job'
+      job.hint = 'correct the spec, then runbook resume to create the new job'
     end
     error(job, 0)
   end
@@ -297,7 +297,7 @@ end
 local function check_login(node, call)
   local ways = ((call.api_key or call.api_secret) and 1 or 0) + (call.email and 1 or 0) + (call.credentials and 1 or 0)
   if ways ~= 1 then
-    data.refuse('RB0306', node.called .. ': specify exactly one of: email and password, credentials, or api_key and '
+    data.refuse('RB0306', node.called .. ': specify exactly one of: email and password; credentials; api_key and '
       .. 'api_secret')
   end
   if node.options.refuses then

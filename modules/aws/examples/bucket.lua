@@ -1,5 +1,5 @@
 local aws = require "aws"
 local shop = aws.account { profile = "shop", region = "eu-central-1" }
-step("make the bucket", function()
+step("create the bucket", function()
   return shop:bucket "shop-logs"
 end)

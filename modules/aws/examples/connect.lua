@@ -1,4 +1,4 @@
 local aws = require "aws"
-local login = step("see who is logged in", function()
+local login = step("identify the caller", function()
   return aws.connect { profile = "shop" }
 end)

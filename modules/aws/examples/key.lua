@@ -1,6 +1,6 @@
 local aws = require "aws"
 local shop = aws.account { profile = "shop", region = "eu-central-1" }
-local key = step("make the key", function()
+local key = step("create the key", function()
   return shop:key("alias/shop", {
     description = "secrets of the shop",
     policy = {

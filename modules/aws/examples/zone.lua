@@ -1,6 +1,6 @@
 local aws = require "aws"
 local shop = aws.account { profile = "shop" }
-local zone = step("make the zone", function()
+local zone = step("create the zone", function()
   return shop:zone "shop.example.com"
 end)
 log("the zone example.com has to name " .. table.concat(zone.name_servers, ", "))

@@ -93,8 +93,9 @@ class AbiDecoder {
   static std::string text(std::string_view bytes) {
     if (!is_utf8(bytes)) {
       refuse(Code::abi_data_invalid,
-             fmt::format("byte {} is not valid UTF-8; declare the type as bytes to read the value",
-                         invalid_utf8(bytes) + 1));
+             fmt::format(
+                 "byte {} is not valid UTF-8; to read the value, declare its type as \"bytes\"",
+                 invalid_utf8(bytes) + 1));
     }
     return std::string(bytes);
   }
@@ -157,7 +158,7 @@ Json returned_values(const AbiEntry& function, std::string_view data, std::strin
     refuse(Code::abi_data_invalid,
            fmt::format("{}: the signature has no return type, but the call returned {} bytes",
                        subject, data.size()),
-           "add the return type: \"balanceOf(address) returns (uint256)\"");
+           "add the return type to the signature, as in \"balanceOf(address) returns (uint256)\"");
   }
   Json values = abi_decode(function.outputs, data, subject);
   if (values.size() <= 1) {

@@ -137,10 +137,9 @@ class AbiEncoder {
     }
     const std::string text = value.get<std::string>();
     if (!is_utf8(text)) {
-      refuse(Code::abi_value_invalid,
-             fmt::format(
-                 "byte {} is not valid UTF-8; for binary data use the type bytes and a hex string",
-                 invalid_utf8(text) + 1));
+      refuse(Code::abi_value_invalid, fmt::format("byte {} is not valid UTF-8; for binary data, "
+                                                  "use the type \"bytes\" and pass a hex string",
+                                                  invalid_utf8(text) + 1));
     }
     return text;
   }

@@ -64,33 +64,34 @@ Json encode_arguments(Call& call) {
 }
 
 Function encode_call_declared() {
-  return {.name = "encode_call",
-          .summary =
-              "Encodes calldata: the function selector and the arguments. For a constructor, "
-              "encodes only the arguments, which follow the bytecode.",
-          .options = {signature_option("function signature, such as \"transfer(address to, uint256 "
-                                       "amount)\", or constructor(…); with abi, a function name "
-                                       "(or the full signature if it is overloaded)",
-                                       Required::yes),
-                      positional({"args", Type::data, Required::no,
-                                  "arguments (and tuples) as a list or a table keyed by name. An "
-                                  "integer is a number up to 2^53, a decimal or hex string, \"1 "
-                                  "ether\" or a bigint; bytes are 0x-prefixed hex"}),
-                      abi_option()},
-          .returns = {"string", "0x-prefixed hex"},
-          .errors = {Code::abi_invalid, Code::abi_entry_unclear, Code::abi_value_invalid,
-                     Code::option_invalid},
-          .reveals = true,
-          .compute = encode_call};
+  return {
+      .name = "encode_call",
+      .summary =
+          "Encodes calldata: the function selector and the arguments. For a constructor, encodes "
+          "only the arguments, which must be appended to the bytecode.",
+      .options = {signature_option("function signature, such as \"transfer(address to, uint256 "
+                                   "amount)\" or \"constructor(…)\". If the abi option is set, the "
+                                   "function name is enough unless the function is overloaded",
+                                   Required::yes),
+                  positional({"args", Type::data, Required::no,
+                              "arguments, as a list or a table keyed by name; tuples take the same "
+                              "two forms. Pass an integer as a number up to 2^53, a decimal or hex "
+                              "string, \"1 ether\" or a bigint. Pass bytes as 0x-prefixed hex"}),
+                  abi_option()},
+      .returns = {"string", "0x-prefixed hex"},
+      .errors = {Code::abi_invalid, Code::abi_entry_unclear, Code::abi_value_invalid,
+                 Code::option_invalid},
+      .reveals = true,
+      .compute = encode_call};
 }
 
 Function encode_arguments_declared() {
   return {.name = "encode_arguments",
           .summary = "ABI-encodes values without a selector, like abi.encode in Solidity.",
-          .options = {positional(
-                          {"types", Type::strings, Required::yes,
-                           "ABI types, such as \"uint256\" or \"(address to, bytes data)[] "
-                           "calls\"; names are used only for named values and in error messages"}),
+          .options = {positional({"types", Type::strings, Required::yes,
+                                  "ABI types, such as \"uint256\" or \"(address to, bytes data)[] "
+                                  "calls\". Parameter names are optional; they are used only to "
+                                  "match values passed by name and in error messages"}),
                       positional({"values", Type::data, Required::yes,
                                   "values as a list or a table keyed by name, in the formats that "
                                   "encode_call accepts"})},
@@ -150,12 +151,15 @@ Function decode_result_declared() {
       .summary =
           "Decodes the return data of a call. Data that is not an exact encoding of the types is "
           "rejected.",
-      .options = {signature_option("function signature, such as \"balanceOf(address) returns "
-                                   "(uint256)\"; with abi, a function name or full signature"),
-                  data_option("return data of the call, as hex"),
-                  abi_option(),
-                  {"types", Type::strings, Required::no,
-                   "ABI types to decode, as in encode_arguments; an alternative to signature"}},
+      .options =
+          {signature_option(
+               "function signature, such as \"balanceOf(address) returns (uint256)\". If the abi "
+               "option is set, the function name is enough unless the function is overloaded"),
+           data_option("return data of the call, as hex"),
+           abi_option(),
+           {"types", Type::strings, Required::no,
+            "ABI types to decode, as in eth.encode_arguments; an alternative to the signature "
+            "option"}},
       .returns = {"any",
                   "nil, a single value, or a table of values (keyed by name if all are named, "
                   "otherwise a list). Integers of up to 48 bits are numbers and larger ones are "
@@ -167,26 +171,27 @@ Function decode_result_declared() {
 }
 
 Function decode_event_declared() {
-  return {
-      .name = "decode_event",
-      .summary = "Identifies the event of a log and decodes its arguments.",
-      .options =
-          {signature_option(
-               "event signature, such as \"Transfer(address indexed from, address indexed to, "
-               "uint256 value)\"; with abi, an event name (required only for anonymous events)"),
-           abi_option(),
-           {"topics", Type::strings, Required::yes, "topics of the log, as hex"},
-           with_fallback({"data", Type::string, Required::no, "data of the log, as hex"}, "0x")},
-      .returns = table_with(
-          {{"name", "string"},
-           {"signature", "string"},
-           {"arguments", "table",
-            "keyed by name if all are named, otherwise a list; decoded as in decode_result. For an "
-            "indexed string, bytes, array or tuple, the log contains only the hash"}}),
-      .errors = {Code::abi_invalid, Code::abi_entry_unclear, Code::abi_data_invalid,
-                 Code::encoding_invalid, Code::option_invalid},
-      .tagged = true,
-      .compute = decode_event};
+  return {.name = "decode_event",
+          .summary = "Identifies the event of a log and decodes its arguments.",
+          .options = {signature_option(
+                          "event signature, such as \"Transfer(address indexed from, address "
+                          "indexed to, uint256 value)\". If the abi option is set, the event name "
+                          "is enough, and is required only for anonymous events"),
+                      abi_option(),
+                      {"topics", Type::strings, Required::yes, "topics of the log, as hex"},
+                      with_fallback({"data", Type::string, Required::no, "data of the log, as hex"},
+                                    "0x")},
+          .returns = table_with(
+              {{"name", "string"},
+               {"signature", "string"},
+               {"arguments", "table",
+                "event arguments, decoded as in eth.decode_result: a table keyed by name if all "
+                "are named, otherwise a list. For an indexed string, bytes, array or tuple "
+                "argument, the log contains only the hash of the value"}}),
+          .errors = {Code::abi_invalid, Code::abi_entry_unclear, Code::abi_data_invalid,
+                     Code::encoding_invalid, Code::option_invalid},
+          .tagged = true,
+          .compute = decode_event};
 }
 
 Function decode_error_declared() {
@@ -194,14 +199,15 @@ Function decode_error_declared() {
           .summary = "Decodes revert data: a reason string, a panic code or a custom error.",
           .options = {data_option("revert data, as hex"),
                       {"abi", Type::data, Required::no,
-                       "contract ABI, as in encode_call; signatures are read as custom errors, "
-                       "such as \"Unpaid(uint256 due)\""}},
+                       "contract ABI, as in eth.encode_call; signature strings in it are treated "
+                       "as custom errors, such as \"Unpaid(uint256 due)\""}},
           .returns = table_with(
               {{"message", "string", "human-readable description"},
                {"selector", "string?", "nil if the call reverted without data"},
                {"name", "string?", "nil if the error is not in the ABI"},
                {"signature", "string?"},
-               {"arguments", "table?", "keyed by name if all are named, otherwise a list"}}),
+               {"arguments", "table?",
+                "error arguments: a table keyed by name if all are named, otherwise a list"}}),
           .errors = {Code::abi_invalid, Code::abi_data_invalid, Code::encoding_invalid},
           .tagged = true,
           .compute = decode_error};

@@ -83,7 +83,8 @@ ChainRead read_receipt(const Json& options, ArtifactFiles& /*files*/) {
 
 Function block_declared() {
   Option which = block_option();
-  which.help = "block number, block hash, latest, pending, safe, finalized or earliest";
+  which.help =
+      "block number, block hash, or one of the tags latest, pending, safe, finalized and earliest";
   return {.name = "block",
           .effect = Effect::read,
           .summary = "Returns a block (default: the latest).",

@@ -52,7 +52,7 @@ std::string subject_of(const Json& options, const ContractCall& call) {
 ChainRead read_call(const Json& options, ArtifactFiles& files) {
   ContractCall call = contract_call(options, files);
   if (address_option(options, "to").empty()) {
-    refuse(Code::option_missing, "missing option to (the address of the contract to call)");
+    refuse(Code::option_missing, "missing option \"to\" (the address of the contract to call)");
   }
   ChainRead read;
   read.request = {"eth_call",
@@ -115,9 +115,9 @@ Function call_declared() {
           "Calls a contract function with eth_call and decodes the result. No transaction is sent "
           "and no state changes.",
       .options = would_be_options(Required::yes),
-      .returns =
-          {"any",
-           "the result, decoded as in decode_result; with the data option, the return data as hex"},
+      .returns = {"any",
+                  "the result, decoded as in eth.decode_result; if the data option is used, the "
+                  "raw return data as hex"},
       .errors = would_be_errors(),
       .tagged = true,
       .run = run_read<read_call>};
@@ -127,8 +127,8 @@ Function estimate_declared() {
   return {.name = "estimate",
           .effect = Effect::read,
           .summary =
-              "Estimates the gas for a transaction. Without `to`, estimates the deployment of the "
-              "bytecode in `data`.",
+              "Estimates the gas for a transaction. If the `to` option is omitted, estimates the "
+              "gas to deploy the bytecode given in the `data` option.",
           .options = would_be_options(Required::no),
           .returns = {"bigint", ""},
           .errors = would_be_errors(),

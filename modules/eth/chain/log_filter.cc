@@ -32,8 +32,9 @@ Json addresses(const Json& address) {
 std::string topic_of(const AbiType& type, const Json& value, const std::string& subject) {
   if (type.is_array() || type.kind == AbiKind::tuple) {
     refuse(Code::option_invalid,
-           fmt::format("{}: logs contain only the hash of {}; filter the results instead", subject,
-                       type.name));
+           fmt::format("{}: logs contain only the hash of {} values, so the node cannot filter on "
+                       "this argument; filter the results instead",
+                       subject, type.name));
   }
   const AbiType alone = tuple_of({type});
   const std::string encoded = abi_encode(alone, Json::array({value}), subject);
@@ -127,8 +128,9 @@ LogFilter log_filter(const Json& options, ArtifactFiles& files) {
       found.filter["topics"] = topics;
     }
   } else if (!where.empty()) {
-    refuse(Code::option_invalid,
-           "option where requires an event, because it filters on indexed arguments");
+    refuse(
+        Code::option_invalid,
+        "option \"where\" requires an event, because it filters on the event's indexed arguments");
   }
   return found;
 }

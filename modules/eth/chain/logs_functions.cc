@@ -121,15 +121,17 @@ std::vector<Function> logs_functions() {
        .options = joined(
            {positional({"event", Type::string, Required::no,
                         "event signature, such as \"Transfer(address indexed from, address indexed "
-                        "to, uint256 value)\"; with abi, an event name; default: all events"}),
+                        "to, uint256 value)\", or an event name if the abi option is set; default: "
+                        "all events"}),
             {"address", Type::data, Required::no,
              "contract address or list of addresses; default: all contracts"},
             {"abi", Type::data, Required::no,
              "contract ABI, as in eth.call: a list, an artifact or an artifact path"},
             {"where", Type::table, Required::no,
-             "filter on indexed arguments, keyed by name; a list matches any of its values"},
+             "required values of indexed arguments, keyed by argument name; give a list to match "
+             "any of several values"},
             {"from_block", Type::data, Required::yes,
-             "first block: a number, latest, safe, finalized or earliest"},
+             "first block: a number, or one of the tags latest, safe, finalized and earliest"},
             with_fallback({"to_block", Type::data, Required::no, "last block (inclusive)"},
                           "latest")},
            chain_options()),
@@ -145,7 +147,7 @@ std::vector<Function> logs_functions() {
                     {"name", "string?",
                      "event name; nil if the log does not match a requested event"},
                     {"signature", "string?"},
-                    {"arguments", "table?", "decoded as in decode_event"}}},
+                    {"arguments", "table?", "event arguments, decoded as in eth.decode_event"}}},
        .errors =
            chain_errors({Code::abi_invalid, Code::abi_entry_unclear, Code::abi_value_invalid,
                          Code::address_invalid, Code::artifact_invalid, Code::option_invalid}),

@@ -88,10 +88,10 @@ Json block_parameter(const Json& options, const char* name) {
 }
 
 Option block_option() {
-  return with_fallback(
-      {"block", Type::data, Required::no,
-       "block to read at: a number, a hash, latest, pending, safe, finalized or earliest"},
-      "latest");
+  return with_fallback({"block", Type::data, Required::no,
+                        "block whose state is read: a number, a hash, or one of the tags latest, "
+                        "pending, safe, finalized and earliest"},
+                       "latest");
 }
 
 Option hash_option() {

@@ -92,7 +92,7 @@ Function code_declared() {
           .summary = "Returns the runtime bytecode of a contract.",
           .options =
               joined({address_of_account("contract address"), positional_block()}, chain_options()),
-          .returns = {"string", "hex; 0x if there is no contract at the address"},
+          .returns = {"string", "bytecode as hex; \"0x\" if there is no contract at the address"},
           .errors = chain_errors({Code::address_invalid, Code::option_invalid}),
           .tagged = true,
           .run = run_read<read_code>};
@@ -102,8 +102,8 @@ Function nonce_declared() {
   return {.name = "nonce",
           .effect = Effect::read,
           .summary =
-              "Returns the transaction count of an account. At block pending, the count includes "
-              "pending transactions.",
+              "Returns the transaction count of an account. With block = \"pending\", the count "
+              "includes pending transactions.",
           .options =
               joined({address_of_account("account address"), positional_block()}, chain_options()),
           .returns = {"integer", ""},

@@ -92,7 +92,8 @@ const ReadPrimitive& primitive_of(const std::vector<ReadPrimitive>& all, const s
   }
   refuse(Code::option_invalid,
          fmt::format("unknown read \"{}\"{}", name, did_you_mean(name, names)),
-         "a batch supports balance, code, nonce, storage, block, receipt, call and estimate");
+         "a batch supports these reads: balance, code, nonce, storage, block, receipt, call and "
+         "estimate");
 }
 
 /// { read = "balance", address = "0x…" }
@@ -159,7 +160,8 @@ Function wait_declared() {
       .name = "wait",
       .effect = Effect::read,
       .summary =
-          "Waits until a transaction from any sender has the required number of confirmations.",
+          "Waits until a transaction has the required number of confirmations. The transaction can "
+          "be from any sender.",
       .options = joined(
           {hash_option(),
            with_fallback(
@@ -176,23 +178,25 @@ Function wait_declared() {
 }
 
 Function batch_declared() {
-  return {.name = "batch",
-          .effect = Effect::read,
-          .summary =
-              "Runs several reads in one batch: balance, code, nonce, storage, block, receipt, "
-              "call and estimate.",
-          .options = joined({{.name = "reads",
-                              .type = Type::list,
-                              .required = Required::yes,
-                              .help = "list of { read = \"balance\", address = … }: the name of "
-                                      "each read and its named options",
-                              .rest = true}},
-                            chain_options()),
-          .returns = {"any[]", "the results, in the order of the reads"},
-          .errors = chain_errors({Code::transaction_reverted, Code::abi_data_invalid,
-                                  Code::address_invalid, Code::option_invalid}),
-          .tagged = true,
-          .run = read_batch};
+  return {
+      .name = "batch",
+      .effect = Effect::read,
+      .summary =
+          "Runs several reads in one batch: balance, code, nonce, storage, block, receipt, "
+          "call and estimate.",
+      .options = joined(
+          {{.name = "reads",
+            .type = Type::list,
+            .required = Required::yes,
+            .help = "list of reads, such as { read = \"balance\", address = … }. In each entry, "
+                    "the read field names the function and the other fields are its options",
+            .rest = true}},
+          chain_options()),
+      .returns = {"any[]", "the results, in the order of the reads"},
+      .errors = chain_errors({Code::transaction_reverted, Code::abi_data_invalid,
+                              Code::address_invalid, Code::option_invalid}),
+      .tagged = true,
+      .run = read_batch};
 }
 
 }  // namespace

@@ -194,9 +194,10 @@ Artifact only_artifact(const Json& output, std::string_view file, AbiEntry::Kind
   }
   const std::size_t colon = output.contains(first) ? first.size() : first.find(':');
   const std::string inner = colon < first.size() ? "[\"" + first.substr(colon + 1) + "\"]" : "";
-  refuse_artifact(file, "contracts", fmt::format("found {} contracts: {}", contracts.size(), names),
-                  fmt::format("decode the file and pass a single contract: contracts[\"{}\"]{}",
-                              first.substr(0, colon), inner));
+  refuse_artifact(
+      file, "contracts", fmt::format("found {} contracts: {}", contracts.size(), names),
+      fmt::format("decode the file and pass a single contract, such as contracts[\"{}\"]{}",
+                  first.substr(0, colon), inner));
 }
 
 Artifact artifact_of(const Json& data, std::string_view file, AbiEntry::Kind kind) {

@@ -23,17 +23,19 @@ std::string ContractCall::subject() const {
 }
 
 std::vector<Option> contract_call_options() {
-  return {{.name = "signature",
-           .type = Type::string,
-           .help = "function signature, such as \"transfer(address to, uint256 amount)\"; with "
-                   "abi, a function name (or the full signature if it is overloaded)",
-           .positional = true},
-          positional({"args", Type::data, Required::no,
-                      "arguments as a list or a table keyed by name, as in encode_call"}),
-          {"abi", Type::data, Required::no,
-           "contract ABI: the JSON ABI as a list, an artifact, an artifact path, or a list of "
-           "signatures; also used to decode custom errors"},
-          {"data", Type::string, Required::no, "raw calldata as hex; an alternative to signature"}};
+  return {
+      {.name = "signature",
+       .type = Type::string,
+       .help = "function signature, such as \"transfer(address to, uint256 amount)\". If the abi "
+               "option is set, the function name is enough unless the function is overloaded",
+       .positional = true},
+      positional({"args", Type::data, Required::no,
+                  "arguments as a list or a table keyed by name, as in encode_call"}),
+      {"abi", Type::data, Required::no,
+       "contract ABI: the JSON ABI as a list, an artifact, an artifact path, or a list of "
+       "signatures; also used to decode custom errors"},
+      {"data", Type::string, Required::no,
+       "raw calldata as hex; an alternative to the signature option"}};
 }
 
 Abi given_abi(const Json& options, ArtifactFiles& files, AbiEntry::Kind kind) {
@@ -57,14 +59,14 @@ ContractCall contract_call(const Json& options, ArtifactFiles& files) {
   if (!data.is_null()) {
     if (!signature.is_null() || !args.is_null() || !data.is_string()) {
       refuse(Code::option_invalid,
-             "data must be a hex string and cannot be combined with signature or args");
+             "option \"data\" must be a hex string and cannot be combined with signature or args");
     }
     call.data = from_hex(data.get_ref<const std::string&>());
     return call;
   }
   if (signature.is_null()) {
     if (!args.is_null()) {
-      refuse(Code::option_invalid, "args requires a signature");
+      refuse(Code::option_invalid, "option \"args\" requires a signature");
     }
     return call;
   }

@@ -45,7 +45,9 @@ void check_known(const Artifact& artifact, const Json& libraries) {
       refuse_links(artifact,
                    fmt::format("the bytecode does not reference {}{}", one_line(name),
                                did_you_mean(name, linked)),
-                   linked.empty() ? "omit libraries: the bytecode has no unlinked references" : "");
+                   linked.empty()
+                       ? "omit the libraries option: the bytecode has no unlinked references"
+                       : "");
     }
   }
 }
@@ -114,17 +116,19 @@ std::string link_bytecode(const Artifact& artifact, const Json& libraries) {
 
 std::string init_code(const Artifact& artifact, const Json& libraries, const Json& args) {
   if (artifact.bytecode.empty()) {
-    refuse(
-        Code::artifact_invalid,
-        fmt::format("{}: bytecode: empty; an interface or an abstract contract cannot be deployed",
-                    one_line(artifact.file)));
+    refuse(Code::artifact_invalid,
+           fmt::format(
+               "{}: the bytecode is empty; an interface or an abstract contract cannot be deployed",
+               one_line(artifact.file)));
   }
   const std::string linked = link_bytecode(artifact, libraries);
   if (!artifact.has_abi) {
     if (!args.is_null() && !args.empty()) {
-      refuse(Code::artifact_invalid,
-             fmt::format("{}: abi: missing, so args cannot be encoded", one_line(artifact.file)),
-             "specify the constructor: abi = { \"constructor(uint256)\" }");
+      refuse(
+          Code::artifact_invalid,
+          fmt::format("{}: the artifact has no ABI, so the constructor arguments cannot be encoded",
+                      one_line(artifact.file)),
+          "specify the constructor: abi = { \"constructor(uint256)\" }");
     }
     return linked;
   }

@@ -1,6 +1,6 @@
 local eth = require "eth"
 local account = "0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266"
-step("look", function()
+step("read the balance and the nonce", function()
   return eth.batch {
     { read = "balance", address = account },
     { read = "nonce", address = account, block = "pending" },

@@ -1,5 +1,5 @@
 local eth = require "eth"
 local account = "0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266"
-step("count", function()
+step("read the nonce", function()
   return eth.nonce { account, "pending", url = "http://127.0.0.1:8545" }
 end)

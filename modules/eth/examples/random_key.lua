@@ -1,5 +1,5 @@
 local eth = require "eth"
-local made = step("make a key", function()
+local made = step("generate a key", function()
   return eth.random_key { path = "keys/deployer" }
 end)
 local key = secret("deployer", { file = made.path })

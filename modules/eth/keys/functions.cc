@@ -150,12 +150,13 @@ Function derive_key_declared() {
 Function keystore_read_declared() {
   return {.name = "keystore_read",
           .summary =
-              "Decrypts the private key in a version 3 keystore (scrypt or PBKDF2). Takes about a "
-              "second with typical KDF parameters; much more expensive parameters are rejected.",
+              "Decrypts the private key in a version 3 keystore (scrypt or PBKDF2). Decryption "
+              "takes about a second with typical key derivation parameters. A keystore whose "
+              "parameters need far more time or memory is rejected.",
           .options = {{"keystore", Type::data, Required::yes,
                        "contents of the keystore file, as a JSON string or a table"},
                       {"password", Type::secret, Required::yes,
-                       "keystore password; must be a secret in a run"}},
+                       "keystore password; must be a secret when the function is called in a run"}},
           .returns = {"string", "0x and 64 hex digits; a secret"},
           .errors = {Code::keystore_invalid, Code::option_invalid},
           .reveals = true,
@@ -167,7 +168,7 @@ Function random_key_declared() {
           .effect = Effect::once,
           .summary =
               "Generates a private key and writes it to a new file with mode 0600. The key is not "
-              "returned: read it with secret(name, { file = path }).",
+              "returned. To read it, use secret(name, { file = path }).",
           .options = {{"path", Type::path, Required::yes,
                        "file to create, which must not exist; missing directories are created"}},
           .returns = table_with({{"address", "string", "address of the key"},
@@ -185,13 +186,14 @@ Function keystore_write_declared() {
           .summary =
               "Writes a private key (default: a newly generated key) to a new version 3 keystore "
               "file (scrypt) with mode 0600.",
-          .options = {{"path", Type::path, Required::yes,
-                       "file to create, which must not exist; missing directories are created"},
-                      {"password", Type::secret, Required::yes,
-                       "keystore password (a secret), used byte for byte without normalization"},
-                      {"key", Type::secret, Required::no,
-                       "private key (a secret): 64 hex digits, with or without 0x; default: a "
-                       "newly generated key"}},
+          .options =
+              {{"path", Type::path, Required::yes,
+                "file to create, which must not exist; missing directories are created"},
+               {"password", Type::secret, Required::yes,
+                "keystore password (a secret), used byte for byte without Unicode normalization"},
+               {"key", Type::secret, Required::no,
+                "private key (a secret): 64 hex digits, with or without 0x; default: a "
+                "newly generated key"}},
           .returns = table_with({{"address", "string", "address of the key"},
                                  {"path", "string", "path of the file"}}),
           .errors = {Code::key_invalid, Code::key_file_exists, Code::file_unwritable,

@@ -129,7 +129,8 @@ PrivateKey::PrivateKey(std::string_view bytes) {
   std::copy(bytes.begin(), bytes.end(), bytes_.begin());
   if (secp256k1_ec_seckey_verify(context(), bytes_.data()) != 1) {
     refuse(Code::key_invalid,
-           "invalid private key: it is zero or not below the order of secp256k1");
+           "invalid private key: the value must be greater than zero and less than the order of "
+           "the secp256k1 curve");
   }
 }
 
@@ -198,7 +199,8 @@ std::string recover_address(const Digest& digest, const Signature& signature) {
           signature.recovery) != 1 ||
       secp256k1_ecdsa_recover(context(), &key, &parsed, digest.data()) != 1) {
     refuse(Code::signature_invalid,
-           "cannot recover a key from the signature: it is corrupt or was made for different data");
+           "cannot recover a key from the signature: the signature is corrupt or was made for "
+           "different data");
   }
   return address_of_public(key);
 }

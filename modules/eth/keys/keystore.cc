@@ -72,7 +72,7 @@ std::string with_zeros(const std::string& bytes, std::size_t size) {
 std::size_t number_part(const Json& object, const char* name, std::size_t most) {
   const Json& number = part(object, name);
   if (!number.is_number_integer() || number < 1 || number > most) {
-    refuse_keystore(fmt::format("must have an integer from 1 to {} in {}", most, name));
+    refuse_keystore(fmt::format("must have an integer from 1 to {} in the field {}", most, name));
   }
   return number.get<std::size_t>();
 }

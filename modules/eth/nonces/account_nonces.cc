@@ -36,7 +36,7 @@ State state_of(SignedNonce::State state) {
 [[noreturn]] void throw_busy(const SignedTransactions& one, const std::string& why) {
   Error error(
       Code::sender_busy,
-      fmt::format("{} has an open transaction in run {}: {}, which the node rejects: {}",
+      fmt::format("{} has an open transaction in run {}: {}. The node rejects that transaction: {}",
                   checksum_address(one.intent.sender), one.run, intent_text(one.intent), why),
       fmt::format("finish that run first: runbook resume {}", one.run));
   throw error.with_effect(EffectDone::none);

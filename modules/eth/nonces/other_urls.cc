@@ -46,8 +46,8 @@ Task<bool> is_still_open(Call& call, SignedTransactions stored) {
   const std::string& node = open.intent.node;
   const bool is_other_server = !node.empty() && node != client.shown_url();
   refuse(Code::sender_busy,
-         fmt::format("{} has an open transaction in step \"{}\" of run {} ({}). It was signed for "
-                     "{}, which may be a fork, so it is not sent to {}",
+         fmt::format("{} has an open transaction in step \"{}\" of run {} ({}). That transaction "
+                     "was signed for {}, which may be a fork, so it is not sent to {}",
                      checksum_address(open.intent.sender), open.step, open.run,
                      intent_text(open.intent), is_other_server ? node : "a different URL",
                      client.shown_url()),

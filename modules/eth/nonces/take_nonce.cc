@@ -76,7 +76,8 @@ Task<void> lead(Call& call, KnownChain chain, std::shared_ptr<SenderQueue> queue
 
 std::string place_text(const SenderQueue& queue, std::int64_t most) {
   return fmt::format(
-      "{} transactions are queued until some of the {} pending ones are mined (in_flight = {})",
+      "{} transactions are queued until some of the {} pending transactions are mined (in_flight = "
+      "{})",
       queue.waiting(), queue.active.size(), most);
 }
 

@@ -138,9 +138,9 @@ Task<Outcome> voided(Call& call, AccountNonces& nonces, bool can_sign, Transacti
     co_await nonces.fill_old_gap(*queue);
     call.give_back_leases();
     if (const TransactionIntent* empty = nonces.empty_transfer_with(intent.nonce)) {
-      outcome.text +=
-          fmt::format("; a zero-value transfer with the same nonce cancels it once mined: {}",
-                      intent_text(*empty));
+      outcome.text += fmt::format(
+          "; a zero-value transfer with the same nonce cancels it once that transfer is mined: {}",
+          intent_text(*empty));
     }
   } else {
     outcome.text += "; no key is available to cancel it";

@@ -121,9 +121,9 @@ Function sender_of_declared() {
           .summary = "Returns the sender address for a private key, a keystore file or an account.",
           .options = {{"key", Type::secret, Required::no, "private key"},
                       {"keystore", Type::path, Required::no,
-                       "keystore file with an address field; an alternative to key"},
+                       "keystore file with an address field; an alternative to the key option"},
                       {"account", Type::string, Required::no,
-                       "account address; an alternative to key"}},
+                       "account address; an alternative to the key option"}},
           .returns = {"string", "checksummed address"},
           .errors = {Code::key_invalid, Code::address_invalid, Code::file_not_found,
                      Code::option_invalid},
@@ -136,8 +136,8 @@ Function connect_declared() {
   return {.name = "connect",
           .effect = Effect::read,
           .summary =
-              "Identifies the chain that a node serves, and the sender. eth.chain records the "
-              "result as its target.",
+              "Identifies the sender and the chain that a node serves. eth.chain records the "
+              "result as a target of the run.",
           .options = sending_options(),
           .returns = table_with(
               {{"chain_id", "integer"},
@@ -152,12 +152,12 @@ Function verify_declared() {
   return {.name = "verify",
           .effect = Effect::read,
           .summary =
-              "Verifies that the chain and sender match the result of connect, that the run's "
-              "latest transaction is still in its block, and that its contracts still have code. "
-              "Transactions dropped by a reorganization are resent.",
+              "Verifies that the chain and sender match the result of eth.connect, that the run's "
+              "latest transaction is still in its block, and that the contracts deployed by the "
+              "run still have code. Transactions dropped by a chain reorganization are resent.",
           .options =
               joined(sending_options(),
-                     {{"recorded", Type::table, Required::yes, "the result of connect"},
+                     {{"recorded", Type::table, Required::yes, "the result of eth.connect"},
                       with_fallback({"calls", Type::list, Required::no,
                                      "the run's transactions: a list of { step, chain_id, genesis, "
                                      "hash, block, block_hash, address, sender, nonce, resets }"},
@@ -165,13 +165,14 @@ Function verify_declared() {
                       {"final",
                        Type::string,
                        Required::no,
-                       "selects the check at the end of a run: \"check\" returns { waiting = true "
-                       "} if it resent a transaction, and { warning } if the node is unreachable; "
-                       "\"wait\" waits for resent transactions",
+                       "mode of the check at the end of a run. With \"check\", the call returns { "
+                       "waiting = true } if it resent a transaction, or { warning } if the node is "
+                       "unreachable. With \"wait\", the call waits for the resent transactions",
                        {"check", "wait"}}}),
           .returns = {"any",
-                      "true, or { message, step, again }: step is the first step whose side effect "
-                      "was lost, and again lists the steps that must be rerun"},
+                      "true if the check passes, otherwise { message, step, again }. The step "
+                      "field names the first step whose side effect was lost, and the again field "
+                      "lists the steps that must be rerun"},
           .errors = chain_errors({Code::key_invalid, Code::option_invalid, Code::transaction_open}),
           .tagged = true,
           .run = verify};

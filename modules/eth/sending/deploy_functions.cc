@@ -40,8 +40,8 @@ Function deploy_declared() {
   return {.name = "deploy",
           .effect = Effect::once,
           .summary =
-              "Deploys a contract once and waits until its code is on the chain. The address is "
-              "taken from the receipt.",
+              "Deploys a contract at most once and waits until its code is on the chain. The "
+              "contract address is taken from the receipt.",
           .options = joined(
               {{"artifact", Type::data, Required::yes,
                 "path of a Hardhat, hardhat-deploy, Foundry, Remix or solc artifact, relative to "

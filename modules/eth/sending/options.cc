@@ -10,25 +10,27 @@ std::vector<Option> sending_options() {
   return joined(
       chain_options(),
       {{"key", Type::secret, Required::no, "private key of the sender"},
-       {"keystore", Type::path, Required::no, "encrypted keystore file; an alternative to key"},
+       {"keystore", Type::path, Required::no,
+        "encrypted keystore file; an alternative to the key option"},
        {"password", Type::secret, Required::no, "keystore password"},
        {"account", Type::string, Required::no,
-        "address of an unlocked account on the node; an alternative to key"},
+        "address of an unlocked account on the node; an alternative to the key option"},
        {"sender", Type::string, Required::no, "expected address of the key or keystore"},
        with_fallback({"confirmations", Type::integer, Required::no,
                       "required confirmations, counting the block that contains the transaction"},
                      1),
        with_fallback({"timeout", Type::duration, Required::no,
-                      "how long to wait for the transaction; after that, the outcome is unknown "
-                      "and the transaction stays open"},
+                      "how long to wait for the transaction. If the timeout expires, the outcome "
+                      "is unknown and the transaction may still be mined"},
                      "10m"),
        {"gas", Type::data, Required::no, "gas limit; default: estimated"},
        {"fees", Type::table, Required::no,
-        "in wei: max_fee limits the price per gas and max_spend the total fee of one transaction; "
-        "max_priority_fee or gas_price sets the initial offer"},
+        "fee settings, in wei. max_fee limits the price per gas, and max_spend limits the total "
+        "fee of one transaction. max_priority_fee or gas_price sets the price that is offered "
+        "first"},
        with_fallback({"in_flight", Type::integer, Required::no,
-                      "maximum number of pending transactions per sender; the limit starts at 16 "
-                      "and grows as the node mines them"},
+                      "maximum number of pending transactions per sender. runbook allows 16 at "
+                      "first and raises the limit toward this maximum as transactions are mined"},
                      kInFlight)});
 }
 

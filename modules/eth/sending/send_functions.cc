@@ -78,10 +78,10 @@ Function send_declared() {
   return {.name = "send",
           .effect = Effect::once,
           .summary =
-              "Sends a transaction once and waits for its receipt. The signed transaction, its "
-              "hash and its nonce are recorded before sending, so a resumed run looks up the "
-              "outcome or resends the same bytes. A function call is rejected if there is no "
-              "contract at the address.",
+              "Sends a transaction at most once and waits for its receipt. The signed transaction, "
+              "its hash and its nonce are recorded before sending, so a resumed run looks up the "
+              "outcome or resends the identical transaction. A function call is rejected if there "
+              "is no contract at the address.",
           .options = joined(
               joined(contract_call_options(),
                      {to_option("address of the contract or account"),
@@ -102,7 +102,7 @@ Function transfer_declared() {
   return {
       .name = "transfer",
       .effect = Effect::once,
-      .summary = "Transfers the chain's native currency once and waits for the receipt.",
+      .summary = "Transfers the chain's native currency at most once and waits for the receipt.",
       .options = joined({to_option("recipient address"),
                          {"value", Type::data, Required::yes,
                           "amount in wei: a number, a decimal string, \"0.5 ether\" or a bigint"}},

@@ -146,13 +146,12 @@ Task<std::optional<Verdict>> TransactionWatch::judge(Finding finding,
 // A chain that mines on demand only makes no block by itself.
 void TransactionWatch::note_depth(const Finding& finding) {
   const bool stands = call_.host().loop.clock().steady() - view_.head_since > kStandsStill;
-  say(fmt::format(
-      "{} of {} confirmations{}", finding.depth, confirmations_,
-      stands
-          ? fmt::format("; the chain has stalled at block {}: a node that mines on demand produces "
-                        "no further blocks (set confirmations = 1, or give the node a block time)",
-                        view_.head.number)
-          : ""));
+  say(fmt::format("{} of {} confirmations{}", finding.depth, confirmations_,
+                  stands ? fmt::format("; the chain has stalled at block {}. A node that mines on "
+                                       "demand produces no further blocks: set confirmations = 1, "
+                                       "or configure the node to mine at a fixed interval",
+                                       view_.head.number)
+                         : ""));
 }
 
 void TransactionWatch::say(std::string why) {
@@ -355,14 +354,14 @@ Task<std::optional<Verdict>> TransactionWatch::used_by_another(std::uint64_t blo
     co_return verdict;
   }
   verdict.kind = use == NonceUse::cancelled ? Verdict::Kind::cancelled : Verdict::Kind::taken;
-  verdict.text =
-      fmt::format("nonce {} was used by {}, {}", intent_.nonce, hash,
-                  use == NonceUse::cancelled
-                      ? "a zero-value transfer to the sender: the transaction was cancelled"
-                  : replaced != nullptr ? fmt::format("which step \"{}\" of run {} sent and later "
-                                                      "abandoned: that transaction took effect",
-                                                      replaced->step, replaced->run)
-                                        : "which another user of the same key sent");
+  verdict.text = fmt::format(
+      "nonce {} was used by {}, {}", intent_.nonce, hash,
+      use == NonceUse::cancelled
+          ? "a zero-value transfer to the sender: the transaction was cancelled"
+      : replaced != nullptr ? fmt::format("which step \"{}\" of run {} sent and later abandoned. "
+                                          "The abandoned transaction took effect",
+                                          replaced->step, replaced->run)
+                            : "which another user of the same key sent");
   co_return verdict;
 }
 

@@ -46,17 +46,18 @@ Json sign_typed_data(Call& call) {
 }
 
 Function sign_message_declared() {
-  return {.name = "sign_message",
-          .summary = "Signs a personal message (EIP-191), like personal_sign in a wallet.",
-          .options = {kKey,
-                      {"message", Type::bytes, Required::yes, "message to sign (any bytes)"},
-                      {"hex", Type::boolean, Required::no,
-                       "if true, message is a hex string and is decoded first"}},
-          .returns = {"string", "0x and 130 hex digits"},
-          .errors = {Code::encoding_invalid, Code::option_invalid},
-          .reveals = true,
-          .result_public = true,
-          .compute = sign_message};
+  return {
+      .name = "sign_message",
+      .summary = "Signs a personal message (EIP-191), like personal_sign in a wallet.",
+      .options = {kKey,
+                  {"message", Type::bytes, Required::yes, "message to sign (any bytes)"},
+                  {"hex", Type::boolean, Required::no,
+                   "if true, the message is given as a hex string and is decoded before signing"}},
+      .returns = {"string", "0x and 130 hex digits"},
+      .errors = {Code::encoding_invalid, Code::option_invalid},
+      .reveals = true,
+      .result_public = true,
+      .compute = sign_message};
 }
 
 Function sign_typed_data_declared() {
@@ -98,11 +99,12 @@ Function recover_declared() {
                    "65 bytes as hex, or 64 in compact form (EIP-2098)"},
                   {"message", Type::bytes, Required::no, "the personal message that was signed"},
                   {"hex", Type::boolean, Required::no,
-                   "if true, message is a hex string and is decoded first"},
+                   "if true, the message is given as a hex string and is decoded first"},
                   {"typed_data", Type::data, Required::no,
-                   "the signed typed data, as in eth.sign_typed_data; an alternative to message"},
+                   "the signed typed data, as in eth.sign_typed_data; an alternative to the "
+                   "message option"},
                   {"hash", Type::string, Required::no,
-                   "the signed 32-byte hash, as hex; an alternative to message"}},
+                   "the signed 32-byte hash, as hex; an alternative to the message option"}},
       .returns = {"string", "checksummed address"},
       .errors = {Code::abi_invalid, Code::abi_value_invalid, Code::address_invalid,
                  Code::bigint_invalid, Code::encoding_invalid, Code::json_invalid,

@@ -40,9 +40,10 @@ void check_who_sends(Call& call) {
   const int ways =
       (call.has("key") ? 1 : 0) + (call.has("keystore") ? 1 : 0) + (call.has("account") ? 1 : 0);
   if (ways != 1) {
-    refuse(Code::option_invalid, ways == 0
-                                     ? "no sender: specify key, keystore and password, or account"
-                                     : "key, keystore and account are mutually exclusive");
+    refuse(Code::option_invalid,
+           ways == 0 ? "no sender: specify the key option, the keystore and password options, or "
+                       "the account option"
+                     : "the options key, keystore and account are mutually exclusive");
   }
   for (const char* name : {"key", "password"}) {
     if (call.has(name)) {
@@ -77,8 +78,9 @@ std::string sender_of(Call& call) {
   const std::string sender = address_option(call.options(), "sender");
   const std::string account = address_option(call.options(), "account");
   if (!sender.empty() && !account.empty() && sender != account) {
-    refuse(Code::option_invalid, fmt::format("the account is {}, but the sender is {}",
-                                             checksum_address(account), checksum_address(sender)));
+    refuse(Code::option_invalid,
+           fmt::format("option \"account\" is {}, but option \"sender\" is {}",
+                       checksum_address(account), checksum_address(sender)));
   }
   if (!sender.empty() || !account.empty()) {
     return sender.empty() ? account : sender;

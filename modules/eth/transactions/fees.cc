@@ -42,9 +42,11 @@ std::optional<Bigint> most_per_gas(const Bigint& gas, const FeeLimits& limits) {
 }
 
 [[noreturn]] void throw_limit(const Bigint& needed, const Bigint& most, const Bigint& gas) {
-  refuse(Code::fee_limit,
-         fmt::format("the gas price is {} gwei, but fees allows only {} gwei at a gas limit of {}",
-                     needed.text_in(kGweiDecimals), most.text_in(kGweiDecimals), gas.text()));
+  refuse(
+      Code::fee_limit,
+      fmt::format(
+          "the gas price is {} gwei, but the fees option allows only {} gwei at a gas limit of {}",
+          needed.text_in(kGweiDecimals), most.text_in(kGweiDecimals), gas.text()));
 }
 
 }  // namespace
@@ -61,8 +63,8 @@ FeeLimits read_fee_limits(const Json& fees) {
                                    : name == "gas_price"        ? &limits.gas_price
                                                                 : nullptr;
     if (field == nullptr) {
-      refuse(Code::option_invalid, fmt::format("fees has an unknown field {}; expected max_fee, "
-                                               "max_spend, max_priority_fee or gas_price",
+      refuse(Code::option_invalid, fmt::format("option \"fees\" has an unknown field {}; expected "
+                                               "max_fee, max_spend, max_priority_fee or gas_price",
                                                name));
     }
     *field = quantity_option(fees, name);

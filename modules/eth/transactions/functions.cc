@@ -80,7 +80,7 @@ AccessedAccount accessed_account(const Json& entry) {
 Transaction::Kind kind_of(Call& call) {
   const bool base_fee = call.has("max_fee") || call.has("max_priority_fee");
   if (base_fee == call.has("gas_price")) {
-    refuse_transaction("specify either gas_price, or max_fee and max_priority_fee");
+    refuse_transaction("specify either gas_price, or both max_fee and max_priority_fee");
   }
   if (base_fee && !(call.has("max_fee") && call.has("max_priority_fee"))) {
     refuse_transaction("max_fee and max_priority_fee must be specified together");
@@ -117,7 +117,7 @@ Transaction transaction_of(Call& call) {
   transaction.gas = quantity(call, "gas", kMostGas);
   fill_fees(call, transaction);
   if (call.has("to") && !call.options().at("to").is_string()) {
-    refuse_transaction("to is not an address");
+    refuse_transaction("option \"to\" is not an address");
   }
   transaction.to = recipient(call);
   if (call.has("value")) {
@@ -154,18 +154,18 @@ Function sign_transaction_declared() {
            amount_option("nonce", "nonce: the number of earlier transactions from the sender",
                          Required::yes),
            {"to", Type::data, Required::no,
-            "recipient address; omit it, or pass null or \"\", to create a contract"},
+            "recipient address. To create a contract, omit this option or pass null or \"\""},
            amount_option(
                "value",
                "amount in wei: a number, a decimal string, \"0.5 ether\" or a bigint; default: 0"),
            amount_option("gas", "gas limit", Required::yes),
            amount_option("gas_price",
-                         "gas price in wei; selects a legacy transaction (EIP-155), or EIP-2930 "
-                         "with access_list"),
+                         "gas price in wei; selects a legacy transaction (EIP-155), or an EIP-2930 "
+                         "transaction if access_list is also set"),
            amount_option("max_fee",
                          "maximum fee per gas in wei, including the base fee (EIP-1559)"),
            amount_option("max_priority_fee",
-                         "maximum priority fee (tip) per gas in wei; part of max_fee"),
+                         "maximum priority fee (tip) per gas in wei; counts toward max_fee"),
            {"data", Type::string, Required::no,
             "calldata or creation bytecode, as hex; default: none"},
            {"access_list", Type::list, Required::no, "{ { address =, storage_keys = { … } }, … }"}},

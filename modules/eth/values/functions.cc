@@ -56,7 +56,7 @@ Function keccak256_declared() {
           .summary = "Returns the Keccak-256 hash of the data.",
           .options = {positional({"data", Type::bytes, Required::yes, "data to hash (any bytes)"}),
                       {"hex", Type::boolean, Required::no,
-                       "if true, data is a hex string and is decoded first"}},
+                       "if true, the data is given as a hex string and is decoded before hashing"}},
           .returns = {"string", "0x and 64 hex digits"},
           .errors = {Code::encoding_invalid},
           .reveals = true,
@@ -81,7 +81,7 @@ Function create_address_declared() {
   return {.name = "create_address",
           .summary =
               "Computes the address of the contract that an account creates with a given nonce. "
-              "Deployments always take the address from the receipt instead.",
+              "eth.deploy does not use this computation: it takes the address from the receipt.",
           .options =
               {positional({"from", Type::string, Required::yes, "address of the creating account"}),
                positional(
@@ -93,18 +93,20 @@ Function create_address_declared() {
 }
 
 Function create2_address_declared() {
-  return {.name = "create2_address",
-          .summary = "Computes the address of a contract created with CREATE2 (EIP-1014).",
-          .options = {{"from", Type::string, Required::yes,
-                       "address of the contract that executes CREATE2, often a factory"},
-                      {"salt", Type::string, Required::yes, "32 bytes as hex"},
-                      {"init_code", Type::string, Required::no,
-                       "creation bytecode with the constructor's arguments, as hex"},
-                      {"init_code_hash", Type::string, Required::no,
-                       "Keccak-256 hash of the init code, as hex; an alternative to init_code"}},
-          .returns = {"string", "checksummed address"},
-          .errors = {Code::address_invalid, Code::encoding_invalid, Code::option_invalid},
-          .compute = create2_address_function};
+  return {
+      .name = "create2_address",
+      .summary = "Computes the address of a contract created with CREATE2 (EIP-1014).",
+      .options =
+          {{"from", Type::string, Required::yes,
+            "address of the contract that executes CREATE2, often a factory"},
+           {"salt", Type::string, Required::yes, "32 bytes as hex"},
+           {"init_code", Type::string, Required::no,
+            "creation bytecode with the constructor's arguments, as hex"},
+           {"init_code_hash", Type::string, Required::no,
+            "Keccak-256 hash of the init code, as hex; an alternative to the init_code option"}},
+      .returns = {"string", "checksummed address"},
+      .errors = {Code::address_invalid, Code::encoding_invalid, Code::option_invalid},
+      .compute = create2_address_function};
 }
 
 }  // namespace

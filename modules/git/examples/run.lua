@@ -1,4 +1,4 @@
 local git = require "git"
-step("name the release", function()
+step("tag the release", function()
   git.run { "tag", "--force", "v1.5", idempotent = true }
 end)

@@ -1,4 +1,4 @@
 local nix = require "nix"
-local clusters = step("which clusters there are", function()
+local clusters = step("list the clusters", function()
   return nix.eval("clusters", { folder = "infra-ops", apply = "builtins.attrNames" })
 end)

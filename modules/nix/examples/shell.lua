@@ -1,5 +1,5 @@
 local nix, process = require "nix", require "process"
-local version = step("which terraform the repository wants", function()
+local version = step("read the Terraform version", function()
   local shell = nix.shell { folder = "infra-ops" }
   return process.run { "terraform", "version", env = shell, reads = true }.text
 end)

@@ -1,5 +1,5 @@
 local vault = require "vault"
-local reached = step("which vault is it", function()
+local reached = step("identify the cluster", function()
   return vault.connect { address = env "VAULT_ADDR" }
 end)
 log(reached.name)

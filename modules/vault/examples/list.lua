@@ -1,3 +1,3 @@
 local vault = require "vault"
 local server = vault.server { address = env "VAULT_ADDR", token = secret("T", { env = "VAULT_TOKEN" }) }
-local names = step("what is kept", function() return server:list "secret/" end)
+local names = step("list the secrets", function() return server:list "secret/" end)

@@ -137,7 +137,7 @@ function M.result(signature, ...)
     if select('#', ...) > 0 and (...) ~= nil then
       data.refuse('RB1005', ('%s: the signature has no return type, but the call returned 32 '
         .. 'bytes'):format(signature.canonical),
-        'add the return type: "balanceOf(address) returns (uint256)"')
+        'add the return type to the signature, as in "balanceOf(address) returns (uint256)"')
     end
     return nil
   end

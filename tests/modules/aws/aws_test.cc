@@ -110,7 +110,7 @@ TEST_CASE("What AWS refuses is said, and what helps", "[aws]") {
       Saying(refused("UnauthorizedOperation", "You are not authorized"),
              "missing IAM permission iam:ListUsers", "an administrator"),
       Saying("Could not connect to the endpoint URL: \"http://127.0.0.1:1/\"",
-             "AWS cannot be reached", "internet"),
+             "AWS cannot be reached", "check the network connection"),
       Saying(refused("LimitExceeded", "Cannot exceed quota for UsersPerAccount: 5000"),
              "Cannot exceed quota for UsersPerAccount: 5000 (LimitExceeded)", ""));
   const AwsAccount account;
@@ -160,8 +160,8 @@ TEST_CASE("Another account than before is refused", "[aws]") {
   const AwsAccount account;
   const Ran other = account.run("aws.connect { profile = 'shop', id = '222222222222' }");
   CHECK(other.exit == 1);
-  CHECK_THAT(other.err,
-             ContainsSubstring("shop is authenticated to account 111111111111, not 222222222222"));
+  CHECK_THAT(other.err, ContainsSubstring("shop is authenticated to account 111111111111, but "
+                                          "account 222222222222 was expected"));
 }
 
 TEST_CASE("A secret stands in no argument of aws, and one that AWS makes in no journal", "[aws]") {

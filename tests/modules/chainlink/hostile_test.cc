@@ -89,7 +89,7 @@ TEST_CASE_METHOD(StrangeNode, "Pages without end are refused", "[chainlink]") {
        {"body", R"({"data":[{"id":"1","attributes":{}}],"links":{"next":"/v2/jobs?page=2"}})"}});
   const Error error = error_of("jobs", with());
   CHECK(error.code == Code::chainlink_unreachable);
-  CHECK_THAT(error.message, ContainsSubstring("does not end"));
+  CHECK_THAT(error.message, ContainsSubstring("never reaches a last page"));
 }
 
 TEST_CASE_METHOD(StrangeNode, "The node's own words are told, without control characters",

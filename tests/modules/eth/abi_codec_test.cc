@@ -184,7 +184,7 @@ TEST_CASE("Words outside the range of their type are refused", "[eth]") {
              ContainsSubstring("non-zero bits outside its 4 bytes"));
   CHECK_THAT(decode_problem("(function)", word("1")), ContainsSubstring("outside its 24 bytes"));
   CHECK_THAT(decode_problem("(string)", word("20") + word("1") + left("ff")),
-             ContainsSubstring("byte 1 is not valid UTF-8; declare the type as bytes"));
+             ContainsSubstring("byte 1 is not valid UTF-8; to read the value, declare its type"));
   CHECK_THAT(decode_problem("(bytes)", word("20") + word("1") + left("0102")),
              ContainsSubstring("the padding is not zero"));
 }

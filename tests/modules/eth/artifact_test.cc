@@ -85,7 +85,7 @@ TEST_CASE("Libraries that are missing, unknown or unclear are named", "[eth]") {
   CHECK(link_problem(unlinked, {{"Shares", 7}}).message ==
         "hardhat.json: libraries: Shares is not an address");
   CHECK(link_problem(artifact("linked.bytecode"), {{"Shares", kShares}}).hint ==
-        "omit libraries: the bytecode has no unlinked references");
+        "omit the libraries option: the bytecode has no unlinked references");
   Artifact two = unlinked;
   two.links.push_back({0, "contracts/Other.sol:Shares"});
   CHECK(link_problem(two, {{"Shares", kShares}}).message ==
@@ -120,7 +120,8 @@ TEST_CASE("Plain bytecode takes no arguments unless an ABI says which", "[eth]")
   const Error error = expect_error(Code::artifact_invalid, [&] {
     init_code(plain, nullptr, {kOwner, 1000});
   });
-  CHECK(error.message == "linked.bytecode: abi: missing, so args cannot be encoded");
+  CHECK(error.message ==
+        "linked.bytecode: the artifact has no ABI, so the constructor arguments cannot be encoded");
   CHECK_THAT(error.hint, ContainsSubstring("abi = { \"constructor(uint256)\" }"));
   plain.abi = read_abi({"constructor(address owner_, uint256 limit_)"});
   plain.has_abi = true;
@@ -134,7 +135,8 @@ TEST_CASE("An interface has an ABI and cannot be deployed", "[eth]") {
   const Error error =
       expect_error(Code::artifact_invalid, [&] { init_code(interface, nullptr, nullptr); });
   CHECK(error.message ==
-        "interface.json: bytecode: empty; an interface or an abstract contract cannot be deployed");
+        "interface.json: the bytecode is empty; an interface or an abstract contract cannot be "
+        "deployed");
   CHECK(parse_artifact(R"json(["limit() view returns (uint256)"])json", "abi.json").abi.size() ==
         1);
 }
@@ -162,7 +164,7 @@ TEST_CASE("Of many contracts none is chosen, and all are named", "[eth]") {
       problem({{"contracts",
                 {{"A.sol:A", {{"bin", "60"}}}, {"B.sol", {{"B", {{"abi", Json::array()}}}}}}}});
   CHECK(error.message == "artifact: contracts: found 2 contracts: A.sol:A, B.sol:B");
-  CHECK(error.hint == "decode the file and pass a single contract: contracts[\"A.sol:A\"]");
+  CHECK(error.hint == "decode the file and pass a single contract, such as contracts[\"A.sol:A\"]");
 }
 
 TEST_CASE("What is no artefact says which file and field is wrong", "[eth]") {

@@ -126,7 +126,7 @@ TEST_CASE("A keystore that a session has opened still needs its password", "[eth
 
 TEST_CASE("A keystore that would take gigabytes or hours is refused at once", "[eth]") {
   CHECK_THAT(refusal("/crypto/kdfparams/c", 1ULL << 40U).message,
-             ContainsSubstring("from 1 to 4194304 in c"));
+             ContainsSubstring("from 1 to 4194304 in the field c"));
   const auto scrypt_refusal = [](const Json& n, const Json& r, const Json& p) {
     Json file = keystore("scrypt");
     file["crypto"]["kdfparams"].update({{"n", n}, {"r", r}, {"p", p}});

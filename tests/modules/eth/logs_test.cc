@@ -107,7 +107,7 @@ TEST_CASE("What no log can be asked for by is refused", "[eth]") {
   CHECK_THAT(refused({{"event", "Many(uint8[2] indexed list)"}, {"where", {{"list", {1, 2}}}}}),
              ContainsSubstring("logs contain only the hash of list"));
   CHECK_THAT(refused({{"where", {{"to", kLogging}}}}),
-             ContainsSubstring("where requires an event"));
+             ContainsSubstring("\"where\" requires an event"));
   refused({{"event", "Transfer"}, {"abi", {"Paused(uint8 level)"}}}, Code::abi_entry_unclear);
   refused({{"event", kTransfer}, {"where", {{"to", 7}}}}, Code::abi_value_invalid);
 }

@@ -70,7 +70,8 @@ TEST_CASE("While payments wait for the node, a line says so", "[chain]") {
   const Account sender = funded_account(node);
   ChainProject project(node.url(), sender.key, payments_at_once(20));
   const std::string line =
-      "4 transactions are queued until some of the 16 pending ones are mined (in_flight = 1024)";
+      "4 transactions are queued until some of the 16 pending transactions are mined "
+      "(in_flight = 1024)";
   const Ran ran = project.type({"run", "r.lua"}, [&] {
     if (project.said().find(line) != std::string::npos) {
       mine(node);

@@ -238,7 +238,7 @@ TEST_CASE("eth.call refuses options that exclude each other", "[eth]") {
   };
   CHECK_THAT(refused({{"data", "0x"}, {"signature", "f()"}}),
              ContainsSubstring("cannot be combined with signature"));
-  CHECK_THAT(refused({{"args", {1}}}), ContainsSubstring("args requires a signature"));
+  CHECK_THAT(refused({{"args", {1}}}), ContainsSubstring("\"args\" requires a signature"));
   CHECK_THAT(refused({{"signature", "event E()"}}), ContainsSubstring("cannot be called"));
   CHECK(node.requests() == 0);
 }

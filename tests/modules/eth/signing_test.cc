@@ -196,8 +196,9 @@ TEST_CASE("A signer is recovered from a hash and from a compact signature", "[et
 }
 
 TEST_CASE("What is no transaction is refused, saying which option", "[eth]") {
-  CHECK_THAT(refusal({{"max_fee", 1}}).message, ContainsSubstring("gas_price, or max_fee"));
-  CHECK_THAT(refusal({{"gas_price", nullptr}}).message, ContainsSubstring("gas_price, or max_fee"));
+  CHECK_THAT(refusal({{"max_fee", 1}}).message, ContainsSubstring("gas_price, or both max_fee"));
+  CHECK_THAT(refusal({{"gas_price", nullptr}}).message,
+             ContainsSubstring("gas_price, or both max_fee"));
   CHECK_THAT(refusal({{"gas_price", nullptr}, {"max_fee", 1}}).message,
              ContainsSubstring("must be specified together"));
   CHECK_THAT(refusal({{"gas_price", nullptr}, {"max_fee", 1}, {"max_priority_fee", 2}}).message,
@@ -205,7 +206,7 @@ TEST_CASE("What is no transaction is refused, saying which option", "[eth]") {
   CHECK_THAT(refusal({{"chain_id", 0}}).message, ContainsSubstring("chain_id = 0"));
   CHECK_THAT(refusal({{"value", -1}}).message, ContainsSubstring("value = -1"));
   CHECK_THAT(refusal({{"nonce", "0xffffffffffffffff"}}).message, ContainsSubstring("nonce = "));
-  CHECK_THAT(refusal({{"to", 5}}).message, ContainsSubstring("to is not an address"));
+  CHECK_THAT(refusal({{"to", 5}}).message, ContainsSubstring("\"to\" is not an address"));
   CHECK_THAT(refusal({{"access_list", {{{"adress", "0x"}}}}}).message,
              ContainsSubstring("access_list"));
 }
