@@ -24,49 +24,61 @@ local p = recipe {
   summary = 'Create a bitte cluster: repository, network, servers, certificates and clients',
   params = parameters.of({ 'cluster', 'domain', 'profile', 'region', 'admins' }, {
     folder = param.path {
-      default = 'infra-ops', help = "the cluster's repository; created from skeleton if it does not exist",
+      default = 'infra-ops', help = "directory of the cluster's repository; if it does not exist, it is created from "
+        .. 'the template given by the skeleton parameter',
     },
     skeleton = param.string {
       required = false, help = 'directory or git URL of another bitte repository to use as a template',
     },
     skeleton_url = param.url {
-      env = 'SKELETON_URL', required = false, may_change = true, help = 'git URL with credentials, instead of skeleton',
+      env = 'SKELETON_URL', required = false, may_change = true, help = 'git URL of the template repository; use it '
+        .. 'instead of the skeleton parameter if the URL contains credentials',
     },
     core_nodes = param.enum { '3', '5', default = '3', help = 'number of core nodes' },
-    kms = param.string { required = false, help = 'ARN of the KMS key (default: from prepare)' },
-    bucket = param.string { required = false, help = 'S3 bucket of the cluster (default: from prepare)' },
-    core_image = param.string { required = false, help = 'AMI of the servers (default: from prepare)' },
-    client_image = param.string { required = false, help = 'AMI of the clients (default: from prepare)' },
+    kms = param.string { required = false, help = 'ARN of the KMS key (default: the key from the prepare recipe)' },
+    bucket = param.string { required = false, help = 'S3 bucket of the cluster (default: the bucket from the prepare '
+      .. 'recipe)' },
+    core_image = param.string { required = false, help = 'AMI of the servers (default: the AMI from the prepare '
+      .. 'recipe)' },
+    client_image = param.string { required = false, help = 'AMI of the clients (default: the AMI from the prepare '
+      .. 'recipe)' },
     client_images = param.json {
-      default = {}, help = 'client AMIs in other regions: {"us-east-2": "ami-…"} (default: from prepare)',
+      default = {}, help = 'client AMIs in other regions, such as {"us-east-2": "ami-…"} (default: the AMIs from the '
+        .. 'prepare recipe)',
     },
     ssh_keys = param.list {
       default = {}, help = 'public keys that may log in as root, in addition to the generated key',
     },
     settings = param.json {
-      default = {}, help = 'extra attributes for cluster = { … } in default.nix: {"extraAcmeSANs": ["example.com"]}',
+      default = {}, help = 'extra attributes for the cluster block in default.nix, such as {"extraAcmeSANs": '
+        .. '["example.com"]}',
     },
     backend = param.enum {
       'remote', 'local', required = false,
-      help = "terraform backend, overriding the repository's: remote (Terraform Cloud) or local (secrets/)",
+      help = 'where terraform stores its state: remote (Terraform Cloud) or local (the secrets/ directory); overrides '
+        .. "the repository's backend",
     },
     state_url = param.url {
       required = false, help = 'URL of a terraform HTTP backend; /CLUSTER/WORKSPACE is appended',
     },
-    state_user = param.string { required = false, env = 'TF_HTTP_USERNAME', help = 'user name for state_url' },
-    state_password = param.secret { required = false, env = 'TF_HTTP_PASSWORD', help = 'password for state_url' },
+    state_user = param.string { required = false, env = 'TF_HTTP_USERNAME', help = 'user name for the terraform HTTP '
+      .. 'backend' },
+    state_password = param.secret { required = false, env = 'TF_HTTP_PASSWORD', help = 'password for the terraform '
+      .. 'HTTP backend' },
     organization = param.string {
       required = false, help = "Terraform Cloud organisation (default: the cluster's name)",
     },
     email = param.string { required = false, help = 'contact e-mail address of the Terraform Cloud organisation' },
     invite = param.list { default = {}, help = 'e-mail addresses to invite to the organisation' },
     terraform_token = param.secret {
-      required = false, env = 'TFE_TOKEN', help = 'Terraform Cloud token (default: the token from terraform login)',
+      required = false, env = 'TFE_TOKEN', help = 'Terraform Cloud token (default: the token saved by `terraform '
+        .. 'login`)',
     },
   }),
   needs = { git = '>=2.31', nix = '>=2.4', ssh = '>=8.4' },
   lock = function(p)
-    parameters.refuse_login('skeleton', p.skeleton, 'omit skeleton=, and export SKELETON_URL=https://…')
+    parameters.refuse_login('skeleton', p.skeleton, 'omit the skeleton parameter, and pass the URL in the environment: '
+      .. 'export SKELETON_URL=https://…')
     return 'bitte/' .. p.cluster
   end,
 }
@@ -82,7 +94,8 @@ local prepared = step('see what prepare has made', function()
     fail {
       ('%s was prepared in the account %s, but the profile %s is for the account %s')
         :format(p.cluster, found.account, p.profile, account.id),
-      hint = 'start a new run with the -p profile=… that prepare used', exit = 12, final = true,
+      hint = 'start a new run, and set -p profile=… to the profile that was used for the prepare '
+        .. 'recipe', exit = 12, final = true,
     }
   end
   return found

@@ -270,7 +270,7 @@ end)
 test('the second generation keeps its state where it is told, and an apply that fails is no success', function()
   local options = bitte.bootstrap { repository = bitte.repository { backend = 'http' } }
   local refused = test.run('bootstrap.lua', options)
-  test.equal(refused.error.message:find 'private server of its developers' ~= nil, true)
+  test.equal(refused.error.message:find 'private server that belongs to bitte\'s developers' ~= nil, true)
   options = bitte.bootstrap { repository = bitte.repository { backend = 'http' } }
   options.params.state_url = 'https://state.example.org'
   options.calls['terraform.apply'] = test.failure('RB3508', '3 of 9 changes were made; the quota is used up')
@@ -354,5 +354,6 @@ test('a machine that terraform wants to replace, since its first start failed, i
   end
   local run = test.run('bootstrap.lua', options)
   test.equal({ run.status, kept['aws_instance.core-2'] }, { 'ok', 'untaint' })
-  assert(table.concat(run.log, '\n'):find('core-2 was tainted: untainted it so that it is not replaced', 1, true))
+  assert(table.concat(run.log, '\n'):find(
+    'core-2 was tainted; it has been untainted so that terraform does not replace it', 1, true))
 end)

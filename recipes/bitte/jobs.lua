@@ -34,7 +34,7 @@ local p = recipe {
   name = 'bitte/jobs',
   summary = 'Deploy a Nomad job to the cluster',
   params = {
-    folder = param.path { default = 'infra-ops', help = "the cluster's repository" },
+    folder = param.path { default = 'infra-ops', help = "directory of the cluster's repository" },
     job = param.string { required = false, help = 'job name; omit it to list the available jobs' },
     template = param.path {
       required = false, help = 'template for a new job, such as ' .. recipe_file 'templates/service.nomad.hcl',
@@ -45,12 +45,12 @@ local p = recipe {
     },
     secret_variables = param.secret {
       env = 'SECRET_VARIABLES', required = false,
-      help = 'like variables, for passwords and other secrets: {"db_password": "…"}',
+      help = 'values for job variables that hold passwords or other secrets: {"db_password": "…"}',
     },
-    nomad = param.url { env = 'NOMAD_ADDR', help = 'address of nomad, such as https://nomad.infra.example' },
+    nomad = param.url { env = 'NOMAD_ADDR', help = 'Nomad address, such as https://nomad.infra.example' },
     nomad_token = param.secret {
       env = 'NOMAD_TOKEN', required = false, may_change = true,
-      help = 'ACL token, from: vault read -field secret_id nomad/creds/admin',
+      help = 'Nomad ACL token; to get one, run: vault read -field secret_id nomad/creds/admin',
     },
     namespace = param.string {
       env = 'NOMAD_NAMESPACE', required = false, help = 'Nomad namespace (default: from the job file)',
@@ -60,8 +60,9 @@ local p = recipe {
     local name = secret_in(p.variables)
     if name then
       fail {
-        ('%s in variables= looks like a secret, and would be readable in the journal'):format(name),
-        hint = ([[remove it there, and export SECRET_VARIABLES='{"%s": "…"}']]):format(name), exit = 2, final = true,
+        ('%s in the variables parameter looks like a secret, and would be readable in the journal'):format(name),
+        hint = ([[remove it from that parameter, and run: export SECRET_VARIABLES='{"%s": "…"}']]):format(name),
+        exit = 2, final = true,
       }
     end
     return uuid() -- several may run at a time
@@ -137,7 +138,8 @@ local job = step('render', { timeout = '3h' }, function()
   if one and (p.template or next(p.values)) then
     fail {
       ('%s already has the job %s; a template can only create new jobs'):format(p.folder, p.job), final = true,
-      hint = ('edit %s; then run without template and values'):format(one.file or 'the job in the repository'),
+      hint = ('edit %s, then run the recipe without the template and values '
+        .. 'parameters'):format(one.file or 'the job in the repository'),
     }
   elseif one and one.attribute then
     push_images(one.attribute)
@@ -149,7 +151,8 @@ local job = step('render', { timeout = '3h' }, function()
   elseif not p.template then
     fail {
       ('%s has no job %s'):format(p.folder, p.job), final = true,
-      hint = ('available jobs: %s; -p template=… creates a new one'):format(table.concat(names.of(found), ', ')),
+      hint = ('available jobs: %s. To create a new job, add -p '
+        .. 'template=FILE'):format(table.concat(names.of(found), ', ')),
     }
   end
   if not p.job:find '^%w[%w_./-]*$' or p.job:find('..', 1, true) then

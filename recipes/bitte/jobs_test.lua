@@ -84,7 +84,8 @@ test('a new job is written from a template, and one that is there is not', funct
   options.files[1] = template
   run = test.run('jobs.lua', options)
   test.equal(run.error.hint,
-    ('edit %s/ops/jobs/web.nomad.hcl; then run without template and values'):format(run.folder))
+    ('edit %s/ops/jobs/web.nomad.hcl, then run the recipe without the template and values parameters')
+      :format(run.folder))
   test.equal(fs.read(run.folder .. '/ops/jobs/web.nomad.hcl'), web)
 end)
 
@@ -111,7 +112,7 @@ end)
 
 test('a job that is not there is answered with those that are', function()
   test.equal(test.run('jobs.lua', (world { job = 'wbe' })).error.hint,
-    'available jobs: api, staging/play, web; -p template=… creates a new one')
+    'available jobs: api, staging/play, web. To create a new job, add -p template=FILE')
 end)
 
 test('variables that are secrets reach nomad, and no journal', function()
@@ -132,7 +133,8 @@ test('a secret has no place among the variables that the journal has as they are
     store = 'postgres://ada:staple@db/web',
   } do
     test.equal({ pcall(test.run, 'jobs.lua', (world { job = 'web', variables = { [name] = value } })) }, { false,
-      ('the run did not begin: %s in variables= looks like a secret, and would be readable in the journal')
+      ('the run did not begin: %s in the variables parameter looks like a secret, and would be readable in the '
+        .. 'journal')
         :format(name) })
   end
 end)

@@ -16,7 +16,7 @@ local state = require 'state'
 
 local p = recipe {
   name = 'bitte/prepare',
-  summary = 'Prepare an AWS account for a cluster: admins, key, bucket, zone, images',
+  summary = 'Prepare an AWS account for a cluster: admins, KMS key, bucket, DNS zone, images',
   params = parameters.of({ 'cluster', 'domain', 'profile', 'region', 'admins' }, {
     account = param.string {
       required = false, help = 'expected 12-digit account ID; credentials for another account are rejected',
@@ -37,15 +37,17 @@ local p = recipe {
     bucket = param.string { required = false, help = 'S3 bucket name (default: CLUSTER-ACCOUNT)' },
     parent_profile = param.string {
       required = false,
-      help = 'profile of the account that hosts the parent zone of domain (default: add the NS record manually)',
+      help = 'AWS profile of the account that hosts the parent DNS zone; if omitted, you add the NS record manually',
     },
     core_image = param.string { required = false, help = 'AMI of the core nodes, in any region (default: build one)' },
     client_image = param.string { required = false, help = 'AMI of the clients, with ZFS (default: build one)' },
     image_region = param.enum {
-      values = parameters.REGIONS, default = 'eu-central-1', help = 'region of core_image and client_image',
+      values = parameters.REGIONS, default = 'eu-central-1', help = 'region of the AMIs given by the core_image and '
+        .. 'client_image parameters',
     },
     image_profile = param.string {
-      required = false, help = 'profile of the account that owns the images (default: profile)',
+      required = false, help = 'AWS profile of the account that owns the images (default: the value of the profile '
+        .. 'parameter)',
     },
     bitte = param.string { default = built_image.BITTE, help = 'bitte flake used to build the images' },
   }),
@@ -55,7 +57,7 @@ local p = recipe {
   },
   lock = function(p)
     parameters.refuse_login('bitte', p.bitte,
-      'omit the credentials: nix reads them from ~/.netrc (nix.conf: netrc-file)')
+      'remove the credentials from the URL, and put them in ~/.netrc (the netrc-file setting in nix.conf)')
     return 'bitte/prepare'
   end,
 }

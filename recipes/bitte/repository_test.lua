@@ -75,8 +75,8 @@ test('a password has no place in a parameter that the journal has as it is', fun
   local options = bitte.bootstrap()
   for _, login in ipairs { 'ada:battery-staple', 'ghp_0123456789abcdefghij' } do
     options.params.skeleton = ('https://%s@git.example.org/ops.git'):format(login)
-    local expected = 'the run did not begin: the URL in skeleton= contains a password, which would be readable in the '
-      .. 'journal'
+    local expected = 'the run did not begin: the URL in the skeleton parameter contains a password, '
+      .. 'which would be readable in the journal'
     test.equal({ pcall(test.run, 'bootstrap.lua', options) }, { false, expected })
   end
   for _, url in ipairs { 'https://ada@git.example.org/ops.git', 'ssh://git@git.example.org:22/ops.git' } do

@@ -12,17 +12,19 @@ local p = recipe {
   name = 'bitte/troubleshoot',
   summary = 'Restart failed services on the servers, in order and one at a time',
   params = parameters.of({ 'cluster' }, {
-    folder = param.path { default = 'infra-ops', help = "the cluster's repository, with its secrets/" },
+    folder = param.path { default = 'infra-ops', help = "directory of the cluster's repository, including secrets/" },
     machines = param.json {
       required = false,
-      help = 'addresses by name, {"core-1": "192.0.2.1"} (default: the machines that bootstrap created)',
+      help = 'IP address of each machine, such as {"core-1": "192.0.2.1"} (default: the machines that the bootstrap '
+        .. 'recipe created)',
     },
   }),
   needs = { ssh = '>=8.4' },
   lock = function(p) return 'bitte/troubleshoot/' .. p.cluster end,
 }
 
-local NAMED = [[start a new run with -p 'machines={"core-1": "192.0.2.1"}'; aws ec2 describe-instances shows the IPs]]
+local NAMED = [[start a new run with -p 'machines={"core-1": "192.0.2.1"}'. ]]
+  .. 'To find the IP addresses, run: aws ec2 describe-instances'
 
 local addresses = p.machines or step('find the machines', function()
   return state.get(('bitte/%s/machines'):format(p.cluster)) or fail {

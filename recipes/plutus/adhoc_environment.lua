@@ -24,7 +24,8 @@ local p = recipe {
     variant = param.enum { 'marlowe', 'plutus', default = 'marlowe', help = 'application to run in the environment' },
     description = param.string { default = '', help = 'description of the namespace: its owner and purpose' },
     revisions = param.json {
-      default = {}, help = '{"marlowe": "BRANCH, TAG OR COMMIT"}; other repositories use the revisions of staging',
+      default = {}, help = 'revisions to deploy, as {"marlowe": "BRANCH, TAG OR COMMIT"}; repositories that are not '
+        .. 'listed use the revisions of the staging environment',
     },
   }),
   needs = { git = '*' },
@@ -55,7 +56,8 @@ local commits = step('find the revisions', function()
   local found = {}
   for key in pairs(p.revisions) do
     if not theirs[key] then
-      fail { ('%s has no revision %s'):format(like, key), hint = 'ls revisions/' .. model.revisions, final = true }
+      fail { ('%s has no revision %s'):format(like, key), hint = 'to list the available revisions, run: ls '
+        .. 'revisions/' .. model.revisions, final = true }
     end
   end
   for key, file in pairs(theirs) do
@@ -167,7 +169,8 @@ end)
 each('deploy', rendered, { jobs = 4, keep_going = true }, function(job, name)
   -- The merge has others deploy the same; what they deploy later is newer, and stays.
   local index = jobs.plan(cluster, job).changed and indexes[name] or nil
-  return jobs.run(cluster, job, index, 'runbook cancel, and start a new run, which picks up the later merges')
+  return jobs.run(cluster, job, index, 'cancel this run with `runbook cancel`, and start a new run, which will include '
+    .. 'the later merges')
 end)
 local addresses = {}
 for name, job in pairs(rendered) do

@@ -129,7 +129,8 @@ test('a job that somebody has deployed since is not taken back, unless it is the
   told.fails, told.changed = nil, true
   run = run:resume()
   test.equal(run.steps['deploy/play'].error.hint,
-    'review the other change; then runbook cancel, and start a new run, which picks up the later merges')
+    'review the other change; then cancel this run with `runbook cancel`, and start a new run, which will include '
+      .. 'the later merges')
   local other, _, nomad
   other, _, nomad = world {
     nomad = { changed = true },
@@ -259,7 +260,7 @@ test('what somebody else has brought to core-1 before the answer is not taken ba
   core.system = '/store/theirs'
   run = run:resume { answers = { ['deploy core-1'] = true } }
   test.equal({ run.error.message, core.system },
-    { 'core-1 was deployed by another user after this approval', '/store/theirs' })
+    { 'core-1 was deployed by another user after this deployment was approved', '/store/theirs' })
 end)
 
 test('without a token for GitHub a person opens the pull request', function()

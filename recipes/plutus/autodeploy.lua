@@ -15,9 +15,9 @@ local upstream = require 'upstream'
 
 local p = recipe {
   name = 'plutus/autodeploy',
-  summary = 'Deploy each push to a branch to an environment',
+  summary = 'Set up automatic deployment of a branch to an environment',
   params = parameters.of({ 'ops', 'environment', 'github', 'github_token' }, {
-    branch = param.string { help = 'branch name, or vYYYY-MM-DD for all date tags' },
+    branch = param.string { help = 'branch to deploy, or the literal text vYYYY-MM-DD to deploy every date tag' },
     upstream = param.list { of = 'path', help = 'checkouts of the repositories that the branch is pushed to' },
   }),
 }

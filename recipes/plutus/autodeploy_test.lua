@@ -71,7 +71,7 @@ end)
 
 test('a branch whose name means another one to the script is refused', function()
   local run = test.run('autodeploy.lua', (world 'sprint-12'))
-  assert(run.error.message:find('looked up as sprint-, which belongs to sprint', 1, true), run.error.message)
+  assert(run.error.message:find('looked up as sprint-, which is already mapped to sprint', 1, true), run.error.message)
   run = test.run('autodeploy.lua', (world '2022'))
   assert(run.error.message:find('the lookup key for "2022" is empty', 1, true), run.error.message)
 end)

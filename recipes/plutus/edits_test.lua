@@ -112,7 +112,8 @@ test('a workflow runs for one more branch, or for tags', function()
     '"on":\n  push:\n    branches:\n    - main\n    - \'1.10\'\njobs: {}\n')
   local is_done, problem = pcall(workflow, 'name: x\non: push\n', 'erin')
   test.equal({ is_done, problem.message },
-    { false, 'deploy.yml:1: cannot add to "on: push: branches:", which is not a plain list: name: x' })
+    { false, 'deploy.yml:1: cannot add an entry to "on: push: branches:" because its value '
+      .. 'is not a plain list: name: x' })
 end)
 
 test('a branch is mapped once, and not to two environments', function()
@@ -122,6 +123,6 @@ test('a branch is mapped once, and not to two environments', function()
   test.equal(after.text, (text:gsub('    %[sprint[^\n]*\n', '%0    [deploy-erin]=erin\n')))
   test.equal(upstream.map(after, 'deploy-erin', 'erin').text, after.text)
   local _, problem = pcall(upstream.map, after, 'sprint-', 'erin')
-  test.equal(problem.message, 'deploy-bitte:8: the branch is looked up as sprint-, which belongs to sprint: '
+  test.equal(problem.message, 'deploy-bitte:8: the branch is looked up as sprint-, which is already mapped to sprint: '
     .. '[sprint-]=sprint # of this month')
 end)

@@ -38,5 +38,5 @@ local is_known, report = pcall(infrastructure.report, p)
 output { for_a_person = is_known and report or report.message }
 
 if not all_run then
-  fail { problem.message, hint = 'the next commit retries the failed jobs', final = true }
+  fail { problem.message, hint = 'the failed jobs are retried when the next commit is deployed', final = true }
 end

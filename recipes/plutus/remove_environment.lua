@@ -26,7 +26,8 @@ local p = recipe {
 
 -- To nomad "" is the namespace default, where jobs of nobody's environment run, and * are all.
 if p.environment == 'default' or not p.environment:find '^[%w_-]+$' then
-  fail { ('"%s" is not an environment'):format(p.environment), hint = 'see deploy.cue', final = true }
+  fail { ('"%s" is not an environment'):format(p.environment), hint = 'the environments are listed in '
+    .. 'deploy.cue', final = true }
 end
 
 local cluster = jobs.cluster(p)

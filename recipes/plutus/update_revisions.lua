@@ -13,7 +13,8 @@ local p = recipe {
   name = 'plutus/update_revisions',
   summary = 'Choose which commits run in an environment',
   params = parameters.of({ 'ops', 'environment', 'github', 'github_token' }, {
-    revisions = param.json { help = '{"marlowe": "BRANCH, TAG OR COMMIT", "marloweWebsite": …}' },
+    revisions = param.json { help = 'revisions to deploy, as {"marlowe": "BRANCH, TAG OR COMMIT", "marloweWebsite": '
+      .. '…}' },
   }),
 }
 

@@ -19,7 +19,8 @@ end
 --- Ends the run where a parameter that the journal has as it is holds a login, or a query that may be one.
 local function refuse_login(name, text, hint)
   if text:find '^https?://[^/?#]*@' or text:find '^https?://[^#]*%?' then
-    refuse(('the URL in %s= contains credentials or a query, which would be readable in the journal'):format(name),
+    refuse(('the URL in the %s parameter contains credentials or a query, which would be readable in the '
+      .. 'journal'):format(name),
       hint)
   end
 end
@@ -44,11 +45,11 @@ local p = recipe {
     folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
     blockchain_store = param.secret {
       env = 'BLOCKCHAIN_STORE', required = false,
-      help = 'postgres://USER:PASSWORD@HOST:5432/NAME (default: a local file)',
+      help = 'URL of the blockchain store: postgres://USER:PASSWORD@HOST:5432/NAME (default: a local file)',
     },
     utxostore = param.secret {
       env = 'UTXOSTORE', required = false,
-      help = 'aerospike://HOST:3000/utxo-store?… or postgres://… (default: a local file)',
+      help = 'URL of the UTXO store: aerospike://HOST:3000/utxo-store?… or postgres://… (default: a local file)',
     },
     queue = param.string { required = false, help = 'Kafka broker as HOST:9092 (default: an in-memory queue)' },
     seed = param.string {
@@ -57,7 +58,7 @@ local p = recipe {
     },
     seed_url = param.url {
       env = 'SEED_URL', required = false, may_change = true,
-      help = 'URL with credentials or a signature, instead of seed',
+      help = 'URL of the snapshot; use it instead of the seed parameter if the URL contains credentials or a signature',
     },
     apart = param.boolean { default = false, help = 'run each service as a separate process' },
     nodes = param.integer { default = 1, min = 1, max = 3, help = 'number of interconnected nodes (regtest only)' },
@@ -67,7 +68,8 @@ local p = recipe {
   needs = { runbook = '*' },
   lock = function(p) -- it is asked before anything is written down
     refuse_login('from', p.from, 'download the file with your credentials, and pass it: -p from=./FILE.tar.gz')
-    refuse_login('seed', p.seed or '', 'omit seed=, and export SEED_URL=https://…')
+    refuse_login('seed', p.seed or '', 'omit the seed parameter, and pass the URL in the environment: export '
+      .. 'SEED_URL=https://…')
     return 'teranode ' .. p.folder
   end,
 }
@@ -76,11 +78,12 @@ local snapshot = p.seed or p.seed_url
 local chosen = services.choose(p.services, p.network)
 if p.apart and not (p.queue and p.utxostore) then
   refuse('separate processes cannot share an in-memory queue or a file store',
-    'set queue= and utxostore= too, or omit apart=true')
+    'set both the queue and utxostore parameters, or omit -p apart=true')
 elseif p.nodes > 1 and p.network ~= 'regtest' then
-  refuse('several nodes on one machine are supported only on regtest', 'omit nodes=')
+  refuse('several nodes on one machine are supported only on regtest', 'omit the nodes parameter')
 elseif p.nodes > 1 and snapshot then
-  refuse('a snapshot can seed only one node', 'omit nodes=, or omit seed= and SEED_URL')
+  refuse('a snapshot can seed only one node', 'omit the nodes parameter, or start without a snapshot: omit the seed '
+    .. 'parameter and unset SEED_URL')
 end
 
 local place = program.get(p.folder, p.from)

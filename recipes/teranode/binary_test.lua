@@ -132,7 +132,7 @@ test('a node that runs is not forgotten for another supervisor, or other process
   local other = test.run('binary.lua', { after = run, params = { from = 'program', supervisor = 'systemd' } })
   test.equal({ other.exit, fs.read(other.folder .. '/teranode/regtest/node.json'):match '"way":"(%w+)"' },
     { 12, 'processes' })
-  assert(other.error.message:find('regtest.teranode is running, and the new process layout', 1, true),
+  assert(other.error.message:find('regtest.teranode is running, and would no longer be tracked', 1, true),
     other.error.message)
 end)
 
@@ -201,7 +201,7 @@ test('a login has no place in a parameter that the journal has as it is', functi
     for _, url in ipairs { 'https://ada:correct-horse@example.com/a.zip', 'https://example.com/a?key=correct-horse' } do
       local its = options(machine())
       its.params[name] = url
-      local expected = 'the run did not begin: the URL in %s= contains credentials or a query, '
+      local expected = 'the run did not begin: the URL in the %s parameter contains credentials or a query, '
         .. 'which would be readable in '
         .. 'the journal'
       test.equal({ pcall(test.run, 'binary.lua', its) }, { false, expected:format(name) })

@@ -18,7 +18,8 @@ local p = recipe {
   params = miner.parameters(operator.parameters {
     miners = param.integer { default = 3, min = 1, max = 50, may_change = true, help = 'number of miners' },
     image = param.string {
-      required = false, help = 'image of new miners; default: that of the existing miners, or ' .. services.IMAGE,
+      required = false, help = 'image for new miners; default: the image of the existing miners, or '
+        .. 'else ' .. services.IMAGE,
     },
     services = param.list { required = false, help = 'services of each miner (default: all)' },
     utxo_store = param.enum {
@@ -80,8 +81,8 @@ each('bring up the dependencies', names, { jobs = #names, timeout = '30m' }, fun
     if p.utxo_store and p.utxo_store ~= store then
       fail {
         ('%s already uses %s as its UTXO store'):format(name, store), exit = 2, final = true,
-        hint = ('to recreate the miner: runbook run recipes/teranode/remove_miner -p miner=%s, then run this recipe '
-          .. 'again'):format(name),
+        hint = ('to change the store, first remove the miner: runbook run recipes/teranode/remove_miner -p miner=%s; '
+          .. 'then run this recipe again'):format(name),
       }
     end
     return log(name .. ' already has its dependencies')

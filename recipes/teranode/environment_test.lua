@@ -36,7 +36,7 @@ end)
 test('another version is no matter of this recipe', function()
   local played = miners.cluster { miners = { 'miner1' } }
   local run = test.run('environment.lua', { calls = played.calls, params = { image = 'teranode:v2' } })
-  test.equal(run.error.message, 'miner1 runs teranode:v1')
+  test.equal(run.error.message, 'miner1 runs teranode:v1, which is not the requested image')
   assert(run.error.hint:find('upgrade -p image=teranode:v2', 1, true), run.error.hint)
 end)
 

@@ -11,12 +11,14 @@ local p = recipe {
   params = {
     modules = param.path { help = 'directory of the .tf files' },
     environment = param.string {
-      help = 'value of the terraform variable environment, and first part of the workspace name',
+      help = 'environment name; passed to terraform as var.environment, and used as the first part of the workspace '
+        .. 'name',
     },
-    region = param.string { help = 'value of the terraform variable region, and second part of the workspace name' },
+    region = param.string { help = 'region name; passed to terraform as var.region, and used as the second part of the '
+      .. 'workspace name' },
     vars = param.json { default = {}, may_change = true, help = 'additional terraform variables: {"node_count": 3}' },
     var_files = param.list { default = {}, may_change = true, help = 'terraform variable files' },
-    program = param.enum { 'terraform', 'tofu', default = 'terraform', help = 'program to run' },
+    program = param.enum { 'terraform', 'tofu', default = 'terraform', help = 'terraform-compatible program to run' },
     output = param.string {
       default = 'kubeconfig', may_change = true, help = 'terraform output that holds the kubeconfig or its path',
     },
@@ -55,8 +57,8 @@ step('write the kubeconfig', function()
     end
     table.sort(names)
     fail {
-      ('the modules have no output %s with a kubeconfig'):format(p.output),
-      hint = #names > 0 and 'runbook resume -p output= takes one of ' .. table.concat(names, ', ')
+      ('the modules have no output %s that contains a kubeconfig'):format(p.output),
+      hint = #names > 0 and 'run `runbook resume -p output=NAME`, where NAME is one of ' .. table.concat(names, ', ')
         or ('add to the modules: output "%s" { value = …, sensitive = true }'):format(p.output),
     }
   end

@@ -46,6 +46,6 @@ end)
 
 test('without the output the run names those that there are', function()
   local run = make({ config = CONFIG, address = 'a' }, true)
-  test.equal(run.error.hint, 'runbook resume -p output= takes one of address, config')
+  test.equal(run.error.hint, 'run `runbook resume -p output=NAME`, where NAME is one of address, config')
   test.equal(run:resume({ params = { output = 'config' } }).status, 'ok')
 end)

@@ -21,18 +21,21 @@ local p = recipe {
   params = miner.parameters(operator.parameters {
     network = param.enum { 'mainnet', 'testnet', 'teratestnet', default = 'mainnet', help = 'network to join' },
     name = param.string { required = false, help = "name of the node and its namespace (default: the network's name)" },
-    image = param.string { required = false, help = 'image to run; default: the current image, or ' .. services.IMAGE },
+    image = param.string { required = false, help = "image to run; default: the node's current image, or "
+      .. 'else ' .. services.IMAGE },
     blockchain_store = param.secret {
-      env = 'BLOCKCHAIN_STORE', may_change = true, help = 'postgres://USER:PASSWORD@HOST:5432/DATABASE',
+      env = 'BLOCKCHAIN_STORE', may_change = true,
+      help = 'URL of the blockchain store: postgres://USER:PASSWORD@HOST:5432/DATABASE',
     },
     utxostore = param.secret {
       env = 'UTXOSTORE', may_change = true,
-      help = 'aerospike://HOST:3000/utxo-store?set=utxo&externalStore=…, or postgres://…',
+      help = 'URL of the UTXO store: aerospike://HOST:3000/utxo-store?set=utxo&externalStore=… or postgres://…',
     },
     queue = param.string { may_change = true, help = 'Kafka brokers as HOST:9092, separated by commas' },
     wallet_keys = param.secret {
       env = 'MINER_WALLET_PRIVATE_KEYS', may_change = true,
-      help = "private key (WIF) that receives the mining rewards; the program's default key is public",
+      help = "private key (WIF) that receives the mining rewards; required because Teranode's default key is publicly "
+        .. 'known',
     },
     public_url = param.url {
       required = false, may_change = true,

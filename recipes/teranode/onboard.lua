@@ -16,7 +16,8 @@ local p = recipe {
   summary = 'Learn Teranode with a node of your own',
   params = {
     image = param.string { default = services.IMAGE, may_change = true, help = 'Teranode image' },
-    images = param.path { required = false, help = '`docker save` archive to load, or a directory of archives' },
+    images = param.path { required = false, help = 'image archive created by `docker save`, or a directory of such '
+      .. 'archives' },
     folder = param.path { default = 'teranode', help = "directory for the node's files" },
     ports = param.integer { default = 0, help = 'offset added to each port on this machine' },
     patience = param.duration { default = '10m', may_change = true, help = 'timeout for the services to become ready' },
@@ -64,7 +65,7 @@ local told = ask('what shall your next block say', {
 step('write it into local.env', function()
   if #told.text > 40 or told.text:find "['%c]" then
     fail {
-      "the text must be one line of at most 40 characters, without a '", final = true,
+      'the text must be one line of at most 40 characters, without single quotes', final = true,
       hint = 'run the command again: it keeps your node and asks for a new text',
     }
   end
@@ -74,7 +75,7 @@ step('write it into local.env', function()
   log(path .. ' holds your own settings')
 end)
 step('start the containers with the new setting', { timeout = '1h' }, function()
-  log('To do this manually: docker compose up --detach, in ' .. one.place)
+  log('To do this manually, run `docker compose up --detach` in ' .. one.place)
   compose.up { project = one.project, folder = one.place, timeout = p.patience }
 end)
 containers.wait_until_healthy({ one }, p.patience, 'all services are healthy again')

@@ -35,5 +35,5 @@ end)
 
 test('a text that no file of settings can hold is refused', function()
   local run = test.run('onboard.lua', options(teranode.docker(), "ada's"))
-  test.equal(run.error.message, "the text must be one line of at most 40 characters, without a '")
+  test.equal(run.error.message, "the text must be one line of at most 40 characters, without single quotes")
 end)

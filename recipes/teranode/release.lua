@@ -32,13 +32,14 @@ local p = recipe {
     arm64 = param.string { required = false, may_change = true, help = 'builder for arm64, in the same form as amd64' },
     build = param.string {
       required = false, may_change = true,
-      help = 'build command that a host runs in the sources (default: docker build)',
+      help = 'build command, run on the builder host in the source directory (default: docker build)',
     },
     check = param.string {
       default = './teranode.run --version', may_change = true,
       help = 'command that prints the version, run on the builder',
     },
-    approve = param.string { required = false, help = 'command that fails unless this commit may be released' },
+    approve = param.string { required = false, help = 'command that approves the release; it must fail if this commit '
+      .. 'may not be released' },
     signing_key = param.path { required = false, may_change = true, help = 'ssh key for signing the checksums' },
     image = param.string { default = 'ghcr.io/bsv-blockchain/teranode', help = 'name of the images, without a tag' },
     repository = param.string {
@@ -51,7 +52,7 @@ local p = recipe {
     folder = param.path { default = 'releases', help = 'directory for the files of each release' },
     upgrade = param.boolean { default = true, help = 'upgrade the testing environment after publishing' },
     together = param.boolean {
-      default = false, help = 'upgrade all miners at once, for versions with different consensus rules',
+      default = false, help = 'upgrade all miners at once; use this if the versions have different consensus rules',
     },
   },
   needs = { crane = '*', curl = '>=7.76', git = '>=2.31' },
@@ -63,7 +64,7 @@ local p = recipe {
 local scheme = version_scheme.of(p.scheme)
 local version = scheme:read(p.tag) or fail {
   ('%s does not match the version scheme %s'):format(p.tag, p.scheme), exit = 2, final = true,
-  hint = '-p scheme= sets the version format; uppercase words are numbers',
+  hint = 'to use another version format, set -p scheme=FORMAT, in which uppercase words stand for numbers',
 }
 local folder, image = ('%s/%s'):format(p.folder, p.tag), ('%s:%s'):format(p.image, p.tag)
 
@@ -98,7 +99,7 @@ local published = step('see what is published', function()
   for architecture in pairs(there or {}) do
     if not fs.exists(builders.record(folder, architecture)) then
       refuse(('%s already exists, but its build files are not in %s'):format(image, folder),
-        'finish the release where it was started (runbook resume), or release a new version')
+        'finish the release by running `runbook resume` where it was started, or release a new version')
     end
   end
   return false
@@ -107,7 +108,8 @@ if home then
   step('see that there is a testing environment', function()
     return home:list({ cluster.KIND, all_namespaces = true })[1] ~= nil or fail {
       'there are no miners to upgrade', exit = 40,
-      hint = 'runbook run recipes/teranode/environment; or start a new run with -p upgrade=false',
+      hint = 'create the miners with: runbook run recipes/teranode/environment. To skip the upgrade instead, start a '
+        .. 'new run with -p upgrade=false',
     }
   end)
 end

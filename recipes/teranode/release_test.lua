@@ -181,7 +181,7 @@ end)
 test('what is wrong with a build is said before anything is published', function()
   for said, line in pairs {
     ['does not call itself v0.2.0, but: teranode version v0.2.0-beta-1'] = 'GIT_VERSION=v0.2.0-beta-1\n',
-    ['the image for arm64 was built for amd64'] = 'IMAGE_FOR=amd64\n',
+    ['the image that should be for arm64 was built for amd64'] = 'IMAGE_FOR=amd64\n',
     ['the build has left no '] = 'exit 0\n',
   } do
     local options, _, github = world { arm64 = line .. BUILD }

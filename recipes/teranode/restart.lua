@@ -11,7 +11,8 @@ local p = recipe {
   summary = 'Restart a service of a miner on Kubernetes, and the services that depend on it',
   params = miner.parameters {
     miner = param.string { help = 'name of the miner' },
-    service = param.string { help = 'service to restart, such as blockvalidation; blockchain restarts all services' },
+    service = param.string { help = 'service to restart, such as blockvalidation; restarting the blockchain service '
+      .. 'restarts all services' },
   },
   needs = { kubectl = '>=1.27' },
   lock = 'teranode/environment',

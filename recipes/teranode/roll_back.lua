@@ -9,9 +9,10 @@ local p = recipe {
   name = 'teranode/roll_back',
   summary = 'Roll miners on Kubernetes back to their previous version',
   params = miner.parameters {
-    miners = param.list { required = false, help = 'names of the miners (default: those of the testing environment)' },
+    miners = param.list { required = false, help = 'names of the miners (default: the miners of the testing '
+      .. 'environment)' },
     together = param.boolean {
-      default = false, help = 'roll back all miners at once, for versions with different consensus rules',
+      default = false, help = 'roll back all miners at once; use this if the versions have different consensus rules',
     },
   },
   needs = { kubectl = '>=1.27' },

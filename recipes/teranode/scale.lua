@@ -10,9 +10,11 @@ local p = recipe {
   name = 'teranode/scale',
   summary = 'Set the number of pods of a service on Kubernetes',
   params = miner.parameters {
-    service = param.string { help = 'asset or propagation; other services lose blocks with more than one pod' },
+    service = param.string { help = 'service to scale: asset or propagation; other services would lose blocks if they '
+      .. 'had more than one pod' },
     pods = param.integer { min = 1, max = 100, help = 'number of pods' },
-    miners = param.list { required = false, help = 'names of the miners (default: those of the testing environment)' },
+    miners = param.list { required = false, help = 'names of the miners (default: the miners of the testing '
+      .. 'environment)' },
   },
   needs = { kubectl = '>=1.27' },
   lock = 'teranode/environment',

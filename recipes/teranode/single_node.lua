@@ -9,24 +9,25 @@ local services = require 'services'
 
 local p = recipe {
   name = 'teranode/single_node',
-  summary = 'Run a Teranode node in containers, one for each service',
+  summary = 'Run a Teranode node with one container for each service',
   params = {
     network = param.enum {
       values = services.NETWORKS, default = 'regtest', help = 'network to join; regtest is a private chain',
     },
     image = param.string { default = services.IMAGE, may_change = true, help = 'Teranode image' },
-    images = param.path { required = false, help = '`docker save` archive to load, or a directory of archives' },
+    images = param.path { required = false, help = 'image archive created by `docker save`, or a directory of such '
+      .. 'archives' },
     services = param.list {
       of = 'string', required = false, help = 'services to run (default: all that the network needs)',
     },
     folder = param.path { default = 'teranode', help = "directory for the node's files" },
     blockchain_store = param.url {
       env = 'BLOCKCHAIN_STORE', required = false,
-      help = 'postgres://USER:PASSWORD@HOST:5432/NAME (default: start a container)',
+      help = 'URL of the blockchain store: postgres://USER:PASSWORD@HOST:5432/NAME (default: start a container)',
     },
     utxostore = param.url {
       env = 'UTXOSTORE', required = false,
-      help = 'aerospike://HOST:3000/utxo-store?… or postgres://… (default: start a container)',
+      help = 'URL of the UTXO store: aerospike://HOST:3000/utxo-store?… or postgres://… (default: start a container)',
     },
     queue = param.string { required = false, help = 'Kafka broker as HOST:9092 (default: start a container)' },
     ports = param.integer { default = 0, help = 'offset added to each port on this machine' },

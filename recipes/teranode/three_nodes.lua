@@ -10,13 +10,15 @@ local services = require 'services'
 
 local p = recipe {
   name = 'teranode/three_nodes',
-  summary = 'Run three Teranode nodes in containers, one for each service',
+  summary = 'Run three Teranode nodes with one container for each service',
   params = {
     image = param.string { default = services.IMAGE, may_change = true, help = 'Teranode image' },
-    images = param.path { required = false, help = '`docker save` archive to load, or a directory of archives' },
+    images = param.path { required = false, help = 'image archive created by `docker save`, or a directory of such '
+      .. 'archives' },
     folder = param.path { default = 'teranode', help = "directory for the nodes' files" },
     ports = param.integer {
-      default = 12000, help = 'offset added to each port on this machine; each further node adds 2000',
+      default = 12000, help = 'offset added to each port on this machine; the offset increases by 2000 for each '
+        .. 'further node',
     },
     patience = param.duration { default = '15m', may_change = true, help = 'timeout for the services to become ready' },
   },
@@ -29,7 +31,8 @@ local p = recipe {
 step('look at this machine', function()
   local has = machine.look('regtest', 3)
   if #has.lacks > 0 then
-    log('This machine may be too small: runbook run recipes/teranode/binary -p nodes=3 needs far less.' .. has.text)
+    log('This machine may be too small. To start three nodes with far fewer resources, run: runbook run '
+      .. 'recipes/teranode/binary -p nodes=3' .. has.text)
   end
 end)
 local chosen = services.choose(nil, 'regtest')

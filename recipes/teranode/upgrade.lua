@@ -11,9 +11,10 @@ local p = recipe {
   summary = 'Upgrade miners on Kubernetes to another version, one at a time',
   params = miner.parameters {
     image = param.string { help = 'image to upgrade to' },
-    miners = param.list { required = false, help = 'names of the miners (default: those of the testing environment)' },
+    miners = param.list { required = false, help = 'names of the miners (default: the miners of the testing '
+      .. 'environment)' },
     together = param.boolean {
-      default = false, help = 'upgrade all miners at once, for versions with different consensus rules',
+      default = false, help = 'upgrade all miners at once; use this if the versions have different consensus rules',
     },
   },
   needs = { kubectl = '>=1.27' },

@@ -284,7 +284,7 @@ test('the makefile of a skeleton behind a login replaces the key pair, and the r
   const skeleton = await keepBehindLogin(t, site);
   const refused = bootstrap(site, { ...behindHttp(site), skeleton });
   await refused.ended;
-  assert.match(refused.out, /the URL in skeleton= contains a password.*SKELETON_URL/s);
+  assert.match(refused.out, /the URL in the skeleton parameter contains a password.*SKELETON_URL/s);
   site.env.SKELETON_URL = skeleton;
   let run = bootstrap(site, { ...behindHttp(site), skeleton: undefined });
   await eventually('the plan of the network', () => run.exit !== undefined || run.out.includes('running     plan network'));

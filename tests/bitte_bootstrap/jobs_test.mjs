@@ -33,7 +33,7 @@ test('a job is made from a template, fails with its reason, and overwrites nobod
   site.write(file, `variable "db_password" {}\n\n${withPassword}`);
   const variables = JSON.stringify({ db_password: 'correct-horse' });
   const typed = await jobs(`-p job=api -p variables='${variables}'`);
-  assert.match(says(typed), /db_password in variables= looks like a secret.*SECRET_VARIABLES/s);
+  assert.match(says(typed), /db_password in the variables parameter looks like a secret.*SECRET_VARIABLES/s);
   site.env.SECRET_VARIABLES = variables;
   const kept = await jobs('-p job=api --approve approve');
   delete site.env.SECRET_VARIABLES;

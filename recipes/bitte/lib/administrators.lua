@@ -14,7 +14,7 @@ function administrators.check(account, admins)
     if not user then
       fail {
         ('you are %s, but vault accepts only IAM users, not roles or single sign-on'):format(caller),
-        hint = "aws configure --profile NAME, with an admin's access key; then runbook resume", exit = 12,
+        hint = "enter an admin's access key with: aws configure --profile NAME; then runbook resume", exit = 12,
       }
     end
     for _, name in ipairs(admins) do
@@ -24,7 +24,8 @@ function administrators.check(account, admins)
     end
     fail {
       ('you are the IAM user %s, but the admins are %s'):format(user, table.concat(admins, ', ')),
-      hint = "start a new run with your name in -p admins=…, or with an admin's -p profile=…", exit = 12,
+      hint = "start a new run, and either add your name to -p admins=… or set -p profile=… to an admin's "
+        .. 'profile', exit = 12,
     }
   end)
   step('see that vault can know the admins', function()

@@ -50,7 +50,8 @@ local function build(p, kind)
     images[#images + 1] = image -- of clients, then of core nodes
   end
   if #images ~= 2 then
-    fail { p.bitte .. ' builds its images in an unsupported way', hint = 'omit -p bitte=', final = true }
+    fail { p.bitte .. ' builds its images in an unsupported way', hint = 'to use the default bitte flake, omit the '
+      .. 'bitte parameter', final = true }
   end
   local image = images[kind == 'client' and 1 or 2]
   local info = json.decode(fs.read(image .. '/nix-support/image-info.json'))

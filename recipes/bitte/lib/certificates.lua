@@ -67,7 +67,7 @@ function certificates.sign(c, address, user)
       if not encrypted.is_signed(c, 'secrets/issuing.pem') then
         fail {
           'openssl cannot verify the certificate that cfssl signed',
-          hint = 'see secrets/issuing.pem and secrets/ca.pem',
+          hint = 'inspect the certificates in secrets/issuing.pem and secrets/ca.pem',
         }
       end
     end

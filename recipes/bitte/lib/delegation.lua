@@ -30,7 +30,8 @@ local function zone_above(parent, domain)
   end
   fail {
     ('the account %s has no parent zone for %s'):format(parent.id, domain),
-    hint = 'set -p parent_profile=… to the account that hosts the parent zone, or omit it to add the record manually',
+    hint = 'set -p parent_profile=… to a profile of the account that hosts the parent zone, or omit that parameter and '
+      .. 'add the NS record manually',
     exit = 2,
     final = true,
   }

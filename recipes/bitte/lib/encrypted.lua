@@ -65,7 +65,8 @@ function encrypted.cache_key(c)
       fs.copy(public, plain .. 'nix-public-key-file')
     elseif not is_ours() and is_used then
       fail {
-        "secrets/nix-secret-key-file does not match the cluster's key pair: it was regenerated, or this is a clone",
+        "secrets/nix-secret-key-file does not match the cluster's key pair: either the key was regenerated, or this "
+          .. 'checkout is a clone without the original key',
         hint = ('restore %snix-secret-key-file and nix-public-key-file from the checkout that created the cluster, '
           .. 'then runbook resume'):format(plain), exit = 12,
       }
@@ -81,9 +82,10 @@ function encrypted.cache_key(c)
     local name = fs.read(plain .. 'nix-public-key-file'):match '^(.-):'
     if not is_used and name ~= c.name .. '-0' then -- one that is in use works by any name
       fail {
-        ('the key pair of the nix cache is named %s, not %s-0: BITTE_CLUSTER was not set when it was generated')
+        ('the key pair of the nix cache is named %s, but %s-0 was expected: BITTE_CLUSTER was not set when the pair '
+          .. 'was generated')
           :format(name, c.name),
-        hint = ('rm %snix-*-key-file, then runbook resume'):format(plain), exit = 12,
+        hint = ('delete the key pair with: rm %snix-*-key-file; then runbook resume'):format(plain), exit = 12,
       }
     end
     fs.copy(plain .. 'nix-public-key-file', public)
@@ -184,8 +186,8 @@ function encrypted.make(c, machines)
     if crypto.sha256(kept) ~= crypto.sha256(here) or not encrypted.is_signed(c, 'secrets/cert.pem') then
       fail {
         'encrypted/ca.json, secrets/ca.pem and the server certificate do not belong to the same CA',
-        hint = ('git -C %s log encrypted/ca.json shows when it was replaced; restore the older version, remove '
-          .. 'secrets/ca*.pem, then runbook resume'):format(c.folder), exit = 12,
+        hint = ('to see when the CA was replaced, run: git -C %s log encrypted/ca.json. Restore the older version of '
+          .. 'that file and remove secrets/ca*.pem, then runbook resume'):format(c.folder), exit = 12,
       }
     end
     repository.stage(c.folder)

@@ -51,7 +51,8 @@ local function locate(account, owner, p, kind, region)
       :format(image, source.OwnerId)
       or ('the account %s cannot find the image %s in %s: it was removed, or belongs to another account')
         :format(owner.id, image, p.image_region),
-    hint = ('set -p image_profile= to a profile of the owning account, or omit %s_image to build the image')
+    hint = ('set -p image_profile=… to a profile of the account that owns the image, or omit the %s_image parameter to '
+      .. 'build a new image')
       :format(kind), exit = 2,
     final = true,
   }

@@ -41,7 +41,8 @@ local function choose_zones(account, resources)
     zones[#zones + 1] = is_here and counted[zone] == #types and zone or nil
   end
   if #zones < math.min(#subnets, 3) then
-    log(('AWS has %s only in %s'):format(table.concat(types, ' and '), table.concat(zones, ' and ')))
+    log(('AWS offers %s only in these availability zones: '
+      .. '%s'):format(table.concat(types, ' and '), table.concat(zones, ' and ')))
   end
   local chosen = {}
   for index, name in ipairs(subnets) do

@@ -41,7 +41,8 @@ function parameters.refuse_login(name, text, hint)
   local user, password = (text or ''):match '://([^/?#@:]*):?([^/?#@]*)@'
   if user and (password ~= '' or #user >= 20) then -- no name is that long
     fail {
-      ('the URL in %s= contains a password, which would be readable in the journal'):format(name), hint = hint,
+      ('the URL in the %s parameter contains a password, which would be readable in the '
+        .. 'journal'):format(name), hint = hint,
       exit = 2,
       final = true,
     }

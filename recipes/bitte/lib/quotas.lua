@@ -30,10 +30,9 @@ function quotas.check(account, core_nodes)
     } do
       local kind, code, words = unpack(quota)
       if allowed[kind] and allowed[kind] < needed[kind] then
-        log(("the core nodes need %d %s, but the account's quota allows %d: request an increase now, because it can "
-          .. 'take days\n  aws service-quotas request-service-quota-increase --profile %s --region %s --service-code '
-          .. 'ec2 --quota-code %s --desired-value '
-          .. '%d'):format(needed[kind], words, allowed[kind], account.env.AWS_PROFILE,
+        log(("the core nodes need %d %s, but the account's quota allows %d. An increase can take days, so request it "
+          .. 'now:\n  aws service-quotas request-service-quota-increase --profile %s --region %s --service-code ec2 '
+          .. '--quota-code %s --desired-value %d'):format(needed[kind], words, allowed[kind], account.env.AWS_PROFILE,
           account.region, code, needed[kind] * 2))
       end
     end

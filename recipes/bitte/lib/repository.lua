@@ -68,7 +68,8 @@ local function generation(options, name)
     fail {
       ('%s uses a newer version of bitte, with the workspaces %s'):format(name or all[1],
         table.concat(found.workspaces, ', ')),
-      hint = 'this recipe supports bitte up to October 2021: pin such a revision in inputs.bitte.url of flake.nix',
+      hint = 'this recipe supports bitte up to October 2021. In flake.nix, pin inputs.bitte.url to a revision from '
+        .. 'that month or earlier',
       exit = 12, final = true,
     }
   end
@@ -181,7 +182,8 @@ function repository.find(c, from, wanted)
       table.sort(missing)
       fail {
         ('the repository %s does not exist, and creating it requires %s'):format(c.folder, table.concat(missing, ' ')),
-        hint = 'runbook run recipes/bitte/prepare provides all of these except skeleton; then start a new run',
+        hint = 'set the missing parameters in a new run. To create the KMS key, bucket and images first, run: runbook '
+          .. 'run recipes/bitte/prepare',
         exit = 12, final = true,
       }
     end
@@ -211,7 +213,8 @@ function repository.generation_of(c)
     if tracked ~= '' then
       fail {
         'git tracks secret files that must stay on this machine: ' .. tracked:gsub('\n', ', '),
-        hint = ('git -C %s rm -r --cached secrets; then runbook resume. Every clone of the repository has them too')
+        hint = ('every clone of the repository also contains these files. To untrack them, run: git -C %s rm -r '
+          .. '--cached secrets; then runbook resume')
           :format(c.folder), exit = 12,
       }
     end
@@ -291,7 +294,7 @@ local function facts_of(c)
   end
   fail {
     ('clients are configured in %s, but no client image is set for that region'):format(region),
-    hint = ('runbook run recipes/bitte/prepare with -p regions=%s copies the image and prints its id; add the id to '
+    hint = ('run the prepare recipe again with -p regions=%s, which copies the image and prints its ID. Add the ID to '
       .. 'amis = { … } in %s/%s/default.nix, then runbook '
       .. 'resume'):format(region, c.folder, place_of(c.name)), exit = 12,
   }

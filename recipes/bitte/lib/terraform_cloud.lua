@@ -46,7 +46,7 @@ local function make(path, name, options, document)
   elseif status == 404 then
     fail {
       'this Terraform Cloud token has no permission to create resources here: a user token is required',
-      hint = 'terraform login, then runbook resume', exit = 12,
+      hint = 'log in as a user with: terraform login; then runbook resume', exit = 12,
     }
   end
   error(made, 0)

@@ -41,7 +41,7 @@ function workspaces.backend(c, p, own)
   local kind = p.state_url and 'http' or p.backend or own
   if kind == 'http' and not p.state_url then
     fail {
-      'this version of bitte stores its state on a private server of its developers',
+      "this version of bitte stores its terraform state on a private server that belongs to bitte's developers",
       hint = 'start a new run with -p backend=remote (Terraform Cloud), or with -p state_url=URL of an HTTP backend',
       exit = 12,
       final = true,
@@ -105,7 +105,7 @@ local function keep(infra, machines)
   for _, name in ipairs(machines) do
     local answer = infra:run { 'untaint', '-allow-missing', 'aws_instance.' .. name, idempotent = true, check = false }
     if answer.code == 0 and answer.stdout:find 'untainted' then
-      log(name .. ' was tainted: untainted it so that it is not replaced')
+      log(name .. ' was tainted; it has been untainted so that terraform does not replace it')
     end
   end
 end

@@ -64,7 +64,7 @@ local function is_open(p, branch, own, onto)
   if merged.code > 1 then
     fail {
       ('this version of git cannot determine whether %s is already merged'):format(branch.name),
-      hint = 'GITHUB_TOKEN=… runbook resume; or install git 2.38',
+      hint = 'install git 2.38, or resume with a GitHub token: GITHUB_TOKEN=… runbook resume',
     }
   end
   return merged.code ~= 1 and merged.text ~= run(branch, { 'rev-parse', onto .. '^{tree}', reads = true }).text
@@ -206,7 +206,8 @@ function branches.wait(p, branch, pull, is_there)
     if state == 'merged' or is_there(read) then
       return true
     elseif state == 'closed' then
-      fail { ('%s was closed without being merged'):format(pull.url), hint = 'reopen it; then runbook resume' }
+      fail { ('%s was closed without being merged'):format(pull.url), hint = 'reopen the pull request; then runbook '
+        .. 'resume' }
     end
   end)
 end

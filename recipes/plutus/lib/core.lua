@@ -115,7 +115,7 @@ function core.deploy(p, cluster, branch, is_needed, what)
     local now = system_of(host)
     if now ~= next_one.before and now ~= next_one.path then
       fail {
-        'core-1 was deployed by another user after this approval',
+        'core-1 was deployed by another user after this deployment was approved',
         hint = "runbook resume --rerun 'build core-1' --rerun 'deploy core-1'",
       }
     end
@@ -140,7 +140,8 @@ function core.wait(cluster, name)
   wait_until('nomad has the namespace', {
     timeout = '15m',
     why = function()
-      return 'core-1 creates the namespace within a minute of its deployment: see its journalctl -u nomad-namespaces'
+      return 'core-1 creates the namespace within a minute of being deployed. For details, run on core-1: journalctl '
+        .. '-u nomad-namespaces'
     end,
   }, function()
     return namespaces(cluster)[name]

@@ -256,7 +256,8 @@ function environments.repository(file, key)
   local pattern = 'github:([%%w_.-]+/[%%w_.-]+)%%?rev=\\%%(#revs%%.%s%%)'
   return file.bare:match(pattern:format(key))
     or fail {
-      'no job uses the revision ' .. key, hint = ('%s refers to revisions as in #revs.marlowe'):format(file.path),
+      'no job uses the revision ' .. key, hint = ('%s must refer to the revision in the form #revs.NAME, such as '
+        .. '#revs.marlowe'):format(file.path),
       final = true,
     }
 end

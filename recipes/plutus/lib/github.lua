@@ -9,8 +9,9 @@ local github = {}
 --- What helps, by the status of the answer.
 local MEANINGS = {
   [401] = 'set GITHUB_TOKEN=… to a valid token; then runbook resume',
-  [403] = 'the token lacks a permission: gh auth status; then runbook resume',
-  [404] = 'GitHub also returns 404 if the token lacks read access: gh auth status; then runbook resume',
+  [403] = 'the token lacks a permission. Check its scopes with: gh auth status; then runbook resume',
+  [404] = 'GitHub also returns 404 if the token lacks read access. Check the token with: gh auth status; then runbook '
+    .. 'resume',
 }
 
 --- Sends a request to a path of the API. Returns false and the error if it fails.
@@ -168,7 +169,8 @@ function github.commit(p, repository, ref)
   end
   local answer = ask(p, 'GET', repository, 'commits/' .. ref, { expect = { 200, 404, 422 } })
   if answer.status ~= 200 then
-    fail { ('%s has no commit %s'):format(repository, ref), hint = 'push it if necessary; then runbook resume' }
+    fail { ('%s has no commit %s'):format(repository, ref), hint = 'if the commit exists only locally, push it; then '
+      .. 'runbook resume' }
   end
   local commit, open = answer.value.sha, {}
   local combined = ask(p, 'GET', repository, ('commits/%s/status'):format(commit)).value

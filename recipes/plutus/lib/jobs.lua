@@ -147,10 +147,12 @@ end
 local function explain(problem, job, again)
   local help
   if problem.code == 'RB3603' then
-    help = ('the token has no write permission in the namespace %s; developer tokens can write only to plutus-* '
-      .. '(services.nomad.policies.developer). With an admin token: runbook resume'):format(job.Job.Namespace)
+    help = ('the token has no write permission in the namespace %s. Developer tokens can write only to plutus-* '
+      .. '(services.nomad.policies.developer). Set NOMAD_TOKEN to an admin token, then runbook '
+      .. 'resume'):format(job.Job.Namespace)
   elseif problem.code == 'RB3604' then
-    help = 'core-1 creates the namespaces listed in its configuration: runbook run recipes/plutus/adhoc_environment'
+    help = 'core-1 creates the namespaces listed in its configuration. To add this namespace, run: runbook run '
+      .. 'recipes/plutus/adhoc_environment'
   elseif problem.code == 'RB3606' and again then
     help = 'review the other change; then ' .. again
   end

@@ -10,17 +10,19 @@ local ALL = {
     env = 'GITHUB_TOKEN', required = false, may_change = true,
     help = 'token with permission to write to plutus-ops and open pull requests',
   },
-  nomad = param.url { env = 'NOMAD_ADDR', help = 'address of nomad, such as https://nomad.plutus.example' },
+  nomad = param.url { env = 'NOMAD_ADDR', help = 'Nomad address, such as https://nomad.plutus.example' },
   nomad_token = param.secret {
     env = 'NOMAD_TOKEN', required = false, may_change = true,
-    help = 'ACL token, from: vault read -field secret_id nomad/creds/admin',
+    help = 'Nomad ACL token; to get one, run: vault read -field secret_id nomad/creds/admin',
   },
-  vault = param.url { env = 'VAULT_ADDR', required = false, help = 'address of vault' },
+  vault = param.url { env = 'VAULT_ADDR', required = false, help = 'Vault address' },
   vault_token = param.secret {
-    env = 'VAULT_TOKEN', required = false, may_change = true, help = 'Vault token, from: vault print token',
+    env = 'VAULT_TOKEN', required = false, may_change = true, help = 'Vault token; to show yours, run: vault print '
+      .. 'token',
   },
   core = param.string {
-    required = false, help = 'ssh destination of core-1, such as root@… (default: deploy it manually)',
+    required = false, help = 'ssh destination of the server core-1, such as root@HOST; if omitted, you deploy core-1 '
+      .. 'manually',
   },
 }
 

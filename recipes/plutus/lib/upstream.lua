@@ -103,7 +103,8 @@ function upstream.run_for(file, ref)
   end
   local now = changed and pushes_of(changed.text)
   if not now or not has(now[kind], pattern) then
-    source.refuse(file, at or 1, ('cannot add to "on: push: %s:", which is not a plain list'):format(kind),
+    source.refuse(file, at or 1, ('cannot add an entry to "on: push: %s:" because its value is not a plain '
+      .. 'list'):format(kind),
       ('add %s there manually, commit and push it; then runbook resume'):format(quoted))
   end
   return changed
@@ -125,8 +126,10 @@ function upstream.key(file, ref)
   for from, line in file.text:gmatch '()([^\r\n]+)' do
     if line:find '^%s*declare %-A ref_env_mapping' then
       if ref == upstream.DATES and key:find '2021' then
-        source.refuse(file, from, 'the script looks up each date tag under a different key',
-          ('add above this line: ref="${ref/%s/%s}"; commit and push it; then runbook resume'):format(DATE, ref))
+        source.refuse(file, from, 'the script looks up each date tag under a different key, so one entry cannot match '
+          .. 'all date tags',
+          ('insert ref="${ref/%s/%s}" above this line, commit and push the change; then runbook '
+            .. 'resume'):format(DATE, ref))
       elseif key == '' then -- bash would end at such an entry, for all other branches, too
         source.refuse(file, from, ('the lookup key for "%s" is empty'):format(ref), 'choose a different branch name')
       end
@@ -152,7 +155,8 @@ end
 --- @return string
 function upstream.name(file)
   return file.text:match '\n[%a -]*%f[%w_]name=["\']?([%w_]+)'
-    or source.refuse(file, 1, 'the script does not set the repository\'s name in revisions/: readonly name="…"')
+    or source.refuse(file, 1, 'the script has no line readonly name="…", which sets the repository\'s name in '
+      .. 'revisions/')
 end
 
 --- The lines of the script's table, { environment, from, indent }, in order and by key.
@@ -185,7 +189,7 @@ function upstream.map(file, key, folder)
   local entries = mapping(file)
   local found, last = entries[key], entries[#entries]
   if found and found.environment ~= folder then
-    local why = 'the branch is looked up as %s, which belongs to %s'
+    local why = 'the branch is looked up as %s, which is already mapped to %s'
     source.refuse(file, found.from, why:format(key, found.environment), 'choose a different branch name')
   elseif found then
     return file

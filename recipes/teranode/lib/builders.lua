@@ -103,7 +103,8 @@ function builders.find(p, folder)
     if missing[1] then
       fail {
         'builders are missing, so nothing was built. ' .. table.concat(missing, '; '), exit = 40,
-        hint = "runbook resume -p arm64=ssh:HOST, or -p arm64='a local command'",
+        hint = 'set a builder for each missing architecture, for example: runbook resume -p arm64=ssh:HOST (or -p '
+          .. "arm64='a local command')",
       }
     end
     return own
@@ -196,7 +197,8 @@ function builders.build(p, tag, builder, architecture, folder)
   if built.commit ~= tag.commit then
     fail {
       ('%s was built from %s, before the tag moved to %s'):format(folder, built.commit, tag.commit), exit = 12,
-      hint = ('use a new tag for a new version. If nothing was published: rm -r %s; then runbook resume')
+      hint = ('use a new tag for a new version. If nothing was published yet, you can instead delete the old build: rm '
+        .. '-r %s; then runbook resume')
         :format(folder),
     }
   end

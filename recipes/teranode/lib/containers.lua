@@ -155,7 +155,7 @@ local function refuse_localhost(url)
   if place:find '^localhost' or place:find '^127%.' then
     fail {
       ('containers cannot reach %s: inside a container, localhost is the container itself'):format(place),
-      hint = "use this machine's network address: hostname -I", exit = 2, final = true,
+      hint = "use this machine's network address instead. To find it, run: hostname -I", exit = 2, final = true,
     }
   end
 end
@@ -182,7 +182,8 @@ function containers.load_images(path)
     local files = fs.stat(path).type == 'folder' and fs.glob('*.tar*', { root = path }) or { '' }
     if #files == 0 then
       fail {
-        'there is no image in ' .. path, hint = 'create one with docker save IMAGE | gzip >NAME.tar.gz', exit = 40,
+        'there is no image in ' .. path, hint = 'to create an image archive, run: docker save IMAGE | gzip '
+          .. '>NAME.tar.gz', exit = 40,
       }
     end
     for _, file in ipairs(files) do

@@ -81,7 +81,8 @@ function dependencies.check(one, client)
   local said = is_answered and looked.stderr:match '[^\n]+' or 'no response'
   fail {
     ('%s cannot be used: %s'):format(one.what, (said:gsub('^/dev/fd/%d+: ', ''))),
-    hint = 'start it, then runbook resume; or runbook cancel, and start a new run with another address', exit = 40,
+    hint = 'start that server, then runbook resume. To use another address, run `runbook cancel` and start a new '
+      .. 'run', exit = 40,
   }
 end
 

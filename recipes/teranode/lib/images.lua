@@ -18,7 +18,7 @@ function images.find(name)
     end
     fail {
       'cannot query the registry: ' .. (said.stderr:match '([^\n]+)%s*$' or 'crane failed'),
-      hint = ('log in: docker login %s, or crane auth login; then runbook resume'):format(name:match '^[^/]+'),
+      hint = ('log in with `docker login %s` or `crane auth login`; then runbook resume'):format(name:match '^[^/]+'),
       transient = true,
     }
   end
@@ -42,7 +42,7 @@ end
 function images.check(archive, architecture, program)
   local config = read_from(archive, read_from(archive, 'manifest.json')[1].Config)
   if config.architecture ~= architecture then
-    fail { ('the image for %s was built for %s'):format(architecture, config.architecture) }
+    fail { ('the image that should be for %s was built for %s'):format(architecture, config.architecture) }
   end
   local said = process.sh {
     [[sha256sum <"$PROGRAM"; crane export - - <"$IMAGE" | tar -xO --wildcards "*/${PROGRAM##*/}" | sha256sum]],
@@ -50,7 +50,8 @@ function images.check(archive, architecture, program)
   }
   if said.value[1] ~= said.value[2] then
     fail {
-      ('the image for %s contains a different %s than the release files'):format(architecture, program:match '[^/]+$'),
+      ('the image for %s contains a copy of %s that differs from the one in the release '
+        .. 'files'):format(architecture, program:match '[^/]+$'),
     }
   end
 end
@@ -70,8 +71,9 @@ end
 function images.tag(name, tag, digests)
   if not digests or not next(digests) then
     fail {
-      ('%s:%s was not changed: the release is missing, or no longer an index of images'):format(name, tag), exit = 12,
-      hint = ('the registry was changed by another user: crane ls %s shows its tags'):format(name),
+      ("%s:%s was not changed: the release's image is missing, or is no longer a multi-architecture image "
+        .. 'index'):format(name, tag), exit = 12,
+      hint = ('the registry was changed by another user. To list the current tags, run: crane ls %s'):format(name),
     }
   end
   local words = { 'crane', 'index', 'append', '--tag', ('%s:%s'):format(name, tag), idempotent = true, timeout = '5m' }

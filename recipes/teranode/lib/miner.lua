@@ -26,7 +26,8 @@ function miner.parameters(more)
     default = '10m', may_change = true, help = 'timeout for a service to become healthy',
   }
   more.kubeconfig = param.path {
-    required = false, help = 'kubeconfig file, such as the one that infrastructure writes (default: your kubeconfig)',
+    required = false, help = 'kubeconfig file, such as the one that the infrastructure recipe writes (default: your '
+      .. 'kubeconfig)',
   }
   more.context = param.string { required = false, help = 'kube context (default: the current context)' }
   return more
@@ -61,7 +62,7 @@ local function call_rpc(one, method, params, options)
       code = is_json and 'RB0711' or 'RB0712', transient = true,
       message = ('%s did not respond to %s: %s'):format(one.name, method, is_json and said.error.message
         or answer.code == 6 and 'the node rejected the credentials from its Secret' or answer.stderr .. answer.stdout),
-      hint = 'the node serves at most three clients at once, and none during startup: runbook resume retries',
+      hint = 'the node serves at most three clients at once, and none during startup. To retry, run: runbook resume',
     }, 0)
   end
   return said.result
@@ -141,7 +142,8 @@ function miner.choose(miners, names)
     }
   end
   return chosen[1] and chosen or fail {
-    'this cluster has no testing environment', hint = '-p miners= takes ' .. table.concat(there, ', '), exit = 2,
+    'this cluster has no testing environment', hint = 'select miners with -p miners=NAMES; '
+      .. 'available: ' .. table.concat(there, ', '), exit = 2,
     final = true,
   }
 end
@@ -160,7 +162,7 @@ function miner.image(home, names, wanted)
     found = object and object.spec.image or found
     if object and wanted and found ~= wanted then
       fail {
-        ('%s runs %s'):format(name, found), exit = 2, final = true,
+        ('%s runs %s, which is not the requested image'):format(name, found), exit = 2, final = true,
         hint = ('to change the image: runbook run recipes/teranode/upgrade -p image=%s'):format(wanted),
       }
     end
@@ -178,7 +180,7 @@ function miner.write_settings(one, name, write)
   write()
   local after = one.place:get(name)
   if before and before.metadata.resourceVersion ~= after.metadata.resourceVersion then
-    log(('%s has new settings. They take effect after runbook run recipes/teranode/restart -p miner=%s -p '
+    log(('%s has new settings. To apply them, run: runbook run recipes/teranode/restart -p miner=%s -p '
       .. 'service=blockchain')
       :format(one.name, one.name))
   end

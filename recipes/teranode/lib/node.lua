@@ -88,7 +88,8 @@ function node.find(folder, name)
     if #names == 0 then
       fail {
         'no node was started from ' .. folder, final = true,
-        hint = 'runbook run recipes/teranode/binary starts a node; -p folder= selects another directory',
+        hint = 'to start a node, run: runbook run recipes/teranode/binary. If your nodes are in another directory, add '
+          .. '-p folder=DIR',
       }
     elseif #found == 0 then
       fail { ('there is no node "%s"'):format(name), hint = 'available: ' .. table.concat(names, ', '), final = true }
@@ -213,7 +214,7 @@ function node.leave_idle(one)
   if not state or state == 'IDLE' then
     fail {
       ('the state machine of %s did not leave IDLE: %s'):format(one.name, said:match '([^\n]+)\n*$' or 'no output'),
-      hint = 'runbook run recipes/teranode/logs -p service=blockchain; then runbook resume',
+      hint = 'check the log with: runbook run recipes/teranode/logs -p service=blockchain; then runbook resume',
     }
   end
   return state

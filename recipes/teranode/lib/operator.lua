@@ -17,10 +17,10 @@ local RELEASE = 'teranode-operator'
 --- @return table
 function operator.parameters(more)
   more.operator = param.string {
-    default = operator.CHART, help = "chart of Teranode's operator: oci://…, or a directory",
+    default = operator.CHART, help = 'Helm chart of the Teranode operator: an oci:// URL or a directory',
   }
   more.operator_version = param.string {
-    required = false, help = 'chart version; default: the installed version, or ' .. operator.VERSION,
+    required = false, help = 'chart version; default: the installed version, or else ' .. operator.VERSION,
   }
   return more
 end

@@ -36,8 +36,8 @@ function ports.refuse_taken(stopped)
       if is_taken[port] then
         fail {
           ('%s of %s needs port %d, which is already in use'):format(who, one.node.name, port), exit = 40,
-          hint = ("ss -ltnp 'sport = :%d' shows the process: stop it, then runbook resume; or runbook cancel, and "
-            .. 'start a new run with -p ports=1000, an offset for all ports'):format(port),
+          hint = ("find the process with: ss -ltnp 'sport = :%d'. Stop it, then runbook resume. Alternatively, run "
+            .. '`runbook cancel` and start a new run with -p ports=1000, which adds 1000 to every port'):format(port),
         }
       end
     end

@@ -25,7 +25,8 @@ local function known(one, name)
   elseif found.value.folder ~= one.folder then
     fail {
       ('%s is already running from %s'):format(full_name(one, name), found.value.folder), final = true,
-      hint = ('runbook run recipes/teranode/stop -p folder=%s'):format(found.value.folder:match '^(.*)/'),
+      hint = ('to stop it, run: runbook run recipes/teranode/stop -p '
+        .. 'folder=%s'):format(found.value.folder:match '^(.*)/'),
     }
   end
   return { folder = one.folder, run = found.value.run or found.run, stamp = found.value.stamp }

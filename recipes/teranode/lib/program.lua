@@ -6,7 +6,8 @@ local process = require 'process'
 
 local program = {}
 
-local HINT = 'from= must be a directory with the program, a source checkout, a release archive, or an image'
+local HINT = 'the from parameter must be a directory with the program, a source checkout, a release archive, or an '
+  .. 'image'
 
 -- Both scripts end with the folder that has the program. A name may come to mean another program, so that what it means
 -- now is a part of the folder's. An image is read by what is there: docker and podman make a container that never runs,

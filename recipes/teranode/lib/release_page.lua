@@ -11,8 +11,9 @@ release_page.SUMS = 'SHA256SUMS'
 --- What helps, by the status of the answer.
 local MEANINGS = {
   [401] = 'set GITHUB_TOKEN=… to a valid token; then runbook resume',
-  [403] = "the token has no write permission for the repository's contents: gh auth status",
-  [404] = 'GitHub also returns 404 if the token lacks read access: gh auth status; then runbook resume',
+  [403] = "the token has no write permission for the repository's contents. To check its scopes, run: gh auth status",
+  [404] = 'GitHub also returns 404 if the token lacks read access. Check the token with: gh auth status; then runbook '
+    .. 'resume',
 }
 
 --- Sends a request to a path of the API. Returns false and the error if it fails.
@@ -76,7 +77,7 @@ local function update(p, page, fields)
   if updated.tag_name ~= page.tag_name then
     fail {
       ('the release %s has the tag %s instead of %s'):format(updated.html_url, updated.tag_name, page.tag_name),
-      hint = 'correct its tag on that page; then runbook resume',
+      hint = 'correct the tag on the release page; then runbook resume',
     }
   end
   return updated
@@ -166,7 +167,8 @@ function release_page.upload(p, page, file)
     timeout = '1h',
   }
   if sent.value.name ~= file.name or sent.value.digest and sent.value.digest ~= 'sha256:' .. file.sha256 then
-    fail { ('the uploaded %s has a different name or checksum'):format(file.name), transient = true }
+    fail { ('the uploaded %s has a different name or checksum than the local '
+      .. 'file'):format(file.name), transient = true }
   end
 end
 

@@ -102,7 +102,7 @@ function seed.plant(one, from, p)
     local place = bring(from, p.folder)
     local found = fs.glob('**/*.utxo-set', { root = place })[1] or fail {
       ('there is no HASH.utxo-set in %s'):format(place), exit = 2,
-      hint = 'create one with teranode-cli bitcointoutxoset',
+      hint = 'to create a snapshot, use: teranode-cli bitcointoutxoset',
     }
     local ports, is_given = one.ports[node.processes(one, 'blockchain')[1]], p.blockchain_store or p.utxostore
     local is_filled, problem = pcall(process.sh, {

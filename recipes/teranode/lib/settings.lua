@@ -96,9 +96,10 @@ function settings.write(one, values)
   for key, value in pairs(values) do
     if value:find "['\n]" then
       fail {
-        ("the setting %s contains a ' or a newline, which settings.env cannot represent"):format(key), exit = 2,
+        ('the setting %s contains a single quote or a newline, which settings.env cannot '
+          .. 'represent'):format(key), exit = 2,
         final = true,
-        hint = "in a URL, write %27 for a '",
+        hint = 'in a URL, encode a single quote as %27',
       }
     end
     lines[#lines + 1] = ("%s='%s'\n"):format(key, value)

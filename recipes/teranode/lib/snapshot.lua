@@ -81,7 +81,8 @@ function snapshot.check(url)
     if looked.code ~= 0 then
       fail {
         'the snapshot must be the URL of a HASH.utxo-set file', exit = 2, final = true,
-        hint = 'HASH.utxo-headers and a .sha256 file for each must be next to it; README.md explains how to get them',
+        hint = 'the same directory on the server must contain HASH.utxo-headers, and a .sha256 file for each of the '
+          .. 'two files. README.md explains how to get them',
       }
     end
   end)
@@ -115,7 +116,8 @@ function snapshot.expect_whole(one)
   if there and not is_whole then
     fail {
       ('a snapshot was only partly loaded into the stores of %s'):format(one.name), final = true,
-      hint = 'run the same command with the same seed to continue; otherwise run remove_miner and empty the stores',
+      hint = 'to continue loading, run the same command with the same snapshot. To start over, run the remove_miner '
+        .. 'recipe and empty the stores',
     }
   end
 end

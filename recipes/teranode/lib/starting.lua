@@ -22,7 +22,8 @@ function starting.refuse_others(nodes)
     for name, its in pairs(old and WAYS[old.way].look(old) or {}) do
       if its.runs and (old.way ~= one.way or not one.processes[name]) then
         fail {
-          ('%s.%s is running, and the new process layout or supervisor would lose track of it'):format(one.name, name),
+          ('%s.%s is running, and would no longer be tracked after the change of process layout or '
+            .. 'supervisor'):format(one.name, name),
           exit = 12,
           final = true,
             hint = ('runbook run recipes/teranode/stop -p folder=%s -p node=%s; then run this recipe again'):format(
@@ -132,7 +133,8 @@ function starting.wait_for_blocks(nodes)
     timeout = '1h',
     every = '1s',
     why = function()
-      return ('%s is at height %d; runbook run recipes/teranode/status shows details'):format(first.name, seen.blocks)
+      return ('%s is at height %d; for details, run: runbook run '
+        .. 'recipes/teranode/status'):format(first.name, seen.blocks)
     end,
   }, function()
     seen = node.height(first)

@@ -18,7 +18,7 @@ function storage.classes(home, given)
   if not shared then
     fail {
       'this cluster has no default StorageClass', exit = 2, final = true,
-      hint = #names > 0 and '-p storage_class= takes one of ' .. table.concat(names, ', ')
+      hint = #names > 0 and 'set -p storage_class=NAME, where NAME is one of ' .. table.concat(names, ', ')
         or 'install a provisioner for ReadWriteMany volumes (NFS, EFS, CephFS)',
     }
   end

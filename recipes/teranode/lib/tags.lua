@@ -90,7 +90,8 @@ function tags.refuse_moved(source, name, commit)
     fail {
       ('the tag %s has moved: this release is built from %s, but the tag is %s'):format(name, commit,
         now and 'at ' .. now or 'gone'), exit = 12,
-      hint = ('git push --force origin %s:refs/tags/%s restores the tag; or runbook cancel, and release a new version')
+      hint = ('to restore the tag, run: git push --force origin %s:refs/tags/%s. Otherwise, run `runbook cancel` and '
+        .. 'release a new version')
         :format(commit, name),
     }
   end

@@ -101,11 +101,13 @@ local function upgrade(batch, all, image_of, p, was_well)
     end, p.patience)
   end)
   if still then
-    local anew = "an older version may be unable to read a newer version's data. runbook run "
-      .. 'recipes/teranode/remove_miner -p miner=%s, then environment: the new miner syncs from the others'
+    local anew = "an older version may be unable to read a newer version's data. Remove the miner with: runbook run "
+      .. 'recipes/teranode/remove_miner -p miner=%s. Then run the environment recipe to recreate it; the new miner '
+      .. 'syncs from the others'
     local look = 'kubectl --namespace %s logs deployment/blockchain'
     fail {
-      ('%s did not become healthy with the new image (%s), nor with the old one: %s'):format(names, problem, still),
+      ('%s did not become healthy with the new image (%s), and is still unhealthy after the rollback: '
+        .. '%s'):format(names, problem, still),
       hint = (batch[1].network == 'regtest' and anew or look):format(batch[1].name), final = true,
     }
   end
@@ -128,8 +130,8 @@ function upgrading.run(all, chosen, image_of, p)
   if #waiting == 0 then
     return log('nothing to do: the miners already run this image')
   end
-  log('Newer versions migrate the stores, and an older version may no longer start with them; versions with different '
-    .. 'consensus rules need -p together=true: ' .. CHANGES)
+  log('Newer versions migrate the stores, and an older version may be unable to start with migrated stores. If the '
+    .. 'versions have different consensus rules, use -p together=true. See ' .. CHANGES)
   local unwell = problem_of('before', function()
     compare_chains(waiting, all)
   end)

@@ -27,7 +27,8 @@ function version_scheme.of(text)
   if not whole:find '%u' or whole:find '[%[%]]' or preview and not preview:find '%u' then
     fail {
       ('"%s" is not a valid version scheme'):format(text), exit = 2, final = true,
-      hint = "uppercase words are numbers, and brackets mark prereleases: -p scheme='vMAJOR.MINOR.PATCH[-beta-NUMBER]'",
+      hint = 'in a scheme, uppercase words stand for numbers and brackets enclose the prerelease part, for example: -p '
+        .. "scheme='vMAJOR.MINOR.PATCH[-beta-NUMBER]'",
     }
   end
   return setmetatable({
