@@ -52,7 +52,7 @@ step('get the faucet', { timeout = '10m' }, function()
 end)
 step('build its image', { timeout = '30m' }, function()
   if not has 'docker' then
-    return skip 'docker is not installed; the faucet, the web application and jobs need it'
+    return skip 'docker is not installed; it is required for the faucet, the web application and running jobs'
   end
   docker.build(p.eth_faucet, { tag = 'hive-faucet' })
 end)

@@ -156,7 +156,8 @@ for index, name in ipairs(programs.NAMES) do
 end
 hosts.remember(units)
 
-local HINTS = { solver = 'the solver hangs silently if it cannot pay or register', bacalhau = 'bacalhau needs docker' }
+local HINTS = { solver = 'the solver hangs without an error message if it has no funds for gas or cannot register '
+  .. 'itself', bacalhau = 'bacalhau needs docker' }
 for _, unit in ipairs(units) do
   hosts.start(unit, main, HINTS[unit.name], unit.name == 'solver' and units[#units] or nil)
   if unit.name == 'solver' then

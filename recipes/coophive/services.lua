@@ -27,8 +27,8 @@ local p = recipe {
 }
 
 local HINTS = {
-  solver = 'the solver hangs silently if it cannot pay or register. To check its funds, run: runbook run '
-    .. 'recipes/coophive/balances',
+  solver = 'the solver hangs without an error message if it has no funds for gas or cannot register itself. To check '
+    .. 'its funds, run: runbook run recipes/coophive/balances',
   bacalhau = 'bacalhau needs docker and port 1234',
 }
 

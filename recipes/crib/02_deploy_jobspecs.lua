@@ -8,12 +8,13 @@ local parameters = require 'parameters'
 
 local p = recipe {
   name = 'crib/02_deploy_jobspecs',
-  summary = 'Create the bootstrap and oracle jobs on the nodes, and replay the configuration logs',
+  summary = "Create the bootstrap and oracle jobs, and make the nodes replay the contract's configuration events",
   params = parameters.of({
     'namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'era', 'artefacts', 'ocr2_bundles',
     'p2p_port', 'templates', 'dons',
   }, {
-    only_replay = param.boolean { default = false, help = 'only replay the configuration logs; do not create jobs' },
+    only_replay = param.boolean { default = false, help = "only make the nodes replay the contract's configuration "
+      .. 'events; do not create jobs' },
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },
   lock = function(p)

@@ -18,7 +18,7 @@ local p = recipe {
       '2024-10',
       'late',
       default = '2024-06',
-      help = 'cluster version; "late" selects the version with several DONs and a capabilities registry',
+      help = 'cluster version; the value "late" means a cluster with several DONs and a capabilities registry',
     },
     outpath = param.path { default = '../crib', help = 'directory to write crib-cluster-overrides.yaml to; it must '
       .. 'already exist' },

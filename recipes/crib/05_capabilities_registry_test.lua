@@ -51,7 +51,7 @@ registry_test('only what the registry lacks is sent, and nothing over what it ho
   test.equal(at:sent(), 7)
   crib.says(tell({ dons = { crib.workflow_don(6) } }, 1), 'NodePartOfWorkflowDON')
   don.capabilities[1].id = 'other@1.0.0'
-  crib.says(tell({ dons = { don } }, 12), 'the registry lists other capabilities for node2 than expected')
+  crib.says(tell({ dons = { don } }, 12), 'the registry lists an unexpected set of capabilities for node2')
   test.equal(dons_on_chain(at), 2)
 end)
 

@@ -20,7 +20,7 @@ crib.test('the workflow is on all but the bootstrap node, and 07 deletes it', fu
 end)
 
 crib.test('a workflow is taken from a file, if it is one; what was corrected is read again, for all nodes', function(at)
-  crib.says(at:run(DEPLOY, { workflow = 'ocr_config.json' }, 2), 'is not a workflow job spec with a name')
+  crib.says(at:run(DEPLOY, { workflow = 'ocr_config.json' }, 2), 'is not a valid workflow job spec')
   at.files['mine.toml'] = MINE:gsub('schemaVersion = 1', 'schemaVersion = 2')
   local run = at:run(DEPLOY, { workflow = 'mine.toml' }, 1)
   at.files['mine.toml'] = MINE

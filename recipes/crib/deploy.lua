@@ -12,7 +12,8 @@ local own = deployment.parameters()
 own.context = param.string { help = 'kube context of the cluster' }
 own.clean = param.boolean {
   default = false,
-  help = 'deploy from scratch; the 01_deploy_contracts or provision recipe then deploys new contracts on its next run',
+  help = 'deploy from scratch. New contracts are deployed the next time you run the 01_deploy_contracts or provision '
+    .. 'recipe',
 }
 
 local p = recipe {

@@ -136,7 +136,7 @@ end)
 provision_test('with a node down it deploys, funds and names it, and a resume does the rest', function(at)
   at.nodes['http://node3'].down = true
   local run = at:run(PROVISION, bytecode(), 1)
-  crib.says(run, 'is unreachable', 'the steps after deployment and funding cannot run until all nodes respond')
+  crib.says(run, 'is unreachable', 'the remaining provisioning steps cannot run until all nodes respond')
   test.equal(at:sent(), 7) -- contracts, and a transmitter
   at.nodes['http://node3'].down = nil
   test.equal({ done(at:resume(run)).jobs, at:sent() }, { 24, TRANSACTIONS })

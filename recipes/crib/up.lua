@@ -41,7 +41,7 @@ own.fund_below = param.bigint {
 own.fund_to = param.bigint { default = '0.05 ether', help = 'balance of a transmitter after a top-up' }
 own.report_timeout = param.duration {
   default = '10m',
-  help = 'timeout for each of two waits: for the nodes to see their funds, and for the first report',
+  help = 'how long to wait for the nodes to see their funds; the same timeout applies to the wait for the first report',
 }
 
 local p = recipe {

@@ -36,7 +36,7 @@ local p = recipe {
     },
     without = param.list {
       of = param.enum(given.CORRECTIONS), default = {}, may_change = true,
-      help = 'built-in corrections that should not be applied to the manifests; used only with the manifests parameter',
+      help = 'built-in manifest corrections to skip; used only with the manifests parameter',
     },
   },
   needs = { kubectl = '>=1.27', minikube = '>=1.24' },

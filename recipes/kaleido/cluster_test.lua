@@ -70,7 +70,7 @@ test('a password is not made anew for a keystore that is there', function()
   options.files['keys/kaleido/node-3.password'] = nil
   local run = test.run('cluster.lua', options)
   test.equal(run.exit, 12)
-  assert(run.error.message:find('is missing node-3.password, and', 1, true), run.error.message)
+  assert(run.error.message:find('is missing node-3.password. The keys', 1, true), run.error.message)
 end)
 
 test('keys of a chain that is there are not made anew', function()

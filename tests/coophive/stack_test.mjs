@@ -177,7 +177,7 @@ async function deploysWhatWasSkipped(machine) {
   writeFileSync(join(folder, '.chainId'), '1337');
   writeFileSync(join(folder, '.migrations.json'), '{"deployUsers":1}');
   const said = await machine.does('boot', '-p node=anvil');
-  assert.match(said, /recorded deployUsers as done, but CoopHiveUsers is missing/);
+  assert.match(said, /recorded the script deployUsers as done, but CoopHiveUsers is missing/);
   assert.equal(await machine.sent(), contracts + 6);
 }
 

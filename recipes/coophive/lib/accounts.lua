@@ -60,8 +60,8 @@ function accounts.of_env(file)
       local address = eth.address_of(one.key)
       if one.address ~= '' and one.address:lower() ~= address:lower() then
         fail {
-          ('in %s, %s_PRIVATE_KEY belongs to %s, which differs from '
-            .. '%s_ADDRESS'):format(file, variable, address, variable),
+          ('in %s, %s_PRIVATE_KEY belongs to %s, but %s_ADDRESS is set to a different '
+            .. 'address'):format(file, variable, address, variable),
           hint = 'correct the key or the address, then runbook resume',
         }
       end

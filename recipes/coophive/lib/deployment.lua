@@ -177,7 +177,8 @@ local function complete(chain, at, known)
     local missing, made = missing_contract(script, addresses), 0
     if missing then
       if done[script.id] then
-        log(('hardhat recorded %s as done, but %s is missing: deploying it now'):format(script.id, missing))
+        log(('hardhat recorded the script %s as done, but %s is missing: deploying the contract '
+          .. 'now'):format(script.id, missing))
         done[script.id] = nil
         fs.write(file, json.encode(done))
       end

@@ -27,7 +27,7 @@ function money.give_to_admin(chain, people, names, amount)
     if chain:balance(people.admin.address) < needed then
       if not rich then
         fail {
-          ('the admin %s needs %s ether, and the node has no unlocked account to fund it from'):format(
+          ('the admin %s needs %s ether, and the node has no unlocked account that could send the funds'):format(
             people.admin.address, needed:format 'ether'),
           hint = 'send that amount to the admin, then runbook resume',
         }
@@ -79,7 +79,8 @@ function money.wait(chain, people, wanted)
       local missing = wanted[name] and wanted[name] - chain:balance(people[name].address) or 0
       if missing > 0 then
         lacking[#lacking + 1] = ('%s %s'):format(name, missing:format 'ether')
-        lines[#lines + 1] = ('%s needs another %s ether: %s'):format(name, missing:format 'ether', people[name].address)
+        lines[#lines + 1] = ('%s needs another %s ether at the address '
+          .. '%s'):format(name, missing:format 'ether', people[name].address)
       end
     end
     if table.concat(lines) ~= said then

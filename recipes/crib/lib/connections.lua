@@ -20,7 +20,8 @@ local function problem_of(chain, node, chain_id)
     if data.is_null(key.balance) or key.balance == nil then
       return ('%s cannot reach its chain'):format(node.name)
     elseif bigint(key.balance) == 0 and balance > 0 then
-      return ('%s uses a different chain than rpc_url: it reports no balance for %s, but rpc_url reports %s ether')
+      return ('%s uses a different chain than rpc_url: the node reports a zero balance for %s, but rpc_url reports %s '
+        .. 'ether')
         :format(node.name, key.address, balance:format 'ether')
     end
   end

@@ -297,8 +297,8 @@ local function check_jobs(folder, list)
   end
   if not is_one_don then
     fail {
-      'the nodes do not all have jobs for the same contract, which suggests several DONs, but this project has no '
-        .. 'record of them',
+      'the cluster appears to have several DONs, but this project has no record of them (no single contract has a job '
+        .. 'on every node)',
       hint = ('copy deployed_contracts.json to %s from the project that provisioned the cluster, then resume. '
         .. 'Alternatively, cancel this run and start a new one with the dons parameter (see the example in '
         .. 'recipes/crib/README.md)'):format(folder),

@@ -105,7 +105,7 @@ return function(p)
     return artefact.write(p.artefacts, addresses, found.on_chain.block or 0)
   end)
   transactions = transactions + funding.fill(chain, fund)
-  nodes.require_all(silent, 'the steps after deployment and funding cannot run until all nodes respond')
+  nodes.require_all(silent, 'the remaining provisioning steps cannot run until all nodes respond')
 
   -- Who can do what, and with whom.
   local told = registry.fill(chain, addresses.registry,

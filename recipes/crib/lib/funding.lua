@@ -21,7 +21,7 @@ function funding.check(chain, options)
     fail {
       ('%s has %s, but needs %s for %d transmitters, plus gas'):format(
         chain.sender, ether(balance), ether(missing), #options.addresses),
-      hint = ('send the account %s plus gas, then resume'):format(ether(missing - balance)),
+      hint = ('send %s plus gas to the account, then resume'):format(ether(missing - balance)),
     }
   end
   return { missing = missing, balance = balance }

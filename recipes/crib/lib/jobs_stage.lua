@@ -27,7 +27,7 @@ return function(p)
     local on_chain = configuration.on_chain(chain, contracts.ocr3.address, multichain)
     if on_chain.count == 0 then
       fail {
-        ('%s has no configuration yet, so the jobs could not run'):format(contracts.ocr3.address),
+        ('%s has no configuration yet, and the jobs cannot run without one'):format(contracts.ocr3.address),
         hint = 'to set the configuration, run: runbook run recipes/crib/01_deploy_contracts',
         exit = 2,
       }

@@ -26,7 +26,7 @@ end
 local function check_faults(problems, config, nodes)
   local faulty = number(config, 'MaxFaultyOracles')
   if faulty < 0 then
-    add(problems, 'MaxFaultyOracles = %s is not a number of nodes', tostring(config.MaxFaultyOracles))
+    add(problems, 'MaxFaultyOracles = %s is not a valid node count', tostring(config.MaxFaultyOracles))
   elseif 3 * faulty >= #nodes then
     add(problems, 'MaxFaultyOracles = %d requires at least %d nodes, but there are %d', faulty, 3 * faulty + 1, #nodes)
   end

@@ -79,8 +79,8 @@ local known = {
   },
   relative = param.boolean {
     default = false,
-    help = 'write the ttl value to the namespace label unchanged, so that the lifetime counts from the creation of the '
-      .. 'namespace',
+    help = 'count the ttl from the creation of the namespace instead of from now (the value is written to the '
+      .. 'namespace label unchanged)',
   },
   devspace_folder = param.path { default = '../crib', help = 'directory that contains devspace.yaml' },
   ocr_config = param.path { default = 'ocr_config.json', help = 'JSON file with the OCR3 configuration: { '

@@ -112,7 +112,7 @@ local function missing_nodes(wanted, held)
     elseif known.signer:lower() ~= node.signer then
       differ('the registry lists the signer of %s as %s, but %s was expected', node.name, known.signer, node.signer)
     elseif not same_set(node.hashedCapabilityIds, known.hashedCapabilityIds) then
-      differ('the registry lists other capabilities for %s than expected: %s', node.name,
+      differ('the registry lists an unexpected set of capabilities for %s: %s', node.name,
         table.concat(known.hashedCapabilityIds, ', '))
     end
   end
@@ -133,7 +133,8 @@ local function check_don(don, known)
       .. 'workflows', don.name, tostring(known.id),
       tostring(known.f), known.acceptsWorkflows and 'accepts' or 'does not accept')
   elseif not same_set(config_texts(don.configs), config_texts(known.capabilityConfigurations)) then
-    differ('the registry lists other capabilities for DON %s (id %s) than expected', don.name, tostring(known.id))
+    differ('the registry lists unexpected capabilities or capability settings for DON %s (id '
+      .. '%s)', don.name, tostring(known.id))
   end
 end
 

@@ -17,7 +17,8 @@ end
 local function check_name(p, name)
   local problem = namespaces.problem(p, name)
   if name == p.namespace then
-    refuse('%s cannot also be the new namespace: its leftover AWS resources would conflict', name)
+    refuse('%s cannot also be the new namespace: AWS resources left over from the old cluster would conflict with the '
+      .. 'new cluster', name)
   elseif #name > 63 or not name:find '^[a-z0-9][a-z0-9-]*$' or name:find '-$' then
     refuse('%s is not a valid namespace name: use at most 63 lowercase letters, digits and hyphens', name)
   elseif problem then

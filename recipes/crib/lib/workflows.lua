@@ -60,7 +60,7 @@ local function read(p, place, era)
   local job = jobs.wanted(text, '', 'workflow')
   if job.type ~= 'workflow' or not job.name then
     fail {
-      ('%s is not a workflow job spec with a name'):format(p.workflow or own),
+      ('%s is not a valid workflow job spec'):format(p.workflow or own),
       hint = 'the spec must have type = "workflow" and name = "…"',
       exit = 2,
     }

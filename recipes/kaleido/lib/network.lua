@@ -36,7 +36,8 @@ function network.nodes(folder, count, range, is_there)
     end
     if lost[1] then
       fail {
-        ('%s is missing %s, and new keys would not match the existing chain or keystore')
+        ('%s is missing %s. The keys cannot be regenerated, because new keys would not match the existing chain or '
+          .. 'keystore')
           :format(folder, table.concat(lost, ', ')),
         hint = 'restore the files, then runbook resume. To use another key directory, start a new run with -p '
           .. 'keys=FOLDER', exit = 12,
