@@ -48,7 +48,7 @@ end
 --- @field input? table API parameters by their AWS names, which may contain secrets: { UserName = "ada" }
 --- @field reads? boolean the command is read-only, so it can be rerun at any time
 --- @field idempotent? boolean the command is safe to repeat, for example because it has a client token
---- @field missing? string[] AWS error codes to return as an empty result, such as { "NoSuchEntity" }
+--- @field missing? string[] AWS error codes that yield an empty result instead of an error, such as { "NoSuchEntity" }
 --- @field keep? any parts of the response to treat as secrets: { ["password of ada"] = "/Password" }
 --- @field binary? "raw"|"base64" encoding of binary parameters; default: raw for AWS CLI 1, base64 for AWS CLI 2
 
@@ -90,7 +90,7 @@ end
 --- @field id string
 --- @field arn string ARN of the key
 
---- Ensures that a KMS key exists for an alias, creating it at most once, and that its policy has the given statements.
+--- Ensures that a KMS key with this alias exists and has the given policy statements. Creates the key at most once.
 --- Effect: once
 --- Errors: RB0612 · RB0611 · RB1404 the key is not enabled
 --- @param alias string key alias, such as "alias/shop"
@@ -198,7 +198,8 @@ function M.access_key(user, options)
     elseif not is_made then
       error(made, 0)
     elseif not made then
-      refuse(('the call that creates an access key for %s was marked as done, so its secret is lost'):format(user),
+      refuse(('the call that creates an access key for %s was marked as done, so the key\'s secret is lost'):format(
+        user),
         ('delete the unused key (to find it, run: aws iam list-access-keys --user-name %s); '
           .. 'then runbook resume --rerun STEP'):format(user))
     elseif made.value.AccessKey then

@@ -255,7 +255,7 @@ Function delete_job_declared() {
           .summary = "Deletes a job. Succeeds if the job does not exist.",
           .options = with_connection(selecting_options()),
           .returns = {"table",
-                      "if the job did not exist, only the deleted field is set",
+                      "if the job did not exist, the result contains only the `deleted` field",
                       {{"deleted", "boolean", "false if the job did not exist"},
                        {"id", "string?"},
                        {"name", "string?"},

@@ -153,7 +153,7 @@ std::vector<Function> create_key_functions() {
           .name = "create_aptos_key",
           .summary =
               "Creates an Aptos key at most once. The node creates a new key for every request, so "
-              "runbook first looks for the new key when it resumes an interrupted call.",
+              "after an interruption runbook checks whether the key was already created.",
           .options = with_connection({}),
           .returns = table_with(aptos_key_fields()),
       })};

@@ -40,7 +40,7 @@ void check_selection(const Call& call) {
   }
   if (call.has("name") && call.text("name").empty()) {
     refuse(Code::option_invalid,
-           "option \"name\" must not be empty, because several jobs can be unnamed");
+           "option \"name\" must not be empty: an empty name could match several unnamed jobs");
   }
   if (call.has("external_id")) {
     read_uuid("external_id", call.text("external_id"));

@@ -14,7 +14,7 @@ Task<Json> replay(Call& call) {
   const std::string block = digits_option(call, "block");
   const std::string chain = digits_option(call, "chain_id");
   if (block.find_first_not_of('0') == std::string::npos) {
-    refuse(Code::option_invalid, "block (the block to replay from) must be at least 1");
+    refuse(Code::option_invalid, "option \"block\" (the first block to replay) must be at least 1");
   }
   Node node(call);
   std::string path =

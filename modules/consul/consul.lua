@@ -123,7 +123,7 @@ function M.get(key, options)
 end
 
 --- @class consul.put.Options: consul.Options
---- @field check? integer write only if the key still has this index (see consul.get); 0 writes only a new key
+--- @field check? integer write only if the key still has this index (see consul.get); 0: only if it does not exist
 
 --- Writes a key. Skips the write if the key already has this value.
 --- Effect: idempotent
@@ -204,7 +204,7 @@ end
 --- @field query? table query parameters
 --- @field json? any request body
 --- @field plain? string[] fields of the response that are not secret, by name or path: { "Name", "Addr" }
---- @field public? boolean the response contains no secrets: its strings are recorded unmasked and can be compared
+--- @field public? boolean the response contains no secrets: its strings are returned and recorded as plain text
 --- @field reads? boolean the request is read-only, so it can be resent at any time
 --- @field idempotent? boolean the request is safe to repeat
 

@@ -41,7 +41,7 @@ end
 --- @field fees? table { max_fee, max_spend, max_priority_fee, gas_price }, in wei
 --- @field gas? integer|bigint gas limit for each transaction; default: estimated
 --- @field timeout? string how long to wait for each transaction; default: 10m
---- @field in_flight? integer maximum pending transactions per sender, raised gradually from 16; default: 1024
+--- @field in_flight? integer maximum pending transactions per sender (the limit starts at 16); default: 1024
 --- @field headers? table HTTP headers to send with each request
 --- @field request_timeout? string timeout for each request
 --- @field patience? string how long to retry a request that gets no response
@@ -85,7 +85,7 @@ local function methods(call, fields)
     __index = function(self, name)
       return function(object, ...)
         if object ~= self then
-          error('contracts are called with a colon: contract:' .. tostring(name) .. '(…)', 2)
+          error('contract functions must be called with a colon: contract:' .. tostring(name) .. '(…)', 2)
         end
         return call(name, { ... })
       end

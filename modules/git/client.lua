@@ -93,7 +93,7 @@ local function explained(failure, options, call, url)
       LOCK = lock and handles.shell_line { lock }, OWNED = owned and handles.shell_line { owned },
     })
   elseif problem.code == 'RB0616' and table.concat(call, ' '):find '://[^/%s]*rbsecret%-%x[^/%s]*@' then
-    problem.message = ('git %s: the URL contains credentials, which every user could read in the command line'):format(
+    problem.message = ('git %s: the URL contains credentials, which would be visible in the process list'):format(
       call[1])
     problem.hint = 'remove them from the URL, and pass user = "…", password = secret("token", { env = "GIT_TOKEN" })'
   end

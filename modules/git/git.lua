@@ -149,7 +149,7 @@ end
 --- @field check? boolean if false, a non-zero exit status is returned instead of raising an error
 --- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the value field of the result
 --- @field stdin? string data for standard input
---- @field keep? any name of a secret in which to store the whole output
+--- @field keep? any store the whole output as a secret with this name
 
 --- @class git.Output
 --- @field code integer exit status

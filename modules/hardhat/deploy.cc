@@ -293,7 +293,7 @@ std::vector<Option> deploy_options() {
           {"stale",
            Type::string,
            Required::no,
-           "what to do if the contracts in the deployments directory are not on the chain: "
+           "action to take if the contracts in the deployments directory are not on the chain: "
            "\"refuse\" raises an error, and \"remove\" deletes the directory and redeploys",
            {"refuse", "remove"}},
           "refuse"),

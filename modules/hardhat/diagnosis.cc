@@ -147,8 +147,8 @@ Sentence no_project(const Failure& failure) {
 
 Sentence bad_config(const std::string& text) {
   return {Code::hardhat_config, "hardhat.config is invalid: " + point_or_text(text),
-          "an account is invalid if the environment variable that holds its key is unset; pass the "
-          "variable with env = { NAME = … }"};
+          "if an account is reported as invalid, the environment variable that holds its key may "
+          "be unset; pass the variable with env = { NAME = … }"};
 }
 
 Sentence no_compiler(const std::string& text) {
@@ -238,7 +238,7 @@ constexpr std::array<Phrase, 5> kPhrases{{
      "the deployments directory is for a different chain",
      "use one network name per chain, or remove the directory"},
     {"Unknown Signer for account", Code::hardhat_config,
-     "a deploy script sends from an account that the network has no key for",
+     "a deploy script sends from an account whose key is not configured for the network",
      "use env = { NAME = … } to pass the environment variables that hardhat.config reads. A .env "
      "file named by DOTENV_CONFIG_PATH is loaded too late to provide keys"},
     {"Cannot find module", Code::hardhat_config, "a package is not installed", "npm install"},

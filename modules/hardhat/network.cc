@@ -18,10 +18,10 @@ const Option kSenderOption{
     .name = "sender",
     .type = Type::string,
     .help =
-        "deployer account, which is locked during the deploy so that no other run sends from it; "
-        "default: the network's account. If this option is omitted and the network has several "
-        "accounts, no account is locked, but the transactions of all accounts are checked after an "
-        "interruption"};
+        "deployer account; default: the network's account. The account is locked during the deploy "
+        "so that no other run sends from it. If the network has several accounts and this option "
+        "is omitted, runbook locks none of them, but checks the transactions of all of them after "
+        "an interruption"};
 
 namespace {
 

@@ -121,8 +121,8 @@ Error still_open(const Open& open, std::chrono::milliseconds patience) {
   std::string hint;
   if (open.looks_after_use > 0) {
     message = fmt::format(
-        "the outcome of {} of an earlier deploy is unknown after {}. Its nonce {} is used, but the "
-        "node has no receipt for {} and does not report which transaction used the nonce",
+        "the outcome of {} of an earlier deploy is unknown after {}. Nonce {} has been used, but "
+        "the node has no receipt for {} and does not report which transaction used the nonce",
         open.name(), format_duration(patience), open.nonce(), open.hash);
     hint =
         "look up the transaction on another node or a block explorer; if it was never mined, "

@@ -11,7 +11,7 @@ const Option kCwdOption{"cwd", Type::path, Required::no,
                         "directory that contains hardhat.config; default: the project root"};
 const Option kNetworkOption{
     "network", Type::string, Required::no,
-    "network name from hardhat.config; default: the default network of that configuration"};
+    "network name from hardhat.config; default: the defaultNetwork setting in hardhat.config"};
 const Option kConfigOption{"config", Type::path, Required::no,
                            "configuration file to use instead of hardhat.config"};
 const Option kEnvOption{
@@ -22,7 +22,7 @@ const Option kEnvOption{
         "false unsets a variable. These variables override those in a .env file"};
 const Option kTimeoutOption{"timeout", Type::duration, Required::no,
                             "timeout for the command. When it expires, the process group receives "
-                            "SIGINT, SIGTERM and SIGKILL, 10s apart"};
+                            "SIGINT, then SIGTERM, then SIGKILL, at 10s intervals"};
 
 namespace {
 
@@ -42,8 +42,8 @@ tool::Tool hardhat_tool() {
 tool::Command project_command(Call& call) {
   if (call.options().value("env", Json::object()).contains("DOTENV_CONFIG_PATH")) {
     refuse(Code::option_invalid,
-           "env: DOTENV_CONFIG_PATH is read too late: hardhat.config reads its accounts before it "
-           "loads the file that this variable names",
+           "env: DOTENV_CONFIG_PATH is read too late: hardhat.config reads its accounts before "
+           "that .env file is loaded",
            "pass the environment variables directly: env = { DEPLOYER_KEY = p.key }");
   }
   tool::Command command{.cwd = project_of(call)};

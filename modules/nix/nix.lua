@@ -43,7 +43,7 @@ local function untracked(options, said)
     return ('git does not track %s, so nix does not see it'):format(file), handles.shell_line(joined(add, { file }))
   elseif missing and first('--', missing) then
     return ('.gitignore excludes %s, so nix does not see it'):format(missing),
-      'add the file only if every user on this machine may read '
+      'if it is safe for every user on this machine to read the file, add '
         .. 'it: ' .. handles.shell_line(joined(add, { '--force', missing }))
   end
 end
@@ -116,7 +116,7 @@ end
 --- @field check? boolean if false, a non-zero exit status is returned instead of raising an error
 --- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the value field of the result
 --- @field stdin? string data for standard input
---- @field keep? any name of a secret in which to store the whole output
+--- @field keep? any store the whole output as a secret with this name
 
 --- @class nix.Output
 --- @field code integer exit status

@@ -150,7 +150,7 @@ end
 --- Errors: RB0612 · RB0611 · RB0613 · RB0306 no such key, or several YAML documents
 --- @param file path file encrypted by sops
 --- @param options? sops.decrypt.Options
---- @return any values in the file, or the one that `key` selects; the file's bytes if it is binary or `raw` is set
+--- @return any values in the file, or the value selected by `key`; raw bytes if the file is binary or `raw` is set
 function M.decrypt(file, options)
   if options.raw and (options.key ~= nil or options.plain) then
     handles.refuse('RB0306', 'sops.decrypt: the raw option returns the whole file, so it cannot be combined with key '
@@ -170,7 +170,7 @@ function M.decrypt(file, options)
         .. "command's stdin")
   end
   if has_more_documents and options.key == nil then
-    refuse_documents 'and a table can hold only the first'
+    refuse_documents 'but only one can be returned as a table'
   end
   stored.sops = nil
   call.decode, call.plain, call.unencrypted = 'json', options.plain, unencrypted(stored, '', {})

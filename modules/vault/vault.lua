@@ -58,8 +58,8 @@ local function refused(options, method, path, operation)
   end
   local place = ('%s/%s/%s'):format(mount, operation.method == 'LIST' and 'metadata' or 'data', name)
   return ('%s lacks the permission, or no secrets engine is mounted at this path'):format(who),
-    ('check the path (vault secrets list). For KV version 2 at %s/, a policy of the token needs this rule: %s'):format(
-      mount, rule(place, operation.method)), 'right'
+    ('check the path (vault secrets list). If %s/ is a KV version 2 mount, '
+      .. 'a policy of the token needs this rule: %s'):format(mount, rule(place, operation.method)), 'right'
 end
 
 --- Asks, and says in plain words why there is no answer; the error's detail.reason is "token", "right" or "sealed".
@@ -171,7 +171,7 @@ end
 
 --- @class vault.Secret
 --- @field data table the fields; strings are secrets (comparable with ==) unless listed in the plain option
---- @field version integer version, for the check option of vault.put; 0 if the secrets engine is not versioned
+--- @field version integer version to pass as the check option of vault.put; 0 if the engine is not versioned
 
 --- @class vault.get.Options: vault.Options
 --- @field plain? string[] fields that are not secret, by name or path: { "host", "database.port" }
@@ -203,7 +203,7 @@ end
 local function put_unread(options, path, place, metadata, data)
   if not metadata then
     if options.check then
-      fail(('vault: option check requires permission to read %s: its secrets engine is not versioned'):format(path),
+      fail(('vault: the check option requires permission to read %s: its secrets engine is not versioned'):format(path),
         ('remove the check option, or add to a policy: path "%s" { capabilities = ["read"] }'):format(place), 'right')
     end
     ask(options, 'PUT', place, { json = data, idempotent = true })
@@ -214,8 +214,8 @@ local function put_unread(options, path, place, metadata, data)
   })
   if answer.status == 400 then
     fail(('vault: %s was not written: %s'):format(path, table.concat(answer.value.errors, '; ')),
-      "the token cannot read the secret, so runbook cannot tell its own interrupted write from another client's. To "
-        .. 'inspect the secret, run: vault kv get ' .. path, 'changed')
+      "the secret may have been changed by another client or by this run's interrupted write; the token lacks the "
+        .. 'read permission needed to find out. To inspect the secret, run: vault kv get ' .. path, 'changed')
   end
   return answer.value.data.version
 end
@@ -354,7 +354,7 @@ local SECRETS = {
 --- @class vault.run.Options: vault.get.Options
 --- @field query? table query parameters
 --- @field json? any request body
---- @field public? boolean the response contains no secrets: its strings are recorded unmasked and can be compared
+--- @field public? boolean the response contains no secrets: its strings are returned and recorded as plain text
 --- @field reads? boolean the request is read-only, so it can be resent at any time
 --- @field idempotent? boolean the request is safe to repeat
 

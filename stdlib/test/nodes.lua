@@ -248,7 +248,7 @@ end
 function M.replay(node, call)
   local block, chain = tostring(call.block), tostring(call.chain_id)
   if bigint(block) < 1 then
-    data.refuse('RB0306', 'block (the block to replay from) must be at least 1')
+    data.refuse('RB0306', 'option "block" (the first block to replay) must be at least 1')
   elseif not node.keys:has_chain(chain) then
     refused(node, ('POST /v2/replay_from_block/%s?evmChainID=%s&force=false'):format(block, chain), 422,
       'chain id does not match any local chains: ' .. chain)

@@ -287,8 +287,8 @@ TEST_CASE("a cancelled payment that is not replaced is named, and the last line 
   INFO(waits.err);
   CHECK(waits.exit == 11);
   CHECK_THAT(waits.err,
-             ContainsSubstring("a zero-value transfer with the same nonce cancels it once that "
-                               "transfer is mined"));
+             ContainsSubstring("it will be cancelled when this zero-value transfer with the "
+                               "same nonce is mined"));
   REQUIRE(advice_in(waits.err).size() == 2);
   const bool is_gone = GENERATE(false, true);
   if (is_gone) {

@@ -175,8 +175,8 @@ Function decode_event_declared() {
           .summary = "Identifies the event of a log and decodes its arguments.",
           .options = {signature_option(
                           "event signature, such as \"Transfer(address indexed from, address "
-                          "indexed to, uint256 value)\". If the abi option is set, the event name "
-                          "is enough, and is required only for anonymous events"),
+                          "indexed to, uint256 value)\". If the abi option is set, you can give "
+                          "only the event name, or omit this option unless the event is anonymous"),
                       abi_option(),
                       {"topics", Type::strings, Required::yes, "topics of the log, as hex"},
                       with_fallback({"data", Type::string, Required::no, "data of the log, as hex"},

@@ -128,8 +128,8 @@ std::vector<Function> logs_functions() {
             {"abi", Type::data, Required::no,
              "contract ABI, as in eth.call: a list, an artifact or an artifact path"},
             {"where", Type::table, Required::no,
-             "required values of indexed arguments, keyed by argument name; give a list to match "
-             "any of several values"},
+             "filter on indexed arguments: a table that maps each argument name to a value, or to "
+             "a list of accepted values"},
             {"from_block", Type::data, Required::yes,
              "first block: a number, or one of the tags latest, safe, finalized and earliest"},
             with_fallback({"to_block", Type::data, Required::no, "last block (inclusive)"},

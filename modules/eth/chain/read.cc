@@ -89,8 +89,8 @@ Json block_parameter(const Json& options, const char* name) {
 
 Option block_option() {
   return with_fallback({"block", Type::data, Required::no,
-                        "block whose state is read: a number, a hash, or one of the tags latest, "
-                        "pending, safe, finalized and earliest"},
+                        "block at which to read the state: a number, a hash, or one of the tags "
+                        "latest, pending, safe, finalized and earliest"},
                        "latest");
 }
 

@@ -95,8 +95,10 @@ LibraryNames read_references(const Artifact& artifact, const Json& references) {
       for (const Json& place : places) {
         const Json start = place.is_object() ? place.value("start", Json()) : Json();
         if (!start.is_number_unsigned() || place.value("length", Json()) != kAddressBytes) {
-          refuse_artifact(artifact.file, "linkReferences",
-                          fmt::format("{} has no start, or its length is not 20", library));
+          refuse_artifact(
+              artifact.file, "linkReferences",
+              fmt::format("each reference to {} must have a start offset and a length of 20",
+                          library));
         }
         names.emplace(start.get<std::size_t>(), source + ":" + library);
       }

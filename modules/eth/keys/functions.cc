@@ -141,7 +141,9 @@ Function derive_key_declared() {
                    "BIP-39 passphrase, which some wallets call the 25th word; default: none"},
                   with_fallback({"path", Type::string, Required::no, "derivation path"},
                                 "m/44'/60'/0'/0/0")},
-      .returns = {"string", "0x and 64 hex digits; a secret if the mnemonic is a secret"},
+      .returns =
+          {"string",
+           "private key as 0x and 64 hex digits; it is a secret if the mnemonic is a secret"},
       .errors = {Code::key_invalid, Code::option_invalid},
       .reveals = true,
       .compute = derive_key_function};
@@ -157,7 +159,7 @@ Function keystore_read_declared() {
                        "contents of the keystore file, as a JSON string or a table"},
                       {"password", Type::secret, Required::yes,
                        "keystore password; must be a secret when the function is called in a run"}},
-          .returns = {"string", "0x and 64 hex digits; a secret"},
+          .returns = {"string", "private key as 0x and 64 hex digits, returned as a secret"},
           .errors = {Code::keystore_invalid, Code::option_invalid},
           .reveals = true,
           .run = keystore_read};

@@ -105,7 +105,7 @@ std::string derived_key(const Json& crypto, std::string_view password) {
   number_part(parameters, "dklen", kDerivedBytes);
   const std::string salt = bytes_part(parameters, "salt");
   if (parameters["dklen"] != kDerivedBytes || salt.size() > kMostSaltBytes) {
-    refuse_keystore(fmt::format("has a dklen other than {}, or a salt longer than {} bytes",
+    refuse_keystore(fmt::format("must have a dklen of {} and a salt of at most {} bytes",
                                 kDerivedBytes, kMostSaltBytes));
   }
   const Json& kdf = part(crypto, "kdf");

@@ -139,7 +139,7 @@ Task<Outcome> voided(Call& call, AccountNonces& nonces, bool can_sign, Transacti
     call.give_back_leases();
     if (const TransactionIntent* empty = nonces.empty_transfer_with(intent.nonce)) {
       outcome.text += fmt::format(
-          "; a zero-value transfer with the same nonce cancels it once that transfer is mined: {}",
+          "; it will be cancelled when this zero-value transfer with the same nonce is mined: {}",
           intent_text(*empty));
     }
   } else {

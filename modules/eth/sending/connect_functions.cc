@@ -155,20 +155,20 @@ Function verify_declared() {
               "Verifies that the chain and sender match the result of eth.connect, that the run's "
               "latest transaction is still in its block, and that the contracts deployed by the "
               "run still have code. Transactions dropped by a chain reorganization are resent.",
-          .options =
-              joined(sending_options(),
-                     {{"recorded", Type::table, Required::yes, "the result of eth.connect"},
-                      with_fallback({"calls", Type::list, Required::no,
-                                     "the run's transactions: a list of { step, chain_id, genesis, "
-                                     "hash, block, block_hash, address, sender, nonce, resets }"},
-                                    Json::array()),
-                      {"final",
-                       Type::string,
-                       Required::no,
-                       "mode of the check at the end of a run. With \"check\", the call returns { "
-                       "waiting = true } if it resent a transaction, or { warning } if the node is "
-                       "unreachable. With \"wait\", the call waits for the resent transactions",
-                       {"check", "wait"}}}),
+          .options = joined(
+              sending_options(),
+              {{"recorded", Type::table, Required::yes, "the result of eth.connect"},
+               with_fallback({"calls", Type::list, Required::no,
+                              "the run's transactions: a list of { step, chain_id, genesis, "
+                              "hash, block, block_hash, address, sender, nonce, resets }"},
+                             Json::array()),
+               {"final",
+                Type::string,
+                Required::no,
+                "mode of the final check at the end of a run. In \"check\" mode, the call returns "
+                "{ waiting = true } if it resent a transaction, or { warning } if the node is "
+                "unreachable. In \"wait\" mode, the call waits for the resent transactions",
+                {"check", "wait"}}}),
           .returns = {"any",
                       "true if the check passes, otherwise { message, step, again }. The step "
                       "field names the first step whose side effect was lost, and the again field "

@@ -29,8 +29,8 @@ std::vector<Option> sending_options() {
         "fee of one transaction. max_priority_fee or gas_price sets the price that is offered "
         "first"},
        with_fallback({"in_flight", Type::integer, Required::no,
-                      "maximum number of pending transactions per sender. runbook allows 16 at "
-                      "first and raises the limit toward this maximum as transactions are mined"},
+                      "maximum number of pending transactions per sender. runbook starts with a "
+                      "limit of 16 and raises it to this maximum as transactions are mined"},
                      kInFlight)});
 }
 

@@ -191,8 +191,8 @@ Function top_up_declared() {
           .effect = Effect::once,
           .summary =
               "Tops up an account to a target balance if its balance is below a threshold. Pending "
-              "payments from all runs in this store count toward the balance, so two runs that top "
-              "up the same account do not pay twice.",
+              "payments from all runs in this store count toward the balance, so the account is "
+              "not paid twice when two runs top it up.",
           .options = joined({{"to", Type::string, Required::yes, "recipient address"},
                              {"target", Type::data, Required::yes,
                               "target balance in wei: \"0.5 ether\", a decimal string or a bigint"},

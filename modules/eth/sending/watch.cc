@@ -348,8 +348,8 @@ Task<std::optional<Verdict>> TransactionWatch::used_by_another(std::uint64_t blo
   }
   if (use == NonceUse::unclear) {
     verdict.text = fmt::format(
-        "nonce {} was used by {}, an equivalent transaction: either a wallet resent this "
-        "transaction, or another user of the key sent it",
+        "nonce {} was used by {}, an equivalent transaction. It may be a wallet's replacement for "
+        "this step's transaction, or a separate transaction from another user of the key",
         intent_.nonce, hash);
     co_return verdict;
   }
@@ -358,10 +358,10 @@ Task<std::optional<Verdict>> TransactionWatch::used_by_another(std::uint64_t blo
       "nonce {} was used by {}, {}", intent_.nonce, hash,
       use == NonceUse::cancelled
           ? "a zero-value transfer to the sender: the transaction was cancelled"
-      : replaced != nullptr ? fmt::format("which step \"{}\" of run {} sent and later abandoned. "
-                                          "The abandoned transaction took effect",
+      : replaced != nullptr ? fmt::format("a transaction that step \"{}\" of run {} sent and later "
+                                          "abandoned. The abandoned transaction took effect",
                                           replaced->step, replaced->run)
-                            : "which another user of the same key sent");
+                            : "a transaction from another user of the same key");
   co_return verdict;
 }
 

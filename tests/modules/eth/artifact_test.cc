@@ -192,7 +192,8 @@ TEST_CASE("Link references that are damaged are refused", "[eth]") {
   Json& place = data["linkReferences"]["contracts/Vault.sol"]["Shares"][0];
   place["length"] = 32;
   CHECK(problem(data).message ==
-        "artifact: linkReferences: Shares has no start, or its length is not 20");
+        "artifact: linkReferences: each reference to Shares must have a start offset and a "
+        "length of 20");
   place["length"] = 20;
   place["start"] = -1;
   problem(data);
