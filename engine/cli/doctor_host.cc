@@ -33,7 +33,7 @@ Finding look_at_curl() {
 Finding look_at_terminal(const Arguments& arguments) {
   if (isatty(STDERR_FILENO) != 1) {
     return {Is::ok, "terminal",
-            "none: progress is printed as plain lines, and prompts are disabled", ""};
+            "not a terminal: progress is printed as plain lines, and prompts are disabled", ""};
   }
   const Style style = screen_style(arguments, OutputFormat::tree);
   const char* term = std::getenv("TERM");

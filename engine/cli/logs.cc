@@ -197,7 +197,7 @@ Command logs_command() {
             "latest run (default: the latest run)",
             optional},
            {"step", "", "path of a step or group (default: all steps)", optional},
-           {"-f,--follow", "", "stream new output, across attempts, while the run is executing",
+           {"-f,--follow", "", "stream new output, including retries, while the run is executing",
             optional},
            {"--attempt", "N", "show the output of this attempt of the step", optional},
            kStateParameter},

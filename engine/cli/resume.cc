@@ -41,11 +41,12 @@ std::vector<RunRow> resumable(Store& store) {
     commands += fmt::format("{}{}  # {}", commands.empty() ? "" : "\n",
                             command_text("resume", {row.id}), row.recipe);
   }
-  throw Error(Code::unfinished_run,
-              fmt::format("{} runs are unfinished and the latest run is not one of them; specify "
-                          "which run to resume",
-                          runs.size()),
-              commands);
+  throw Error(
+      Code::unfinished_run,
+      fmt::format(
+          "{} runs are unfinished; specify which run to resume",
+          runs.size()),
+      commands);
 }
 
 RunRow ask_which(Context& context, const std::vector<RunRow>& runs) {
@@ -175,18 +176,19 @@ int resume(Context& context) {
 
 Command resume_command() {
   using enum CommandParameter::Count;
-  return {
-      "Everyday", "resume", "resume a run from where it stopped",
-      session_parameters(
-          {{"run", "",
-            "run ID or ID prefix, @last, @failed, or a recipe name, which selects the recipe's "
-            "latest run (default: the latest run, or the only unfinished run)",
-            optional},
-           {"--same", "STEP", "treat this step as a renamed step and keep its recorded work", many},
-           {"--new", "STEP",
-            "treat this step as new, even if it makes the same calls as a recorded step", many},
-           kMayChangeParameter}),
-      resume};
+  return {"Everyday", "resume", "resume a run from where it stopped",
+          session_parameters(
+              {{"run", "",
+                "run ID or ID prefix, @last, @failed, or a recipe name, which selects the recipe's "
+                "latest run (default: the latest run, or the only unfinished run)",
+                optional},
+               {"--same", "STEP",
+                "confirm that this step was renamed, and keep the work recorded under its old name",
+                many},
+               {"--new", "STEP",
+                "treat this step as new, even if it makes the same calls as a recorded step", many},
+               kMayChangeParameter}),
+          resume};
 }
 
 }  // namespace runbook

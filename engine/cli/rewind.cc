@@ -139,7 +139,7 @@ Command rewind_command() {
   using enum CommandParameter::Count;
   return {"Repair",
           "rewind",
-          "discard results from a step onward, so that those steps run again",
+          "discard the results of a step and all later steps, so they run again",
           {kRunParameter,
            {"--to", "STEP", "path of the first step, group or `each` loop to run again", required},
            {"--reason", "TEXT", "reason to record in the journal", optional},

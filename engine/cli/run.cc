@@ -164,8 +164,8 @@ void refuse_to_end(const RunState& state, const std::string& run) {
         fmt::format("run {} was interrupted, and the outcome of this operation is unknown: {}", run,
                     what),
         fmt::format("to see the details, run: {}\nto check the outcome and continue, run: {}\nto "
-                    "avoid this stop in later runs, set the step option on_unknown = \"fail\" or "
-                    "\"rerun\" (the option does not apply to payments)",
+                    "handle unknown outcomes automatically in later runs, set the step option "
+                    "on_unknown = \"fail\" or \"rerun\" (the option does not apply to payments)",
                     command_text("status", {run}), command_text("resume", {run})));
   }
   if (phase == RunPhase::waiting) {

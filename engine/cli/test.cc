@@ -355,11 +355,13 @@ Command test_command() {
       "test",
       "run recipe tests, optionally with simulated crashes",
       {{"file", "",
-        "NAME_test.lua files to run, or a recipe that has no tests; default: all tests in the "
-        "project",
+        "NAME_test.lua files to run, or a recipe to test without a test file; default: all tests "
+        "in the project",
         many},
-       {"-p,--param", "NAME=VALUE", "parameter for a recipe that has no tests", many},
-       {"-P,--params-file", "FILE", "parameter file for a recipe that has no tests", many},
+       {"-p,--param", "NAME=VALUE", "set a parameter when testing a recipe without a test file",
+        many},
+       {"-P,--params-file", "FILE",
+        "read parameters from a file when testing a recipe without a test file", many},
        {"--filter", "TEXT", "run only tests whose name contains TEXT", optional},
        {"--crash", "", "kill each run at many points, resume it, and compare the results",
         optional},
@@ -372,8 +374,7 @@ Command test_command() {
         optional},
        {"--jobs", "N", "number of tests to run concurrently; default: one per CPU", optional},
        {"--record", "",
-        "run the calls that test.recorded() mocks against the real tools, and save the results",
-        optional},
+        "use the real tools for calls mocked with test.recorded(), and save the results", optional},
        kStateParameter,
        kOutputParameter},
       test};

@@ -98,9 +98,9 @@ Error looks_former(std::string_view path, std::string_view old, std::string why)
   }
   const std::string name = shell_word(path);
   Error error(Code::step_renamed, std::move(why),
-              fmt::format("the same step:  runbook resume --same {2}   (or renamed_from = \"{0}\" "
-                          "in the options of \"{1}\")\na new step:     runbook resume --new {2}   "
-                          "(or --accept-new for all such steps)",
+              fmt::format("if renamed:  runbook resume --same {2}   (or set renamed_from = \"{0}\" "
+                          "in the options of \"{1}\")\nif new:      runbook resume --new {2}   (or "
+                          "use --accept-new to treat all such steps as new)",
                           old, path, name),
               Json{{"step", path}, {"renamed_from", old}});
   error.path = step;

@@ -115,12 +115,12 @@ std::vector<Sequence> dropped_calls(const RunState& state, std::string_view step
 Error looks_moved(std::string_view step, const CallState& call) {
   Error error(
       Code::step_renamed,
-      fmt::format(
-          "\"{}\" is about to make a call that \"{}\" {} before the recipe was edited: {} {}", step,
-          call.step, call.end == CallState::End::ok ? "made" : "may have made", call.primitive,
-          arguments_text(call)),
-      fmt::format("the call was moved:  runbook resume --same {0}\na different call:    runbook "
-                  "resume --new {0}",
+      fmt::format("step \"{}\" is about to repeat a call that step \"{}\" {} before the recipe was "
+                  "edited: {} {}",
+                  step, call.step, call.end == CallState::End::ok ? "made" : "may have made",
+                  call.primitive, arguments_text(call)),
+      fmt::format("if the call was moved:      runbook resume --same {0}\nif it is a different "
+                  "call:  runbook resume --new {0}",
                   shell_word(step)),
       Json{{"step", step}, {"renamed_from", call.step}, {"moved_call", true}});
   error.effect = EffectDone::none;

@@ -245,8 +245,8 @@ CallAction next_call_action(const RunState& state, const CallRequest& request,
     return Act{};
   }
   return Stuck{
-      fmt::format("{} calls {} with different arguments than the call that attempt {} {}. An "
-                  "operator must decide whether to make the new call as well",
+      fmt::format("{} now calls {} with different arguments than the earlier call, which attempt "
+                  "{} {}. An operator must decide whether to make the new call as well",
                   request.step, request.primitive, unclaimed->attempt,
                   unclaimed->end == CallState::End::ok ? "finished" : "began")};
 }

@@ -179,7 +179,10 @@ class ProjectMove {
   /// Returns why the paths cannot simply follow the project; empty if they can.
   std::string find_obstacle(bool old_exists) const {
     if (const StepState* step = step_named_by_path()) {
-      return fmt::format("step \"{}\" is named after an old path and would run again", step->path);
+      return fmt::format(
+          "the name of step \"{}\" contains an old path, so the step would run again under a new "
+          "name",
+          step->path);
     }
     if (const CallState* call = call_with_path()) {
       return fmt::format("unfinished step \"{}\" has already called {} with an old path",
@@ -269,7 +272,7 @@ class ProjectMove {
     for (const StepState& step : state_.steps) {
       if (step.state == State::unknown && state_.open_calls_of(step.path).empty()) {
         paths.notices.push_back(fmt::format(
-            "if only the paths had changed in step \"{}\", you can continue the step without "
+            "if the paths are the only change in step \"{}\", you can continue the step without "
             "repeating any call: {}",
             step.path, command_text("resume", {options_.run}, "--new " + shell_word(step.path))));
       }

@@ -235,8 +235,9 @@ class Check {
       return may_hold_secret(parameter, one, root_);
     };
     if (text == nullptr || is_hidden(*text) || std::ranges::any_of(before, is_hidden)) {
-      checked_.notices.push_back(fmt::format("{}: {} sets it {} times; the last value is used",
-                                             parameter.name, candidate.source, before.size() + 1));
+      checked_.notices.push_back(
+          fmt::format("{}: {} sets this parameter {} times; the last value is used", parameter.name,
+                      candidate.source, before.size() + 1));
       return;
     }
     std::string notice = fmt::format("{}: {} overrides {}", parameter.name, one_line(*text),

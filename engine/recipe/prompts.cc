@@ -80,7 +80,7 @@ Prompt verdict_prompt(const StepState& step, const Question& question, Timestamp
   const bool manual = step.kind == Kind::manual;
   prompt.choices = {{'a', manual ? "[a] it is done" : "[a]pprove", "the run continues", 'y'},
                     {'d', manual ? "[d] it cannot be done" : "[d]eny",
-                     "the step fails; resuming the run asks again", 'n'},
+                     "the step fails; you are asked again on resume", 'n'},
                     {'x', "[x] leave", "the question stays open; others can answer it"}};
   return prompt;
 }

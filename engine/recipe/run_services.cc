@@ -121,8 +121,8 @@ void refuse_other_port(const EngineParts& parts, const std::string& name, int po
   }
   Error taken(
       Code::target_changed,
-      fmt::format("another program is using port {} of the service \"{}\", and these steps have "
-                  "completed since the service started: {}",
+      fmt::format("another program is using port {} of the service \"{}\". These steps completed "
+                  "after the service started and may depend on that port: {}",
                   port, name, fmt::join(since, ", ")),
       fmt::format("stop that program, or rerun these steps with a different port: {}",
                   command_text("rewind", {parts.run_id}, "--to " + shell_word(start->step))));

@@ -28,8 +28,8 @@ std::string sentence_of(const CallState& call, const CallVerdict& word) {
                                  word.done ? "done" : "not done", arguments_text(call));
   if (!call.resource.empty()) {
     return text + fmt::format(
-                      "\nThe call consumes {}, so the next session checks the call's outcome and "
-                      "relies on your mark only if the check is inconclusive.",
+                      "\nBecause the call uses {}, the next session checks the call's outcome "
+                      "itself. Your mark applies only if that check is inconclusive.",
                       call.resource);
   }
   if (!word.done) {

@@ -104,14 +104,14 @@ class Steering {
                   fmt::format("{} was already {} by {} at {}", said_.step, question.answer->verdict,
                               question.answer->actor, format_timestamp(question.answered_time)),
                   question.answer->verdict == "denied"
-                      ? fmt::format("to be asked again, run: runbook resume {}", said_.run)
+                      ? fmt::format("to reopen the question, run: runbook resume {}", said_.run)
                       : std::string());
     }
     if (!question.is_open(now_)) {
       throw Error(Code::gate_expired,
                   fmt::format("the question in {} expired at {}", said_.step,
                               format_timestamp(question.asked.expires)),
-                  fmt::format("to be asked again, run: runbook resume {}", said_.run));
+                  fmt::format("to reopen the question, run: runbook resume {}", said_.run));
     }
     return question;
   }

@@ -123,7 +123,7 @@ std::optional<Error> StepConfirmation::missed_until() const {
   if (until_.empty() || std::ranges::any_of(state_.steps, is_reached)) {
     return std::nullopt;
   }
-  std::string outcome = "continued to its end";
+  std::string outcome = "continued to the end of the recipe";
   if (is_until_reached_) {
     outcome = fmt::format("stopped after {}", until_.substr(0, until_.find('/')));
   }

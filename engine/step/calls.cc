@@ -165,15 +165,13 @@ CallAction CallRunner::decide(const CallRequest& request) const {
     return take_moved(request);
   }
   if (!is_named(state.said_same, request.step)) {
-    stop_at(
-        request.step,
-        looks_former(
-            request.step, former->step,
-            fmt::format(
-                "\"{}\" is new and about to repeat a call that the removed step \"{}\" {}: {} {}",
-                request.step, former->step,
-                former->end == CallState::End::ok ? "made" : "may have made", former->primitive,
-                arguments_text(*former))));
+    stop_at(request.step,
+            looks_former(request.step, former->step,
+                         fmt::format("the new step \"{}\" is about to repeat a call that the "
+                                     "removed step \"{}\" {}: {} {}",
+                                     request.step, former->step,
+                                     former->end == CallState::End::ok ? "made" : "may have made",
+                                     former->primitive, arguments_text(*former))));
   }
   record_rename(session, request.step, std::string(former->step));
   return next_call_action(state, request, scope.attempt->claimed);
@@ -205,7 +203,9 @@ CallAction CallRunner::take_moved(const CallRequest& request) const {
   if (moved->end == CallState::End::open) {
     throw CutShort(Error(
         Code::cancelled,
-        fmt::format("{} was interrupted before it was moved to this step", moved->primitive)));
+        fmt::format(
+            "the {} call was interrupted in another step and has since been moved to this step",
+            moved->primitive)));
   }
   return Claim{moved};
 }

@@ -52,11 +52,11 @@ void forget_old_end(Session& session, const Scope& outer, const std::string& pat
   if (!has_changed && !was_too_early) {
     return;
   }
-  std::string reason =
-      has_changed
-          ? "the question has changed since it was answered"
-          : fmt::format("it was marked or skipped before it was asked, but is restricted to {}",
-                        fmt::join(asked.by, ", "));
+  std::string reason = has_changed ? "the question has changed since it was answered"
+                                   : fmt::format(
+                                         "the step was marked or skipped in advance, but its "
+                                         "question can only be answered by {}",
+                                         fmt::join(asked.by, ", "));
   session.journal.append(event::RunRewound{.kind = "question",
                                            .to = path,
                                            .reason = std::move(reason),

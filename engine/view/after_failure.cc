@@ -80,7 +80,7 @@ NextStep first_after_failure(const RunState& state, const std::string& run,
     const std::vector<const CallState*> calls = state.calls_of(*failed);
     if (std::ranges::count(calls, CallState::End::ok, &CallState::end) > 0) {
       return {command_text("mark", {run, failed->path, "not-done"}, kReason),
-              "removes the mark, so that the rest of the step runs"};
+              "clears the failed mark, so that the rest of the step runs"};
     }
     return {continue_command(state, run, "--rerun " + shell_word(failed->path)),
             "runs " + failed->path + " again"};

@@ -170,7 +170,7 @@ std::string waiting_card(const CardFacts& facts, const Style& style) {
   if (!facts.error.hint.empty()) {
     card.block("hint", facts.state_option.put_into(facts.error.hint));
   }
-  card.say("The run is saved, so you can close this terminal and answer later from another one.");
+  card.say("The run is saved, so you can close this terminal and answer later from any terminal.");
   card.next(next_steps(facts.state, facts.run, facts.phase, facts.now));
   return card.take();
 }

@@ -32,7 +32,7 @@ TEST_CASE("Of two answers the first counts, and the second is told whose that wa
   CHECK_THAT(late.message,
              ContainsSubstring("go-live was already denied by bob@ops-2 at 1970-01-01"));
   CHECK_THAT(late.hint,
-             ContainsSubstring("to be asked again, run: runbook resume 7f3a-lucky-heron"));
+             ContainsSubstring("to reopen the question, run: runbook resume 7f3a-lucky-heron"));
 }
 
 TEST_CASE("A gate that has expired cannot be answered", "[steering]") {

@@ -184,9 +184,9 @@ TEST_CASE("What a later value of the same source replaces is said", "[recipe]") 
                              "site=http://a.test", "site=http://b.test"}});
   CHECK(checked.values["limit"] == Json::array({"web2"}));
   CHECK(checked.notices ==
-        std::vector<std::string>{"key: -p sets it 2 times; the last value is used",
+        std::vector<std::string>{"key: -p sets this parameter 2 times; the last value is used",
                                  "limit: web2 overrides web1; to pass both, write limit=web1,web2",
-                                 "node: -p sets it 2 times; the last value is used",
+                                 "node: -p sets this parameter 2 times; the last value is used",
                                  "site: http://b.test overrides http://a.test"});
 }
 

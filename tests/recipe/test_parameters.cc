@@ -111,7 +111,7 @@ TEST_CASE("Nothing quotes JSON, which may hold a secret, in a list either", "[re
   const CheckedParameters checked =
       check({{"p", type}}, {.arguments = {R"(p=[{"key":"hunter22"}])", "p=[1]"}});
   CHECK(checked.notices ==
-        std::vector<std::string>{"p: -p sets it 2 times; the last value is used"});
+        std::vector<std::string>{"p: -p sets this parameter 2 times; the last value is used"});
 }
 
 TEST_CASE("All wrong parameters are reported together, and unknown ones with the nearest name",
