@@ -41,12 +41,9 @@ std::vector<RunRow> resumable(Store& store) {
     commands += fmt::format("{}{}  # {}", commands.empty() ? "" : "\n",
                             command_text("resume", {row.id}), row.recipe);
   }
-  throw Error(
-      Code::unfinished_run,
-      fmt::format(
-          "{} runs are unfinished; specify which run to resume",
-          runs.size()),
-      commands);
+  throw Error(Code::unfinished_run,
+              fmt::format("{} runs are unfinished; specify which run to resume", runs.size()),
+              commands);
 }
 
 RunRow ask_which(Context& context, const std::vector<RunRow>& runs) {
