@@ -18,12 +18,13 @@
 
 namespace runbook::tool {
 
-const Option kTimeoutOption{.name = "timeout",
-                            .type = Type::duration,
-                            .help =
-                                "time limit. When it expires, the process group gets SIGINT, "
-                                "SIGTERM and SIGKILL, 10s apart. A tool that needs time to save "
-                                "its work instead gets one SIGINT, then SIGKILL after 10m"};
+const Option kTimeoutOption{
+    .name = "timeout",
+    .type = Type::duration,
+    .help =
+        "time limit. When it expires, the process group is sent SIGINT, then SIGTERM, then "
+        "SIGKILL, at 10s intervals. Tools that need time to save their work are sent only one "
+        "SIGINT, then SIGKILL after 10m"};
 const Option kEnvOption{
     "env", Type::table, Required::no,
     "environment variables for the tool; may contain secrets; false unsets a variable"};

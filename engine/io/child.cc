@@ -214,26 +214,26 @@ void Child::close(Output& output) {
 // Asio may wake us for what it has seen of a descriptor that is closed by now. So this never
 // blocks: the child may itself be waiting for our loop.
 void Child::await_exit() {
-  process_.async_wait(Descriptor::wait_read, [self =
-                                                  shared_from_this()](const error_code& failure) {
-    if (failure) {
-      return;  // closed: nobody waits for it
-    }
-    int status = 0;
-    const pid_t ended = waitpid(self->result_.pid, &status, WNOHANG);
-    if (ended == 0) {
-      self->await_exit();
-      return;
-    }
-    if (ended < 0) {
-      self->failure_ = std::make_exception_ptr(Error(
-          Code::internal,
-          fmt::format(
-              "the exit status of {} is unavailable, because it was already collected elsewhere",
-              self->spec_.argv.front())));
-    }
-    self->on_exit(status);
-  });
+  process_.async_wait(
+      Descriptor::wait_read, [self = shared_from_this()](const error_code& failure) {
+        if (failure) {
+          return;  // closed: nobody waits for it
+        }
+        int status = 0;
+        const pid_t ended = waitpid(self->result_.pid, &status, WNOHANG);
+        if (ended == 0) {
+          self->await_exit();
+          return;
+        }
+        if (ended < 0) {
+          self->failure_ = std::make_exception_ptr(Error(
+              Code::internal,
+              fmt::format(
+                  "the exit status of {} is unavailable, because the process was already reaped",
+                  self->spec_.argv.front())));
+        }
+        self->on_exit(status);
+      });
 }
 
 void Child::on_exit(int status) {

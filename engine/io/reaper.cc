@@ -62,7 +62,7 @@ void send_secret(int socket, const std::string& name, const std::string& value) 
   if (!file.valid() ||
       write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
       !send_message(socket, {.kind = ReaperMessage::Kind::secret}, file.get())) {
-    fail("cannot send it the list of secrets to mask");
+    fail("the list of secrets to mask could not be sent to the process");
   }
 }
 

@@ -177,7 +177,8 @@ class Declarations {
           std::ranges::find(module.functions, std::string_view(probe), &Function::name);
       if (probed == module.functions.end() || probed->effect != Effect::once) {
         throw Error(Code::module_invalid,
-                    fmt::format("{}.probe.{}: no function with this name has \"Effect: once\"",
+                    fmt::format("{}.probe.{}: a probe requires a function of the same name that is "
+                                "declared with \"Effect: once\"",
                                 name_, probe),
                     {}, {{"line", line}})
             .with_effect(EffectDone::none);

@@ -106,9 +106,9 @@ Task<void> Leases::Impl::wait_for_turn(std::string name, std::chrono::millisecon
     std::erase(entry.waiting, turn);
   }
   if (!cancel->requested()) {
-    throw held_by(name, entry.lease
-                            ? "another step of this run"
-                            : "another run, and a step of this run is already waiting for it");
+    throw held_by(
+        name, entry.lease ? "another step of this run"
+                          : "another run, and a step of this run is already waiting for the lock");
   }
   throw *cancelled;
 }

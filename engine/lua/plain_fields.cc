@@ -214,10 +214,9 @@ void report_replaced_fields(Session& session, const std::string& step, const Jso
         event::ValueRecorded{.function = "secret", .key = kReportedMark + name, .value = true});
   }
   session.notice(fmt::format(
-      "a result {} contains the value of a secret field that was read earlier. That value was "
-      "replaced by [secret {}], so the result no longer equals the original string. If the field "
-      "is not secret, add plain = {{ 'FIELD' }} to the call that reads it (for consul.get, add "
-      "public = true), and start a new run",
+      "a result {} contains the value of a secret field that was read earlier. In the result, that "
+      "value was replaced by [secret {}]. If the field is not secret, add plain = {{ 'FIELD' }} to "
+      "the call that reads it (for consul.get, add public = true), and start a new run",
       step.empty() ? "outside steps" : fmt::format("in step \"{}\"", step), *found.begin()));
 }
 

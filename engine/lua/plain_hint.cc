@@ -18,9 +18,9 @@ Task<Json> with_plain_hint(const SecretVault& vault, const Json& options, Task<J
             vault.names_in(options.dump(-1, ' ', false, Json::error_handler_t::replace)),
             is_field)) {
       error.hint +=
-          ". If the value is a non-secret field, such as a host name from sops or Vault, list it "
-          "where it is read, as in plain = { 'host' }, and start a new run (a secret field stays "
-          "secret for the whole run)";
+          ". If the value is a non-secret field, such as a host name from sops or Vault, add plain "
+          "= { 'host' } (with your field's name) to the call that reads it. Then start a new run, "
+          "because a secret field stays secret for the whole run";
     }
     throw;
   }

@@ -187,16 +187,19 @@ std::string supply_advice(const Session& session, const std::string& name) {
   const std::string source = declaration_field(session.state(), name, "source");
   const bool is_rotated = session_value(session.vault, name).has_value();
   if (!is_rotated && source.starts_with(kEnvSource)) {
-    return fmt::format("set {} to the value that the secret \"{}\" had at that time",
+    return fmt::format("set {} to the value that the secret \"{}\" had when the call was made",
                        source.substr(kEnvSource.size()), name);
   }
   if (!is_rotated && source.starts_with(kFileSource)) {
     return fmt::format(
-        "restore the value that the secret \"{}\" had at that time by writing it to the file {}",
+        "take the value that the secret \"{}\" had when the call was made and write it to the file "
+        "{}",
         name, source.substr(kFileSource.size()));
   }
   return fmt::format(
-      "set any environment variable to the value that the secret \"{}\" had at that time", name);
+      "set an environment variable (its name does not matter) to the value that the secret \"{}\" "
+      "had when the call was made",
+      name);
 }
 
 }  // namespace

@@ -51,8 +51,7 @@ Task<std::string> lock_name(Globals& globals, const RecipeTable& table, Scope& s
   }
   if (globals.session.vault.mentions(name.get<std::string>())) {
     throw Error(Code::recipe_header_invalid,
-                "recipe{ lock } contains a secret, so other runs cannot compare it with their own "
-                "lock names");
+                "recipe{ lock } contains a secret, but lock names must be readable by other runs");
   }
   co_return name.get<std::string>();
 }

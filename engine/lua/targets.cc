@@ -20,12 +20,12 @@ Error target_error(const std::string& run, const std::string& name, const Json& 
   const Json table = said.is_object() ? said : Json::object();
   const Json message = said.is_string() ? said : table.value("message", Json());
   const Json step = table.value("step", Json());
-  Error error(
-      Code::target_changed,
-      fmt::format("{}: {}", name,
-                  message.is_string() ? message.get<std::string>()
-                                      : fmt::format("the run started with {}, but it is now {}",
-                                                    recorded.dump(), found.dump())));
+  Error error(Code::target_changed,
+              fmt::format("{}: {}", name,
+                          message.is_string()
+                              ? message.get<std::string>()
+                              : fmt::format("the run started with {}, but the target is now {}",
+                                            recorded.dump(), found.dump())));
   if (step.is_string()) {
     const Json again = table.value("again", Json::array());
     std::string reruns;

@@ -285,8 +285,8 @@ void refuse_lost_journal(const std::filesystem::path& folder) {
     throw Error(Code::journal_corrupt,
                 fmt::format("{} is {}, but there are run directories next to it", path.string(),
                             is_gone ? "missing" : "empty"),
-                fmt::format("restore it from a backup; or, if those runs are no longer needed, "
-                            "start a new store: rm -r {}",
+                fmt::format("restore the file from a backup. If those runs are no longer needed, "
+                            "delete them instead to start a new store: rm -r {}",
                             shell_word((folder / "runs").string())));
   }
 }

@@ -109,8 +109,8 @@ Function derive_key_declared() {
                   with_fallback(
                       {"bytes", Type::integer, Required::no, "key length in bytes, up to 32"}, 32)},
       .returns = {"string",
-                  "the leading bytes of HMAC-SHA256(secret, label), as hex. Unlike the result of "
-                  "hmac_sha256, it is a secret if an input contains a secret"},
+                  "the leading bytes of HMAC-SHA256(secret, label), as hex. The key is a secret if "
+                  "an input contains a secret (hmac_sha256 never returns a secret)"},
       .errors = {Code::option_invalid},
       .reveals = true,
       .compute = derive_key};

@@ -136,18 +136,19 @@ Function read_function() {
 }
 
 Function rows_function() {
-  return {.name = "rows",
-          .effect = Effect::read,
-          .summary = "Reads a file of whitespace-separated columns. Blank lines are ignored.",
-          .options = {path_option("path", "the file"),
-                      {"keep", Type::data, Required::no,
-                       "fields to treat as secrets, as { name = \"/json/pointer\" }. For example, "
-                       "/*/2 selects the third field of every line, and /*/- selects the last "
-                       "field. A * in the secret's name is replaced by the line's position"}},
-          .returns = {"string[][]", "the fields of each line"},
-          .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
-                     Code::encoding_invalid, Code::secret_missing, Code::secret_too_short},
-          .run = rows};
+  return {
+      .name = "rows",
+      .effect = Effect::read,
+      .summary = "Reads a file of whitespace-separated columns. Blank lines are ignored.",
+      .options = {path_option("path", "the file"),
+                  {"keep", Type::data, Required::no,
+                   "fields to treat as secrets, as { name = \"/json/pointer\" }. For example, /*/2 "
+                   "selects the third field of every line (indexes start at 0), and /*/- selects "
+                   "the last field. A * in the secret's name is replaced by the line's index"}},
+      .returns = {"string[][]", "the fields of each line"},
+      .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
+                 Code::encoding_invalid, Code::secret_missing, Code::secret_too_short},
+      .run = rows};
 }
 
 Function text_function() {
@@ -224,13 +225,14 @@ Function glob_function() {
   return {.name = "glob",
           .effect = Effect::read,
           .summary = "Returns the sorted paths that match a shell-style pattern.",
-          .options = {positional(
-                          {"pattern", Type::string, Required::yes,
-                           "the pattern; supports *, ?, [] and ** (any depth). Hidden files match "
-                           "only if named explicitly. An absolute pattern returns absolute paths"}),
-                      {"root", Type::path, Required::no,
-                       "the directory to search (wildcards in this path are not expanded); "
-                       "default: the project root"}},
+          .options =
+              {positional(
+                   {"pattern", Type::string, Required::yes,
+                    "the pattern; supports *, ?, [] and ** (any depth). Wildcards do not match the "
+                    "leading dot of a hidden file. An absolute pattern returns absolute paths"}),
+               {"root", Type::path, Required::no,
+                "the directory to search (wildcards in this path are not expanded); "
+                "default: the project root"}},
           .returns = {"string[]", "the matching paths, relative to the root option"},
           .errors = {Code::file_unreadable, Code::option_invalid},
           .run = glob};

@@ -89,9 +89,9 @@ std::vector<Option> common_options() {
                "root"},
       {"http2", Type::boolean, Required::no, "true: use HTTP/2 if the server supports it"},
       {"keep", Type::data, Required::no,
-       "a name stores the whole response body as a secret. { name = \"/json/pointer\" } stores one "
-       "field of the decoded body as a secret. { \"/json/pointer\" } stores every string under the "
-       "pointer as a secret, and omits the body from the result"},
+       "stores response data as secrets. keep = \"name\" stores the whole body. keep = { name = "
+       "\"/json/pointer\" } stores one field of the decoded body. keep = { \"/json/pointer\" } "
+       "stores every string under the pointer, and omits the body from the result"},
       kPlainOption};
 }
 

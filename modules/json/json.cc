@@ -8,8 +8,8 @@ namespace runbook {
 namespace {
 
 constexpr std::string_view kDecoded =
-    "the decoded value. A null field reads as nil, but null appears as data.null in lists and when "
-    "iterating with pairs(). data.is_null(value) is true for both forms";
+    "the decoded value. Reading a null field gives nil. In lists and in pairs() loops, null "
+    "appears as data.null instead. data.is_null(value) is true for both nil and data.null";
 
 Json encode(Call& call) {
   const Json& value = call.options().at("value");

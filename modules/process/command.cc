@@ -132,8 +132,8 @@ Error bad_status(const Ended& ended) {
   }
   if (has_lost_connection(ended)) {
     return failure(Code::process_failed, message + ": its connection was lost", ended,
-                   "the command may still be running; check whether it is before you run runbook "
-                   "resume")
+                   "the command may still be running; check that it has ended before you run "
+                   "runbook resume")
         .with_effect(EffectDone::unknown);
   }
   message += ended.was_silent() ? "; it printed nothing" : "";

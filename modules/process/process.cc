@@ -164,33 +164,34 @@ const Option kEnv{"env", Type::table, Required::no,
 const Option kStdin{"stdin", Type::bytes, Required::no, "standard input; default: empty"};
 const Option kJson{"json", Type::data, Required::no,
                    "a value to send as JSON on standard input; may contain secrets"};
-const Option kTimeout{
-    "timeout", Type::duration, Required::no,
-    "time limit. When it expires, the process group gets SIGINT, SIGTERM and SIGKILL, 10s apart"};
-const Option kGrace{.name = "grace",
-                    .type = Type::duration,
-                    .help =
-                        "time that the program is given to shut down: it gets a single SIGINT, "
-                        "then SIGKILL after this time. Use it for programs that abort on a second "
-                        "signal. Default for terraform, tofu and helm, even inside a script: 10m"};
+const Option kTimeout{"timeout", Type::duration, Required::no,
+                      "time limit. When it expires, the process group is sent SIGINT, then "
+                      "SIGTERM, then SIGKILL, at 10s intervals"};
+const Option kGrace{
+    .name = "grace",
+    .type = Type::duration,
+    .help =
+        "time allowed for a graceful shutdown: the program is sent a single SIGINT, then SIGKILL "
+        "after this time. Use this option for programs that abort on a second signal. For "
+        "terraform, tofu and helm the default is 10m, even when a script starts them"};
 const Option kCreates{.name = "creates",
                       .type = Type::path,
                       .help =
                           "a path that the command creates. The command is skipped if the path "
                           "exists before the first attempt. If the path is missing after an "
-                          "interruption, the command is treated as not done"};
-const Option kKeep{
-    .name = "keep",
-    .type = Type::data,
-    .help =
-        "a name stores all of stdout as a secret. { name = \"/json/pointer\" } stores one field of "
-        "the decoded output as a secret. { \"/json/pointer\" } stores every string under the "
-        "pointer as a secret, and omits stdout from the result. An entry { name = \"token\", "
-        "fields = { \"Token\" } } selects JSON fields by name, at any depth"};
-const Option kUnencrypted{"unencrypted", Type::strings, Required::no,
-                          "for module authors, used with the keep option: JSON pointers to fields "
-                          "that the source stores unencrypted. These fields are treated as secrets "
-                          "only if their names look like names of secrets"};
+                          "interruption, runbook assumes that the command did not take effect"};
+const Option kKeep{.name = "keep",
+                   .type = Type::data,
+                   .help =
+                       "stores output as secrets. keep = \"name\" stores all of stdout. keep = { "
+                       "name = \"/json/pointer\" } stores one field of the decoded output. keep = "
+                       "{ \"/json/pointer\" } stores every string under the pointer, and omits "
+                       "stdout from the result. To select JSON fields by name at any depth, add an "
+                       "entry such as { name = \"token\", fields = { \"Token\" } }"};
+const Option kUnencrypted{
+    "unencrypted", Type::strings, Required::no,
+    "for module authors, used with the keep option: JSON pointers to fields that are not encrypted "
+    "in the original data. Such a field is treated as a secret only if its name suggests a secret"};
 const Option kBytes{"bytes", Type::boolean, Required::no,
                     "true: return all of stdout, base64-encoded, in the result's `value` field; "
                     "use this for binary output"};
@@ -212,10 +213,10 @@ const Option kStartMarker{"start_marker", Type::string, Required::no,
                           "a line that marks the end of unwanted output, such as a login banner; "
                           "the result's stdout and stderr each start after this line"};
 
-const Option kChannel{
-    "channel", Type::table, Required::no,
-    "for module authors: { name, server }. Sends the last argument as a request to a long-lived "
-    "process. That process is started with the same command, with `server` as its last argument"};
+const Option kChannel{"channel", Type::table, Required::no,
+                      "for module authors: { name, server }. Sends the command's last argument as "
+                      "a request to a long-lived process. To start that process, runbook runs the "
+                      "command with its last argument replaced by `server`"};
 
 Result output() {
   return table_with({{"code", "integer", "the exit status"},
@@ -254,11 +255,12 @@ Module process_module() {
            .summary =
                "Runs a program and waits for it to exit. Takes a list of arguments, not a shell "
                "command line. Output goes to the step's log. Background processes keep running "
-               "after the command exits, as in a shell. Before a retry, any that still hold the "
-               "command's output open are killed. If the session is killed while the command runs, "
-               "all of the command's processes are stopped; use service.start for a process that "
-               "must survive. After such an interruption, an operator decides whether to run the "
-               "command again, unless `creates`, `reads`, `idempotent` or `as` is set.",
+               "after the command exits, as in a shell. Before a retry, runbook kills background "
+               "processes that still have the command's stdout or stderr open. If the session is "
+               "killed while the command runs, all of the command's processes are stopped; use "
+               "service.start for a process that must survive. After such an interruption, an "
+               "operator decides whether to run the command again, unless one of the options "
+               "`creates`, `reads`, `idempotent` or `as` is set.",
            .options =
                {{.name = "argv",
                  .type = Type::strings,

@@ -230,31 +230,32 @@ const Option kName =
 std::vector<Option> start_options() {
   Option name = kName;
   name.positional = false;
-  return {{.name = "argv",
-           .type = Type::strings,
-           .required = Required::yes,
-           .help = "the program and its arguments; {port} is replaced by the service's port",
-           .rest = true},
-          name,
-          {"cwd", Type::path, Required::no, "working directory; default: the project root"},
-          {"env", Type::table, Required::no,
-           "additional environment variables; {port} is replaced by the service's port"},
-          {"port", Type::data, Required::no,
-           "a port number, or \"auto\" to choose a free port, which is reused on restart"},
-          {"ready", Type::table, Required::no,
-           "when the service counts as ready. Either a table of conditions that must all hold, { "
-           "log = \"text\", port = true, http = URL, status = 200, timeout = \"1m\", every = "
-           "\"50ms\" }, or a function to poll, given alone or as { fn, timeout = …, every = … }"},
-          with_fallback({"restart",
-                         Type::string,
-                         Required::no,
-                         "when to restart a service that has exited; \"always\" restarts it as "
-                         "soon as it exits, and also when the run resumes",
-                         {"never", "on-resume", "always"}},
-                        "never"),
-          with_fallback(
-              {"grace", Type::duration, Required::no, "delay between SIGINT, SIGTERM and SIGKILL"},
-              "10s")};
+  return {
+      {.name = "argv",
+       .type = Type::strings,
+       .required = Required::yes,
+       .help = "the program and its arguments; {port} is replaced by the service's port",
+       .rest = true},
+      name,
+      {"cwd", Type::path, Required::no, "working directory; default: the project root"},
+      {"env", Type::table, Required::no,
+       "additional environment variables; {port} is replaced by the service's port"},
+      {"port", Type::data, Required::no,
+       "a port number, or \"auto\" to choose a free port, which is reused on restart"},
+      {"ready", Type::table, Required::no,
+       "the readiness check. Give a table of conditions that must all hold: { log = \"text\", port "
+       "= true, http = URL, status = 200, timeout = \"1m\", every = \"50ms\" }. Alternatively, "
+       "give a function to poll: ready = fn, or ready = { fn, timeout = …, every = … }"},
+      with_fallback({"restart",
+                     Type::string,
+                     Required::no,
+                     "when to restart a service that has exited; \"always\" restarts it as "
+                     "soon as it exits, and also when the run resumes",
+                     {"never", "on-resume", "always"}},
+                    "never"),
+      with_fallback(
+          {"grace", Type::duration, Required::no, "delay between SIGINT, SIGTERM and SIGKILL"},
+          "10s")};
 }
 
 Function start_function() {

@@ -80,7 +80,7 @@ local WAYS = {
   { 'could not resolve', 'cannot resolve the host name '
     .. 'HOST', 'correct the name in the recipe or in ~/.ssh/config', 'unreachable' },
   { 'connection refused', 'HOST refused the connection',
-    'check the port option, and that sshd is running on the host (systemctl status ssh); then runbook '
+    'check that the port option is correct and that sshd is running on the host (systemctl status ssh); then runbook '
       .. 'resume', 'unreachable', true },
   { 'timed out', 'the connection to HOST timed '
     .. 'out', 'check that the host is up and reachable (it may need a VPN or the jump option); then runbook resume',

@@ -242,8 +242,8 @@ end
 function command.run(options, words, shown, name)
   local is_once = effect_of(options) == 'once'
   if options.keep and is_once then
-    refuse('RB0306', 'keep requires reads = true or idempotent = true, because the output of any other command is '
-      .. 'saved on the host', 'reads = true')
+    refuse('RB0306', 'keep requires reads = true or idempotent = true, because otherwise the output, including the '
+      .. 'secret, is saved on the host', 'reads = true')
   end
   local sent, input = words, options.stdin or ''
   if options.env then

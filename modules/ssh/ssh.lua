@@ -58,8 +58,8 @@ end
 --- @field reads? boolean the command has no side effects, so it is always safe to repeat
 --- @field idempotent? boolean running the command twice has the same effect as running it once
 --- @field keep? any store stdout as a secret with this name; requires reads = true or idempotent = true
---- @field as? string a custom probe that checks the outcome after an interruption: "shelf.put" uses shelf.probe.put
---- @field intent? table data for the `as` probe, which can pass intent.command to ssh.probe.run to get the result
+--- @field as? string a custom probe to run after an interruption; as = "MODULE.NAME" calls MODULE.probe.NAME
+--- @field intent? table data for the `as` probe. To get the result, the probe can pass intent.command to ssh.probe.run
 
 --- @class ssh.run.Options: ssh.CommandOptions
 --- @field [integer] string the program and its arguments, without a shell
@@ -164,7 +164,7 @@ function M.write(path, content, options)
 end
 
 --- @class ssh.copy_to.Options: ssh.HostOptions
---- @field mode? string mode of each copy ("0640"); default: the source's mode, limited by that of a replaced file
+--- @field mode? string such as "0640"; default: the source's mode (a replaced file gains no read or write access)
 --- @field owner? string "user:group" for each copy and new directory; default: the existing owner, or the remote user
 
 --- Copies a file or directory to a host. Symbolic links are preserved; other files at the destination are kept.

@@ -54,13 +54,13 @@ std::vector<Function> writers() {
 std::vector<Function> readers() {
   return {{.name = "decode",
            .summary = "Decodes one YAML document. Rejects features that parsers handle "
-                      "inconsistently: duplicate keys, merge keys and unknown tags. Integers with "
-                      "a leading zero (012) or beyond 2^53 are returned as strings.",
+                      "inconsistently: duplicate keys, merge keys and unknown tags. Integers that "
+                      "have a leading zero (012) or exceed 2^53 are returned as strings.",
            .options = {kText, kName},
            .returns = {"any",
-                       "the decoded value, or nil if there is no document. A null field reads as "
-                       "nil, but appears as data.null when iterating with pairs(). "
-                       "data.is_null(value) is true for both forms"},
+                       "the decoded value, or nil if there is no document. Reading a null field "
+                       "gives nil. In pairs() loops, null appears as data.null instead. "
+                       "data.is_null(value) is true for both nil and data.null"},
            .errors = {Code::yaml_invalid},
            .compute = decode},
           {.name = "decode_all",

@@ -54,8 +54,9 @@ end
 --- @field reads? boolean true if the step is read-only
 
 --- The retry policy of a step, with exponential backoff. After a transient error (a busy server, a timeout) the whole
---- body runs again. After any other error only the failed call is retried, and only if it is read-only, is idempotent,
---- or is known to have had no effect. A call to `fail` or a programming error in the recipe ends the step immediately.
+--- body runs again. After other errors, runbook retries just the failed call, provided that the call is read-only,
+--- is idempotent, or is known to have had no effect. A call to `fail` or a programming error in the recipe ends the
+--- step immediately.
 --- If the `on` option is set, the body runs again only for the listed errors.
 --- ```lua
 --- local process = require 'process'
@@ -75,8 +76,8 @@ end
 --- @field on? string[] error codes to retry, such as { 'RB0612' }
 
 --- Rolls back a finished step. `runbook undo RUN` calls the undo functions of all finished steps in reverse order,
---- each as a separate step. Inside an undo function, `situation()` returns the run's failure. In an `each` loop, it
---- also returns the item and its key.
+--- each as a separate step. Inside an undo function, `situation()` returns the run's failure. In an `each` loop,
+--- `situation()` also returns the item and its key.
 --- ```lua
 --- local process = require 'process'
 --- step('add the user', { undo = function(name) process.run { 'userdel', name } end }, function()
@@ -263,8 +264,8 @@ function G.parallel(name, functions, options)
   return host.fan_out(name, item_options, fan.jobs, fan.keep_going, keys, list, nil, old)
 end
 
---- A step that polls until its function returns a value other than nil or false. An error that reports external state
---- (an HTTP status, an exit code, a missing file) counts as "not ready yet". The wait ends with an error if the
+--- A step that polls until its function returns a value other than nil or false. Errors from external systems
+--- (an HTTP status, an exit code, a missing file) count as "not ready yet". The wait ends with an error if the
 --- function calls `fail`, has a programming error, or uses credentials that are rejected.
 --- Errors: RB1201 · RB1202 · RB1206 · RB1214 · any error that ends the wait
 --- ```lua
@@ -431,8 +432,8 @@ G.fail = host.fail
 --- Error handling: catch a failure with `pcall`, then roll back in the following steps. An uncaught error ends the
 --- session, and `runbook resume` continues at the failed step. Ctrl-C cannot be caught.
 --- A step's `undo` function rolls the step back when the operator runs `runbook undo RUN`. An `on_fail` function runs
---- in each session that fails. A `finally` function runs once, at the end of the run. If `error 'text'` is raised
---- outside a step, `pcall` returns a plain string instead of an error table.
+--- in each session that fails. A `finally` function runs once, at the end of the run. If the recipe calls
+--- `error 'text'` outside a step, `pcall` returns a plain string instead of an error table.
 --- Also: pcall rollback
 --- ```lua
 --- local process = require 'process'
@@ -503,7 +504,7 @@ G.on_fail = host.on_fail
 G.situation = host.situation
 
 --- @class situation.Result
---- @field item? any in an `each`: the step's item, or the item that failed
+--- @field item? any in an `each` loop: the step's item, or the item that failed
 --- @field key? string in `each` and `parallel`: the item's key
 --- @field failure? { code: string, message: string, hint: string, path: string? } the error of the run or attempt
 --- @field ended? 'ok'|'cancelled'|'undone' in `finally`: how the run ended
@@ -673,7 +674,8 @@ G.outcome = {
 --- @class bigint
 --- @field to_hex fun(self: bigint): string hexadecimal form, such as '0x1f'
 --- @field to_number fun(self: bigint): number raises RB1313 if the value exceeds 2^53
---- @field format fun(self: bigint, unit?: string|integer): string amount in a unit (name or decimals), such as '0.05'
+--- @field format fun(self: bigint, unit?: string|integer): string the amount in the given unit, such as '0.05'. The
+--- unit is a name ('ether') or a number of decimals
 --- @operator add(bigint|number|string): bigint
 --- @operator sub(bigint|number|string): bigint
 --- @operator mul(bigint|number|string): bigint

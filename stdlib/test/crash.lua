@@ -225,8 +225,8 @@ local function differing(reference, other)
   local paths = compare.differing(reference.ending, other.ending)
   local _, same = compare.differing(results_of(reference.ending), results_of(other.ending))
   if next(paths) and same == 0 then
-    error('there is nothing to compare: the two baseline runs have only their step states in common\n  add state = '
-      .. 'function(run) … end to the options of test.run, and return the values that a crash must not change', 0)
+    error('there is nothing to compare: all results differ between the two baseline runs\n  add state = function(run) '
+      .. '… end to the options of test.run, and return the values that a crash must not change', 0)
   end
   for _, path in ipairs(reference.run.options.may_differ or {}) do
     paths[path] = true

@@ -146,8 +146,8 @@ local function why_of_one(suspect)
     return text .. (' was repeated because it has reads = true, but it changes %s. Remove reads = true')
       :format(suspect.call.changed_file)
   elseif suspect.call.is_local then
-    return text .. ' was repeated. The value that this call writes must not depend on what it wrote earlier: read the '
-      .. 'old value in a separate step'
+    return text .. ' was repeated. Read the old value in a separate step, so that a repeated call writes the same new '
+      .. 'value'
   elseif suspect.call.options.idempotent then
     return text .. ' was repeated because it has idempotent = true. If the call is not safe to repeat, remove that '
       .. 'option and add a probe that checks whether the call took effect'
@@ -166,7 +166,7 @@ function M.why(expected, found)
   elseif #suspects == 1 then
     return why_of_one(suspects[1])
   end
-  local lines = { 'at least one of these calls was made more or less often than in the baseline run:' }
+  local lines = { 'at least one of these calls was made a different number of times than in the baseline run:' }
   for index, suspect in ipairs(suspects) do
     if index > MOST_NAMED then
       lines[#lines + 1] = ('  and %d more'):format(#suspects - MOST_NAMED)

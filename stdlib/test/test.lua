@@ -102,8 +102,8 @@ function M.failure(code, message, fields)
   return failure.new(code, message, fields)
 end
 
---- Uses the real thing instead of a mock. In `calls`, it makes the real call; test.real(function(call) … end) runs
---- the given function before the call. In `files`, it links to the project's own file or directory.
+--- Disables mocking for one entry. In the `calls` option, test.real makes the real call, and test.real(fn) runs
+--- fn(call) first. In the `files` option, test.real links to the project's own file or directory.
 M.real = answers.real
 
 --- Compares two values field by field, and raises an error that shows the first difference.
@@ -159,7 +159,7 @@ end
 --- @field contracts? table<string, table<string, function>> mock contracts, by address or by the name of the artifact
 ---   passed to eth.deploy: { balanceOf = function(state, call, account) return state[account] or 0 end }
 --- @field storage? table<string, table<string, string>> 32-byte words by address and slot, both in hex
---- @field sender? string sender address to assume when a call's private key does not belong to an eth.chain handle
+--- @field sender? string the sender address for calls that pass a private key without using an eth.chain handle
 --- @field gas_price? string|bigint default: 1 gwei
 --- @field block_time? string interval between blocks (default: one block per transaction)
 

@@ -205,7 +205,7 @@ local function tell(run)
   if not ended.steps then
     local problem = ended.error or {}
     error(('the run did not begin: %s%s'):format(problem.message, problem.code == 'RB0106'
-      and '\n  call resume {} on that run to continue it, or pass fresh = true to start another run (like '
+      and '\n  call resume {} on the unfinished run to continue it, or pass fresh = true to start another run (like '
         .. '--fresh)' or ''), 0)
   end
   run.status, run.exit, run.error, run.outputs = ended.state, ended.exit, ended.error, ended.outputs or {}
@@ -252,7 +252,7 @@ function M.new(place, options)
   local before = options.after
   local project = before and before.project or { home = place.home, at = place.at, sessions = 0, runs = 0 }
   if project.is_gone then
-    error('after: that run no longer exists, because its test has ended', 0)
+    error('the run in the `after` option no longer exists, because its test has ended', 0)
   end
   project.runs = project.runs + 1
   if before then

@@ -201,7 +201,7 @@ TEST_CASE("A module in Lua is looked into, and its callers are held to its comme
                                "pure, read, idempotent or once"));
   CHECK_THAT(
       check("once", "pot"),
-      ContainsSubstring("lib/shelf.lua:14:1: RB0207 shelf.probe.pot: no function with this name"));
+      ContainsSubstring("lib/shelf.lua:14:1: RB0207 shelf.probe.pot: a probe requires a function"));
 }
 
 TEST_CASE("What a library is given, and what it gives out, is known in both", "[check]") {

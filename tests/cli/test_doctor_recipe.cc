@@ -118,7 +118,7 @@ return M
   folder.write("r.lua", "recipe { needs = { 'test-absent' } }\nlocal parcel = require 'parcel'\n");
   const Ran ran = doctor_of_recipe(folder);
   CHECK(ran.exit == 40);
-  CHECK_THAT(ran.out, ContainsSubstring("parcel.probe.send: no function with this name"));
+  CHECK_THAT(ran.out, ContainsSubstring("parcel.probe.send: a probe requires a function"));
   CHECK_THAT(ran.out, ContainsSubstring("test-absent is not on PATH"));
 }
 

@@ -141,7 +141,7 @@ const cases = {
     const echo = (argument) => `step('echo', function() require('process').run { 'echo', ${argument} } end)`;
     const project = projectWith(t, `${read}\n${echo('db.host')}`);
     project.write('db.json', '{"host": "db.example.org"}');
-    assert.match(await expectClean(project, 1, 'run', 'r.lua'), /RB0616.*plain = \{ 'host' \}, and start a new run/);
+    assert.match(await expectClean(project, 1, 'run', 'r.lua'), /RB0616.*plain = \{ 'host' \}.*Then start a new run/);
     project.write('other.lua', echo(FROM_ENV));
     assert.doesNotMatch(await expectClean(project, 1, 'run', 'other.lua'), /plain =/);
   },
@@ -165,7 +165,7 @@ for (const [kind, declaration] of Object.entries(TOP_LEVEL)) {
   cases[`${kind}: a call from before a rotation needs the former value`] = async (t) => {
     const project = await interrupted(t, `${declaration}\n${inStep('p', STEP_PROBE)}`);
     project.env.P = ROTATED;
-    assert.match(await expectClean(project, 11, 'resume', '--may-change', 'p'), /set any environment variable/);
+    assert.match(await expectClean(project, 11, 'resume', '--may-change', 'p'), /set an environment variable/);
     await expectClean(project, 11, 'resume');
     project.env.FORMER = VALUE;
     await expectRecovered(project, 'resume');

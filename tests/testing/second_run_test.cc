@@ -101,7 +101,7 @@ end)
   CHECK(ran.exit == 1);
   CHECK_THAT(ran.out,
              ContainsSubstring("the `after` option must be a run returned by test.run") &&
-                 ContainsSubstring("that run no longer exists, because its test has ended"));
+                 ContainsSubstring("`after` option no longer exists, because its test has ended"));
 }
 
 TEST_CASE("A crash test kills the second run, and makes the first anew for it") {
