@@ -178,7 +178,7 @@ local function wanted_services(options)
 end
 
 --- Creates or updates the project's containers and waits until each service is healthy, is running, or has exited with
---- status 0. A service that has exited, such as a migration, runs again on every call.
+--- status 0. Each call reruns any service that has exited, such as a migration.
 --- Effect: idempotent
 --- Errors: RB0901 · RB0612 · RB0611 · RB0613 · RB0905 · RB0306
 --- @param options compose.up.Options

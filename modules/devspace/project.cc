@@ -24,8 +24,8 @@ const std::vector<Option>& shared_options() {
       {"config", Type::path, Required::no, "configuration file; default: devspace.yaml"},
       {"profiles", Type::strings, Required::no, "profiles to apply, in order"},
       {"vars", Type::table, Required::no,
-       "values for the variables in devspace.yaml. Secrets are passed as environment variables, so "
-       "devspace.yaml must not set a fixed value for a secret variable"},
+       "values for the variables in devspace.yaml. Secrets are passed as environment variables. A "
+       "variable that receives a secret must not have a fixed value in devspace.yaml"},
       tool::kEnvOption,
       tool::kTimeoutOption};
   return shared;

@@ -127,7 +127,8 @@ Task<void> verify_purge(Call& call, std::filesystem::path file, std::size_t earl
   if (!reasons.empty()) {
     refuse(Code::devspace_failed,
            fmt::format("devspace purge could not delete {}", fmt::join(reasons, ", ")),
-           fmt::format("devspace will not try again, so run: {}; then runbook resume",
+           fmt::format("another purge will not retry the deletion. To delete manually, run: {}; "
+                       "then runbook resume",
                        fmt::join(commands, "; ")));
   }
   std::filesystem::remove(file);

@@ -117,7 +117,7 @@ end
 
 --- @class docker.up.Options: docker.Words
 --- @field restart? string restart policy, such as "always" or "on-failure:3"; default: no restart
---- @field replace? boolean replace an existing container of this name that has different options or a different image
+--- @field replace? boolean if a container of this name exists with different options or another image, replace it
 --- @field pull? boolean pull the image first
 
 --- @class docker.Container
@@ -174,7 +174,7 @@ end
 --- @field tag string image name and tag: "site:1.4"
 --- @field file? path path of the Dockerfile; default: Dockerfile in the build context
 --- @field args? table build arguments; they can be read from the image, so do not use them for secrets
---- @field secrets? table build secrets: with { npm = token }, RUN --mount=type=secret,id=npm sees /run/secrets/npm
+--- @field secrets? table build secrets by ID, such as { npm = token }; use with RUN --mount=type=secret,id=npm
 --- @field flags? string[] extra arguments for docker build: { "--target", "release" }
 
 --- Builds an image.

@@ -77,7 +77,7 @@ end
 local function interruption(call, state)
   local code, client_status = state.ExitCode, call.failure and (call.failure.detail or {}).exit
   if code ~= 0 and not call.intent.outlives_client then
-    return 'it was sent the signal that stopped the run'
+    return 'the signal that stopped the run was also sent to the container'
   elseif call.intent.check == false then
     return nil
   elseif handles.interrupting_signal(code) then
@@ -111,7 +111,7 @@ local function of_exited(call, container)
   remove_cidfile(call)
   return outcome.failed {
     code = 'RB0612', message = ('the command in %s %s'):format(intent.image, containers.ailment(container)),
-    hint = lines and 'see the last lines of its output' or "to see the command's output before the interruption, run: "
+    hint = lines and 'see the last lines of the output' or "to see the command's output before the interruption, run: "
       .. 'runbook logs',
     detail = { exit = code, lines = lines },
   }

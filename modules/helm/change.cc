@@ -211,8 +211,8 @@ Task<Json> retry_as_install(Call& call, std::vector<Revision> history, Json inte
   if (!is_own) {
     if (!install.skipped.empty()) {
       call.log(Stream::err,
-               fmt::format("warning: the first install of {} failed outside this step, so helm "
-                           "upgrades it and skips the install hook {}",
+               fmt::format("warning: the first install of {} failed outside this step. Helm will "
+                           "upgrade the release instead, which skips the install hook {}",
                            first.name, fmt::join(install.skipped, ", ")));
     }
     co_return intent;
@@ -307,13 +307,14 @@ Json change_identity(Call& call) {
 }
 
 void add_wait_options(std::vector<Option>& options) {
-  options.push_back(with_fallback({"wait",
-                                   Type::string,
-                                   Required::no,
-                                   "\"ready\" waits for all resources; \"legacy\" makes helm 4 use "
-                                   "helm 3's wait strategy; \"no\" waits only for hooks",
-                                   {"ready", "legacy", "no"}},
-                                  "ready"));
+  options.push_back(
+      with_fallback({"wait",
+                     Type::string,
+                     Required::no,
+                     "wait strategy: \"ready\" waits for all resources; \"legacy\" waits as helm 3 "
+                     "does, even with helm 4; \"no\" waits only for hooks",
+                     {"ready", "legacy", "no"}},
+                    "ready"));
   options.push_back(
       {"wait_for_jobs", Type::boolean, Required::no, "also wait for the chart's Jobs to complete"});
   options.push_back({"force_conflicts", Type::boolean, Required::no,

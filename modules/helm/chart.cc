@@ -145,11 +145,11 @@ void add_flags(const Call& call, std::vector<std::string>& words, bool is_fetchi
   const Json flags = call.options().value("flags", Json::object());
   for (const auto& [name, value] : flags.items()) {
     if (name.starts_with("set") || name.starts_with("kube") || is_among(kRefusedFlags, name)) {
-      refuse(
-          Code::option_invalid,
-          fmt::format("flags: {} is not allowed: it has its own option, or it would expose secrets",
-                      name),
-          "to list the options, run: runbook explain helm.upgrade");
+      refuse(Code::option_invalid,
+             fmt::format("flags: {} is not allowed: this flag either has a dedicated option or "
+                         "would expose secrets",
+                         name),
+             "to list the options, run: runbook explain helm.upgrade");
     }
     if (is_among(kFetchFlags, name) == is_fetching) {
       words.push_back(flag_of(name, value));
@@ -166,7 +166,7 @@ std::vector<Option> with_chart(std::vector<Option> more) {
            {"chart", Type::string, Required::yes,
             "directory, archive, chart reference such as \"bitnami/nginx\", oci://… or URL"}),
        {"version", Type::string, Required::no,
-        "chart version; default: the latest version (its number is logged)"},
+        "chart version; default: the latest version (the selected version is logged)"},
        {"repository", Type::url, Required::no,
         "URL of the chart repository; if set, omit the repository name from the chart option"},
        {"value_files", Type::strings, Required::no,

@@ -192,7 +192,7 @@ std::optional<Row> unchangeable(std::string_view reason, std::string& hint) {
     name = object.substr(object.find('/') + 1);
     kind = between(reason, "Kind=", ": ");
   }
-  constexpr std::string_view kAgain = "Then runbook resume recreates the object";
+  constexpr std::string_view kAgain = "To recreate the object afterwards, run: runbook resume";
   if (kind == "PersistentVolumeClaim") {
     hint =
         "revert the change to the field: recreating the PersistentVolumeClaim would lose its data";

@@ -181,9 +181,9 @@ Function diff_function() {
       .name = "diff",
       .effect = Effect::read,
       .summary =
-          "Shows the changes that an upgrade would make to the last revision, with secret values "
-          "redacted. Manual changes to live objects are not shown (use kubectl.diff). A chart that "
-          "generates random passwords always differs.",
+          "Shows how an upgrade would change the last revision, with secret values redacted. "
+          "Manual changes to live objects are not shown (use kubectl.diff). If the chart generates "
+          "random passwords, the diff always shows changes.",
       .options =
           kubectl::with_namespace(with_chart({{"crds", Type::boolean, Required::no,
                                                "show the changes to CustomResourceDefinitions that "
@@ -192,8 +192,8 @@ Function diff_function() {
           {{"changed", "boolean", "true if the upgrade would change anything"},
            {"text", "string", "one line per field: ~ changed, + added, - removed, ! a warning"},
            {"outdated_crds", "string[]?",
-            "the chart's CRDs that would still be missing or different in the cluster after the "
-            "upgrade; nil if there are none"},
+            "the chart's CRDs that the upgrade would leave missing or out of date in the cluster; "
+            "nil if there are none"},
            {"hooks", "string[]", "the hooks that would run, such as \"pre-upgrade Job/migrate\""},
            {"chart", "string", "such as \"web-1.2.0\""},
            {"version", "string",

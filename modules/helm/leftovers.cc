@@ -116,8 +116,8 @@ Error remaining_error(const Call& call, const std::vector<std::string>& remainin
             fmt::format("helm uninstall removed the records of release {}, but these objects still "
                         "exist: {}",
                         call.text("release"), fmt::join(remaining, ", ")),
-            fmt::format("check the finalizers: {} get {} --output=yaml; when the objects are "
-                        "gone, runbook resume",
+            fmt::format("check the finalizers: {} get {} --output=yaml; wait until the objects are "
+                        "deleted, then runbook resume",
                         typed_kubectl(call, call.text("namespace")), remaining.front())),
       tool::Prospect::passes);
 }

@@ -116,8 +116,8 @@ Function status_function() {
                        {"updated", "string", "time of the last update"},
                        {"notes", "string", "the chart's rendered NOTES.txt"},
                        {"values", "table",
-                        "user-supplied values; a value is replaced by \"(redacted)\" if its key "
-                        "looks like a secret or it appears in one of the chart's Secrets"},
+                        "user-supplied values. A value is replaced by \"(redacted)\" if its key "
+                        "suggests a secret, or if the value appears in one of the chart's Secrets"},
                        {"manifest", "table[]?", "one table per object"}}},
           .errors = with_errors({Code::yaml_invalid}),
           .run = status};

@@ -116,10 +116,10 @@ Task<Json> rollback(Call& call) {
 }
 
 std::vector<Option> rollback_options() {
-  std::vector<Option> options{
-      kReleaseOption,
-      {"revision", Type::integer, Required::no,
-       "revision to restore; default: the most recent earlier revision that was deployed"}};
+  std::vector<Option> options{kReleaseOption,
+                              {"revision", Type::integer, Required::no,
+                               "revision to restore; default: the last successfully deployed "
+                               "revision before the current one"}};
   add_wait_options(options);
   return kubectl::with_namespace(std::move(options));
 }

@@ -139,9 +139,9 @@ Outcome unless_hook_begun(const Call& call, const Json& record, const char* mome
     return Outcome::not_done();
   }
   return for_person(fmt::format(
-      "helm was interrupted after it started the chart hook {}, which would run again if the call "
-      "were repeated. To check the hook, run: {} get {}; in future runs, set repeat_hooks = true "
-      "to rerun hooks without asking",
+      "helm was interrupted after it started the chart hook {}. Repeating the call would run the "
+      "hook again. To check the hook, run: {} get {}; in future runs, set repeat_hooks = true to "
+      "rerun hooks without asking",
       hook, typed_kubectl(call, call.text("namespace")), hook.substr(0, hook.find(','))));
 }
 

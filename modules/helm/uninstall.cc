@@ -242,14 +242,15 @@ Function uninstall_function() {
                {"repeat_hooks", Type::boolean, Required::no,
                 "allow chart hooks to run again after an interruption, without asking"},
                kTimeoutOption}),
-          .returns = table_with(
-              {{"release", "string"},
-               {"namespace", "string"},
-               {"was_there", "boolean"},
-               {"kept", "string[]?",
-                "objects that were not deleted: the chart's CustomResourceDefinitions and objects "
-                "with the resource policy \"keep\", such as \"PersistentVolumeClaim/data\". nil if "
-                "the release did not exist or the call was resolved after an interruption"}}),
+          .returns =
+              table_with({{"release", "string"},
+                          {"namespace", "string"},
+                          {"was_there", "boolean"},
+                          {"kept", "string[]?",
+                           "objects that were not deleted, such as \"PersistentVolumeClaim/data\". "
+                           "These are the chart's CustomResourceDefinitions and objects with the "
+                           "resource policy \"keep\". The field is nil if the release did not "
+                           "exist, or if the call was resolved after an interruption"}}),
           .errors = with_errors({Code::helm_pending, Code::helm_hook, Code::kubernetes_not_ready}),
           .identity = change_identity,
           .run = uninstall,

@@ -206,11 +206,12 @@ Function connect_function(std::string_view summary) {
           .effect = Effect::read,
           .summary = summary,
           .options = with_namespace({}),
-          .returns = {"table",
-                      "if the options are omitted, describes the current context and its namespace",
-                      {{"context", "string"},
-                       {"server", "string", "URL of the API server"},
-                       {"namespace", "string"}}},
+          .returns =
+              {"table",
+               "the context, its server and the namespace; by default, the current context is used",
+               {{"context", "string"},
+                {"server", "string", "URL of the API server"},
+                {"namespace", "string"}}},
           .errors = {Code::kubernetes_context, Code::tool_missing, Code::tool_failed},
           .run = connect};
 }

@@ -39,7 +39,8 @@ Function diff_function() {
                 "kinds"}})),
           .returns = table_with(
               {{"changed", "boolean", "true if applying the manifests would change anything"},
-               {"text", "string", "unified diff; identical changes produce identical text"}}),
+               {"text", "string",
+                "unified diff; the text is deterministic, so two diffs can be compared"}}),
           .errors = with_errors({Code::kubernetes_invalid, Code::kubernetes_type_unknown,
                                  Code::kubernetes_not_found, Code::file_not_found,
                                  Code::encoding_invalid}),

@@ -176,8 +176,8 @@ Function logs_function() {
             "with follow = true, stop at the first line that contains this string, and fail if "
             "there is no such line"},
            with_fallback({"timeout", Type::duration, Required::no,
-                          "with follow = true, how long to stream the logs and how long to wait "
-                          "for a running container"},
+                          "with follow = true, the time limit for streaming the logs; also limits "
+                          "the wait for the container to start"},
                          "10m")}),
       .returns = table_with({{"lines", "string[]", "at most the last 1000 lines"},
                              {"ended", "string",

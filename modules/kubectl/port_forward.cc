@@ -181,13 +181,14 @@ std::vector<Option> forward_options() {
        {"name", Type::string, Required::no,
         "service name, unique within the run; default: derived from the object option, such as "
         "\"service-web\""},
-       with_fallback({"restart",
-                      Type::string,
-                      Required::no,
-                      "restart policy for kubectl, which exits if the pod terminates; \"always\" "
-                      "restarts kubectl immediately, and also when the run is resumed",
-                      {"never", "on-resume", "always"}},
-                     "always"),
+       with_fallback(
+           {"restart",
+            Type::string,
+            Required::no,
+            "restart policy for kubectl, which exits if the pod terminates. With \"always\", "
+            "kubectl is restarted as soon as it exits and whenever the run is resumed",
+            {"never", "on-resume", "always"}},
+           "always"),
        with_fallback(
            {"timeout", Type::duration, Required::no, "how long to wait for forwarding to start"},
            "1m")});

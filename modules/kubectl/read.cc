@@ -14,9 +14,9 @@ const Option kKeepValueOption{
     .name = "keep",
     .type = Type::data,
     .help =
-        "values to store as secrets of the run instead of redacting them: { name = "
-        "\"/data/password\" } stores that value (decoded, for a Secret) as the secret `name`; for "
-        "a list, use { [\"name *\"] = \"/*/data/password\" }"};
+        "values to store as secrets of the run instead of redacting them. For example, { name = "
+        "\"/data/password\" } stores the value at that path as the secret `name`. Values from a "
+        "Secret are decoded first. For a list, use { [\"name *\"] = \"/*/data/password\" }"};
 
 Json pointers_of(const Call& call) {
   if (!call.keeps()) {
@@ -74,9 +74,9 @@ Function get_function() {
   return {.name = "get",
           .effect = Effect::read,
           .summary =
-              "Reads an object. Secret values, and ConfigMap values whose keys look like "
-              "credentials, are replaced by \"(redacted)\" unless the keep option stores them as "
-              "secrets of the run.",
+              "Reads an object. The values in a Secret are replaced by \"(redacted)\", as are "
+              "ConfigMap values whose keys suggest credentials. To use such a value, store it as a "
+              "secret of the run with the keep option.",
           .options = with_namespace({kObjectOption, kKeepValueOption}),
           .returns = {"table?", "the live object, or nil if it does not exist"},
           .errors = with_errors(

@@ -154,8 +154,8 @@ Function wait_function() {
   return {.name = "wait",
           .effect = Effect::read,
           .summary =
-              "Waits until objects meet a condition, have a JSONPath value or are deleted, and "
-              "reports their progress. Fails early if a pod cannot recover.",
+              "Waits for objects to meet a condition, to have a value at a JSONPath, or to be "
+              "deleted. Reports progress while waiting, and fails early if a pod cannot recover.",
           .options = std::move(options),
           .returns = {"table[]", "empty if deleted = true is set",
                       object_fields(

@@ -119,8 +119,8 @@ local function missing_of(names, options)
   return missing
 end
 
---- Loads images into a cluster from the local Docker daemon, or otherwise from their registry. Images that are already
---- in the cluster are skipped.
+--- Loads images into a cluster from the local Docker daemon. An image that is not available locally is pulled from its
+--- registry. Images that are already in the cluster are skipped.
 --- Effect: idempotent
 --- Errors: RB0612 · RB0611 · RB0613 · RB1404 an image was not loaded
 --- @param names string[] image names, such as { "shop/api:1.4" }

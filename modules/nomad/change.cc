@@ -22,8 +22,8 @@ Outcome judge_missing(const Json& intent, Timestamp age) {
     return Outcome::not_done();
   }
   return Outcome::cannot_tell(
-      fmt::format("job {} does not exist: it may have been purged or garbage collected, so it is "
-                  "unknown whether the call took effect",
+      fmt::format("job {} does not exist: it may have been purged or garbage collected. Whether "
+                  "the call took effect is unknown",
                   text_in(intent, "id")));
 }
 

@@ -213,9 +213,9 @@ Function job_function() {
            {"version", Type::integer, Required::no, "job version; default: the current version"},
            {.name = "keep",
             .type = Type::data,
-            .help = "values to store as secrets of the run instead of redacting them: { password = "
-                    "\"/spec/TaskGroups/0/Tasks/0/Env/DB_PASSWORD\" } stores that string as the "
-                    "secret `password`"}}),
+            .help = "values to store as secrets of the run instead of redacting them. For example, "
+                    "{ password = \"/spec/TaskGroups/0/Tasks/0/Env/DB_PASSWORD\" } stores the "
+                    "string at that path as the secret `password`"}}),
       .returns =
           {"table?",
            "nil if there is no such job or version",
@@ -241,7 +241,8 @@ Function logs_function() {
           .summary = "Returns the last lines of a task's logs.",
           .options = with_agent(
               {positional({"id", Type::string, Required::no,
-                           "job ID; reads the job's newest allocation, preferring a failed one"}),
+                           "job ID; the logs come from the job's newest allocation, but failed "
+                           "allocations take priority"}),
                {"allocation", Type::string, Required::no,
                 "allocation ID; alternative to the id option"},
                {"task", Type::string, Required::no,

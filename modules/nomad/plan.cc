@@ -129,7 +129,7 @@ Function plan_function() {
            {"changed", "boolean"},
            {"text", "string", "the diff, one line per change, with secrets redacted"},
            {"groups", "table<string, table>", "planned allocation changes for each task group"},
-           {"unplaceable", "string?", "why allocations cannot be placed, if that is the case"},
+           {"unplaceable", "string?", "reasons for any allocation placement failures"},
            {"warnings", "string?"},
            {"next_launch", "string?", "next launch time of a periodic job"}}),
       .errors = with_agent_errors({Code::nomad_job_invalid, Code::file_not_found}),

@@ -75,7 +75,7 @@ Function revert_function() {
           .options = with_rollout(with_submitter_tokens(
               {positional({"id", Type::string, Required::yes, "job ID"}),
                {"version", Type::integer, Required::no,
-                "version to revert to; default: the most recent earlier stable version"}})),
+                "version to revert to; default: the last stable version before the current one"}})),
           .returns = table_with(rollout_fields()),
           .errors = rollout_errors(),
           .identity = change_identity,

@@ -171,8 +171,8 @@ class Rollout {
                        : "to keep waiting: runbook resume";
     }
     if (verdict.code == Code::nomad_changed) {
-      error.hint = agent_.command("job history -p", version_.id) +
-                   " shows the changes; runbook resume registers this job again";
+      error.hint = "to see the changes, run: " + agent_.command("job history -p", version_.id) +
+                   "; to register this job again, run: runbook resume";
     }
     // A node says a moment later than the deployment what has become of its tasks.
     std::vector<TaskProblem> problems = problems_explaining(verdict);

@@ -28,10 +28,13 @@ void check_index(const Call& call, const Agent& agent, const JobFile& file, std:
   const bool is_own = std::ranges::any_of(
       own, [&](const Json& intent) { return now != 0 && number_in(intent, "index") == now; });
   if (approved != now && !is_own) {
-    refuse(Code::nomad_changed,
-           fmt::format("job {} was modified after the plan: its index is {}, but {} was approved",
-                       file.id, now, approved),
-           agent.command("job history -p", file.id) + " shows the changes; then plan again");
+    refuse(
+        Code::nomad_changed,
+        fmt::format(
+            "job {} was modified after the plan: its modify index is now {}, but {} was approved",
+            file.id, now, approved),
+        "to see the changes, run: " + agent.command("job history -p", file.id) +
+            "; then plan again");
   }
 }
 
@@ -154,9 +157,9 @@ Function run_job_function() {
       .name = "run_job",
       .effect = Effect::once,
       .summary =
-          "Registers a job, at most once, and waits for it: service and system jobs until they are "
-          "running, batch jobs until they complete, and periodic and parameterized jobs until they "
-          "are registered. A failed job is retried even if it is unchanged.",
+          "Registers a job, at most once, and waits for it. Service and system jobs must be "
+          "running, batch jobs must complete, and periodic and parameterized jobs only need to be "
+          "registered. A failed job is retried even if it is unchanged.",
       .options = with_job(with_rollout(
           {{"check_index", Type::integer, Required::no,
             "index from an approved plan; the call fails if the job was modified after that plan"},

@@ -65,8 +65,8 @@ Task<void> until_ended(Call& call, Agent& agent, std::string id, std::int64_t in
     }
     if (clock.steady() >= deadline) {
       Error late(Code::nomad_timed_out,
-                 fmt::format("job {} is stopped, but after {}, allocation {}", id,
-                             format_duration(timeout), running));
+                 fmt::format("job {} is stopped, but the wait timed out after {}: allocation {}",
+                             id, format_duration(timeout), running));
       throw late.with_effect(EffectDone::done);
     }
     call.waits(running, gives_up);

@@ -70,7 +70,7 @@ void check_declared(const Assignments& assignments, std::string_view source,
     if (!declared.contains(name)) {
       refuse(Code::nomad_job_invalid,
              fmt::format("{} does not declare a variable {}", source_name, name),
-             "correct its name in " + assignment.origin);
+             "correct the variable name in " + assignment.origin);
     }
   }
 }

@@ -319,17 +319,17 @@ Json apply_identity(Call& call) {
 }
 
 Result applied() {
-  return table_with(
-      {{"add", "integer", "number of resources added, according to the plan"},
-       {"change", "integer"},
-       {"destroy", "integer"},
-       {"plan", "string", "id of the applied plan"},
-       {"failed_checks", "string[]?",
-        "failed check blocks; nil if runbook was killed during the apply"},
-       {"warnings", "string[]?",
-        "other terraform warnings; nil if runbook was killed during the apply"},
-       {"left", "table?",
-        "a new plan, returned if an interrupted apply left changes that are not approved"}});
+  return table_with({{"add", "integer", "number of resources added, according to the plan"},
+                     {"change", "integer"},
+                     {"destroy", "integer"},
+                     {"plan", "string", "id of the applied plan"},
+                     {"failed_checks", "string[]?",
+                      "failed check blocks; nil if runbook was killed during the apply"},
+                     {"warnings", "string[]?",
+                      "other terraform warnings; nil if runbook was killed during the apply"},
+                     {"left", "table?",
+                      "a new plan; returned if completing an interrupted apply requires changes "
+                      "that have not been approved"}});
 }
 
 const Option kArgumentsOption{"args", Type::strings, Required::no,

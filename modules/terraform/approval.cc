@@ -48,11 +48,12 @@ void refuse_losses(const Call& call, const SavedPlan& plan, std::vector<std::str
   }
   // Of a gate that was answered before the plan was made anew. Both as format_timestamp() writes.
   if (approved.value("at", "") < plan.shown().at("at").get<std::string>()) {
-    refuse(Code::terraform_unapproved,
-           fmt::format(
-               "the approval by {} is older than the plan, which has destructive changes to {}",
-               approved.value("by", "an unknown user"), losses_text(plan.shown(), lost)),
-           plan_again(plan));
+    refuse(
+        Code::terraform_unapproved,
+        fmt::format(
+            "the approval by {} is older than the plan, and the plan has destructive changes to {}",
+            approved.value("by", "an unknown user"), losses_text(plan.shown(), lost)),
+        plan_again(plan));
   }
 }
 

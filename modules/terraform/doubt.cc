@@ -90,9 +90,9 @@ std::string doubt_message(const std::vector<std::string>& resources,
                           const std::vector<std::string>& actions, const std::string& program) {
   if (actions.empty()) {
     return fmt::format(
-        "terraform was killed while creating {}. If a resource exists but is not in the state, "
-        "either import it ({} import ADDRESS ID), then runbook resume; or delete it, then runbook "
-        "resume --rerun STEP",
+        "terraform was killed while creating {}. If a resource exists but is not in the state, you "
+        "have two options. Import it ({} import ADDRESS ID), then runbook resume. Or delete it, "
+        "then runbook resume --rerun STEP",
         fmt::join(resources, ", "), program);
   }
   std::string message =

@@ -68,8 +68,8 @@ Task<Json> unlock(Call& call) {
   }
   if (!call.has("id") && !is_left_by_this_run(call, *lock)) {
     refuse(Code::terraform_locked,
-           fmt::format("the state lock {} is held by {}, and there is no evidence that it belongs "
-                       "to a killed terraform process of this run",
+           fmt::format("the state lock {} is held by {}; runbook cannot confirm that the lock was "
+                       "left by a killed terraform process of this run",
                        lock->id, lock->who.empty() ? "an unknown user" : lock->who),
            fmt::format("if the lock holder is no longer running, call infra:unlock(\"{}\")",
                        lock->id));
@@ -115,8 +115,8 @@ Function unlock_function() {
   return {.name = "unlock",
           .effect = Effect::idempotent,
           .summary =
-              "Releases the state lock if it was left by a killed terraform process of this run, "
-              "or if it has the given ID.",
+              "Releases the state lock, but only if the lock has the given ID or was left by a "
+              "killed terraform process of this run.",
           .options =
               with_variables({positional({"id", Type::string, Required::no,
                                           "lock ID; a lock with a different ID is not released"})}),

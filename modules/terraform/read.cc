@@ -118,8 +118,8 @@ Function output_function() {
                {"plain", Type::strings, Required::no,
                 "fields of sensitive outputs that are not secret: \"user\", \"login.host\""}}),
           .returns = {"table",
-                      "sensitive values that cannot be masked are omitted, unless they are listed "
-                      "in the `plain` option"},
+                      "the outputs by name. A sensitive value that runbook cannot mask in logs is "
+                      "omitted; to include it, list it in the `plain` option"},
           .errors = with_errors({}),
           .run = output};
 }

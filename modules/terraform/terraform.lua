@@ -137,8 +137,8 @@ local output = M.output
 function M.output(options)
   local result = output(options or {})
   if result.omitted and result.omitted[1] then
-    log(('warning: sensitive values that cannot be masked are nil: %s; if one is not secret, use output '
-      .. '{ plain = { "%s" } }'):format(table.concat(result.omitted, ', '), result.omitted[1]))
+    log(('warning: sensitive values that cannot be masked are returned as nil: %s; if a value is not secret, '
+      .. 'use output { plain = { "%s" } }'):format(table.concat(result.omitted, ', '), result.omitted[1]))
   end
   return result.values
 end

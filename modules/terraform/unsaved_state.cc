@@ -100,8 +100,8 @@ Task<void> store_unsaved_state(Call& call) {
     }
     refuse(Code::terraform_state_unsaved,
            fmt::format("{} is an incomplete state file and cannot be pushed", file.string()),
-           fmt::format("import each resource that is listed in the file and really exists ({} "
-                       "import ADDRESS ID), delete the file, then runbook resume",
+           fmt::format("check which resources in the file actually exist, and import each of those "
+                       "({} import ADDRESS ID). Delete the file, then runbook resume",
                        typed(call)));
   }
   if (!applied) {

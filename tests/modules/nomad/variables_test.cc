@@ -40,7 +40,7 @@ TEST_CASE("Variables are declared by variable and variables blocks", "[nomad]") 
       nomad::check_declared({{name, {"", "prod.vars"}}}, kDeclarations, "j.hcl");
     });
     CHECK(error.message == "j.hcl does not declare a variable " + name);
-    CHECK(error.hint == "correct its name in prod.vars");
+    CHECK(error.hint == "correct the variable name in prod.vars");
   }
 }
 
