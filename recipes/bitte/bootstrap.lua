@@ -43,11 +43,11 @@ local p = recipe {
     client_image = param.string { required = false, help = 'AMI of the clients (default: the AMI from the prepare '
       .. 'recipe)' },
     client_images = param.json {
-      default = {}, help = 'client AMIs in other regions, such as {"us-east-2": "ami-…"} (default: the AMIs from the '
-        .. 'prepare recipe)',
+      default = {}, help = 'client AMIs for additional regions, such as {"us-east-2": "ami-…"} (default: the AMIs from '
+        .. 'the prepare recipe)',
     },
     ssh_keys = param.list {
-      default = {}, help = 'public keys that may log in as root, in addition to the generated key',
+      default = {}, help = 'ssh public keys that are authorised for root, in addition to the generated key',
     },
     settings = param.json {
       default = {}, help = 'extra attributes for the cluster block in default.nix, such as {"extraAcmeSANs": '
@@ -92,7 +92,7 @@ local prepared = step('see what prepare has made', function()
   local found = state.get('bitte/' .. p.cluster) or {}
   if not p.kms and found.account and found.account ~= account.id then
     fail {
-      ('%s was prepared in the account %s, but the profile %s is for the account %s')
+      ('%s was prepared in the AWS account %s, but the profile %s belongs to the account %s')
         :format(p.cluster, found.account, p.profile, account.id),
       hint = 'start a new run, and set -p profile=… to the profile that was used for the prepare '
         .. 'recipe', exit = 12, final = true,

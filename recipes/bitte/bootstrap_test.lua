@@ -253,13 +253,14 @@ test('a cluster is not made in another account than it was prepared in', functio
   test.equal(run.error, nil)
   run = test.run('bootstrap.lua', { after = run, params = params, calls = options.calls })
   test.equal(run.error.message,
-    'infra-production was prepared in the account 111111111111, but the profile infra is for the account 123456789012')
+    'infra-production was prepared in the AWS account 111111111111, '
+      .. 'but the profile infra belongs to the account 123456789012')
 end)
 
 test('only an IAM user among the admins begins', function()
   for arn, words in pairs {
     ['arn:aws:sts::123456789012:assumed-role/Admin/ada'] = 'only IAM users',
-    ['arn:aws:iam::123456789012:user/mallory'] = 'the admins are ada, grace',
+    ['arn:aws:iam::123456789012:user/mallory'] = 'is not one of the admins (ada, grace)',
     ['arn:aws:iam::123456789012:user/infra/ada'] = 'the IAM user ada has the path /infra/',
   } do
     local run = test.run('bootstrap.lua', bitte.bootstrap { aws = bitte.aws(arn) })

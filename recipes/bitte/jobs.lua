@@ -60,7 +60,8 @@ local p = recipe {
     local name = secret_in(p.variables)
     if name then
       fail {
-        ('%s in the variables parameter looks like a secret, and would be readable in the journal'):format(name),
+        ('the value of %s in the variables parameter looks like a secret, and would be readable in the '
+          .. 'journal'):format(name),
         hint = ([[remove it from that parameter, and run: export SECRET_VARIABLES='{"%s": "…"}']]):format(name),
         exit = 2, final = true,
       }

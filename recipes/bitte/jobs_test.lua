@@ -133,8 +133,8 @@ test('a secret has no place among the variables that the journal has as they are
     store = 'postgres://ada:staple@db/web',
   } do
     test.equal({ pcall(test.run, 'jobs.lua', (world { job = 'web', variables = { [name] = value } })) }, { false,
-      ('the run did not begin: %s in the variables parameter looks like a secret, and would be readable in the '
-        .. 'journal')
+      ('the run did not begin: the value of %s in the variables parameter looks like a secret, '
+        .. 'and would be readable in the journal')
         :format(name) })
   end
 end)

@@ -19,11 +19,12 @@ local p = recipe {
   summary = 'Prepare an AWS account for a cluster: admins, KMS key, bucket, DNS zone, images',
   params = parameters.of({ 'cluster', 'domain', 'profile', 'region', 'admins' }, {
     account = param.string {
-      required = false, help = 'expected 12-digit account ID; credentials for another account are rejected',
+      required = false, help = '12-digit ID of the AWS account; the recipe fails if the credentials belong to a '
+        .. 'different account',
     },
     regions = param.list {
       of = param.enum(parameters.REGIONS), default = {},
-      help = 'additional regions for clients; the client image is copied to each',
+      help = 'additional regions for Nomad clients; the client image is copied to each region',
     },
     core_nodes = param.enum { '3', '5', default = '3', help = 'number of core nodes' },
     group = param.string {
@@ -32,7 +33,7 @@ local p = recipe {
     keys = param.path { default = 'keys/bitte', help = 'directory for the credentials of new admins' },
     role = param.string {
       default = 'OrganizationAccountAccessRole',
-      help = 'IAM role that the AWS organisation uses to access the account, if any',
+      help = 'IAM role through which AWS Organizations accesses the account; used only if the role exists',
     },
     bucket = param.string { required = false, help = 'S3 bucket name (default: CLUSTER-ACCOUNT)' },
     parent_profile = param.string {

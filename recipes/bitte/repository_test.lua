@@ -50,7 +50,7 @@ test('a skeleton whose cluster is declared in another way is refused with a reas
   local file = 'old/clusters/old/playground/default.nix'
   options.files[file] = options.files[file]:gsub('  cluster = {\n    name', '  cluster.name')
   test.equal(test.run('bootstrap.lua', options).error.message,
-    'no clusters/**/default.nix contains name = "old-playground"')
+    'no default.nix file under clusters/ contains name = "old-playground"')
 end)
 
 test('the password of a skeleton is no argument of git', function()

@@ -28,7 +28,8 @@ local NAMED = [[start a new run with -p 'machines={"core-1": "192.0.2.1"}'. ]]
 
 local addresses = p.machines or step('find the machines', function()
   return state.get(('bitte/%s/machines'):format(p.cluster)) or fail {
-    ('this project has no record of the machines of %s'):format(p.cluster), hint = NAMED, exit = 12, final = true,
+    ('no machines of the cluster %s are recorded in this '
+      .. 'project'):format(p.cluster), hint = NAMED, exit = 12, final = true,
   }
 end)
 local servers = machines.servers(machines.at({ name = p.cluster, folder = p.folder }, addresses))

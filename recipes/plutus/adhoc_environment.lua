@@ -100,7 +100,8 @@ local function check(title, is_merged)
     local own, taken = all[p.environment], {}
     for name in pairs(all[like]) do
       if not own[name] then
-        fail { ('%s is missing the job %s, which %s has'):format(p.environment, name, like), final = true }
+        fail { ('the environment %s is missing the job %s, which exists in the environment '
+          .. '%s'):format(p.environment, name, like), final = true }
       end
     end
     for environment, others in pairs(all) do

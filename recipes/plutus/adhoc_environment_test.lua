@@ -260,7 +260,7 @@ test('what somebody else has brought to core-1 before the answer is not taken ba
   core.system = '/store/theirs'
   run = run:resume { answers = { ['deploy core-1'] = true } }
   test.equal({ run.error.message, core.system },
-    { 'core-1 was deployed by another user after this deployment was approved', '/store/theirs' })
+    { 'another user has deployed core-1 since your deployment was approved', '/store/theirs' })
 end)
 
 test('without a token for GitHub a person opens the pull request', function()

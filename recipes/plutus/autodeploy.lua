@@ -17,8 +17,10 @@ local p = recipe {
   name = 'plutus/autodeploy',
   summary = 'Set up automatic deployment of a branch to an environment',
   params = parameters.of({ 'ops', 'environment', 'github', 'github_token' }, {
-    branch = param.string { help = 'branch to deploy, or the literal text vYYYY-MM-DD to deploy every date tag' },
-    upstream = param.list { of = 'path', help = 'checkouts of the repositories that the branch is pushed to' },
+    branch = param.string { help = 'branch to deploy; to deploy every date tag instead, pass the literal text '
+      .. 'vYYYY-MM-DD' },
+    upstream = param.list { of = 'path', help = 'local checkouts of the source repositories whose pushes trigger a '
+      .. 'deployment' },
   }),
 }
 local is_tag = p.branch == upstream.DATES

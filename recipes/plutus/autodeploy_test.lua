@@ -65,13 +65,13 @@ test('tags that are a date are connected where the script has one name for them'
   local _, script = edited(github)
   assert(script:find('    [vYYYY-MM-DD]=pioneers\n)', 1, true), script)
   local run = test.run('autodeploy.lua', (world('vYYYY-MM-DD', '')))
-  assert(run.error.message:find '^scripts/deploy%-bitte:6: the script looks up each date tag under a',
+  assert(run.error.message:find '^scripts/deploy%-bitte:6: one ref_env_mapping entry cannot match all',
     run.error.message)
 end)
 
 test('a branch whose name means another one to the script is refused', function()
   local run = test.run('autodeploy.lua', (world 'sprint-12'))
-  assert(run.error.message:find('looked up as sprint-, which is already mapped to sprint', 1, true), run.error.message)
+  assert(run.error.message:find('lookup key, sprint-, is already mapped to sprint', 1, true), run.error.message)
   run = test.run('autodeploy.lua', (world '2022'))
   assert(run.error.message:find('the lookup key for "2022" is empty', 1, true), run.error.message)
 end)

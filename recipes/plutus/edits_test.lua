@@ -82,15 +82,16 @@ end
 
 test('what cannot be understood is named by its line', function()
   test.equal(message('deploy.cue', '#portBase: 1787', '#portBase: 1776 + 11'),
-    'deploy.cue:25: the port is not a number literal, so the next free port is unknown: #portBase: 1776 + 11')
+    'deploy.cue:25: cannot determine the next free port because this #portBase is not a number literal: '
+      .. '#portBase: 1776 + 11')
   test.equal(message('deploy.cue', '"pioneers": {', '"pioneers": jobs: {'),
     'deploy.cue:29: cannot parse this environment entry: "pioneers": jobs: {')
   test.equal(message('deploy.cue', '"pioneers"}', '"erin"}'),
-    'deploy.cue:29: pioneers already uses the addresses of erin: "pioneers": {')
+    'deploy.cue:29: the environment pioneers already uses the host names derived from "erin": "pioneers": {')
   test.equal(message('deploy.cue', '"prod"', '"prod'), 'deploy.cue:14: unterminated string: '
     .. 'jobs: #jobs & {#namespace: "prod, #portBase: 1820}')
   test.equal(message('revisions/combined.cue', '"staging": staging', '"staging": staging & {}'),
-    'revisions/combined.cue:1: expected the field of staging on a line of its own: package revisions')
+    'revisions/combined.cue:1: expected the field for the revision staging to be on a separate line: package revisions')
   test.equal(message(LIST, 'pioneers.description', 'inherit (x) pioneers; more'),
     LIST .. ':8: cannot parse this namespace entry: inherit (x) pioneers; more = "Pioneers";')
 end)
@@ -123,6 +124,6 @@ test('a branch is mapped once, and not to two environments', function()
   test.equal(after.text, (text:gsub('    %[sprint[^\n]*\n', '%0    [deploy-erin]=erin\n')))
   test.equal(upstream.map(after, 'deploy-erin', 'erin').text, after.text)
   local _, problem = pcall(upstream.map, after, 'sprint-', 'erin')
-  test.equal(problem.message, 'deploy-bitte:8: the branch is looked up as sprint-, which is already mapped to sprint: '
+  test.equal(problem.message, "deploy-bitte:8: the branch's lookup key, sprint-, is already mapped to sprint: "
     .. '[sprint-]=sprint # of this month')
 end)

@@ -12,7 +12,8 @@ local p = recipe {
   params = parameters.of({ 'ops', 'nomad', 'nomad_token' }, {
     before = param.string {
       default = 'HEAD~1',
-      help = 'previous commit, such as ${{ github.event.before }}; used to detect terraform and machine changes',
+      help = 'previous commit, such as ${{ github.event.before }}; used to detect changes to the terraform and NixOS '
+        .. 'configurations',
     },
   }),
   lock = 'plutus/redeploy_changed',

@@ -34,7 +34,8 @@ local p = recipe {
     },
     from = param.string {
       default = services.IMAGE,
-      help = 'source of the program: an image, a source checkout, a release archive, or a directory with teranode.run',
+      help = 'where to get Teranode: a container image, a source checkout, a release archive, or a directory that '
+        .. 'contains teranode.run',
     },
     services = param.list {
       of = 'string', required = false, help = 'services to run (default: all that the network needs)',
@@ -54,7 +55,8 @@ local p = recipe {
     queue = param.string { required = false, help = 'Kafka broker as HOST:9092 (default: an in-memory queue)' },
     seed = param.string {
       required = false,
-      help = 'snapshot to start from: a directory with HASH.utxo-set, or the URL of a .zip with that file',
+      help = 'snapshot to start from: a directory that contains a HASH.utxo-set file, or the URL of a .zip archive '
+        .. 'that contains such a file',
     },
     seed_url = param.url {
       env = 'SEED_URL', required = false, may_change = true,

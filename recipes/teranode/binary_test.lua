@@ -132,7 +132,7 @@ test('a node that runs is not forgotten for another supervisor, or other process
   local other = test.run('binary.lua', { after = run, params = { from = 'program', supervisor = 'systemd' } })
   test.equal({ other.exit, fs.read(other.folder .. '/teranode/regtest/node.json'):match '"way":"(%w+)"' },
     { 12, 'processes' })
-  assert(other.error.message:find('regtest.teranode is running, and would no longer be tracked', 1, true),
+  assert(other.error.message:find('regtest.teranode is running, and runbook would lose track', 1, true),
     other.error.message)
 end)
 

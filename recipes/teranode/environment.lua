@@ -18,8 +18,8 @@ local p = recipe {
   params = miner.parameters(operator.parameters {
     miners = param.integer { default = 3, min = 1, max = 50, may_change = true, help = 'number of miners' },
     image = param.string {
-      required = false, help = 'image for new miners; default: the image of the existing miners, or '
-        .. 'else ' .. services.IMAGE,
+      required = false, help = 'image for new miners; defaults to the image of the existing miners or, if there are '
+        .. 'none, to ' .. services.IMAGE,
     },
     services = param.list { required = false, help = 'services of each miner (default: all)' },
     utxo_store = param.enum {
@@ -28,7 +28,8 @@ local p = recipe {
     },
     storage_class = param.string {
       required = false,
-      help = "ReadWriteMany StorageClass of the disk that a miner's services share (default: the cluster's default)",
+      help = "StorageClass for each miner's shared disk; must support ReadWriteMany (default: the cluster's default "
+        .. 'StorageClass)',
     },
     storage = param.string { default = '10Gi', help = 'size of the shared disk' },
   }),

@@ -57,7 +57,7 @@ step('write the kubeconfig', function()
     end
     table.sort(names)
     fail {
-      ('the modules have no output %s that contains a kubeconfig'):format(p.output),
+      ('the terraform output %s is missing or does not contain a kubeconfig'):format(p.output),
       hint = #names > 0 and 'run `runbook resume -p output=NAME`, where NAME is one of ' .. table.concat(names, ', ')
         or ('add to the modules: output "%s" { value = …, sensitive = true }'):format(p.output),
     }

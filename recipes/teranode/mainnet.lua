@@ -21,8 +21,8 @@ local p = recipe {
   params = miner.parameters(operator.parameters {
     network = param.enum { 'mainnet', 'testnet', 'teratestnet', default = 'mainnet', help = 'network to join' },
     name = param.string { required = false, help = "name of the node and its namespace (default: the network's name)" },
-    image = param.string { required = false, help = "image to run; default: the node's current image, or "
-      .. 'else ' .. services.IMAGE },
+    image = param.string { required = false, help = "image to run; defaults to the node's current image or, for a new "
+      .. 'node, to ' .. services.IMAGE },
     blockchain_store = param.secret {
       env = 'BLOCKCHAIN_STORE', may_change = true,
       help = 'URL of the blockchain store: postgres://USER:PASSWORD@HOST:5432/DATABASE',
@@ -51,7 +51,8 @@ local p = recipe {
     },
     storage_class = param.string {
       required = false,
-      help = "ReadWriteMany StorageClass of the disk that the services share (default: the cluster's default)",
+      help = "StorageClass for the node's shared disk; must support ReadWriteMany (default: the cluster's default "
+        .. 'StorageClass)',
     },
     storage = param.string { default = '2400Gi', help = 'size of the shared disk' },
   }),

@@ -27,9 +27,11 @@ local p = recipe {
     },
     amd64 = param.string {
       required = false, may_change = true,
-      help = 'builder for amd64: ssh:HOST, or a local command (default: this machine, if it is amd64)',
+      help = 'where to build for amd64: ssh:HOST, or a command that runs locally (default: this machine, if it is '
+        .. 'amd64)',
     },
-    arm64 = param.string { required = false, may_change = true, help = 'builder for arm64, in the same form as amd64' },
+    arm64 = param.string { required = false, may_change = true, help = 'where to build for arm64: ssh:HOST, or a '
+      .. 'command that runs locally (default: this machine, if it is arm64)' },
     build = param.string {
       required = false, may_change = true,
       help = 'build command, run on the builder host in the source directory (default: docker build)',
@@ -38,12 +40,12 @@ local p = recipe {
       default = './teranode.run --version', may_change = true,
       help = 'command that prints the version, run on the builder',
     },
-    approve = param.string { required = false, help = 'command that approves the release; it must fail if this commit '
-      .. 'may not be released' },
+    approve = param.string { required = false, help = 'command that decides whether the commit can be released; a '
+      .. 'non-zero exit code stops the release' },
     signing_key = param.path { required = false, may_change = true, help = 'ssh key for signing the checksums' },
     image = param.string { default = 'ghcr.io/bsv-blockchain/teranode', help = 'name of the images, without a tag' },
     repository = param.string {
-      required = false, help = 'GitHub repository as OWNER/NAME (default: from the remote origin)',
+      required = false, help = 'GitHub repository as OWNER/NAME (default: taken from the git remote "origin")',
     },
     github = param.url { env = 'GITHUB_API_URL', default = 'https://api.github.com', help = "address of GitHub's API" },
     github_token = param.secret {
@@ -90,7 +92,7 @@ local published = step('see what is published', function()
   end
   if release_page.is_complete(page) then
     if not (page.body or ''):find(tag.commit, 1, true) or not there then
-      refuse(('%s already exists, but is not the release of commit %s with %s')
+      refuse(('the release %s already exists, but does not match commit %s, or its image %s is missing')
         :format(page.html_url, tag.commit, image),
         'the tag has moved, or another user created the release: use a new tag for a new version')
     end
@@ -99,7 +101,8 @@ local published = step('see what is published', function()
   for architecture in pairs(there or {}) do
     if not fs.exists(builders.record(folder, architecture)) then
       refuse(('%s already exists, but its build files are not in %s'):format(image, folder),
-        'finish the release by running `runbook resume` where it was started, or release a new version')
+        'to finish the release, run `runbook resume` in the directory where the release was started. Otherwise, '
+          .. 'release a new version')
     end
   end
   return false

@@ -181,7 +181,7 @@ end)
 test('what is wrong with a build is said before anything is published', function()
   for said, line in pairs {
     ['does not call itself v0.2.0, but: teranode version v0.2.0-beta-1'] = 'GIT_VERSION=v0.2.0-beta-1\n',
-    ['the image that should be for arm64 was built for amd64'] = 'IMAGE_FOR=amd64\n',
+    ['expected an image for arm64, but the image was built for amd64'] = 'IMAGE_FOR=amd64\n',
     ['the build has left no '] = 'exit 0\n',
   } do
     local options, _, github = world { arm64 = line .. BUILD }
@@ -213,7 +213,7 @@ test('a tag that moves stops the release, before and after it is published', fun
   move_tag(place)
   local before = github.state()
   local again = test.run('release.lua', { after = run, params = options.params })
-  assert(again.error.message:find('already exists, but is not the release of commit', 1, true), again.error.message)
+  assert(again.error.message:find('already exists, but does not match commit', 1, true), again.error.message)
   test.equal(github.state(), before)
 end)
 

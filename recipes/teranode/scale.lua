@@ -10,8 +10,8 @@ local p = recipe {
   name = 'teranode/scale',
   summary = 'Set the number of pods of a service on Kubernetes',
   params = miner.parameters {
-    service = param.string { help = 'service to scale: asset or propagation; other services would lose blocks if they '
-      .. 'had more than one pod' },
+    service = param.string { help = 'service to scale: asset or propagation. The other services must run as a single '
+      .. 'pod, or blocks are lost' },
     pods = param.integer { min = 1, max = 100, help = 'number of pods' },
     miners = param.list { required = false, help = 'names of the miners (default: the miners of the testing '
       .. 'environment)' },
@@ -22,7 +22,8 @@ local p = recipe {
 
 local its = services.find(p.service)
 if p.pods > 1 and not its.kubernetes.scales then
-  fail { ('%s is stateful: a second pod would lose blocks'):format(its.name), exit = 2, final = true }
+  fail { ('%s is stateful: running a second pod would cause blocks to be '
+    .. 'lost'):format(its.name), exit = 2, final = true }
 end
 local chosen = miner.choose(miner.find(miner.home(p)), p.miners)
 each('scale', chosen, { key = 'name', jobs = #chosen, timeout = '1h' }, function(one)

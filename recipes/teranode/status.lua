@@ -8,11 +8,12 @@ local node = require 'node'
 
 local p = recipe {
   name = 'teranode/status',
-  summary = 'Show the state, the height and the services of each node',
+  summary = 'Show the state, block height and services of each node',
   params = {
     folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
     node = param.string { required = false, help = 'node name (default: all nodes)' },
-    patience = param.duration { default = '30m', help = 'how long a node may lag its peers without making progress' },
+    patience = param.duration { default = '30m', help = 'how long a node that is behind its peers can go without '
+      .. 'progress before it is reported as stuck' },
   },
   needs = { runbook = '*' }, -- no lock: it helps while `binary` waits
 }

@@ -17,8 +17,8 @@ local p = recipe {
       .. 'archives' },
     folder = param.path { default = 'teranode', help = "directory for the nodes' files" },
     ports = param.integer {
-      default = 12000, help = 'offset added to each port on this machine; the offset increases by 2000 for each '
-        .. 'further node',
+      default = 12000, help = 'offset added to each host port of the first node; each additional node adds another '
+        .. '2000',
     },
     patience = param.duration { default = '15m', may_change = true, help = 'timeout for the services to become ready' },
   },

@@ -87,7 +87,7 @@ test('an environment, and what a person does with it', async (t) => {
     await does('scale', '-p service=propagation -p pods=3 -p miners=miner1', 0, kills);
     const pods = cluster.list('pods', 'miner1').filter(({ metadata }) => metadata.labels.app === 'propagation');
     assert.equal(pods.length, 3);
-    assert.match(await does('scale', '-p service=blockassembly -p pods=2', 2), /would lose blocks/);
+    assert.match(await does('scale', '-p service=blockassembly -p pods=2', 2), /would cause blocks to be lost/);
   });
 
   await t.test('a miner is removed only when somebody says so', async () => {

@@ -13,7 +13,8 @@ function administrators.check(account, admins)
     local user = caller:match '^arn:[%w-]+:iam::%d+:user/.-([^/]+)$' -- behind its path, if it has one
     if not user then
       fail {
-        ('you are %s, but vault accepts only IAM users, not roles or single sign-on'):format(caller),
+        ('you are signed in to AWS as %s, but vault accepts only IAM users, not roles or single '
+          .. 'sign-on'):format(caller),
         hint = "enter an admin's access key with: aws configure --profile NAME; then runbook resume", exit = 12,
       }
     end
@@ -23,7 +24,8 @@ function administrators.check(account, admins)
       end
     end
     fail {
-      ('you are the IAM user %s, but the admins are %s'):format(user, table.concat(admins, ', ')),
+      ('you are signed in as the IAM user %s, who is not one of the admins '
+        .. '(%s)'):format(user, table.concat(admins, ', ')),
       hint = "start a new run, and either add your name to -p admins=… or set -p profile=… to an admin's "
         .. 'profile', exit = 12,
     }

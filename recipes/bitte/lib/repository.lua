@@ -100,7 +100,7 @@ local function file_of(folder, name)
     end
   end
   fail {
-    ('no clusters/**/default.nix contains name = "%s"'):format(name),
+    ('no default.nix file under clusters/ contains name = "%s"'):format(name),
     hint = ('set the name as a string literal in cluster = { … } in %s'):format(folder), exit = 12,
   }
 end
@@ -265,7 +265,8 @@ function repository.edit(c, copied, wanted)
     local found = skeleton.leftovers(texts_of(c.folder), copied.old, wanted)
     if found[1] then
       fail {
-        "the repository still refers to resources of the skeleton's owners:\n" .. table.concat(found, '\n'),
+        "the repository still refers to resources that belong to the template repository's "
+          .. 'owners:\n' .. table.concat(found, '\n'),
         hint = ('change these lines in %s, then runbook resume'):format(c.folder), exit = 12,
       }
     end
@@ -327,7 +328,7 @@ function repository.check(c, wanted)
     if wrong[1] then
       table.sort(wrong)
       fail {
-        'the cluster that nix evaluates does not match the parameters: ' .. table.concat(wrong, '; '),
+        'the cluster configuration, as evaluated by nix, does not match the parameters: ' .. table.concat(wrong, '; '),
         hint = ('correct %s/%s/default.nix, then runbook resume'):format(c.folder, place_of(c.name)), exit = 12,
       }
     end

@@ -42,7 +42,8 @@ function workspaces.backend(c, p, own)
   if kind == 'http' and not p.state_url then
     fail {
       "this version of bitte stores its terraform state on a private server that belongs to bitte's developers",
-      hint = 'start a new run with -p backend=remote (Terraform Cloud), or with -p state_url=URL of an HTTP backend',
+      hint = 'start a new run with -p backend=remote to use Terraform Cloud, or with -p state_url=URL to use an HTTP '
+        .. 'backend',
       exit = 12,
       final = true,
     }

@@ -35,7 +35,8 @@ function checkout.cluster(folder)
   end
   if #found ~= 1 then
     fail {
-      ('%d files under clusters/ set services.nomad.namespaces = { … }; expected exactly one'):format(#found),
+      ('expected exactly one file under clusters/ that sets services.nomad.namespaces = { … }, but found '
+        .. '%d'):format(#found),
       final = true,
     }
   end

@@ -115,7 +115,7 @@ function core.deploy(p, cluster, branch, is_needed, what)
     local now = system_of(host)
     if now ~= next_one.before and now ~= next_one.path then
       fail {
-        'core-1 was deployed by another user after this deployment was approved',
+        'another user has deployed core-1 since your deployment was approved',
         hint = "runbook resume --rerun 'build core-1' --rerun 'deploy core-1'",
       }
     end

@@ -85,7 +85,7 @@ local function next_port(file, all, like)
   for _, entry in ipairs(all) do
     local at = file.code:find('#portBase', entry.from, true)
     if at and at <= entry.to and not entry.port then
-      source.refuse(file, at, 'the port is not a number literal, so the next free port is unknown')
+      source.refuse(file, at, 'cannot determine the next free port because this #portBase is not a number literal')
     end
     highest = math.max(highest, entry.port or 0)
   end
@@ -105,7 +105,8 @@ function environments.add(file, like, new)
   end
   for _, entry in ipairs(all) do
     if entry.label == new.label then
-      source.refuse(file, entry.from, ('%s already uses the addresses of %s'):format(entry.name, new.label),
+      source.refuse(file, entry.from, ('the environment %s already uses the host names derived from '
+        .. '"%s"'):format(entry.name, new.label),
         'choose another name')
     elseif entry.revisions == new.revisions then
       source.refuse(file, entry.from, ('%s already uses the directory revisions/%s'):format(entry.name, new.revisions),
@@ -165,7 +166,7 @@ function environments.combine(file, like, folder)
     local list = select(kind, lines_of(file))
     if not list[like] then
       local what = kind == 1 and 'import' or 'field'
-      source.refuse(file, 1, ('expected the %s of %s on a line of its own'):format(what, like))
+      source.refuse(file, 1, ('expected the %s for the revision %s to be on a separate line'):format(what, like))
     end
     if not list[folder] then
       local line = list[like].text:gsub('%f[%w_]' .. like .. '%f[^%w_]', folder)

@@ -246,7 +246,8 @@ function github.change(p, repository, file, change)
       }, 0)
     end
   end
-  fail { ('%s keeps being changed concurrently'):format(file.path), hint = 'runbook resume', transient = true }
+  fail { ('cannot update %s: other commits repeatedly changed the file during the '
+    .. 'update'):format(file.path), hint = 'runbook resume', transient = true }
 end
 
 return github

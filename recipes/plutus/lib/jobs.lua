@@ -19,7 +19,7 @@ function jobs.tools(folder)
     local is_found, shell = pcall(nix.shell, { folder = folder })
     if not is_found then
       fail {
-        'neither cue 0.4 nor the dev shell that provides it is available: ' .. shell.message,
+        'cue 0.4 was not found, and the nix dev shell that provides cue is unavailable: ' .. shell.message,
         hint = 'go install cuelang.org/go/cmd/cue@v0.4.0; then runbook resume', exit = 40,
       }
     end

@@ -1,7 +1,7 @@
 -- Parameters that several recipes take.
 
 local ALL = {
-  ops = param.path { default = '../plutus-ops', help = 'checkout of plutus-ops' },
+  ops = param.path { default = '../plutus-ops', help = 'local checkout of the plutus-ops repository' },
   environment = param.string { help = 'name of the environment in deploy.cue, such as staging' },
   github = param.url {
     env = 'GITHUB_API_URL', default = 'https://api.github.com', may_change = true, help = "address of GitHub's API",

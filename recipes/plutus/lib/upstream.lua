@@ -126,8 +126,8 @@ function upstream.key(file, ref)
   for from, line in file.text:gmatch '()([^\r\n]+)' do
     if line:find '^%s*declare %-A ref_env_mapping' then
       if ref == upstream.DATES and key:find '2021' then
-        source.refuse(file, from, 'the script looks up each date tag under a different key, so one entry cannot match '
-          .. 'all date tags',
+        source.refuse(file, from, 'one ref_env_mapping entry cannot match all date tags, because the script uses a '
+          .. 'different lookup key for each tag',
           ('insert ref="${ref/%s/%s}" above this line, commit and push the change; then runbook '
             .. 'resume'):format(DATE, ref))
       elseif key == '' then -- bash would end at such an entry, for all other branches, too
@@ -155,8 +155,8 @@ end
 --- @return string
 function upstream.name(file)
   return file.text:match '\n[%a -]*%f[%w_]name=["\']?([%w_]+)'
-    or source.refuse(file, 1, 'the script has no line readonly name="…", which sets the repository\'s name in '
-      .. 'revisions/')
+    or source.refuse(file, 1, 'the script does not contain the line readonly name="…". That line sets the '
+      .. "repository's name in revisions/")
 end
 
 --- The lines of the script's table, { environment, from, indent }, in order and by key.
@@ -189,7 +189,7 @@ function upstream.map(file, key, folder)
   local entries = mapping(file)
   local found, last = entries[key], entries[#entries]
   if found and found.environment ~= folder then
-    local why = 'the branch is looked up as %s, which is already mapped to %s'
+    local why = "the branch's lookup key, %s, is already mapped to %s"
     source.refuse(file, found.from, why:format(key, found.environment), 'choose a different branch name')
   elseif found then
     return file

@@ -102,7 +102,7 @@ function builders.find(p, folder)
     end
     if missing[1] then
       fail {
-        'builders are missing, so nothing was built. ' .. table.concat(missing, '; '), exit = 40,
+        'nothing was built because builders are missing. ' .. table.concat(missing, '; '), exit = 40,
         hint = 'set a builder for each missing architecture, for example: runbook resume -p arm64=ssh:HOST (or -p '
           .. "arm64='a local command')",
       }

@@ -42,7 +42,7 @@ end
 function images.check(archive, architecture, program)
   local config = read_from(archive, read_from(archive, 'manifest.json')[1].Config)
   if config.architecture ~= architecture then
-    fail { ('the image that should be for %s was built for %s'):format(architecture, config.architecture) }
+    fail { ('expected an image for %s, but the image was built for %s'):format(architecture, config.architecture) }
   end
   local said = process.sh {
     [[sha256sum <"$PROGRAM"; crane export - - <"$IMAGE" | tar -xO --wildcards "*/${PROGRAM##*/}" | sha256sum]],
@@ -50,8 +50,8 @@ function images.check(archive, architecture, program)
   }
   if said.value[1] ~= said.value[2] then
     fail {
-      ('the image for %s contains a copy of %s that differs from the one in the release '
-        .. 'files'):format(architecture, program:match '[^/]+$'),
+      ('the %s image and the release files contain different copies of '
+        .. '%s'):format(architecture, program:match '[^/]+$'),
     }
   end
 end

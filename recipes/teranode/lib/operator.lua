@@ -20,7 +20,8 @@ function operator.parameters(more)
     default = operator.CHART, help = 'Helm chart of the Teranode operator: an oci:// URL or a directory',
   }
   more.operator_version = param.string {
-    required = false, help = 'chart version; default: the installed version, or else ' .. operator.VERSION,
+    required = false, help = 'chart version; defaults to the installed version or, for a new installation, '
+      .. 'to ' .. operator.VERSION,
   }
   return more
 end

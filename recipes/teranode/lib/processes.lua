@@ -38,7 +38,7 @@ local function services_of(run)
   local found = {}
   local said = process.run { 'runbook', 'services', run, reads = true, quiet = true, check = false }
   if said.code ~= 0 and said.code ~= 2 then -- 2: the run was removed, and all that it had started
-    fail { ('cannot list the services that run %s started: %s'):format(run, said.stderr), transient = true }
+    fail { ('cannot list the services started by run %s: %s'):format(run, said.stderr), transient = true }
   end
   for name, status, log_file in said.stdout:gmatch '([^%s]+) +([^\n]*)  log ([^\n]+)' do
     found[name] = { pid = status:match '^running +pid (%d+)', log = log_file }

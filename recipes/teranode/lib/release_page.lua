@@ -167,7 +167,7 @@ function release_page.upload(p, page, file)
     timeout = '1h',
   }
   if sent.value.name ~= file.name or sent.value.digest and sent.value.digest ~= 'sha256:' .. file.sha256 then
-    fail { ('the uploaded %s has a different name or checksum than the local '
+    fail { ('the name or checksum of the uploaded file %s does not match the local '
       .. 'file'):format(file.name), transient = true }
   end
 end

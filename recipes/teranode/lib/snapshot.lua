@@ -81,8 +81,8 @@ function snapshot.check(url)
     if looked.code ~= 0 then
       fail {
         'the snapshot must be the URL of a HASH.utxo-set file', exit = 2, final = true,
-        hint = 'the same directory on the server must contain HASH.utxo-headers, and a .sha256 file for each of the '
-          .. 'two files. README.md explains how to get them',
+        hint = "the snapshot's directory on the server must also contain HASH.utxo-headers, and both files need a "
+          .. '.sha256 checksum file. README.md explains how to get these files',
       }
     end
   end)

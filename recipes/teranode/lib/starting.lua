@@ -22,8 +22,8 @@ function starting.refuse_others(nodes)
     for name, its in pairs(old and WAYS[old.way].look(old) or {}) do
       if its.runs and (old.way ~= one.way or not one.processes[name]) then
         fail {
-          ('%s.%s is running, and would no longer be tracked after the change of process layout or '
-            .. 'supervisor'):format(one.name, name),
+          ('%s.%s is running, and runbook would lose track of it if the process layout or supervisor '
+            .. 'changed'):format(one.name, name),
           exit = 12,
           final = true,
             hint = ('runbook run recipes/teranode/stop -p folder=%s -p node=%s; then run this recipe again'):format(
@@ -150,7 +150,7 @@ function starting.wait_for_blocks(nodes)
       timeout = '5m',
       every = '500ms',
       why = function()
-        return ('the newest block is %s, which differs from that of %s'):format(hash, first.name)
+        return ("this node's newest block, %s, differs from the newest block of %s"):format(hash, first.name)
       end,
     }, function()
       hash = node.height(nodes[index]).hash

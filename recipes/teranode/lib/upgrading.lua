@@ -101,9 +101,9 @@ local function upgrade(batch, all, image_of, p, was_well)
     end, p.patience)
   end)
   if still then
-    local anew = "an older version may be unable to read a newer version's data. Remove the miner with: runbook run "
-      .. 'recipes/teranode/remove_miner -p miner=%s. Then run the environment recipe to recreate it; the new miner '
-      .. 'syncs from the others'
+    local anew = "an older version may be unable to read a newer version's data. To remove the miner, run: runbook run "
+      .. 'recipes/teranode/remove_miner -p miner=%s. Then run the environment recipe to recreate the miner, which '
+      .. 'syncs from the other miners'
     local look = 'kubectl --namespace %s logs deployment/blockchain'
     fail {
       ('%s did not become healthy with the new image (%s), and is still unhealthy after the rollback: '
