@@ -245,34 +245,34 @@ Json transfer_identity(Call& call) {
 }  // namespace
 
 std::vector<Function> transfer_functions() {
-  return {
-      {.name = "transfer",
-       .effect = Effect::once,
-       .summary = "Makes the node transfer native currency from one of its accounts, at most once. "
-                  "The node responds as soon as the transaction is sent, without waiting for it to "
-                  "be mined. After an interruption, runbook searches the node's transactions. If "
-                  "the transfer is not found, the operator must decide whether it took effect.",
-       .options = with_connection(
-           {{"from", Type::string, Required::yes, "address of the node's account"},
-            {"to", Type::string, Required::yes, "recipient address"},
-            {"value", Type::data, Required::yes,
-             "amount in wei, excluding the fee: a number, a decimal string, \"0.5 ether\" or a "
-             "bigint"},
-            {"chain_id", Type::data, Required::yes, "EVM chain ID, such as 1 or \"1\""}}),
-       .returns = {"table",
-                   "the transaction that the node sent; its value field is a bigint in wei",
-                   {{"hash", "string?", "nil if the node does not report it"},
-                    {"nonce", "string?"},
-                    {"from", "string"},
-                    {"to", "string"},
-                    {"value", "bigint"}}},
-       .errors = with_connection_errors({Code::chainlink_not_found, Code::chainlink_key_missing,
-                                         Code::address_invalid, Code::bigint_invalid}),
-       .tagged = true,
-       .identity = transfer_identity,
-       .run = send_transfer,
-       .prepare = prepare_transfer,
-       .probe = probe_transfer}};
+  return {{.name = "transfer",
+           .effect = Effect::once,
+           .summary =
+               "Makes the node transfer native currency from one of its accounts, at most once. "
+               "The node responds as soon as the transaction is sent, without waiting for it to "
+               "be mined. After an interruption, runbook searches the node's transactions. If "
+               "the transfer is not found, the operator must decide whether it took effect.",
+           .options = with_connection(
+               {{"from", Type::string, Required::yes, "address of the node's account"},
+                {"to", Type::string, Required::yes, "recipient address"},
+                {"value", Type::data, Required::yes,
+                 "amount in wei, excluding the fee: a number, a decimal string, \"0.5 ether\" or a "
+                 "bigint"},
+                {"chain_id", Type::data, Required::yes, "EVM chain ID, such as 1 or \"1\""}}),
+           .returns = {"table",
+                       "the transaction that the node sent; its value field is a bigint in wei",
+                       {{"hash", "string?", "nil if the node does not report it"},
+                        {"nonce", "string?"},
+                        {"from", "string"},
+                        {"to", "string"},
+                        {"value", "bigint"}}},
+           .errors = with_connection_errors({Code::chainlink_not_found, Code::chainlink_key_missing,
+                                             Code::address_invalid, Code::bigint_invalid}),
+           .tagged = true,
+           .identity = transfer_identity,
+           .run = send_transfer,
+           .prepare = prepare_transfer,
+           .probe = probe_transfer}};
 }
 
 }  // namespace runbook::chainlink

@@ -39,13 +39,13 @@ const ToolProgram& program() {
       .version_in = first_version,
       .install = "https://helm.sh/docs/intro/install/",
       // No command of helm tries context, cluster or login alone.
-      .checks = {
-          {.what = "releases",
-           .arguments = {"list", "--short", "--output=json", "--kube-context={context}",
-                         "--kubeconfig={kubeconfig}", "--namespace={namespace}"},
-           .hint = "if the context is unknown, run: kubectl config get-contexts; if there is no "
-                   "response, run: kubectl cluster-info; if unauthorized, log in to the cluster "
-                   "again; if forbidden, specify the namespace in the recipe's `needs`"}}};
+      .checks = {{.what = "releases",
+                  .arguments = {"list", "--short", "--output=json", "--kube-context={context}",
+                                "--kubeconfig={kubeconfig}", "--namespace={namespace}"},
+                  .hint =
+                      "if the context is unknown, run: kubectl config get-contexts; if there is no "
+                      "response, run: kubectl cluster-info; if unauthorized, log in to the cluster "
+                      "again; if forbidden, specify the namespace in the recipe's `needs`"}}};
   return helm;
 }
 
