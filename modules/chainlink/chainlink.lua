@@ -8,7 +8,7 @@ local M, handles = ...
 --- @field password? string password of the API user (a secret)
 --- @field credentials? string contents of the node's API credentials file (a secret), instead of email and password
 --- @field api_key? string API access key (a secret); an alternative to email and password
---- @field api_secret? string API secret that belongs to the api_key option (a secret)
+--- @field api_secret? string secret of the API key given in api_key; pass a secret value
 --- @field ca_file? string CA bundle (PEM) to use instead of the system trust store
 --- @field timeout? string timeout for a whole call; default: 1m
 --- @field request_timeout? string timeout for each request; default: 30s

@@ -21,7 +21,7 @@ std::vector<Option> with_connection(std::vector<Option> more) {
         "alternative to the email and password options"},
        {"api_key", Type::secret, Required::no,
         "API access key; an alternative to the email and password options"},
-       {"api_secret", Type::secret, Required::no, "API secret that belongs to the api_key option"},
+       {"api_secret", Type::secret, Required::no, "secret of the API key given in api_key"},
        {"ca_file", Type::string, Required::no,
         "CA bundle (PEM) to use instead of the system trust store, relative to the project root"},
        with_fallback({"timeout", Type::duration, Required::no,

@@ -68,7 +68,7 @@ void add_chosen(const Call& call, tool::Command& command) {
   if (!call.has("kind") || !call.has("selector")) {
     refuse(Code::option_missing, "kubectl delete: no objects are specified",
            "set object = \"deployment/web\"; or set both kind and selector; or set one of the "
-           "options file, text and objects");
+           "options `file`, `text` or `objects`");
   }
   refuse_option_like("kind", call.text("kind"));
   command.arguments.push_back(call.text("kind"));

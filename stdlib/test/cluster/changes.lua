@@ -215,8 +215,8 @@ return function(asking)
       return { asking:find(call, 'delete') }
     elseif not call.kind or not call.selector then
       data.refuse('RB0308', 'kubectl delete: no objects are specified',
-        'set object = "deployment/web"; or set both kind and selector; or set one of the options file, text and '
-          .. 'objects')
+        'set object = "deployment/web"; or set both kind and selector; or set one of the options `file`, `text` or '
+          .. '`objects`')
     end
     return asking:all(call, 'delete')
   end
