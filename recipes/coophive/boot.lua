@@ -16,8 +16,8 @@ local p = recipe {
     node = param.enum {
       'docker', 'geth', 'anvil', 'running',
       default = 'docker',
-      help = 'how to run the chain: "docker" (geth in a container), "geth" or "anvil" (a local process), or "running" '
-        .. '(use the node already at rpc_url)',
+      help = 'how to run the chain: "docker" (geth in a container), "geth" (local geth), "anvil" (local anvil) or '
+        .. '"running" (use the node already at rpc_url)',
     },
   }),
   lock = 'coophive',
