@@ -88,7 +88,7 @@ const cases = {
     const project = await interrupted(t, inStep(`secret('p', { file = 'p.txt' })`));
     rmSync(project.path('p.txt'));
     delete project.env.P;
-    assert.match(await expectClean(project, 11, 'resume'), /in the file p\.txt/);
+    assert.match(await expectClean(project, 11, 'resume'), /write it to the file p\.txt/);
     project.write('p.txt', `${VALUE}\n`);
     await expectRecovered(project, 'resume');
   },

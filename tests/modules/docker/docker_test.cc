@@ -99,7 +99,7 @@ TEST_CASE("A command that a person has put before another one is for a person to
   const Ran resumed = project.resume();
   INFO(resumed.err);
   CHECK(resumed.exit == 11);
-  CHECK_THAT(resumed.err, ContainsSubstring("it calls docker.run with different arguments"));
+  CHECK_THAT(resumed.err, ContainsSubstring("it now calls docker.run with different arguments"));
   CHECK(project.folder.read("ledger") == "b\n");
 }
 

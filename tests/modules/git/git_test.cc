@@ -130,7 +130,7 @@ TEST_CASE("A commit that was corrected is another one, though its message is the
   const Ran resumed = run_runbook({"resume"}, all.project.path(), all.environment);
   INFO(resumed.err);
   CHECK(resumed.exit == 11);  // a person says whether the correction is to be committed as well
-  CHECK_THAT(resumed.err, ContainsSubstring("it calls git.commit with different arguments"));
+  CHECK_THAT(resumed.err, ContainsSubstring("it now calls git.commit with different arguments"));
   CHECK(all.git({"log", "--format=%s"}) == "Second\nFirst\n");
 }
 

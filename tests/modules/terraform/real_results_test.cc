@@ -68,7 +68,7 @@ output { all = step("read", function() return infra:output { plain = { "user" } 
   const Ran ran = project.type({"run", "r.lua"});
   INFO(ran.err);
   REQUIRE(ran.exit == 0);
-  CHECK_THAT(ran.err, ContainsSubstring("are nil: db.role;"));
+  CHECK_THAT(ran.err, ContainsSubstring("are returned as nil: db.role;"));
   const Json all = project.outputs().at("all");
   CHECK(all.at("text") == "a\177b\302\205c");
   CHECK((all.at("db").at("user") == "app" && all.at("db").at("port") == 5432));
