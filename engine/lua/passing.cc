@@ -61,6 +61,24 @@ Json read_value(lua_State* L, int index, const std::string& what, const Function
   return to_json(L, index, what, function.takes_tagged ? Form::stored : Form::plain);
 }
 
+/// Rejects { "rm", nil, "x" }. Lua may report the length of such a list as 1, which would drop the
+/// arguments after the nil.
+void refuse_nil_argument(lua_State* L, int index, const std::string& what) {
+  int present = 0;
+  for (lua_rawgeti(L, index, 1); !lua_isnil(L, -1); lua_rawgeti(L, index, present + 1)) {
+    lua_pop(L, 1);
+    ++present;
+  }
+  while (lua_next(L, index) != 0) {  // the nil on the stack starts the traversal
+    lua_pop(L, 1);
+    if (lua_type(L, -1) == LUA_TNUMBER && lua_tonumber(L, -1) > present) {
+      refuse(Code::option_invalid,
+             fmt::format("{}: argument {} is nil, but more arguments follow", what, present + 1),
+             "add an optional argument with table.insert, and only if it is set");
+    }
+  }
+}
+
 /// { "git", "push", cwd = "x" } → the list part and the named part, each as JSON. `before`: the
 /// number of arguments before the table.
 void split_table(lua_State* L, int index, const std::string& what, const Function& function,
@@ -69,6 +87,9 @@ void split_table(lua_State* L, int index, const std::string& what, const Functio
   named = Json::object();
   const int count = static_cast<int>(lua_objlen(L, index));
   const bool has_rest = rest_option(function) != nullptr;
+  if (has_rest) {
+    refuse_nil_argument(L, index, what);
+  }
   for (int position = 1; position <= count; ++position) {
     lua_rawgeti(L, index, position);
     const Option* option = has_rest ? nullptr : option_at(function, before + list.size());

@@ -189,3 +189,16 @@ test('terraform: the hint plans again in a copy of the project', { skip: !exists
   assert.match(project.read('new/terraform.tfstate'), /terraform_data/);
   assert.doesNotMatch(project.read('old/terraform.tfstate'), /terraform_data/);
 });
+
+test('a nil among the arguments of a command is rejected, wherever it is', async (t) => {
+  for (const [list, position] of [["nil, 'ran'", 2], ["'ran', nil, 'b'", 3], ["'ran', 'b', nil, 'c'", 4]]) {
+    const project = new Project(t);
+    project.write('r.lua', `step('a', function() require('process').run { 'touch', ${list} } end)`);
+    assert.match(await exits(project, 1, 'runbook run r.lua'), new RegExp(`argument ${position} is nil`));
+    assert.ok(!project.exists('ran'));
+  }
+  const project = new Project(t);
+  project.write('r.lua', "step('a', function() require('process').run { 'touch', 'ran', nil } end)");
+  await exits(project, 0, 'runbook run r.lua');
+  assert.ok(project.exists('ran'));
+});
