@@ -26,7 +26,7 @@ ShownPrompt shown_prompt(const Prompt& prompt) {
     }
   }
   if (shown.ask.empty()) {
-    shown.ask = "your choice";
+    shown.ask = "press one key for your choice";
   }
   shown.ask += prompt.secret ? " (input is hidden): " : ": ";
   return shown;
