@@ -93,6 +93,9 @@ pause() {
   while printf '%sdemo$ %s' "$cyan" "$plain" && IFS= read -r typed; do
     case $typed in
       '' | exit) return 0 ;;
+      cd | 'cd '* | 'export '* | help)
+        say 'Each line runs in a new shell, in the directory of the demo. To look elsewhere, use a path: ls -R recipes'
+        ;;
       *) sh -c "$typed" || : ;;
     esac
   done
