@@ -44,7 +44,7 @@ end
 
 --- @class step.Options
 --- @field retry? integer|step.Retry total number of attempts, such as retry = 3
---- @field timeout? string time limit for each attempt, such as "5m"
+--- @field timeout? string duration that each attempt may take, such as "5m"
 --- @field probe? step.Probe determines the outcome of an interrupted attempt
 --- @field undo? step.Undo rolls the step back
 --- @field idempotent? boolean true if an interrupted attempt or a failed call is safe to repeat
@@ -284,8 +284,8 @@ function G.wait_until(name, options, fn)
 end
 
 --- @class wait_until.Options: step.Options
---- @field timeout? string time limit for the whole wait (default: '10m')
---- @field every? string interval between polls (default: '5s')
+--- @field timeout? string duration that the whole wait may take (default: '10m')
+--- @field every? string duration between polls (default: '5s')
 --- @field why? fun(): string returns a status message to show while waiting
 
 --- An approval gate: a step that waits until an operator approves or denies it.
