@@ -1,3 +1,3 @@
 local consul = require "consul"
 local cluster = consul.cluster { address = env "CONSUL_HTTP_ADDR", token = secret("T", { env = "CONSUL_HTTP_TOKEN" }) }
-step("delete the keys under web/", function() cluster:delete("web/", { below = true }) end)
+step("delete the keys of web", function() cluster:delete("web/", { below = true }) end)
