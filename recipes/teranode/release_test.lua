@@ -164,7 +164,7 @@ end)
 test('missing builders are all named before anything is built', function()
   local run = test.run('release.lua', (world { amd64 = 'make-it now', arm64 = 'ssh:builder' }))
   test.equal({ run.exit, run.steps['build/amd64'] }, { 40, nil })
-  local both = 'amd64: this machine has no program make-it; arm64: builder refuses'
+  local both = 'amd64: this machine has no program make-it; arm64: builder refused the connection'
   assert(run.error.message:find(both, 1, true), run.error.message)
 end)
 

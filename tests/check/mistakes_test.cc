@@ -46,7 +46,7 @@ TEST_CASE("A name that stands for nothing is found, with the one that was meant"
             "step('a', function() for _, c in pairs(t) do c:blance 'b' end end)",
             "134: RB0206 eth.Chain has no method \"blance\"; did you mean balance?"},
            {"step('a', function() log(process.run { 'ls' }.stdot) end)",
-            "47: RB0206 what process.run returns has no field \"stdot\"; did you mean stdout?"},
+            "47: RB0206 the result of process.run has no field \"stdot\"; did you mean stdout?"},
            {"step('a', function() io.open 'b' end)",
             "22: RB0302 undefined variable \"io\": use require \"fs\" to access files"},
            {"local ok, e = pcall(step, 'a', function() end) if not ok and e.code == 'RB3690' then "

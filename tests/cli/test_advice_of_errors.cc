@@ -173,7 +173,7 @@ TEST_CASE("what is said of an expired question and of a missing undo function is
   CHECK_THAT(refused.err, ContainsSubstring(is_undo ? "RB1221" : "RB1219"));
   std::string said =
       refused.err.substr(refused.err.rfind(is_undo ? "runbook undo" : "runbook resume"));
-  said = said.substr(0, said.find(is_undo ? "\n" : " asks"));
+  said = said.substr(0, said.find('\n'));
   const Ran typed = type(folder.path(), said + last);
   INFO(said << "\n" << typed.err);
   CHECK(typed.exit == 0);

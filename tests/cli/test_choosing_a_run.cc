@@ -92,7 +92,7 @@ TEST_CASE("A recipe stands for its newest run", "[cli]") {
   const std::string cleanup = three.newest();
   CHECK(three.run({"run", "hello.lua"}).exit == 0);
   for (const char* name : {"cleanup.lua", "cleanup"}) {
-    CHECK_THAT(three.run({"resume", name}).err, ContainsSubstring("Run " + cleanup));
+    CHECK_THAT(three.run({"resume", name}).err, ContainsSubstring("Resuming run " + cleanup));
     CHECK_THAT(three.run({"status", name}).out, ContainsSubstring(cleanup));
     CHECK_THAT(three.run({"logs", name}).out, ContainsSubstring("at work"));
   }
@@ -138,7 +138,7 @@ TEST_CASE("show and doctor know a recipe by the name that it gives itself", "[cl
   CHECK_THAT(run_runbook({"show", "web/release"}, folder.path()).out,
              ContainsSubstring("releases the web"));
   CHECK_THAT(run_runbook({"doctor", "web/release"}, folder.path()).out,
-             ContainsSubstring("release.lua loads"));
+             ContainsSubstring("release.lua and all its required modules load"));
 }
 
 TEST_CASE("resume of a run that is done names it, and prints what run prints", "[cli]") {

@@ -55,7 +55,7 @@ TEST_CASE("doctor says that all is well and what it looked at", "[cli][doctor]")
   CHECK_THAT(ran.out, ContainsSubstring("runbook 0.1.0, SQLite 3."));
   CHECK_THAT(ran.out, ContainsSubstring("LuaJIT 2.1"));
   CHECK_THAT(ran.out, ContainsSubstring("libcurl "));
-  CHECK_THAT(ran.out, ContainsSubstring("ok     terminal   none"));
+  CHECK_THAT(ran.out, ContainsSubstring("ok     terminal   not a terminal"));
   CHECK_THAT(ran.out, ContainsSubstring("\nno problems found\n"));
 }
 
@@ -146,7 +146,8 @@ TEST_CASE("What needs a state folder that cannot be looked into says so", "[cli]
     INFO((command.empty() ? "" : command.front()) << "\n" << ran.out << ran.err);
     CHECK(ran.exit == 50);
     CHECK_THAT(ran.err, ContainsSubstring("RB5002: cannot access"));
-    CHECK_THAT(ran.err, ContainsSubstring("Permission denied\nhint: runbook doctor"));
+    CHECK_THAT(ran.err, ContainsSubstring(
+                            "Permission denied\nhint: diagnose the problem with runbook doctor"));
   }
   CHECK_THAT(as_nobody(folder, {"doctor"}).out, !ContainsSubstring("not created yet"));
   fs::permissions(folder.path() / ".runbook", fs::perms(0700));

@@ -208,8 +208,10 @@ TEST_CASE("What is installed is the program with its recipes and pages", "[cli][
     arguments.insert(arguments.begin(), (usr / "bin/runbook").string());
     return run_program(arguments, folder.path());
   };
-  CHECK_THAT(type({"list"}).out, ContainsSubstring("  crib/01_deploy_contracts ") &&
-                                     ContainsSubstring("  Deploy the OCR3 "));
+  const Folder empty;  // in `folder`, the installed examples would count as the project's recipes
+  CHECK_THAT(
+      run_program({(usr / "bin/runbook").string(), "list"}, empty.path()).out,
+      ContainsSubstring("  crib/01_deploy_contracts ") && ContainsSubstring("  Deploy the OCR3 "));
   CHECK_THAT(type({"doctor", "crib/01_deploy_contracts"}).out,
              ContainsSubstring("and all its required modules load"));
 }

@@ -120,7 +120,7 @@ TEST_CASE("rewind refuses while nobody knows whether an effect among them happen
   finished_run(folder, script);
   const Ran ran = run_runbook({"rewind", "7f3a", "--to", "pay/bob", "--yes"}, folder.path());
   CHECK(ran.exit == 11);
-  CHECK_THAT(ran.err, ContainsSubstring("process.run of announce (attempt 2)"));
+  CHECK_THAT(ran.err, ContainsSubstring("process.run in announce (attempt 2)"));
   CHECK_THAT(ran.err, ContainsSubstring("runbook mark 7f3a-lucky-heron announce call-done"));
   CHECK(states(folder)[2] == "ok");
   CHECK(run_runbook({"mark", "7f3a", "announce", "failed", "--reason", "r"}, folder.path()).exit ==

@@ -14,7 +14,7 @@ TEST_CASE("yaml.decode reads one document, decode_all several", "[yaml]") {
   const Error error = expect_error(Code::yaml_invalid, [&] {
     test.call(yaml_module(), "decode", {{"text", two}, {"name", "app.yaml"}});
   });
-  CHECK_THAT(error.message, ContainsSubstring("app.yaml: 2 documents"));
+  CHECK_THAT(error.message, ContainsSubstring("app.yaml: found 2 documents"));
   CHECK_THAT(error.hint, ContainsSubstring("decode_all"));
 }
 

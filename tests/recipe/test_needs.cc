@@ -101,7 +101,7 @@ TEST_CASE("The name of a module means the program that it runs", "[needs]") {
   });
   CHECK(error.message ==
         "this machine does not meet the recipe's prerequisites:\n  " + tools.path("test-cluster") +
-            " has no test-part\n    -> install test-part: https://example.com/part");
+            " has no test-part plugin\n    -> install test-part: https://example.com/part");
   tools.add("test-cluster", "[ \"$*\" = 'part version' ] && echo part 2.4.1");
   check({{"test-part", ">=2.4"}});
 }

@@ -262,7 +262,7 @@ TEST_CASE("an answer that was refused is a card that says why, and what would fi
   told.tell(script, make_quiet_view, {RunPhase::waiting, 2, refused});
   for (const char* line : {"\nRB0116  missing or invalid answer fields\n",
                            "\n  why      where: region is one of eu, us, not \"mars\"\n",
-                           "\n  answers  count  integer, at least 1, at most 5; default 2\n",
+                           "\n  answers  count  integer, at least 1, at most 5; default: 2\n",
                            "\n           note  string; optional\n",
                            "\n           region  one of eu, us; where it is to run\n",
                            "\n           team  list of address\n"}) {

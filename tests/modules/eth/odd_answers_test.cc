@@ -138,7 +138,7 @@ TEST_CASE("A read says what is wrong with its answer", "[eth]") {
   const auto [function, options, method, result,
               words] = GENERATE_COPY(table<std::string, Json, std::string, Json, std::string>({
       {"receipt", of_hash, receipt, with("from", "0x12"), "\"0x12\" is not an address"},
-      {"receipt", of_hash, receipt, with("effectiveGasPrice", kMostOf256Bits), "the fee"},
+      {"receipt", of_hash, receipt, with("effectiveGasPrice", kMostOf256Bits), "invalid fee"},
       {"wait", of_hash, receipt, with("blockNumber", nullptr), "\"blockNumber\""},
       {"wait", of_hash, receipt, "mined", "\"blockNumber\""},
       {"balance", {{"address", kPayer}}, "eth_getBalance", kBeyond256Bits, "256 bits"},

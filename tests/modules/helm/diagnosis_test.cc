@@ -29,7 +29,7 @@ TEST_CASE("What people do wrong most has a number, a cause and a way on", "[helm
            {"namespace", Code::kubernetes_not_found, "create_namespace = true"},
            {"path", Code::helm_chart, "project root"},
            {"repository", Code::helm_chart, "helm repo add"},
-           {"url", Code::helm_chart, "repository ="},
+           {"url", Code::helm_chart, "the repository option"},
            {"registry", Code::helm_chart, "helm registry login"},
            {"type", Code::kubernetes_invalid, ""},
            {"template", Code::helm_values, ""},

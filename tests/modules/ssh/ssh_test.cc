@@ -126,8 +126,9 @@ void names_failures(const Hosts& hosts) {
   CHECK_THAT(failed,
              ContainsSubstring("on web1, sh -c 'echo no disk >&2; exit 3' exited with status 3") &&
                  ContainsSubstring("no disk"));
-  CHECK_THAT(said_of(hosts, "web:run { 'nowhere', reads = true }"),
-             ContainsSubstring("exit status 127") && ContainsSubstring("is installed on the host"));
+  CHECK_THAT(
+      said_of(hosts, "web:run { 'nowhere', reads = true }"),
+      ContainsSubstring("exited with status 127") && ContainsSubstring("is installed on the host"));
   CHECK_THAT(said_of(hosts, "web:run { 'sleep', '60', timeout = '1s', reads = true }"),
              ContainsSubstring("RB0613") && ContainsSubstring("sleep 60 did not finish within 1s"));
   CHECK_THAT(said_of(hosts, "web:copy_to('nothing', 'there')"), ContainsSubstring("RB0801"));
