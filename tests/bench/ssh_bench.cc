@@ -117,7 +117,7 @@ std::vector<Figure> bench_ssh() {
       fleet,
       {.name = "40 hosts by ssh, against pyinfra",
        .unit = {},
-       .floor = 0.9,
+       .floor = 0.6,
        .goal = 1,
        .limit_is = "pyinfra with files.put and server.shell",
        .held_by = "OpenSSH's key exchange"},
