@@ -130,6 +130,8 @@ void PayingProject::write_recipe(const std::string& name, const std::vector<Paym
 
 int PayingProject::run_with_pause(const std::string& name, const std::function<void()>& meanwhile) {
   const std::string file = name + ".lua";
+  std::filesystem::remove(folder_.path() / "paused");
+  std::filesystem::remove(folder_.path() / "continue");
   folder_.write(file, folder_.read(file) + R"lua(
 local fs = require 'fs'
 step('pause', function() fs.write('paused', 'yes') end)

@@ -96,11 +96,12 @@ class Round {
     if (!shares_keys) {
       weather.lose_newest_transaction();
     }
-    close(own, "c", [&] {
-      if (!shares_keys) {
-        weather.lose_newest_transaction();  // only the run's final check can notice it
-      }
-    });
+    close(own, "c", [] {});
+    if (!shares_keys) {
+      // Only the final check can notice this loss, and a run checks only its own payments. So the
+      // run before this one has restored those of earlier runs.
+      close(own, "e", [&] { weather.lose_newest_transaction(); });
+    }
     close(other, "d", [] {});
     weather.stop();
     person.check_promise();
