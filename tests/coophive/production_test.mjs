@@ -138,7 +138,7 @@ async function isPaidFor(site, first) {
   await eventually('the keys are made', () => existsSync(join(site.folder, 'keys/coophive/directory.key')));
   assert.equal(statSync(join(site.folder, 'keys/coophive/admin.key')).mode & 0o777, 0o600);
   await eventually('it says who lacks money', () =>
-    names.slice(0, 6).every((name) => first.out.includes(`ether: ${site.account(name).address}`)),
+    names.slice(0, 6).every((name) => first.out.includes(`ether at the address ${site.account(name).address}`)),
   );
   assert.equal(await sentBy(site, 'admin'), 0);
   for (const name of names.slice(0, 6)) {

@@ -70,7 +70,7 @@ function money.wait(chain, people, wanted)
     timeout = '7d',
     every = '5s',
     why = function()
-      return ('waiting for ether: %s. To see the addresses, run: runbook logs'):format(table.concat(lacking, ', '))
+      return ('waiting for ether: %s (runbook logs lists the addresses)'):format(table.concat(lacking, ', '))
     end,
   }, function()
     local lines = {}
