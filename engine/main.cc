@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "engine/cli/cli.h"
-#include "engine/io/reaper_process.h"
+#include "engine/io/process/reaper_process.h"
 #include "engine/service/supervisor.h"
 #include "engine/testing/tested_run.h"
 #include "modules/modules.h"

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/hcl_text.h"
+#include "engine/base/formats/hcl_text.h"
 
 namespace runbook {
 

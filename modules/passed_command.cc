@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "engine/base/formats/yaml_reader.h"
 #include "engine/base/unusable.h"
-#include "engine/base/yaml_reader.h"
 #include "modules/declaration.h"
 #include "modules/interruption.h"
 

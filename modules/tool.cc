@@ -11,8 +11,8 @@
 #include "engine/base/session_masking.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/utf8.h"
-#include "engine/io/line_splitter.h"
-#include "engine/io/program.h"
+#include "engine/io/process/line_splitter.h"
+#include "engine/io/process/program.h"
 #include "modules/declaration.h"
 #include "modules/interruption.h"
 

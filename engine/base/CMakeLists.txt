@@ -12,12 +12,14 @@ endforeach()
 runbook_embed(error_page_source error_page_files ${CMAKE_CURRENT_SOURCE_DIR}/errors ${pages})
 
 runbook_library(runbook_base
-  SOURCES error.cc error_pages.cc utf8.cc json.cc path.cc clock.cc duration.cc id.cc bigint.cc hash.cc keccak.cc
-          file.cc identity.cc network_filesystem.cc file_lock.cc pattern_set.cc valid_text.cc form_search.cc unescaped_text.cc secret_forms.cc shown_text.cc command_text.cc suggestion.cc url.cc version_range.cc secret.cc secret_name.cc redactor.cc log.cc
-          yaml_scalar.cc yaml_quote.cc yaml_reader.cc yaml_writer.cc toml.cc text_file.cc csv.cc normal_form.cc
-          ${error_page_source}
-          first_line.cc eip55.cc installed.cc library_error.cc session_masking.cc file_owner.cc value_outline.cc
-          form_index.cc hcl_text.cc secret_file.cc
+  SOURCES bigint.cc clock.cc command_text.cc duration.cc eip55.cc error.cc error_pages.cc file.cc file_lock.cc
+          file_owner.cc first_line.cc hash.cc id.cc identity.cc installed.cc json.cc keccak.cc library_error.cc log.cc
+          network_filesystem.cc normal_form.cc path.cc session_masking.cc shown_text.cc suggestion.cc text_file.cc
+          url.cc utf8.cc valid_text.cc value_outline.cc version_range.cc ${error_page_source}
+          formats/csv.cc formats/hcl_text.cc formats/toml.cc formats/yaml_quote.cc formats/yaml_reader.cc
+          formats/yaml_scalar.cc formats/yaml_writer.cc
+          secrets/form_index.cc secrets/form_search.cc secrets/pattern_set.cc secrets/redactor.cc secrets/secret.cc
+          secrets/secret_file.cc secrets/secret_forms.cc secrets/secret_name.cc secrets/unescaped_text.cc
   LINK dependency_json dependency_fmt)
 target_link_libraries(runbook_base PRIVATE dependency_boost dependency_openssl dependency_spdlog dependency_utf8proc dependency_yaml dependency_toml)
 set_source_files_properties(keccak.cc PROPERTIES COMPILE_OPTIONS

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "engine/base/redactor.h"
+#include "engine/base/secrets/redactor.h"
 
 namespace runbook {
 

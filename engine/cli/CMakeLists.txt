@@ -1,5 +1,5 @@
 # Each command is a file, and needs no line here.
-file(GLOB sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
+file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
 runbook_embed(glossary_source glossary_files ${CMAKE_SOURCE_DIR}/docs ${CMAKE_SOURCE_DIR}/docs/glossary.md)
 runbook_library(runbook_cli SOURCES ${sources} ${glossary_source}
   LINK runbook_view runbook_check runbook_testing)

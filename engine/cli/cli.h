@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/cli/command.h"
+#include "engine/cli/shared/command.h"
 
 namespace runbook {
 

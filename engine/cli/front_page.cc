@@ -4,11 +4,11 @@
 
 #include "engine/base/error.h"
 #include "engine/base/installed.h"
-#include "engine/cli/chosen_run.h"
-#include "engine/cli/columns.h"
-#include "engine/cli/help.h"
-#include "engine/cli/list.h"
-#include "engine/cli/run_facts.h"
+#include "engine/cli/commands/list.h"
+#include "engine/cli/shared/chosen_run.h"
+#include "engine/cli/shared/columns.h"
+#include "engine/cli/shared/help.h"
+#include "engine/cli/shared/run_facts.h"
 #include "engine/recipe/catalogue.h"
 
 namespace runbook {

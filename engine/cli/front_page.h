@@ -1,7 +1,7 @@
 #pragma once
 // What `runbook` says when nothing was typed: how to begin, what is unfinished, what can be run.
 
-#include "engine/cli/command.h"
+#include "engine/cli/shared/command.h"
 
 namespace runbook {
 

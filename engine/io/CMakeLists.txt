@@ -1,9 +1,13 @@
 runbook_library(runbook_io
-  SOURCES asio.cc cancel.cc loop.cc passing_clock.cc terminal.cc line_editor.cc terminal_input.cc terminal_mode.cc signals.cc
-          launcher.cc program.cc line_splitter.cc process_table.cc child_streams.cc child.cc process.cc
-          watched_command.cc children_record.cc last_words.cc survivors.cc reaper.cc reaper_process.cc
-          http.cc http_curl.cc http_headers.cc http_multi.cc http_sockets.cc http_transfer.cc http_url.cc jsonrpc.cc
-          jsonrpc_methods.cc node_answer.cc tool_program.cc chain_genesis.cc first_process.cc http_text.cc last_lines.cc
-          chain_resets.cc
+  SOURCES asio.cc cancel.cc loop.cc passing_clock.cc
+          terminal/line_editor.cc terminal/signals.cc terminal/terminal.cc terminal/terminal_input.cc
+          terminal/terminal_mode.cc
+          process/child.cc process/child_streams.cc process/children_record.cc process/first_process.cc
+          process/last_lines.cc process/last_words.cc process/launcher.cc process/line_splitter.cc process/process.cc
+          process/process_table.cc process/program.cc process/reaper.cc process/reaper_process.cc process/survivors.cc
+          process/tool_program.cc process/watched_command.cc
+          http/http.cc http/http_curl.cc http/http_headers.cc http/http_multi.cc http/http_sockets.cc http/http_text.cc
+          http/http_transfer.cc http/http_url.cc
+          rpc/chain_genesis.cc rpc/chain_resets.cc rpc/jsonrpc.cc rpc/jsonrpc_methods.cc rpc/node_answer.cc
   LINK runbook_base dependency_boost)
 target_link_libraries(runbook_io PRIVATE dependency_curl ${CMAKE_DL_LIBS})

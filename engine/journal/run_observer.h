@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/io/loop.h"
 #include "engine/journal/run_state.h"
 

@@ -1,13 +1,21 @@
 # Lua itself: what needs neither steps nor the loop, and is tested without them.
 runbook_library(runbook_sandbox
-  SOURCES state.cc watchdog.cc sandbox.cc base_functions.cc order.cc values.cc value_builder.cc bigint.cc markers.cc nulls.cc lazy.cc output_text.cc error_value.cc missing_function.cc source.cc lexer.cc module.cc module_list.cc comments.cc declared_module.cc library_search.cc loader.cc global_names.cc ref.cc syntax_hints.cc
+  SOURCES base_functions.cc bigint.cc comments.cc declared_module.cc error_value.cc lazy.cc lexer.cc library_search.cc
+          loader.cc markers.cc missing_function.cc module.cc module_list.cc nulls.cc order.cc output_text.cc ref.cc
+          sandbox.cc source.cc state.cc syntax_hints.cc value_builder.cc values.cc watchdog.cc
+          globals/global_names.cc
   LINK runbook_base runbook_stdlib runbook_module_parts dependency_luajit)
 add_executable(compile_lua compile_lua.cc)
 target_link_libraries(compile_lua PRIVATE dependency_luajit)
 runbook_warnings(compile_lua)
 runbook_library(runbook_lua
-  SOURCES scheduler.cc arguments.cc passing.cc permissions.cc leases.cc live_call.cc kept_secrets.cc outcome.cc unusable.cc outside.cc made_secrets.cc module_probes.cc primitive.cc effect_calls.cc adapter.cc
-          globals.cc step_arguments.cc step_globals.cc question_globals.cc value_globals.cc run_globals.cc targets.cc situation.cc escaped_secrets.cc
-          session_end.cc secret_fields.cc
-          secret_sources.cc secret_numbers.cc plain_fields.cc probed_options.cc resumed_secrets.cc plain_hint.cc
+  SOURCES scheduler.cc session_end.cc
+          calls/adapter.cc calls/arguments.cc calls/effect_calls.cc calls/escaped_secrets.cc calls/kept_secrets.cc
+          calls/leases.cc calls/live_call.cc calls/made_secrets.cc calls/module_probes.cc calls/outcome.cc
+          calls/outside.cc calls/passing.cc calls/permissions.cc calls/plain_fields.cc calls/plain_hint.cc
+          calls/primitive.cc calls/probed_options.cc calls/resumed_secrets.cc calls/secret_fields.cc
+          calls/secret_numbers.cc calls/unusable.cc
+          globals/globals.cc globals/question_globals.cc globals/run_globals.cc globals/secret_sources.cc
+          globals/situation.cc globals/step_arguments.cc globals/step_globals.cc globals/targets.cc
+          globals/value_globals.cc
   LINK runbook_sandbox runbook_step)

@@ -1,6 +1,6 @@
 #include "engine/lua/module.h"
 
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 
 namespace runbook {
 

@@ -17,8 +17,8 @@
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
 #include "engine/io/loop.h"
-#include "engine/io/process.h"
-#include "engine/io/tool_program.h"
+#include "engine/io/process/process.h"
+#include "engine/io/process/tool_program.h"
 #include "engine/step/effect.h"
 #include "engine/store/store.h"
 

@@ -5,7 +5,7 @@
 
 #include <lua.hpp>
 
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/sandbox.h"
 #include "engine/lua/state.h"

@@ -1,3 +1,5 @@
 runbook_library(runbook_recipe
-  SOURCES header.cc declaration.cc parameters.cc parameter_declaration.cc parameter_value.cc parameter_files.cc env_file.cc given_file.cc url_parts.cc project.cc catalogue.cc header_reader.cc inputs.cc engine_parts.cc run_services.cc replaced_runs.cc admission.cc start_command.cc needs.cc libraries.cc opened_run.cc run_reporter.cc endings.cc stops.cc session_record.cc instruction.cc typed_answer.cc secret_candidates.cc typed_secrets.cc reply.cc steering.cc settled_call.cc prompts.cc operator_dialog.cc pending_questions.cc step_confirmation.cc unknown_outcome.cc inbox.cc cancelling.cc undoing.cc prepared_run.cc new_results.cc recipe_lock.cc resumption.cc running_session.cc runner.cc path_parameters.cc moved_project.cc mocked_run.cc
-  LINK runbook_lua runbook_service)
+  SOURCES catalogue.cc declaration.cc env_file.cc given_file.cc header.cc header_reader.cc libraries.cc needs.cc
+          parameter_declaration.cc parameter_files.cc parameter_value.cc parameters.cc path_parameters.cc project.cc
+          url_parts.cc
+  LINK runbook_lua)

@@ -8,14 +8,14 @@
 
 #include <lua.hpp>
 
-#include "engine/io/http.h"
+#include "engine/io/http/http.h"
 #include "engine/io/loop.h"
+#include "engine/lua/calls/passing.h"
 #include "engine/lua/error_value.h"
-#include "engine/lua/global_names.h"
+#include "engine/lua/globals/global_names.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/loader.h"
 #include "engine/lua/module.h"
-#include "engine/lua/passing.h"
 #include "engine/lua/scheduler.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"

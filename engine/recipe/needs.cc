@@ -10,7 +10,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/suggestion.h"
 #include "engine/io/loop.h"
-#include "engine/io/program.h"
+#include "engine/io/process/program.h"
 #include "engine/lua/module.h"
 
 namespace runbook {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/io/tool_program.h"
+#include "engine/io/process/tool_program.h"
 #include "engine/recipe/header.h"
 
 namespace runbook {

@@ -6,9 +6,9 @@
 #include <system_error>
 
 #include "engine/base/error.h"
+#include "engine/base/formats/toml.h"
+#include "engine/base/formats/yaml_reader.h"
 #include "engine/base/text_file.h"
-#include "engine/base/toml.h"
-#include "engine/base/yaml_reader.h"
 
 namespace runbook {
 namespace {

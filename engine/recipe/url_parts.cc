@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "engine/base/secret_forms.h"
+#include "engine/base/secrets/secret_forms.h"
 #include "engine/base/url.h"
 
 namespace runbook {

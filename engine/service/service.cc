@@ -16,8 +16,8 @@
 
 #include "engine/base/file.h"
 #include "engine/base/file_lock.h"
-#include "engine/io/process_table.h"
-#include "engine/io/program.h"
+#include "engine/io/process/process_table.h"
+#include "engine/io/process/program.h"
 #include "engine/service/service_files.h"
 
 namespace runbook {

@@ -2,7 +2,7 @@
 
 #include "engine/base/file.h"
 #include "engine/base/json.h"
-#include "engine/io/process_table.h"
+#include "engine/io/process/process_table.h"
 
 namespace runbook {
 

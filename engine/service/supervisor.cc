@@ -20,10 +20,10 @@
 
 #include "engine/base/file.h"
 #include "engine/base/file_lock.h"
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/base/valid_text.h"
-#include "engine/io/process_table.h"
-#include "engine/io/program.h"
+#include "engine/io/process/process_table.h"
+#include "engine/io/process/program.h"
 #include "engine/service/service_files.h"
 
 namespace runbook {

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/base/valid_text.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/unattended.h"

@@ -10,7 +10,7 @@
 
 namespace runbook {
 
-/// One call of a primitive. The functions are the adapter's (engine/lua/effect_calls.h).
+/// One call of a primitive. The functions are the adapter's (engine/lua/calls/effect_calls.h).
 struct CallSpec {
   std::string primitive;  ///< "kubectl.apply"
   Effect effect = Effect::once;

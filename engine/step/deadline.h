@@ -10,7 +10,7 @@ namespace runbook {
 
 /// A timer that cancels `node` when the time is up, unless it is destroyed first: for an attempt of
 /// a step (steps.cc), a once call whose sibling has failed, the wait for a lease. Child processes
-/// under the node then get INT, TERM and KILL (engine/io/process.h). Loop thread only.
+/// under the node then get INT, TERM and KILL (engine/io/process/process.h). Loop thread only.
 class Deadline {
  public:
   Deadline(Loop& loop, std::chrono::milliseconds after, CancelPtr node);

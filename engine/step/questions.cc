@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "engine/base/path.h"
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/steps.h"

@@ -17,7 +17,7 @@ namespace runbook {
 
 struct StepOptions;
 /// What a function of the recipe was called for, where its arguments do not say it. Defined in
-/// engine/lua/situation.h.
+/// engine/lua/globals/situation.h.
 struct Situation;
 
 /// The failed attempts of a step in this session. A call that was repeated alone counts as one.

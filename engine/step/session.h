@@ -14,7 +14,7 @@
 #include <unordered_set>
 #include <vector>
 
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/io/loop.h"
 #include "engine/journal/former_steps.h"
 #include "engine/journal/journal.h"

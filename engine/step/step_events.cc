@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/base/valid_text.h"
 #include "engine/step/fingerprint.h"
 

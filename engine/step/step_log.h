@@ -9,7 +9,7 @@
 
 #include "engine/base/clock.h"
 #include "engine/base/file.h"
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 
 namespace runbook {
 

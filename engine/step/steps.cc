@@ -9,7 +9,7 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/path.h"
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/step/deadline.h"
 #include "engine/step/examination.h"
 #include "engine/step/recorded_ends.h"

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string_view>
 
-#include "engine/lua/call_answers.h"
+#include "engine/lua/calls/call_answers.h"
 
 namespace runbook::testing {
 

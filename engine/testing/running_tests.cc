@@ -13,7 +13,7 @@
 #include <boost/asio/write.hpp>
 
 #include "engine/base/error.h"
-#include "engine/io/process.h"
+#include "engine/io/process/process.h"
 #include "engine/lua/module.h"
 
 namespace runbook::testing {

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <memory>
 
-#include "engine/lua/call_answers.h"
+#include "engine/lua/calls/call_answers.h"
 
 namespace runbook::testing {
 

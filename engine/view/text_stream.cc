@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <utility>
 
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/view/github_command.h"
 #include "engine/view/write_behind.h"
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "engine/base/duration.h"
-#include "engine/io/terminal_mode.h"
+#include "engine/io/terminal/terminal_mode.h"
 #include "engine/view/ending.h"
 #include "engine/view/resume_table.h"
 #include "engine/view/text_width.h"

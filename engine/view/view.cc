@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "engine/io/terminal_input.h"
+#include "engine/io/terminal/terminal_input.h"
 
 namespace runbook {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "engine/base/secret_forms.h"
-#include "engine/io/http_text.h"
-#include "engine/io/http_url.h"
+#include "engine/base/secrets/secret_forms.h"
+#include "engine/io/http/http_text.h"
+#include "engine/io/http/http_url.h"
 #include "modules/chainlink/document.h"
 
 namespace runbook::chainlink {

@@ -2,7 +2,7 @@
 // Asks the REST API of a Chainlink node for one call. It logs in if it must, waits if the node
 // takes no more requests, and has the node's own words in its errors.
 
-#include "engine/io/http.h"
+#include "engine/io/http/http.h"
 #include "modules/chainlink/node_answer.h"
 #include "modules/chainlink/node_session.h"
 

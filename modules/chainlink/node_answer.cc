@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/shown_text.h"
-#include "engine/io/http.h"
+#include "engine/io/http/http.h"
 
 namespace runbook::chainlink {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "engine/base/yaml_reader.h"
+#include "engine/base/formats/yaml_reader.h"
 #include "modules/tool.h"
 
 namespace runbook::devspace {

@@ -1,7 +1,7 @@
 // What devspace.yaml says after profiles and variables, and which cluster it acts on. Values whose
 // names are those of secrets are not given back.
 
-#include "engine/base/secret_name.h"
+#include "engine/base/secrets/secret_name.h"
 #include "modules/declaration.h"
 #include "modules/devspace/output.h"
 #include "modules/devspace/project.h"

@@ -1,8 +1,8 @@
 // Files and folders: the declarations. Longer than most files because each function carries its
 // whole documentation.
 
-#include "engine/base/csv.h"
 #include "engine/base/file.h"
+#include "engine/base/formats/csv.h"
 #include "engine/base/id.h"
 #include "engine/base/text_file.h"
 #include "modules/declaration.h"

@@ -2,7 +2,7 @@
 // Asks the node behind a network of Hardhat, to compare the chain with what Hardhat remembers in
 // files.
 
-#include "engine/io/node_answer.h"
+#include "engine/io/rpc/node_answer.h"
 #include "modules/eth/chain/client.h"
 
 namespace runbook::hardhat {

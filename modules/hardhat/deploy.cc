@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "engine/base/file.h"
-#include "engine/io/chain_genesis.h"
+#include "engine/io/rpc/chain_genesis.h"
 #include "modules/declaration.h"
 #include "modules/hardhat/deployed.h"
 #include "modules/hardhat/pending.h"

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "engine/io/last_lines.h"
+#include "engine/io/process/last_lines.h"
 #include "modules/hardhat/diagnosis.h"
 
 namespace runbook::hardhat {

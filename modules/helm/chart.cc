@@ -5,7 +5,7 @@
 #include <cstdlib>
 
 #include "engine/base/file.h"
-#include "engine/base/yaml_reader.h"
+#include "engine/base/formats/yaml_reader.h"
 #include "modules/declaration.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/flags.h"

@@ -4,7 +4,7 @@
 
 #include <sstream>
 
-#include "engine/base/yaml_reader.h"
+#include "engine/base/formats/yaml_reader.h"
 #include "modules/helm/chart.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/rendering.h"

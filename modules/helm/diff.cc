@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "engine/base/yaml_reader.h"
+#include "engine/base/formats/yaml_reader.h"
 #include "modules/declaration.h"
 #include "modules/helm/chart.h"
 #include "modules/helm/connection.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "engine/base/error.h"
+#include "engine/base/formats/yaml_reader.h"
 #include "engine/base/hash.h"
-#include "engine/base/yaml_reader.h"
 #include "modules/kubectl/redaction.h"
 #include "modules/kubectl/workload.h"
 

@@ -8,7 +8,7 @@
 #include <tuple>
 
 #include "engine/base/shown_text.h"
-#include "engine/io/process_table.h"
+#include "engine/io/process/process_table.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/record.h"
 

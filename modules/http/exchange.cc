@@ -6,8 +6,8 @@
 
 #include "engine/base/unusable.h"
 #include "engine/base/utf8.h"
-#include "engine/io/chain_resets.h"
-#include "engine/io/http_text.h"
+#include "engine/io/http/http_text.h"
+#include "engine/io/rpc/chain_resets.h"
 #include "modules/http/request.h"
 
 namespace runbook::http {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "engine/io/http_headers.h"
-#include "engine/io/http_url.h"
+#include "engine/io/http/http_headers.h"
+#include "engine/io/http/http_url.h"
 
 namespace runbook::http {
 

@@ -1,7 +1,7 @@
 #pragma once
 // Reads the options of the module's functions: the request, and what is expected of its answer.
 
-#include "engine/io/http.h"
+#include "engine/io/http/http.h"
 #include "engine/lua/module.h"
 
 namespace runbook::http {

@@ -1,15 +1,15 @@
 // JSON-RPC calls over HTTP.
 
-#include "engine/io/jsonrpc.h"
+#include "engine/io/rpc/jsonrpc.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
 
 #include "engine/base/id.h"
-#include "engine/io/chain_resets.h"
-#include "engine/io/http_headers.h"
-#include "engine/io/jsonrpc_methods.h"
+#include "engine/io/http/http_headers.h"
+#include "engine/io/rpc/chain_resets.h"
+#include "engine/io/rpc/jsonrpc_methods.h"
 #include "modules/declaration.h"
 #include "modules/modules.h"
 

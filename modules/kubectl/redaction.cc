@@ -6,7 +6,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/hash.h"
-#include "engine/base/secret_name.h"
+#include "engine/base/secrets/secret_name.h"
 #include "engine/base/utf8.h"
 
 namespace runbook::kubectl {

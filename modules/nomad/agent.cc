@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/base/shown_text.h"
-#include "engine/io/http_url.h"
+#include "engine/io/http/http_url.h"
 #include "modules/declaration.h"
 #include "modules/nomad/diagnosis.h"
 #include "modules/nomad/fields.h"

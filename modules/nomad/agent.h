@@ -2,7 +2,7 @@
 // Asks the HTTP API of a Nomad cluster for one call: with its token, in its namespace, and with
 // errors that explain Nomad's words.
 
-#include "engine/io/http.h"
+#include "engine/io/http/http.h"
 #include "engine/lua/module.h"
 
 namespace runbook::nomad {

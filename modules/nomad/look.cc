@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "engine/base/shown_text.h"
-#include "engine/io/http_url.h"
+#include "engine/io/http/http_url.h"
 #include "modules/declaration.h"
 #include "modules/nomad/change.h"
 #include "modules/nomad/fields.h"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/io/http_url.h"
+#include "engine/io/http/http_url.h"
 #include "modules/declaration.h"
 #include "modules/nomad/change.h"
 #include "modules/nomad/fields.h"

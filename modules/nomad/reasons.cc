@@ -6,8 +6,8 @@
 #include <sstream>
 
 #include "engine/base/shown_text.h"
-#include "engine/io/http_url.h"
-#include "engine/io/last_lines.h"
+#include "engine/io/http/http_url.h"
+#include "engine/io/process/last_lines.h"
 #include "modules/nomad/fields.h"
 #include "modules/tool.h"
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/io/http_url.h"
+#include "engine/io/http/http_url.h"
 #include "modules/declaration.h"
 #include "modules/nomad/agent.h"
 #include "modules/nomad/fields.h"

@@ -18,9 +18,9 @@
 #include <boost/asio/posix/stream_descriptor.hpp>
 
 #include "engine/base/id.h"
-#include "engine/io/child_streams.h"
-#include "engine/io/launcher.h"
-#include "engine/io/program.h"
+#include "engine/io/process/child_streams.h"
+#include "engine/io/process/launcher.h"
+#include "engine/io/process/program.h"
 #include "modules/process/channel_reply.h"
 
 namespace runbook::command {

@@ -13,7 +13,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "engine/base/file.h"
-#include "engine/io/process.h"
+#include "engine/io/process/process.h"
 
 namespace runbook::command {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "engine/io/line_splitter.h"
-#include "engine/io/process.h"
+#include "engine/io/process/line_splitter.h"
+#include "engine/io/process/process.h"
 
 namespace runbook::command {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "engine/io/process.h"
+#include "engine/io/process/process.h"
 
 namespace runbook::command {
 

@@ -10,7 +10,7 @@
 #include <algorithm>
 
 #include "engine/base/file.h"
-#include "engine/io/http.h"
+#include "engine/io/http/http.h"
 #include "modules/service/port.h"
 
 namespace runbook::ready {

@@ -8,7 +8,7 @@
 #include <cctype>
 
 #include "engine/base/utf8.h"
-#include "engine/io/process_table.h"
+#include "engine/io/process/process_table.h"
 #include "modules/declaration.h"
 #include "modules/terraform/diagnosis.h"
 #include "modules/terraform/saved_plan.h"

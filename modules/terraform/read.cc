@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "engine/base/secret_forms.h"
-#include "engine/base/secret_name.h"
+#include "engine/base/secrets/secret_forms.h"
+#include "engine/base/secrets/secret_name.h"
 #include "modules/declaration.h"
 #include "modules/terraform/state.h"
 #include "modules/terraform/workspace.h"

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/io/line_splitter.h"
+#include "engine/io/process/line_splitter.h"
 #include "modules/terraform/workspace.h"
 
 namespace runbook::terraform {

@@ -9,7 +9,7 @@
 #include "engine/base/file.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/suggestion.h"
-#include "engine/io/http_url.h"
+#include "engine/io/http/http_url.h"
 #include "modules/declaration.h"
 #include "modules/terraform/configuration.h"
 #include "modules/terraform/diagnosis.h"

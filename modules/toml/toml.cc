@@ -1,6 +1,6 @@
 // TOML text.
 
-#include "engine/base/toml.h"
+#include "engine/base/formats/toml.h"
 
 #include "modules/declaration.h"
 #include "modules/modules.h"

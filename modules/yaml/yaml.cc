@@ -1,7 +1,7 @@
 // YAML text and values.
 
-#include "engine/base/yaml_reader.h"
-#include "engine/base/yaml_writer.h"
+#include "engine/base/formats/yaml_reader.h"
+#include "engine/base/formats/yaml_writer.h"
 #include "modules/declaration.h"
 #include "modules/modules.h"
 

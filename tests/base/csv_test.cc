@@ -1,4 +1,4 @@
-#include "engine/base/csv.h"
+#include "engine/base/formats/csv.h"
 
 #include "tests/base/expect_error.h"
 

@@ -6,8 +6,8 @@
 #include <fstream>
 
 #include "engine/base/hash.h"
-#include "engine/base/secret.h"
-#include "engine/base/secret_file.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/base/secrets/secret_file.h"
 #include "tests/base/expect_error.h"
 #include "tests/base/temporary_folder.h"
 

@@ -1,4 +1,4 @@
-#include "engine/base/pattern_set.h"
+#include "engine/base/secrets/pattern_set.h"
 
 #include <algorithm>
 #include <string>

@@ -2,7 +2,7 @@
 
 #include "engine/base/hash.h"
 #include "engine/base/id.h"
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "tests/base/expect_error.h"
 
 using namespace runbook;

@@ -1,9 +1,9 @@
 // A secret is masked in each form in which runbook itself writes it.
 
-#include "engine/base/hcl_text.h"
-#include "engine/base/redactor.h"
+#include "engine/base/formats/hcl_text.h"
+#include "engine/base/formats/yaml_writer.h"
+#include "engine/base/secrets/redactor.h"
 #include "engine/base/shown_text.h"
-#include "engine/base/yaml_writer.h"
 #include "tests/catch.h"
 
 using namespace runbook;

@@ -1,7 +1,7 @@
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 
 #include "engine/base/file.h"
-#include "engine/base/secret_name.h"
+#include "engine/base/secrets/secret_name.h"
 #include "tests/base/another_user.h"
 #include "tests/base/expect_error.h"
 #include "tests/base/temporary_folder.h"

@@ -1,8 +1,8 @@
 
 #include <ctime>
 
-#include "engine/base/yaml_reader.h"
-#include "engine/base/yaml_writer.h"
+#include "engine/base/formats/yaml_reader.h"
+#include "engine/base/formats/yaml_writer.h"
 #include "tests/base/expect_error.h"
 
 using namespace runbook;

@@ -7,10 +7,10 @@
 
 #include "engine/base/clock.h"
 #include "engine/base/error.h"
-#include "engine/io/http.h"
-#include "engine/io/http_curl.h"
-#include "engine/io/jsonrpc.h"
+#include "engine/io/http/http.h"
+#include "engine/io/http/http_curl.h"
 #include "engine/io/loop.h"
+#include "engine/io/rpc/jsonrpc.h"
 #include "tests/bench/measure.h"
 #include "tests/bench/rpc_server.h"
 

@@ -15,8 +15,8 @@
 #include "engine/base/error.h"
 #include "engine/base/file.h"
 #include "engine/io/loop.h"
-#include "engine/io/process.h"
-#include "engine/io/reaper.h"
+#include "engine/io/process/process.h"
+#include "engine/io/process/reaper.h"
 #include "tests/base/temporary_folder.h"
 #include "tests/bench/measure.h"
 

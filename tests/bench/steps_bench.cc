@@ -9,7 +9,7 @@
 #include "engine/base/error.h"
 #include "engine/base/file.h"
 #include "engine/lua/module.h"
-#include "engine/recipe/runner.h"
+#include "engine/runner/runner.h"
 #include "modules/modules.h"
 #include "tests/base/temporary_folder.h"
 #include "tests/bench/bare_sqlite.h"

@@ -5,7 +5,7 @@
 
 #include "engine/base/identity.h"
 #include "engine/base/json.h"
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "tests/catch.h"
 #include "tests/cli/program.h"
 #include "tests/cli/recorded.h"

@@ -1,8 +1,8 @@
 // What the shells complete, asked through the scripts that people source; and the manual page.
 
-#include "engine/cli/command.h"
-#include "engine/cli/commands.h"
-#include "engine/cli/completion_values.h"
+#include "engine/cli/completion/completion_values.h"
+#include "engine/cli/shared/command.h"
+#include "engine/cli/shared/commands.h"
 #include "engine/view/wording.h"
 #include "tests/catch.h"
 #include "tests/cli/program.h"

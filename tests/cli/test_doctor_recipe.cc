@@ -1,8 +1,8 @@
 // doctor RECIPE: the tools it needs, what it must be given, whether it loads.
 
 #include "engine/base/json.h"
-#include "engine/cli/doctor.h"
-#include "engine/cli/doctor_tools.h"
+#include "engine/cli/doctor/doctor.h"
+#include "engine/cli/doctor/doctor_tools.h"
 #include "engine/lua/module.h"
 #include "tests/catch.h"
 #include "tests/cli/program.h"

@@ -3,7 +3,7 @@
 #include <set>
 
 #include "engine/base/json.h"
-#include "engine/cli/language.h"
+#include "engine/cli/reference/language.h"
 #include "engine/lua/module.h"
 #include "modules/modules.h"
 #include "tests/catch.h"

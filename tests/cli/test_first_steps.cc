@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "engine/cli/commands.h"
+#include "engine/cli/shared/commands.h"
 #include "tests/catch.h"
 #include "tests/cli/program.h"
 

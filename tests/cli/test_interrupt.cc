@@ -6,7 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "engine/io/process_table.h"
+#include "engine/io/process/process_table.h"
 #include "tests/catch.h"
 #include "tests/cli/program.h"
 #include "tests/terminal.h"

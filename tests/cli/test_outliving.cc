@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/io/process_table.h"
+#include "engine/io/process/process_table.h"
 #include "tests/catch.h"
 #include "tests/cli/killing.h"
 #include "tests/cli/program.h"

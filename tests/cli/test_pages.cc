@@ -8,8 +8,8 @@
 #include "engine/base/error.h"
 #include "engine/base/error_pages.h"
 #include "engine/base/file.h"
-#include "engine/cli/command.h"
-#include "engine/cli/commands.h"
+#include "engine/cli/shared/command.h"
+#include "engine/cli/shared/commands.h"
 #include "tests/catch.h"
 #include "tests/cli/program.h"
 

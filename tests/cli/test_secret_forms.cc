@@ -1,7 +1,7 @@
 // The forms in which the value of a secret stands in URLs, forms, numbers and documents.
 
+#include "engine/base/formats/yaml_reader.h"
 #include "engine/base/json.h"
-#include "engine/base/yaml_reader.h"
 #include "tests/catch.h"
 #include "tests/cli/program.h"
 

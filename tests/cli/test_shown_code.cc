@@ -9,9 +9,9 @@
 #include <sstream>
 
 #include "engine/base/error_pages.h"
-#include "engine/lua/arguments.h"
+#include "engine/lua/calls/arguments.h"
+#include "engine/lua/calls/passing.h"
 #include "engine/lua/loader.h"
-#include "engine/lua/passing.h"
 #include "engine/recipe/header.h"
 #include "engine/step/options.h"
 #include "modules/modules.h"

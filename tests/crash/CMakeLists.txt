@@ -1,10 +1,10 @@
 # A runbook that kills itself at a chosen event; it also knows the hidden commands that children need.
 add_executable(crash_program main.cc)
-target_link_libraries(crash_program PRIVATE runbook_recipe runbook_modules)
+target_link_libraries(crash_program PRIVATE runbook_runner runbook_modules)
 runbook_warnings(crash_program)
 
 runbook_test(test_crash
   SOURCES power.cc world.cc rehearsal.cc run_ending.cc recipes.cc matrix_test.cc ending_test.cc steered_test.cc store_failure_test.cc kill_test.cc killed_steering_test.cc outlived_test.cc ../cli/program.cc
-  LINK runbook_recipe runbook_modules store_testing)
+  LINK runbook_runner runbook_modules store_testing)
 add_dependencies(test_crash crash_program runbook)
 target_compile_definitions(test_crash PRIVATE CRASH_PROGRAM="$<TARGET_FILE:crash_program>")

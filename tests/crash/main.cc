@@ -12,10 +12,10 @@
 #include <string>
 
 #include "engine/base/file.h"
-#include "engine/io/reaper.h"
-#include "engine/io/reaper_process.h"
+#include "engine/io/process/reaper.h"
+#include "engine/io/process/reaper_process.h"
 #include "engine/lua/module.h"
-#include "engine/recipe/runner.h"
+#include "engine/runner/runner.h"
 #include "engine/service/service.h"
 #include "engine/service/supervisor.h"
 #include "modules/modules.h"

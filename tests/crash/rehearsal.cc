@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <stdexcept>
 
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/journal/load.h"
-#include "engine/recipe/steering.h"
+#include "engine/operator/steering.h"
 #include "engine/store/memory_store.h"
 #include "engine/store/sqlite_store.h"
 #include "modules/modules.h"

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/recipe/runner.h"
+#include "engine/runner/runner.h"
 #include "tests/base/temporary_folder.h"
 #include "tests/crash/run_ending.h"
 #include "tests/crash/world.h"

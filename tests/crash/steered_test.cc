@@ -3,9 +3,9 @@
 
 #include <fmt/format.h>
 
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/journal/rewind.h"
-#include "engine/recipe/steering.h"
+#include "engine/operator/steering.h"
 #include "tests/catch.h"
 #include "tests/crash/recipes.h"
 #include "tests/crash/report.h"

@@ -3,9 +3,9 @@
 #include <string>
 
 #include "engine/base/error.h"
-#include "engine/base/secret.h"
-#include "engine/base/secret_forms.h"
-#include "engine/base/unescaped_text.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/base/secrets/secret_forms.h"
+#include "engine/base/secrets/unescaped_text.h"
 #include "tests/fuzz/target.h"
 
 namespace {

@@ -2,8 +2,8 @@
 #include <string>
 
 #include "engine/base/error.h"
-#include "engine/base/yaml_reader.h"
-#include "engine/base/yaml_writer.h"
+#include "engine/base/formats/yaml_reader.h"
+#include "engine/base/formats/yaml_writer.h"
 #include "tests/fuzz/target.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t size) {

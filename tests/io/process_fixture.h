@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/io/process.h"
+#include "engine/io/process/process.h"
 
 struct ProcessFixture {
   runbook::SystemClock clock;

@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/io/process.h"
-#include "engine/io/reaper.h"
-#include "engine/io/reaper_process.h"
-#include "engine/io/signals.h"
+#include "engine/io/process/process.h"
+#include "engine/io/process/reaper.h"
+#include "engine/io/process/reaper_process.h"
+#include "engine/io/terminal/signals.h"
 
 using namespace runbook;
 

@@ -3,8 +3,8 @@
 #include <filesystem>
 
 #include "engine/base/file.h"
-#include "engine/io/child_streams.h"
-#include "engine/io/last_words.h"
+#include "engine/io/process/child_streams.h"
+#include "engine/io/process/last_words.h"
 #include "tests/base/temporary_folder.h"
 #include "tests/catch.h"
 

@@ -1,4 +1,4 @@
-#include "engine/io/line_editor.h"
+#include "engine/io/terminal/line_editor.h"
 #include "tests/catch.h"
 
 using namespace runbook;

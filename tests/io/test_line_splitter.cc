@@ -1,7 +1,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/io/line_splitter.h"
+#include "engine/io/process/line_splitter.h"
 #include "tests/catch.h"
 
 using runbook::LineSplitter;

@@ -1,5 +1,5 @@
 // What nodes say, word for word, and what it means.
-#include "engine/io/node_answer.h"
+#include "engine/io/rpc/node_answer.h"
 #include "tests/catch.h"
 
 using namespace runbook;

@@ -6,8 +6,8 @@
 
 #include "engine/base/error.h"
 #include "engine/base/file.h"
-#include "engine/io/process_table.h"
-#include "engine/io/program.h"
+#include "engine/io/process/process_table.h"
+#include "engine/io/process/program.h"
 #include "tests/base/temporary_folder.h"
 #include "tests/catch.h"
 #include "tests/io/process_fixture.h"

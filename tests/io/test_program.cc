@@ -3,7 +3,7 @@
 
 #include <fstream>
 
-#include "engine/io/program.h"
+#include "engine/io/process/program.h"
 #include "tests/base/temporary_folder.h"
 #include "tests/catch.h"
 #include "tests/io/process_fixture.h"

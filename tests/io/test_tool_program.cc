@@ -1,7 +1,7 @@
 #include <filesystem>
 
 #include "engine/base/file.h"
-#include "engine/io/tool_program.h"
+#include "engine/io/process/tool_program.h"
 #include "tests/base/expect_error.h"
 #include "tests/base/temporary_folder.h"
 #include "tests/catch.h"

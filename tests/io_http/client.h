@@ -8,7 +8,7 @@
 
 #include "engine/base/clock.h"
 #include "engine/base/error.h"
-#include "engine/io/http.h"
+#include "engine/io/http/http.h"
 #include "engine/io/loop.h"
 
 namespace runbook::test {

@@ -1,6 +1,6 @@
-#include "engine/io/jsonrpc.h"
+#include "engine/io/rpc/jsonrpc.h"
 
-#include "engine/io/jsonrpc_methods.h"
+#include "engine/io/rpc/jsonrpc_methods.h"
 #include "tests/catch.h"
 #include "tests/io_http/client.h"
 #include "tests/io_http/http_server.h"

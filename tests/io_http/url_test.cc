@@ -1,6 +1,6 @@
 #include "engine/base/error.h"
-#include "engine/io/http_text.h"
-#include "engine/io/http_url.h"
+#include "engine/io/http/http_text.h"
+#include "engine/io/http/http_url.h"
 #include "tests/catch.h"
 
 using runbook::Code;

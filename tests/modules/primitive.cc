@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "engine/base/clock.h"
-#include "engine/io/http.h"
+#include "engine/io/http/http.h"
 #include "engine/lua/module.h"
 #include "tests/modules/declared_result.h"
 #include "tests/modules/taken_options.h"

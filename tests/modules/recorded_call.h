@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "engine/base/secret.h"
-#include "engine/io/http.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/io/http/http.h"
 #include "engine/lua/module.h"
 #include "engine/service/service.h"
 #include "tests/base/temporary_folder.h"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "engine/base/identity.h"
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/journal/event_line.h"
 #include "engine/journal/load.h"
 #include "engine/store/memory_store.h"

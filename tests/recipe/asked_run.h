@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "engine/lua/module.h"
-#include "engine/recipe/reply.h"
-#include "engine/recipe/runner.h"
-#include "engine/recipe/steering.h"
+#include "engine/operator/reply.h"
+#include "engine/operator/steering.h"
+#include "engine/runner/runner.h"
 #include "tests/recipe/folder.h"
 
 namespace runbook {

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/journal/event_line.h"
-#include "engine/recipe/steering.h"
+#include "engine/operator/steering.h"
 #include "tests/base/expect_error.h"
 #include "tests/journal/history.h"
 

@@ -2,7 +2,7 @@
 
 #include <sys/stat.h>
 
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "tests/catch.h"
 #include "tests/recipe/asked_run.h"
 

@@ -1,7 +1,7 @@
 // Parameters that may have another value when a run is resumed, and those that may not.
 
-#include "engine/base/secret.h"
-#include "engine/recipe/inputs.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/session/inputs.h"
 #include "tests/base/expect_error.h"
 #include "tests/catch.h"
 #include "tests/recipe/asked_run.h"

@@ -2,8 +2,8 @@
 
 #include <sys/stat.h>
 
-#include "engine/recipe/reply.h"
-#include "engine/recipe/steering.h"
+#include "engine/operator/reply.h"
+#include "engine/operator/steering.h"
 #include "engine/store/memory_store.h"
 #include "tests/base/expect_error.h"
 #include "tests/catch.h"

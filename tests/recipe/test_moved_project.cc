@@ -1,6 +1,6 @@
 // Runs of earlier releases, which did not record whether a path was relative, in a moved project.
 
-#include "engine/recipe/inputs.h"
+#include "engine/session/inputs.h"
 #include "tests/catch.h"
 #include "tests/recipe/declared_parameters.h"
 #include "tests/recipe/folder.h"

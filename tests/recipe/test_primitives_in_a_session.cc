@@ -6,9 +6,9 @@
 #include <cstdlib>
 #include <map>
 
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/base/unusable.h"
-#include "engine/lua/outcome.h"
+#include "engine/lua/calls/outcome.h"
 #include "modules/modules.h"
 #include "tests/base/expect_error.h"
 #include "tests/catch.h"

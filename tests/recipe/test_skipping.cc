@@ -1,6 +1,6 @@
 // The names that `skip` takes and refuses, and what it says of one that it does not know.
 
-#include "engine/recipe/reply.h"
+#include "engine/operator/reply.h"
 #include "tests/base/expect_error.h"
 #include "tests/catch.h"
 #include "tests/recipe/asked_run.h"

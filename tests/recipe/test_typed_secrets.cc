@@ -1,7 +1,7 @@
 // Secrets of a run that are typed where their values are not known.
 
-#include "engine/base/secret.h"
-#include "engine/recipe/typed_secrets.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/operator/typed_secrets.h"
 #include "tests/base/expect_error.h"
 #include "tests/catch.h"
 #include "tests/journal/history.h"

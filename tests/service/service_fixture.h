@@ -9,7 +9,7 @@
 #include <stdexcept>
 #include <string>
 
-#include "engine/io/process_table.h"
+#include "engine/io/process/process_table.h"
 #include "engine/service/service.h"
 
 struct ServiceFixture {

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "engine/base/secret.h"
+#include "engine/base/secrets/secret.h"
 #include "engine/journal/load.h"
 #include "engine/journal/rewind.h"
 #include "engine/step/calls.h"

@@ -1,7 +1,7 @@
 // call, estimate: what a function would do now, without a transaction.
 #include <fmt/format.h>
 
-#include "engine/io/node_answer.h"
+#include "engine/io/rpc/node_answer.h"
 #include "modules/eth/abi/decode.h"
 #include "modules/eth/chain/options.h"
 #include "modules/eth/chain/read.h"

@@ -6,10 +6,10 @@
 
 #include "engine/base/hash.h"
 #include "engine/base/shown_text.h"
-#include "engine/io/chain_genesis.h"
-#include "engine/io/http_url.h"
-#include "engine/io/jsonrpc_methods.h"
-#include "engine/io/node_answer.h"
+#include "engine/io/http/http_url.h"
+#include "engine/io/rpc/chain_genesis.h"
+#include "engine/io/rpc/jsonrpc_methods.h"
+#include "engine/io/rpc/node_answer.h"
 #include "modules/eth/chain/requests.h"
 
 namespace runbook::eth {

@@ -3,7 +3,7 @@
 // and are repeated while the node does not answer or has too much to do.
 
 #include "engine/base/bigint.h"
-#include "engine/io/jsonrpc.h"
+#include "engine/io/rpc/jsonrpc.h"
 
 namespace runbook::eth {
 

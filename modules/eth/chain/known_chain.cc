@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "engine/io/chain_resets.h"
-#include "engine/io/http_headers.h"
+#include "engine/io/http/http_headers.h"
+#include "engine/io/rpc/chain_resets.h"
 #include "modules/eth/values/quantity.h"
 
 namespace runbook::eth {

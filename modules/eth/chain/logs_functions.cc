@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "engine/io/node_answer.h"
+#include "engine/io/rpc/node_answer.h"
 #include "modules/declaration.h"
 #include "modules/eth/chain/log_filter.h"
 #include "modules/eth/chain/options.h"

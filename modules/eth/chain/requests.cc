@@ -5,8 +5,8 @@
 #include <iterator>
 
 #include "engine/base/id.h"
-#include "engine/io/jsonrpc_methods.h"
-#include "engine/io/node_answer.h"
+#include "engine/io/rpc/jsonrpc_methods.h"
+#include "engine/io/rpc/node_answer.h"
 
 namespace runbook::eth {
 

@@ -4,7 +4,7 @@
 
 #include <unordered_map>
 
-#include "engine/io/jsonrpc.h"
+#include "engine/io/rpc/jsonrpc.h"
 #include "modules/eth/chain/piece_size.h"
 
 namespace runbook::eth {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/io/node_answer.h"
+#include "engine/io/rpc/node_answer.h"
 #include "modules/eth/abi/revert.h"
 
 namespace runbook::eth {

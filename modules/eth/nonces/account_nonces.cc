@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/io/chain_resets.h"
+#include "engine/io/rpc/chain_resets.h"
 #include "modules/eth/nonces/other_urls.h"
 #include "modules/eth/transactions/send_newest.h"
 #include "modules/eth/values/address.h"

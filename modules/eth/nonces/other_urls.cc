@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/command_text.h"
-#include "engine/io/chain_resets.h"
+#include "engine/io/rpc/chain_resets.h"
 #include "modules/eth/nonces/account_nonces.h"
 #include "modules/eth/values/address.h"
 

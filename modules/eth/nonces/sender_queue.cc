@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "engine/io/chain_resets.h"
+#include "engine/io/rpc/chain_resets.h"
 
 namespace runbook::eth {
 

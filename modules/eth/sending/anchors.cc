@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "engine/io/node_answer.h"
+#include "engine/io/rpc/node_answer.h"
 #include "modules/eth/chain/read.h"
 #include "modules/eth/nonces/account_nonces.h"
 #include "modules/eth/values/address.h"

@@ -1,7 +1,7 @@
 // sender_of, connect, verify: what a handle is made of, declared and called.
 #include <fmt/format.h>
 
-#include "engine/io/chain_resets.h"
+#include "engine/io/rpc/chain_resets.h"
 #include "modules/declaration.h"
 #include "modules/eth/chain/options.h"
 #include "modules/eth/sending/final_check.h"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/io/chain_resets.h"
+#include "engine/io/rpc/chain_resets.h"
 #include "modules/eth/nonces/account_nonces.h"
 
 namespace runbook::eth {

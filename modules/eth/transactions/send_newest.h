@@ -1,7 +1,7 @@
 #pragma once
 // Sends a transaction to a node.
 
-#include "engine/io/node_answer.h"
+#include "engine/io/rpc/node_answer.h"
 #include "modules/eth/transactions/intent.h"
 
 namespace runbook::eth {

@@ -6,7 +6,7 @@
 
 #include "engine/base/file.h"
 #include "engine/base/hash.h"
-#include "engine/io/node_answer.h"
+#include "engine/io/rpc/node_answer.h"
 #include "modules/eth/abi/decode.h"
 #include "modules/eth/abi/encode.h"
 #include "modules/eth/abi/revert.h"

@@ -7,7 +7,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "engine/io/jsonrpc.h"
+#include "engine/io/rpc/jsonrpc.h"
 #include "tests/io_http/http_server.h"
 
 namespace runbook::test {

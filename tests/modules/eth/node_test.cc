@@ -1,7 +1,7 @@
 // The harness itself: nodes that end and come back, and proxies that fail as they are told.
 #include "tests/modules/eth/node.h"
 
-#include "engine/io/jsonrpc.h"
+#include "engine/io/rpc/jsonrpc.h"
 #include "tests/catch.h"
 #include "tests/modules/eth/fault_proxy.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "engine/io/jsonrpc.h"
+#include "engine/io/rpc/jsonrpc.h"
 #include "tests/io_http/client.h"
 #include "tests/modules/eth/canned_node.h"
 

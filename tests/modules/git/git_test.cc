@@ -7,8 +7,8 @@
 #include <tuple>
 
 #include "engine/base/file.h"
-#include "engine/io/process.h"
-#include "engine/io/program.h"
+#include "engine/io/process/process.h"
+#include "engine/io/process/program.h"
 #include "tests/catch.h"
 #include "tests/cli/program.h"
 #include "tests/io_http/http_server.h"

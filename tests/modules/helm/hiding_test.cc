@@ -2,7 +2,7 @@
 #include "modules/helm/hiding.h"
 
 #include "engine/base/hash.h"
-#include "engine/base/redactor.h"
+#include "engine/base/secrets/redactor.h"
 #include "engine/base/session_masking.h"
 #include "modules/helm/manifest_diff.h"
 #include "tests/catch.h"

@@ -1,5 +1,5 @@
 // Secrets in output that kubectl or this module reformats.
-#include "engine/base/redactor.h"
+#include "engine/base/secrets/redactor.h"
 #include "engine/base/session_masking.h"
 #include "modules/kubectl/diff_text.h"
 #include "modules/kubectl/pod_problem.h"

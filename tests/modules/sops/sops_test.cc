@@ -6,8 +6,8 @@
 #include <optional>
 #include <tuple>
 
-#include "engine/io/process.h"
-#include "engine/io/program.h"
+#include "engine/io/process/process.h"
+#include "engine/io/process/program.h"
 #include "tests/catch.h"
 #include "tests/cli/program.h"
 #include "tests/fakes/fake_tool.h"

@@ -1,0 +1,362 @@
+// The reader: yaml-cpp's events, checked here. Its own tree would accept duplicate keys, expand
+// aliases without limit and forget which scalars were quoted.
+#include "engine/base/formats/yaml_reader.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <sstream>
+#include <utility>
+
+#include <yaml-cpp/eventhandler.h>
+#include <yaml-cpp/exceptions.h>
+#include <yaml-cpp/parser.h>
+
+#include "engine/base/error.h"
+#include "engine/base/formats/yaml_quote.h"
+#include "engine/base/formats/yaml_scalar.h"
+#include "engine/base/input_size.h"
+#include "engine/base/text_file.h"
+#include "engine/base/utf8.h"
+
+namespace runbook {
+
+namespace {
+
+constexpr std::size_t kDeepest = 128;
+constexpr std::size_t kMostDocuments = 100'000;
+constexpr std::size_t kMostExpandedNodes = 1'000'000;
+constexpr std::size_t kMostExpandedBytes = std::size_t{64} << 20;
+constexpr std::string_view kCoreTag = "tag:yaml.org,2002:";
+
+/// Whether a reason may repeat what stands in the text, which can be a secret.
+enum class Quotes { nothing, text };
+
+[[noreturn]] void refuse_at(std::string_view what, std::size_t line, std::size_t column,
+                            std::string_view reason, Quotes quotes = Quotes::nothing) {
+  Json detail = {{"line", line}, {"column", column}};
+  if (quotes == Quotes::nothing) {
+    detail["reason"] = reason;
+  }
+  refuse(Code::yaml_invalid, fmt::format("{}:{}:{}: {}", what, line, column, reason), {},
+         std::move(detail));
+}
+
+/// yaml-cpp says "illegal map value" of a line that begins with a tab.
+void check_indentation(std::string_view text, std::string_view what, std::size_t near) {
+  std::size_t begin = 0;
+  for (std::size_t line = 1; line <= near + 1 && begin < text.size(); ++line) {
+    const std::string_view rest = text.substr(begin);
+    const std::size_t indent = std::min(rest.find_first_not_of(' '), rest.size());
+    if (line + 1 >= near && rest.substr(indent).starts_with('\t')) {
+      refuse_at(what, line, indent + 1,
+                "this line is indented with a tab; YAML allows only spaces");
+    }
+    begin = text.find('\n', begin);
+    begin = begin == std::string_view::npos ? text.size() : begin + 1;
+  }
+}
+
+/// yaml-cpp takes byte 4 for the end of the text and replaces what is not UTF-8.
+void check_bytes(std::string_view text, std::string_view what) {
+  const std::size_t broken = invalid_utf8(text);
+  std::size_t line = 1;
+  std::size_t column = 1;
+  for (std::size_t i = 0; i < text.size(); ++i, ++column) {
+    if (i == broken) {
+      refuse_at(what, line, column, "these bytes are not UTF-8; save the file as UTF-8");
+    }
+    const auto byte = static_cast<unsigned char>(text[i]);
+    if ((byte < 0x20 && byte != '\t' && byte != '\n' && byte != '\r') || byte == 0x7F) {
+      refuse_at(what, line, column,
+                "found a control character; write it as an escape sequence in double quotes");
+    }
+    if (byte == '\n') {
+      ++line;
+      column = 0;
+    }
+  }
+}
+
+/// What an alias of a node adds to the result.
+struct Size {
+  std::size_t nodes = 0;
+  std::size_t bytes = 0;
+  Size& operator+=(const Size& other) {
+    nodes += other.nodes;
+    bytes += other.bytes;
+    return *this;
+  }
+};
+
+struct AnchoredNode {
+  Json value;
+  Size size;
+};
+
+class Reader final : public YAML::EventHandler {
+ public:
+  Reader(std::string_view text, std::string_view what) : text_(text), what_(what) {}
+
+  std::vector<Json> take_documents() { return std::move(documents_); }
+  std::size_t count() const { return documents_.size(); }
+  /// Where the last scalar begins, unless it is a plain one.
+  const std::optional<YAML::Mark>& last_quoted() const { return last_quoted_; }
+
+  void OnDocumentStart(const YAML::Mark&) override {
+    anchors_.clear();
+    document_ = nullptr;
+  }
+  void OnDocumentEnd() override { documents_.push_back(std::move(document_)); }
+
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    if (wants_key()) {
+      refuse(mark, "a key is missing or null");
+    }
+    add(mark, nullptr, {1, 0}, anchor);
+  }
+
+  void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    const auto found = anchors_.find(anchor);
+    if (found == anchors_.end()) {
+      refuse(mark, "an alias refers to a node that contains it");
+    }
+    expanded_ += found->second.size;
+    if (expanded_.nodes > kMostExpandedNodes || expanded_.bytes > kMostExpandedBytes) {
+      refuse(mark, "aliases expand to more than a million nodes or 64 MiB");
+    }
+    if (!wants_key()) {
+      add(mark, found->second.value, found->second.size, 0);
+      return;
+    }
+    if (!found->second.value.is_string()) {
+      refuse(mark, "an alias used as a key must refer to a string");
+    }
+    set_key(mark, found->second.value.get<std::string>());
+  }
+
+  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
+                const std::string& text) override {
+    last_quoted_ = tag == "?" ? std::nullopt : std::optional(mark);
+    if (wants_key() && tag == "?" && text == "<<") {
+      refuse(mark, "merge keys (<<) are not part of YAML 1.2; write out the fields");
+    }
+    if (wants_key() && tag == "?" && text.starts_with("\xC2\xA0")) {
+      refuse(mark,
+             "this line is indented with a non-breaking space; YAML allows only regular spaces");
+    }
+    if (wants_key() && tag == "?" && text.find(":\xC2\xA0") != std::string::npos) {
+      refuse(mark, "found a non-breaking space after the colon; use a regular space");
+    }
+    Json value = scalar(mark, tag, text);
+    if (wants_key()) {
+      if (tag == "?") {
+        check_colon_after_key(mark, text);
+      }
+      if (value.is_null()) {
+        refuse(mark, "a key is null");
+      }
+      if (anchor != 0) {
+        anchors_[anchor] = {text, {1, text.size()}};
+      }
+      set_key(mark, text);  // 8080: and true: are keys by their text, as in JSON
+      return;
+    }
+    add(mark, std::move(value), {1, text.size()}, anchor);
+  }
+
+  void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
+                       YAML::EmitterStyle::value) override {
+    check_tag(mark, tag, "seq");
+    open(mark, Json::array(), anchor);
+  }
+  void OnSequenceEnd() override { close(); }
+  void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
+                  YAML::EmitterStyle::value style) override {
+    check_tag(mark, tag, "map");
+    open(mark, Json::object(), anchor);
+    open_.back().is_block = style == YAML::EmitterStyle::Block;
+  }
+  void OnMapEnd() override { close(); }
+
+  [[noreturn]] void refuse(const YAML::Mark& mark, std::string_view reason,
+                           Quotes quotes = Quotes::nothing) const {
+    refuse_at(what_, static_cast<std::size_t>(mark.line + 1),
+              static_cast<std::size_t>(mark.column + 1), reason, quotes);
+  }
+
+ private:
+  struct Open {
+    Json value;
+    YAML::Mark mark;
+    YAML::anchor_t anchor;
+    Size size;
+    std::optional<std::string> key;
+    bool is_block = false;
+  };
+
+  bool wants_key() const {
+    return !open_.empty() && open_.back().value.is_object() && !open_.back().key;
+  }
+
+  /// yaml-cpp reads a last line such as "replicas:3" as a key without a value.
+  void check_colon_after_key(const YAML::Mark& mark, const std::string& key) const {
+    const auto begin = std::min(static_cast<std::size_t>(mark.pos), text_.size());
+    if (!open_.back().is_block || key.empty() || !text_.substr(begin).starts_with(key)) {
+      return;  // in a flow mapping, or after an anchor
+    }
+    const std::size_t before = text_.substr(0, begin).find_last_not_of(" \t\r\n");
+    const bool is_explicit = before != std::string_view::npos && text_[before] == '?';
+    const std::size_t after = text_.find_first_not_of(" \t", begin + key.size());
+    if (!is_explicit && (after == std::string_view::npos || text_[after] != ':')) {
+      refuse(mark, "expected \"key: value\", with a space after the colon");
+    }
+  }
+
+  void set_key(const YAML::Mark& mark, const std::string& key) {
+    if (open_.back().value.contains(key)) {
+      refuse(mark, fmt::format("the key \"{}\" appears twice", key), Quotes::text);
+    }
+    open_.back().key = key;
+    open_.back().size.bytes += key.size();
+  }
+
+  void open(const YAML::Mark& mark, Json value, YAML::anchor_t anchor) {
+    if (wants_key()) {
+      refuse(mark, "a list or map cannot be used as a key");
+    }
+    if (open_.size() == kDeepest) {
+      refuse(mark, fmt::format("nested deeper than {} levels", kDeepest));
+    }
+    open_.push_back({std::move(value), mark, anchor, {1, 0}, std::nullopt});
+  }
+
+  void close() {
+    Open done = std::move(open_.back());
+    open_.pop_back();
+    add(done.mark, std::move(done.value), done.size, done.anchor);
+  }
+
+  void add(const YAML::Mark& mark, Json value, Size size, YAML::anchor_t anchor) {
+    if (anchor != 0) {
+      anchors_[anchor] = {value, size};
+    }
+    if (open_.empty()) {
+      document_ = std::move(value);
+      return;
+    }
+    Open& parent = open_.back();
+    parent.size += size;
+    if (parent.value.is_array()) {
+      parent.value.push_back(std::move(value));
+      return;
+    }
+    if (!parent.key) {
+      refuse(mark, "a value has no key");
+    }
+    parent.value[*parent.key] = std::move(value);
+    parent.key.reset();
+  }
+
+  Json scalar(const YAML::Mark& mark, const std::string& tag, const std::string& text) const {
+    if (tag == "!" || tag == fmt::format("{}str", kCoreTag)) {
+      return text;
+    }
+    const auto value = resolve_plain_scalar(text);
+    if (tag == "?") {
+      if (!value) {
+        refuse(mark, fmt::format("{} is not a number that can be recorded", text), Quotes::text);
+      }
+      return *value;
+    }
+    const bool fits =
+        value && ((tag == fmt::format("{}int", kCoreTag) && value->is_number_integer()) ||
+                  (tag == fmt::format("{}float", kCoreTag) && value->is_number()) ||
+                  (tag == fmt::format("{}bool", kCoreTag) && value->is_boolean()) ||
+                  (tag == fmt::format("{}null", kCoreTag) && value->is_null()));
+    if (!fits) {
+      refuse(mark, fmt::format("the tag {} is not supported or does not match its value", tag),
+             Quotes::text);
+    }
+    return *value;
+  }
+
+  void check_tag(const YAML::Mark& mark, const std::string& tag, std::string_view kind) const {
+    if (!tag.empty() && tag != "?" && tag != "!" && tag != fmt::format("{}{}", kCoreTag, kind)) {
+      refuse(mark, fmt::format("the tag {} is not supported", tag), Quotes::text);
+    }
+  }
+
+  std::string_view text_;
+  std::string_view what_;
+  std::vector<Json> documents_;
+  Json document_;
+  std::vector<Open> open_;
+  std::map<YAML::anchor_t, AnchoredNode> anchors_;
+  Size expanded_;
+  std::optional<YAML::Mark> last_quoted_;
+};
+
+void check_last_quote(std::string_view text, const Reader& reader) {
+  if (const std::optional<YAML::Mark>& mark = reader.last_quoted()) {
+    const std::string_view problem = quote_problem(text, static_cast<std::size_t>(mark->pos));
+    if (!problem.empty()) {
+      reader.refuse(*mark, problem);
+    }
+  }
+}
+
+}  // namespace
+
+std::vector<Json> parse_yaml_documents(std::string_view text, std::string_view what) {
+  check_input_size(text, what, Code::yaml_invalid);
+  check_bytes(text, what);
+  if (text.starts_with("\xef\xbb\xbf")) {
+    text.remove_prefix(3);  // yaml-cpp does not count it
+  }
+  Reader reader(text, what);
+  try {
+    std::istringstream stream{std::string(text)};
+    YAML::Parser parser(stream);
+    while (parser.HandleNextDocument(reader)) {
+      if (reader.count() > kMostDocuments) {
+        refuse(Code::yaml_invalid, fmt::format("{}: more than {} documents", what, kMostDocuments));
+      }
+    }
+  } catch (const YAML::Exception& error) {
+    check_last_quote(text, reader);
+    if (error.msg == YAML::ErrorMsg::EOF_IN_SCALAR || error.msg == YAML::ErrorMsg::DOC_IN_SCALAR) {
+      // An end within quotes: read up to there, as a line, it is known where they begin.
+      const auto end = static_cast<std::size_t>(error.mark.pos);
+      parse_yaml_documents(fmt::format("{}\n", text.substr(0, end)), what);
+    }
+    const auto line = static_cast<std::size_t>(error.mark.line + 1);
+    check_indentation(text, what, line);
+    for (const std::size_t near : {line, line - 1}) {  // it may be seen behind the end of the line
+      if (const std::string_view reason = left_from_page(text, near); !reason.empty()) {
+        refuse_at(what, near, 1, reason);
+      }
+    }
+    const auto at = static_cast<std::size_t>(error.mark.pos);
+    if (error.msg == YAML::ErrorMsg::UNKNOWN_TOKEN && at < text.size() && text[at] == '?') {
+      reader.refuse(error.mark, "inside [ ] or { }, put quotes around a value that contains \"?\"");
+    }
+    reader.refuse(error.mark, error.msg, Quotes::text);
+  }
+  check_last_quote(text, reader);
+  return reader.take_documents();
+}
+
+Json parse_yaml(std::string_view text, std::string_view what) {
+  std::vector<Json> documents = parse_yaml_documents(text, what);
+  if (documents.size() > 1) {
+    refuse(Code::yaml_invalid,
+           fmt::format("{}: found {} documents, but expected one", what, documents.size()),
+           "use yaml.decode_all to read multiple documents");
+  }
+  return documents.empty() ? Json(nullptr) : std::move(documents.front());
+}
+
+}  // namespace runbook

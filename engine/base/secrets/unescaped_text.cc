@@ -1,0 +1,220 @@
+#include "engine/base/secrets/unescaped_text.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "engine/base/utf8.h"
+
+namespace runbook {
+
+namespace {
+
+constexpr std::size_t kLongestEntity = 10;  // "&#x10FFFF;"
+
+/// What stands at the beginning of a text. `length` 0: no escape; npos: one that is cut off.
+struct Escape {
+  std::size_t length = 0;
+  std::string meaning;
+};
+constexpr std::size_t kCutOff = std::string_view::npos;
+
+std::optional<std::uint32_t> number(std::string_view digits, int base) {
+  std::uint32_t value = 0;
+  const auto [end, error] =
+      std::from_chars(digits.data(), digits.data() + digits.size(), value, base);
+  return error == std::errc() && end == digits.data() + digits.size() && !digits.empty()
+             ? std::optional(value)
+             : std::nullopt;
+}
+
+/// `count` hexadecimal digits behind `before` characters, as a byte or a character.
+Escape read_digits(std::string_view text, std::size_t before, std::size_t count) {
+  const std::string_view digits = text.substr(before, count);
+  const std::optional<std::uint32_t> value = number(digits, 16);
+  if (digits.size() < count) {
+    return {value || digits.empty() ? kCutOff : 0, {}};
+  }
+  if (!value) {
+    return {};
+  }
+  Escape escape{before + count, {}};
+  if (count == 2) {
+    escape.meaning = static_cast<char>(*value);
+  } else {
+    append_utf8(escape.meaning, *value);
+  }
+  return escape;
+}
+
+bool is_surrogate(std::uint32_t value) {
+  return value >= 0xD800 && value < 0xE000;
+}
+
+/// \uD83D\uDE00 is one character. `before`: the backslashes and the u.
+Escape read_unicode(std::string_view text, std::size_t before) {
+  const std::optional<std::uint32_t> high = number(text.substr(before, 4), 16);
+  if (text.size() < before + 4 || !high || !is_surrogate(*high)) {
+    return read_digits(text, before, 4);
+  }
+  const std::size_t length = 2 * (before + 4);
+  const std::string_view second = text.substr(before + 4, length - before - 4);
+  const std::optional<std::uint32_t> low =
+      second.size() < before + 4 ? std::nullopt : number(second.substr(before), 16);
+  if (!low || *high >= 0xDC00 || *low < 0xDC00 || !is_surrogate(*low)) {
+    return {text.size() < length ? kCutOff : 0, {}};
+  }
+  Escape escape{length, {}};
+  append_utf8(escape.meaning, 0x10000 + ((*high - 0xD800) << 10U) + (*low - 0xDC00));
+  return escape;
+}
+
+/// However many backslashes: JSON in a string of JSON has them doubled.
+Escape read_backslashes(std::string_view text) {
+  const std::size_t count = std::min(text.find_first_not_of('\\'), text.size());
+  if (count == text.size()) {
+    return {kCutOff, {}};
+  }
+  constexpr std::array<std::pair<char, char>, 6> kControls = {
+      {{'n', '\n'}, {'r', '\r'}, {'t', '\t'}, {'b', '\b'}, {'f', '\f'}, {'v', '\v'}}};
+  const char what = text[count];
+  if (what == 'u') {
+    return read_unicode(text, count + 1);
+  }
+  if (what == 'x') {
+    return read_digits(text, count + 1, 2);
+  }
+  for (const auto& [letter, meaning] : kControls) {
+    if (what == letter) {
+      return {count + 1, std::string(1, meaning)};
+    }
+  }
+  const bool is_letter =
+      (what >= 'a' && what <= 'z') || (what >= 'A' && what <= 'Z') || (what >= '0' && what <= '9');
+  return is_letter || count % 2 == 0 ? Escape{count, "\\"}
+                                     : Escape{count + 1, std::string(1, what)};
+}
+
+Escape read_entity(std::string_view text) {
+  const std::size_t end = text.substr(0, kLongestEntity).find_first_of("; \n\"'<&", 1);
+  if (end == std::string_view::npos) {
+    return {text.size() < kLongestEntity ? kCutOff : 0, {}};
+  }
+  const std::string_view name = text.substr(1, end - 1);
+  if (text[end] != ';') {
+    return {};
+  }
+  constexpr std::array<std::pair<std::string_view, char>, 5> kNames = {
+      {{"amp", '&'}, {"lt", '<'}, {"gt", '>'}, {"quot", '"'}, {"apos", '\''}}};
+  for (const auto& [known, meaning] : kNames) {
+    if (name == known) {
+      return {end + 1, std::string(1, meaning)};
+    }
+  }
+  if (!name.starts_with('#')) {
+    return {};
+  }
+  const bool is_hex = name.size() > 1 && (name[1] == 'x' || name[1] == 'X');
+  const std::optional<std::uint32_t> value = number(name.substr(is_hex ? 2 : 1), is_hex ? 16 : 10);
+  if (!value || *value > 0x10FFFF || is_surrogate(*value)) {
+    return {};
+  }
+  Escape escape{end + 1, {}};
+  append_utf8(escape.meaning, *value);
+  return escape;
+}
+
+Escape read_escape(std::string_view text) {
+  return text.front() == '%'    ? read_digits(text, 1, 2)
+         : text.front() == '\\' ? read_backslashes(text)
+         : text.front() == '&'  ? read_entity(text)
+                                : Escape{};
+}
+
+/// Finds the characters that can begin an escape. Each of the three is searched for separately,
+/// which is much faster than find_first_of().
+class EscapeStarts {
+ public:
+  explicit EscapeStarts(std::string_view text) : text_(text) {
+    for (std::size_t i = 0; i < kStarts.size(); ++i) {
+      next_[i] = text.find(kStarts[i]);
+    }
+  }
+  /// Returns the first at or after `from`, or the size of the text. `from` must not decrease.
+  std::size_t next(std::size_t from) {
+    std::size_t first = text_.size();
+    for (std::size_t i = 0; i < kStarts.size(); ++i) {
+      if (next_[i] < from) {
+        next_[i] = text_.find(kStarts[i], from);
+      }
+      first = std::min(first, next_[i]);
+    }
+    return first;
+  }
+
+ private:
+  static constexpr std::string_view kStarts = "%\\&";
+  std::string_view text_;
+  std::array<std::size_t, kStarts.size()> next_{};
+};
+
+/// Returns the last replacement that begins at or before `at`; null if there is none.
+const UnescapedText::Replacement* replacement_before(const UnescapedText& text, std::size_t at) {
+  const auto after =
+      std::ranges::upper_bound(text.replacements, at, {}, &UnescapedText::Replacement::begin);
+  return after == text.replacements.begin() ? nullptr : &*(after - 1);
+}
+
+}  // namespace
+
+std::size_t UnescapedText::origin(std::size_t at) const {
+  const Replacement* last = replacement_before(*this, at);
+  if (last == nullptr) {
+    return at;
+  }
+  return at < last->end ? last->origin : last->origin_end + (at - last->end);
+}
+
+std::size_t UnescapedText::end_of(std::size_t at) const {
+  const Replacement* last = replacement_before(*this, at - 1);
+  if (last == nullptr) {
+    return at;
+  }
+  return last->origin_end + (std::max(at, last->end) - last->end);
+}
+
+bool may_have_escapes(std::string_view text) {
+  return text.find('%') != std::string_view::npos || text.find('\\') != std::string_view::npos ||
+         text.find('&') != std::string_view::npos;
+}
+
+UnescapedText unescape(std::string_view text, bool is_end) {
+  UnescapedText result;
+  result.text.reserve(text.size());
+  EscapeStarts starts(text);
+  std::size_t copied = 0;
+  std::size_t at = starts.next(0);
+  while (at < text.size()) {
+    const Escape escape = read_escape(text.substr(at));
+    if (escape.length == kCutOff && !is_end) {
+      break;
+    }
+    if (escape.length == 0 || escape.length == kCutOff) {
+      at = starts.next(at + 1);
+      continue;
+    }
+    result.text += text.substr(copied, at - copied);
+    const std::size_t begin = result.text.size();
+    result.text += escape.meaning;
+    copied = at + escape.length;
+    result.replacements.push_back({begin, result.text.size(), at, copied});
+    at = starts.next(copied);
+  }
+  result.text += text.substr(copied, at - copied);
+  return result;
+}
+
+}  // namespace runbook

@@ -1,0 +1,101 @@
+// runbook cancel RUN: ends an unfinished run for good. Whoever drives it does so; without a driver
+// its finally steps run here.
+
+#include <fmt/format.h>
+
+#include "engine/cli/shared/run_facts.h"
+#include "engine/cli/shared/session.h"
+#include "engine/cli/shared/steering_command.h"
+#include "engine/journal/damaged_run.h"
+#include "engine/service/service.h"
+#include "engine/session/mocked_run.h"
+#include "engine/session/run_options.h"
+
+namespace runbook {
+
+namespace {
+
+Task<void> stop_services(Context& context, Loop& loop, Services& services) {
+  constexpr std::chrono::seconds kGrace{10};
+  for (const std::string& name : services.names()) {
+    try {
+      if (services.status(name).supervised) {
+        co_await services.stop(name, kGrace);
+        context.err.write(fmt::format("service {}: stopped\n", name));
+      }
+    } catch (const Error& error) {
+      context.err.write(fmt::format("failed to stop service {}: {}\n", name, error.message));
+    }
+  }
+  loop.stop();
+}
+
+/// --reason is not recorded: it may contain a secret, and only the journal can recognise one.
+int cancel_damaged(Context& context, const SteeringCommand& command) {
+  Store& store = *command.store;
+  const std::string& run = command.row.id;
+  const std::unique_ptr<RunLock> lock =
+      store.lock_run(run, fmt::format("{}, runbook cancel", command.instruction.actor));
+  const std::vector<OpenIntent> open =
+      set_aside(store, store.find_run(run).value(), context.clock.now(),
+                {.reason = "its journal is damaged", .actor = command.instruction.actor});
+  const std::filesystem::path folder = run_folder(command.project, run);
+  Loop loop(context.clock);
+  Services services(loop, folder, run);
+  loop.spawn(stop_services(context, loop, services));
+  loop.run();
+  std::error_code failed;
+  std::filesystem::remove_all(folder / "until_end", failed);
+  if (failed) {
+    context.err.write(
+        fmt::format("cannot remove {}/until_end: {}\n", folder.string(), failed.message()));
+  }
+  for (const OpenIntent& one : open) {
+    context.err.write(
+        fmt::format("This call may still take effect: {} in {}.\n", one.primitive, one.step));
+  }
+  context.err.write(
+      fmt::format("Run {} has a damaged journal. It is now cancelled and no longer blocks other "
+                  "runs.\nIts finally steps did not run. Before you start the recipe again, check "
+                  "what the run did: its logs are in {}\n",
+                  run, (folder / "logs").string()));
+  return 0;
+}
+
+int cancel(Context& context) {
+  const SteeringCommand command = begin_steering(context, Instruction::Kind::cancel);
+  const bool force = context.arguments.has("force");
+  if (!force) {  // before the request is recorded
+    check_mocks(*command.store, command.row.id, context.arguments.has("mocks"), "cancel");
+  }
+  if (force) {
+    refuse_finished(command.row);
+    refuse_driven(*command.store, command.row.id);
+    if (!read_intact_run_state(*command.store, command.row.id)) {
+      return cancel_damaged(context, command);
+    }
+  } else if (give_instruction(context, command).by_driver) {
+    return 0;
+  }
+  RunOptions options = session_options(context.arguments, command.project);
+  options.force = force;
+  go_on_with(options, command.project, *command.store, command.row);
+  options.purpose = Purpose::cancel;
+  options.reason = command.instruction.reason;
+  return report_session(context, command.project, *command.store, std::move(options)).exit;
+}
+
+}  // namespace
+
+Command cancel_command() {
+  using enum CommandParameter::Count;
+  return {"Repair", "cancel", "cancel an unfinished run permanently and run its finally steps",
+          ending_parameters(
+              {kRunParameter,
+               {"--reason", "TEXT", "reason to record in the journal", optional},
+               {"--force", "", "cancel without running anything else, not even the finally steps",
+                optional}}),
+          cancel};
+}
+
+}  // namespace runbook

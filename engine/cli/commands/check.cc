@@ -1,0 +1,153 @@
+// runbook check: what is certainly wrong in recipes, found before anything runs.
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <set>
+
+#include "engine/base/shown_text.h"
+#include "engine/check/checker.h"
+#include "engine/cli/reference/definitions.h"
+#include "engine/cli/shared/command.h"
+#include "engine/cli/shared/state_folder.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/lua/module.h"
+#include "engine/recipe/catalogue.h"
+#include "engine/testing/test_module.h"
+#include "engine/view/github_command.h"
+
+namespace runbook {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+/// The recipes in a folder; where `list` would not look, say in tests/, all its Lua.
+std::vector<fs::path> recipes_in(const fs::path& folder, const Project& project,
+                                 const std::vector<Module>& modules) {
+  std::vector<fs::path> found;
+  for (const CatalogueEntry& entry : read_catalogue(project, modules, folder)) {
+    found.push_back(recipe_of_name(project.root, entry.recipe));
+  }
+  return found.empty() ? recipe_files({folder, {}}) : found;
+}
+
+std::vector<fs::path> chosen_recipes(Context& context, const Project& project,
+                                     const std::vector<Module>& modules) {
+  std::vector<fs::path> chosen;
+  const std::vector<std::string> names = context.arguments.all("recipe");
+  for (const std::string& name : names) {
+    std::error_code hidden;  // then it is not found
+    if (fs::is_directory(name, hidden)) {
+      const std::vector<fs::path> inside = recipes_in(fs::canonical(name), project, modules);
+      chosen.insert(chosen.end(), inside.begin(), inside.end());
+    } else {
+      chosen.push_back(find_recipe(project, fs::current_path(), name, modules));
+    }
+  }
+  return names.empty() ? recipes_in(project.root, project, modules) : chosen;
+}
+
+std::string annotations(std::string_view name, const Module* module) {
+  if (module == nullptr) {
+    return name.empty() ? global_definitions() : data_definitions();
+  }
+  return module_definitions(name == "test" ? test_reference() : *module);
+}
+
+OrderedJson mistake_json(const Mistake& mistake) {
+  OrderedJson json;
+  json["file"] = mistake.file;
+  json["line"] = mistake.line;
+  json["column"] = mistake.column;
+  json["code"] = code_text(mistake.code);
+  json["message"] = mistake.message;
+  json["suggestion"] = nullptr;
+  if (!mistake.suggestion.empty()) {
+    json["suggestion"] = mistake.suggestion;
+  }
+  return json;
+}
+
+std::string sentence(const Mistake& mistake) {
+  return mistake.suggestion.empty()
+             ? mistake.message
+             : fmt::format("{}; did you mean {}?", mistake.message, mistake.suggestion);
+}
+
+std::string annotation(const Mistake& mistake) {
+  const std::string place =
+      fmt::format("file={},line={},col={},title={}", github_property(mistake.file), mistake.line,
+                  mistake.column, code_text(mistake.code));
+  return github_command("error", place, sentence(mistake));
+}
+
+std::string mistake_line(const Mistake& mistake) {
+  return fmt::format("{}:{}:{}: {} {}\n", plain_text(mistake.file), mistake.line, mistake.column,
+                     code_text(mistake.code), one_line(sentence(mistake), 1000));
+}
+
+void print(Context& context, const std::vector<Mistake>& mistakes, std::size_t recipes) {
+  const OutputFormat format = output_format(context.arguments, false);
+  if (format == OutputFormat::json) {
+    OrderedJson list = OrderedJson::array();
+    for (const Mistake& mistake : mistakes) {
+      list.push_back(mistake_json(mistake));
+    }
+    context.out.write(json_line(list));
+    return;
+  }
+  for (const Mistake& mistake : mistakes) {
+    if (format == OutputFormat::github) {
+      context.out.write_command(annotation(mistake));
+    } else {
+      context.out.write(mistake_line(mistake));
+    }
+  }
+  const std::string checked = fmt::format("{} recipe{}", recipes, recipes == 1 ? "" : "s");
+  context.err.write(mistakes.empty() ? fmt::format("{} checked: no problems found\n", checked)
+                                     : fmt::format("{} problem{} in {}\n", mistakes.size(),
+                                                   mistakes.size() == 1 ? "" : "s", checked));
+}
+
+int check(Context& context) {
+  const std::vector<Module>& modules = context.modules.all();
+  const Project project = project_of(context.arguments);
+  const std::vector<fs::path> recipes = chosen_recipes(context, project, modules);
+  std::vector<Module> modules_of_tests = modules;
+  modules_of_tests.push_back(test_module());
+  Checker recipe_checker(project.root, modules, annotations);
+  Checker test_checker(project.root, modules_of_tests, annotations);
+  std::vector<Mistake> mistakes;
+  std::set<std::string> seen;  // several recipes require the same library
+  for (const fs::path& recipe : recipes) {
+    Checker& checker = is_test_file(recipe) ? test_checker : recipe_checker;
+    for (Mistake& mistake : checker.check(recipe)) {
+      if (seen.insert(fmt::format("{}:{}:{}", mistake.file, mistake.line, mistake.column)).second) {
+        mistakes.push_back(std::move(mistake));
+      }
+    }
+  }
+  for (const std::string& warning : recipe_checker.warnings()) {
+    context.err.write(fmt::format("warning: {}\n", plain_text(warning)));
+  }
+  print(context, mistakes, recipes.size());
+  return mistakes.empty() ? 0 : code_info(Code::recipe_syntax).exit;
+}
+
+}  // namespace
+
+Command check_command() {
+  using enum CommandParameter::Count;
+  return {"Everyday",
+          "check",
+          "check recipes for errors without running them",
+          {{"recipe", "",
+            "a recipe or a directory of recipes (default: all recipes in the project)", many},
+           {"-o,--output", "FORMAT", "output format: plain, json or github (annotations)", optional,
+            "auto plain json github"},
+           kStateParameter},
+          check};
+}
+
+}  // namespace runbook

@@ -1,0 +1,216 @@
+// runbook explain RBnnnn | WORD | TERM | MODULE | MODULE.FUNCTION: the offline manual.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/base/error.h"
+#include "engine/base/error_pages.h"
+#include "engine/base/suggestion.h"
+#include "engine/cli/reference/glossary.h"
+#include "engine/cli/reference/language.h"
+#include "engine/cli/reference/lua_functions.h"
+#include "engine/cli/reference/primitives.h"
+#include "engine/cli/shared/command.h"
+#include "engine/cli/shared/state_folder.h"
+#include "engine/recipe/libraries.h"
+#include "engine/testing/test_module.h"
+#include "engine/view/wording.h"
+
+namespace runbook {
+
+namespace {
+
+constexpr std::string_view kLuaPage =
+    R"(lua  Recipes are written in Lua 5.1, as implemented by LuaJIT, and run in a sandbox.
+
+Available
+  syntax      Lua 5.1, and goto
+  functions   assert error getmetatable ipairs load next pairs pcall print rawequal rawget rawset
+              require select setmetatable tonumber tostring type unpack xpcall
+  libraries   string, table, math, bit, coroutine
+
+pairs and next visit keys in sorted order, so that a resumed run repeats the same steps.
+
+Not available, and what to use instead
+  a // b                   math.floor(a / b)
+  & | ~ << >>              bit.band, bit.bor, bit.bxor, bit.bnot, bit.lshift, bit.rshift
+  integers, math.type      numbers are doubles, exact up to 2^53; bigint for larger amounts
+  <const>, <close>         plain local variables; finally for cleanup
+  table.pack, table.move   { n = select('#', ...), ... }; a for loop
+  string.pack, utf8        string.byte, string.char and string patterns
+  io, os                   require 'fs', require 'process', now(), env()
+  math.random              random(), whose value is recorded
+  global variables         local variables
+  dofile, package          require 'NAME' loads lib/NAME.lua
+  debug, ffi, jit          no replacement
+
+Manual: docs/writing-recipes.md#lua-51-and-luajit
+
+Example
+local half = math.floor(7 / 2)
+log(('half is %d'):format(half))
+)";
+
+std::string code_line(const CodeInfo& info) {
+  return fmt::format("  {}  {}\n", code_text(info.code), info.sentence);
+}
+
+std::string code_page_text(Code code) {
+  return fmt::format("{}\nExit code: {}\n", code_page(code), code_info(code).exit);
+}
+
+template <typename AnyFunction>
+std::string full_name(const Module& module, const AnyFunction& function) {
+  return fmt::format("{}.{}", module.name, function.name);
+}
+
+std::string module_text(const Module& module) {
+  std::string text = fmt::format("{}  {}\n", module.name, module.summary);
+  for (const Function& function : module.functions) {
+    text += fmt::format("  {:<24} {}\n", full_name(module, function), function.summary);
+  }
+  for (const LuaFunction& function : lua_functions(module)) {
+    text += fmt::format("  {:<24} {}\n", full_name(module, function), function.summary);
+  }
+  return text;
+}
+
+std::string function_text(const Module& module, const Function& function) {
+  std::string text = fmt::format("{}  {}\n", full_name(module, function), function.summary);
+  text += fmt::format("\neffect   {}\n", effect_text(function));
+  text += fmt::format("returns  {}\n", result_text(function.returns));
+  std::vector<std::pair<std::string, std::string>> options;
+  for (const Option& option : function.options) {
+    options.emplace_back(option.name, fmt::format("{}: {}", option_type_text(option), option.help));
+  }
+  text += options.empty() ? "" : "\nOptions\n" + aligned(options, "  ");
+  std::vector<std::pair<std::string, std::string>> fields;
+  for (const Field& field : function.returns.fields) {
+    fields.emplace_back(field.name, field_text(field));
+  }
+  text += fields.empty() ? "" : "\nResult\n" + aligned(fields, "  ");
+  std::string errors;
+  for (const Code code : function.errors) {
+    errors += code_line(code_info(code));
+  }
+  text += errors.empty() ? "" : "\nErrors\n" + errors;
+  text += function.example.empty() ? "" : fmt::format("\nExample\n{}\n", function.example);
+  return text;
+}
+
+/// Lists the terms, separated by commas, in lines of at most 80 columns.
+std::string glossary_term_lines() {
+  constexpr std::size_t kColumns = 80;
+  std::string text;
+  std::string line = " ";
+  for (const GlossaryEntry& entry : glossary()) {
+    if (line.size() + entry.term.size() + 2 > kColumns) {
+      text += line + "\n";
+      line = " ";
+    }
+    line += " " + entry.term + ",";
+  }
+  line.back() = '\n';
+  return text + line;
+}
+
+std::string everything(const std::vector<Module>& modules) {
+  std::string text = "The recipe language (runbook explain NAME)\n";
+  text += fmt::format("  {:<12} {}\n", "lua", "The Lua version, and what the sandbox provides.");
+  for (const LanguageWord& word : language_words()) {
+    text += fmt::format("  {:<12} {}\n", word.name, word.summary);
+  }
+  text += "\nModules (runbook explain NAME)\n";
+  for (const Module& module : modules) {
+    text += fmt::format("  {:<12} {}\n", module.name, module.summary);
+  }
+  text += "\nGlossary (runbook explain TERM)\n" + glossary_term_lines();
+  text += "\nErrors (runbook explain RBnnnn)\n";
+  for (const CodeInfo& info : all_codes()) {
+    text += code_line(info);
+  }
+  return text;
+}
+
+/// The modules to look in: those of the project's libraries too, unless a built-in one is meant.
+std::vector<Module> asked_modules(Context& context, const std::string& topic) {
+  std::vector<Module> modules = context.modules.all();
+  const std::string_view name = std::string_view(topic).substr(0, topic.find('.'));
+  const bool is_builtin = std::ranges::find(modules, name, &Module::name) != modules.end();
+  return is_builtin || language_page(topic)
+             ? modules
+             : modules_of_project(project_of(context.arguments), modules);
+}
+
+std::string explanation(const std::string& topic, const std::vector<Module>& modules) {
+  if (const std::optional<std::string> page = language_page(topic)) {
+    return *page;
+  }
+  std::vector<std::string> names = {"lua"};
+  for (const LanguageWord& word : language_words()) {
+    names.push_back(word.name);
+  }
+  for (const Module& module : modules) {
+    names.emplace_back(module.name);
+    if (topic == module.name) {
+      return module_text(module);
+    }
+    for (const Function& function : module.functions) {
+      names.push_back(full_name(module, function));
+      if (topic == names.back()) {
+        return function_text(module, function);
+      }
+    }
+    for (const LuaFunction& function : lua_functions(module)) {
+      names.push_back(full_name(module, function));
+      if (topic == names.back()) {
+        return fmt::format("{}\n\n{}", topic, function.text);
+      }
+    }
+  }
+  if (const std::optional<std::string> page = glossary_page(topic)) {
+    return *page;
+  }
+  for (const GlossaryEntry& entry : glossary()) {
+    names.push_back(entry.term);
+  }
+  for (const CodeInfo& info : all_codes()) {
+    names.push_back(code_text(info.code));
+  }
+  throw Error(Code::usage, fmt::format("unknown topic \"{}\"{}", topic, did_you_mean(topic, names)),
+              "to list all topics, run: runbook explain");
+}
+
+int explain(Context& context) {
+  const Arguments& arguments = context.arguments;
+  const std::string topic = arguments.has("topic") ? arguments.text("topic") : "";
+  if (const std::optional<Code> code = parse_code(topic)) {
+    context.out.write(code_page_text(*code));
+    return 0;
+  }
+  if (topic == "lua") {
+    context.out.write(kLuaPage);
+    return 0;
+  }
+  std::vector<Module> modules = asked_modules(context, topic);
+  modules.push_back(test_reference());
+  context.out.write(topic.empty() ? everything(modules) : explanation(topic, modules));
+  return 0;
+}
+
+}  // namespace
+
+Command explain_command() {
+  using enum CommandParameter::Count;
+  return {"Everyday",
+          "explain",
+          "show offline help for an error number, a function, a module or a term",
+          {{"topic", "",
+            "an error number (RB1207), a function (step, fs.read), a module or a term such as "
+            "timeout (default: list all topics)",
+            optional}},
+          explain};
+}
+
+}  // namespace runbook

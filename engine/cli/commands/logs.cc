@@ -1,0 +1,207 @@
+// runbook logs [-f] [RUN] [STEP]: what the commands of steps printed.
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <filesystem>
+#include <thread>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/cli/commands/log_follower.h"
+#include "engine/cli/shared/chosen_run.h"
+#include "engine/cli/shared/named_step.h"
+#include "engine/cli/shared/run_facts.h"
+#include "engine/journal/load.h"
+#include "engine/step/step_log.h"
+
+namespace runbook {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr std::chrono::milliseconds kLookEvery{100};
+
+fs::path log_of(const fs::path& logs, const StepState& step, std::uint32_t attempt) {
+  return logs / step_log_name(step.index + 1, step.path, attempt);
+}
+
+std::uint32_t wanted_attempt(const Arguments& arguments, const StepState& step) {
+  if (!arguments.has("attempt")) {
+    return step.attempts;
+  }
+  const std::string& text = arguments.text("attempt");
+  const unsigned long attempt = std::strtoul(text.c_str(), nullptr, 10);
+  if (attempt == 0 || attempt > step.attempts) {
+    throw Error(Code::usage,
+                fmt::format("{} has {} {}; there is no attempt \"{}\"", step.path, step.attempts,
+                            step.attempts == 1 ? "attempt" : "attempts", text));
+  }
+  return static_cast<std::uint32_t>(attempt);
+}
+
+/// Whether there is a log. One that cannot be looked at counts: reading it says why.
+bool is_there(const fs::path& log) {
+  std::error_code hidden;
+  return fs::status(log, hidden).type() != fs::file_type::not_found;
+}
+
+/// For an attempt without a log: names the latest earlier attempt that has one. Returns false if
+/// there is none.
+bool name_earlier_log(Context& context, const std::string& run, const fs::path& logs,
+                      const StepState& step, std::uint32_t attempt) {
+  for (std::uint32_t earlier = attempt; earlier-- > 1;) {
+    if (is_there(log_of(logs, step, earlier))) {
+      context.err.write(fmt::format(
+          "{} printed nothing in attempt {}. To see the output of attempt {}: {}\n", step.path,
+          attempt, earlier,
+          command_text("logs", {run, step.path}, fmt::format("--attempt {}", earlier))));
+      return true;
+    }
+  }
+  return false;
+}
+
+/// The log of the newest attempt of each step that wrote one.
+void print_all(Context& context, const std::string& run, const fs::path& logs,
+               const std::vector<const StepState*>& steps) {
+  bool printed = false;
+  for (const StepState* step : steps) {
+    const fs::path file = log_of(logs, *step, step->attempts);
+    if (is_there(file)) {
+      printed = true;
+      context.out.write(fmt::format("== {} (attempt {})\n", step->path, step->attempts));
+      print_log(context.out, file);
+    } else if (name_earlier_log(context, run, logs, *step, step->attempts)) {
+      printed = true;
+    }
+  }
+  if (!printed) {
+    context.err.write("these steps produced no output\n");
+  }
+}
+
+void print_one(Context& context, const std::string& run, const fs::path& logs,
+               const StepState& step) {
+  const std::uint32_t attempt = wanted_attempt(context.arguments, step);
+  const fs::path file = log_of(logs, step, attempt);
+  if (is_there(file)) {
+    print_log(context.out, file);
+  } else if (!name_earlier_log(context, run, logs, step, attempt)) {
+    context.err.write(fmt::format("{} printed nothing in that attempt\n", step.path));
+  }
+}
+
+/// --attempt N means one of a step's.
+void refuse_attempt(const Arguments& arguments, const std::string& run, const std::string& step) {
+  if (arguments.has("follow")) {
+    throw Error(Code::usage, "--attempt and --follow cannot be used together",
+                "use --attempt for one attempt, or --follow for current and future output");
+  }
+  throw Error(
+      Code::usage,
+      step.empty()
+          ? "--attempt requires a step"
+          : fmt::format("--attempt requires a single step, but {} contains several steps", step),
+      fmt::format("runbook logs {} STEP --attempt {}", run, arguments.text("attempt")));
+}
+
+/// What was typed as run and step. `logs X`: a run if one is called so, else a step of the newest,
+/// else the newest run of that recipe.
+struct LogTarget {
+  RunRow row;
+  std::string step;
+};
+
+LogTarget meant(const Arguments& arguments, const Project& project, Store& store) {
+  std::string run = arguments.has("run") ? arguments.text("run") : "";
+  std::string step = arguments.has("step") ? arguments.text("step") : "";
+  if (step.empty() && !run.empty() && !names_a_run(store, run) &&
+      (has_step_meant(read_run_state(store, choose_run(store, "").id), run) ||
+       !newest_run_of(store, project, run))) {
+    step.swap(run);
+  }
+  return {choose_run_or_recipe(store, project, run), step};
+}
+
+/// Until nobody drives the run any more. A step that was asked for may begin later.
+int follow(Context& context, const Project& project, Store& store, const LogTarget& what) {
+  const fs::path logs = run_folder(project, what.row.id) / "logs";
+  LogFollower follower(store, what.row.id, logs, what.step, context.out);
+  bool said = what.step.empty();
+  for (;;) {
+    // Asked before looking: what the driver wrote before it went is then there to be read.
+    const bool driven = store.driver_of(what.row.id).pid != 0;
+    follower.look();
+    if (!driven || context.out.failure() != 0) {
+      break;
+    }
+    if (!said && !follower.has_begun()) {
+      context.err.write(fmt::format("{} has not started yet\n", what.step));
+      said = true;
+    }
+    std::this_thread::sleep_for(kLookEvery);
+  }
+  if (!what.step.empty() && !follower.has_begun()) {
+    get_step(follower.state(), what.step);
+  }
+  return 0;
+}
+
+int logs(Context& context) {
+  const Arguments& arguments = context.arguments;
+  const Project project = existing_project(arguments);
+  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
+  LogTarget what = meant(arguments, project, *store);
+  const RunState state = read_run_state(*store, what.row.id);
+  const fs::path folder = run_folder(project, what.row.id) / "logs";
+  if (arguments.has("follow")) {
+    if (arguments.has("attempt")) {
+      refuse_attempt(arguments, what.row.id, what.step);
+    }
+    if (has_step_meant(state, what.step)) {
+      if (const auto steps = steps_meant(state, what.step); steps.size() == 1) {
+        what.step = steps.front()->path;
+      }
+    }
+    return follow(context, project, *store, what);
+  }
+  std::vector<const StepState*> steps;
+  if (what.step.empty()) {
+    for (const StepState& step : state.steps) {
+      steps.push_back(&step);
+    }
+  } else {
+    steps = steps_meant(state, what.step);
+  }
+  if (!what.step.empty() && steps.size() == 1) {
+    print_one(context, what.row.id, folder, *steps.front());
+  } else if (arguments.has("attempt")) {
+    refuse_attempt(arguments, what.row.id, what.step);
+  } else {
+    print_all(context, what.row.id, folder, steps);
+  }
+  return 0;
+}
+
+}  // namespace
+
+Command logs_command() {
+  using enum CommandParameter::Count;
+  return {"Everyday",
+          "logs",
+          "show step output (sanitized on a terminal and in GitHub Actions)",
+          {{"run", "RUN|STEP",
+            "run ID or ID prefix, @last, @failed, or a recipe name, which selects the recipe's "
+            "latest run (default: the latest run)",
+            optional},
+           {"step", "", "path of a step or group (default: all steps)", optional},
+           {"-f,--follow", "", "stream new output, including retries, while the run is executing",
+            optional},
+           {"--attempt", "N", "show the output of this attempt of the step", optional},
+           kStateParameter},
+          logs};
+}
+
+}  // namespace runbook

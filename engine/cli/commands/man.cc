@@ -1,0 +1,152 @@
+// runbook man: the manual page, as roff, from the table of commands.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/cli/shared/command.h"
+#include "engine/cli/shared/commands.h"
+#include "engine/cli/shared/help.h"
+
+namespace runbook {
+
+namespace {
+
+constexpr std::string_view kHead = R"(.TH RUNBOOK 1 "" "runbook {}" "User Commands"
+.SH NAME
+runbook \- run Lua workflows in checkpointed, resumable steps
+.SH SYNOPSIS
+.B runbook
+.I COMMAND
+.RI [ ARGUMENT ]...
+.br
+.B runbook
+.IR RECIPE .lua
+.SH DESCRIPTION
+Runbook is a workflow engine. A recipe is a Lua script that describes a procedure as a sequence of steps.
+Runbook executes the recipe and records its progress in a journal: a finished step is never repeated, a failed run
+resumes at the step that failed, and the outcome of an interrupted step is checked before the run continues.
+It is safe to kill runbook at any time.
+.PP
+Results are written to standard output, progress and errors to standard error.
+To select a run, use its ID, a unique prefix of its ID, @last or @failed.
+To select a step, use its path, as printed by
+.BR "runbook status" .
+Put
+.B \-\-
+before arguments that start with a dash.
+)";
+
+constexpr std::string_view kTail = R"(.SH ENVIRONMENT
+.TP
+.B RUNBOOK_STATE
+The state directory; \fB\-\-state\fR overrides it.
+Projects can share a state directory: each run resumes in its own project.
+.TP
+.B CI
+If set, runbook never prompts for input.
+.TP
+.B GITHUB_ACTIONS
+If set, output is formatted for GitHub Actions, and step output cannot issue workflow commands.
+Runbook masks secrets in its own output; later steps of the workflow mask them only if \fB\-\-add\-mask\fR is given.
+.TP
+.B GITHUB_STEP_SUMMARY
+The file to which runbook appends a summary of the session in GitHub Actions.
+.SH FILES
+.TP
+.I .runbook/
+The project's state directory, found by searching upward from the current directory.
+It contains the journals of all runs
+.RI ( state.db ),
+and their logs and files.
+.SH SEE ALSO
+.B runbook explain
+prints offline documentation for an error code or a function.
+)";
+
+/// Text that roff takes as it stands.
+std::string roff(std::string_view text) {
+  std::string escaped;
+  for (const char c : text) {
+    if (c == '\\') {
+      escaped += "\\e";
+    } else if (c == '-') {
+      escaped += "\\-";
+    } else if ((c == '.' || c == '\'') && escaped.empty()) {
+      escaped += std::string("\\&") + c;
+    } else {
+      escaped += c;
+    }
+  }
+  return escaped;
+}
+
+/// "\fB-p\fR, \fB--param\fR \fINAME=VALUE\fR", or "\fIrun\fR".
+std::string parameter_heading(const CommandParameter& parameter) {
+  if (!parameter.is_option()) {
+    return fmt::format("\\fI{}\\fR", roff(parameter.name));
+  }
+  const std::size_t comma = parameter.name.find(',');
+  std::string heading = fmt::format("\\fB{}\\fR", roff(parameter.name.substr(0, comma)));
+  if (comma != std::string_view::npos) {
+    heading += fmt::format(", \\fB{}\\fR", roff(parameter.name.substr(comma + 1)));
+  }
+  return heading +
+         (parameter.value.empty() ? "" : fmt::format(" \\fI{}\\fR", roff(parameter.value)));
+}
+
+std::string synopsis(const Command& command) {
+  std::string line = fmt::format("\\fBrunbook {}\\fR", roff(command.name));
+  bool options = false;
+  for (const CommandParameter& parameter : command.parameters) {
+    options = options || parameter.is_option();
+    if (!parameter.is_option()) {
+      const std::string name = fmt::format("\\fI{}\\fR", roff(parameter.name));
+      const bool required = parameter.count == CommandParameter::Count::required;
+      line += required ? " " + name : fmt::format(" [{}]", name);
+    }
+  }
+  return line + (options ? " [\\fIOPTION\\fR]..." : "");
+}
+
+std::string in_capitals(std::string_view text) {
+  std::string capitals(text);
+  std::transform(capitals.begin(), capitals.end(), capitals.begin(), [](char c) {
+    return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  });
+  return capitals;
+}
+
+std::string section_of(const Command& command) {
+  std::string text = fmt::format(".SS {}\n{}\n.PP\n{}.\n", roff(command.name), synopsis(command),
+                                 roff(command.summary));
+  for (const CommandParameter& parameter : command.parameters) {
+    text += fmt::format(".TP\n{}\n{}\n", parameter_heading(parameter), roff(parameter.help));
+  }
+  return text;
+}
+
+int man(Context& context) {
+  std::string page = fmt::format(kHead, RUNBOOK_VERSION);
+  for (const std::string_view group : command_groups()) {
+    page += fmt::format(".SH {} COMMANDS\n", in_capitals(group));
+    for (const Command& command : all_commands()) {
+      page += command.group == group ? section_of(command) : "";
+    }
+  }
+  page += ".SH EXIT STATUS\n";
+  for (const ExitCode& row : exit_codes()) {
+    page += fmt::format(".TP\n.B {}\n{}\n", row.code, roff(row.meaning));
+  }
+  context.out.write(page.append(kTail));
+  return 0;
+}
+
+}  // namespace
+
+Command man_command() {
+  return {
+      "Housekeeping", "man", "print the man page (view it with: runbook man | man -l -)", {}, man};
+}
+
+}  // namespace runbook

@@ -1,0 +1,191 @@
+// runbook resume [RUN|RECIPE]
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/cli/shared/chosen_run.h"
+#include "engine/cli/shared/confirmation.h"
+#include "engine/cli/shared/repeated_calls.h"
+#include "engine/cli/shared/run_facts.h"
+#include "engine/cli/shared/secret_names.h"
+#include "engine/cli/shared/session.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/cli/shared/typed_steps.h"
+#include "engine/journal/event_line.h"
+#include "engine/journal/load.h"
+#include "engine/session/mocked_run.h"
+#include "engine/session/run_options.h"
+#include "engine/view/ending.h"
+#include "engine/view/wording.h"
+
+namespace runbook {
+
+namespace {
+
+/// Those that nobody drives; if there are none, those that somebody does.
+std::vector<RunRow> resumable(Store& store) {
+  std::vector<RunRow> unfinished;
+  std::ranges::copy_if(store.list_runs(), std::back_inserter(unfinished), is_unfinished);
+  std::vector<RunRow> left;
+  std::ranges::copy_if(unfinished, std::back_inserter(left),
+                       [&](const RunRow& row) { return store.driver_of(row.id).pid == 0; });
+  return left.empty() ? unfinished : left;
+}
+
+[[noreturn]] void refuse_choice(const std::vector<RunRow>& runs) {
+  std::string commands;
+  for (const RunRow& row : runs) {
+    commands += fmt::format("{}{}  # {}", commands.empty() ? "" : "\n",
+                            command_text("resume", {row.id}), row.recipe);
+  }
+  throw Error(Code::unfinished_run,
+              fmt::format("{} runs are unfinished; specify which run to resume", runs.size()),
+              commands);
+}
+
+RunRow ask_which(Context& context, const std::vector<RunRow>& runs) {
+  std::string question = "Several runs are unfinished:\n";
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    question += fmt::format("{:>3}  {}", i + 1, run_line(runs[i], 0, context.clock.now(), ""));
+  }
+  question += fmt::format("Resume which run? [1-{}]: ", runs.size());
+  while (const std::optional<std::string> answer = ask_line(context, question)) {
+    for (std::size_t i = 0; i < runs.size(); ++i) {
+      if (*answer == std::to_string(i + 1) || *answer == runs[i].id) {
+        return runs[i];
+      }
+    }
+  }
+  refuse_choice(runs);
+}
+
+/// The newest run, unless it is finished and others are not.
+RunRow run_to_resume(Context& context, const Project& project, Store& store) {
+  const Arguments& arguments = context.arguments;
+  if (arguments.has("run")) {
+    return choose_run_or_recipe(store, project, arguments.text("run"));
+  }
+  RunRow newest = choose_run(store, "");
+  if (is_unfinished(newest)) {
+    return newest;
+  }
+  const std::vector<RunRow> runs = resumable(store);
+  if (runs.size() > 1) {
+    return can_ask(arguments) ? ask_which(context, runs) : (refuse_choice(runs), newest);
+  }
+  return runs.empty() ? newest : runs.front();
+}
+
+/// Says that a run of the recipe that began later is done: what this one still does comes on top of
+/// that. Where somebody can be asked: whether they want it.
+bool confirm_older(Context& context, const Project& project, Store& store, const RunRow& row) {
+  const std::filesystem::path recipe = place_of(project, store, row).recipe;
+  const std::vector<RunRow> runs = store.list_runs();
+  const auto newer = std::ranges::find_if(runs, [&](const RunRow& other) {
+    return other.created > row.created && static_cast<RunPhase>(other.state) == RunPhase::ok &&
+           is_run_of(project, store, other, recipe);
+  });
+  if (newer == runs.end()) {
+    return true;
+  }
+  context.err.write(
+      fmt::format("Run {} of this recipe started later and has finished ({}). Resuming run {} may "
+                  "overwrite its changes.\n",
+                  newer->id, ago(newer->updated, context.clock.now()), row.id));
+  if (!can_ask(context.arguments) || is_confirmed(context, "Resume the older run?")) {
+    return true;
+  }
+  context.err.write("Nothing was changed.\n");
+  return false;
+}
+
+/// As `run` prints them: the outputs, and how the last session ended.
+std::string result_events(Store& store, const std::string& run) {
+  std::string outputs;
+  std::string end;
+  store.read_events(run, 0, [&](StoredEvent& stored) {
+    const Event event = decode(std::move(stored));
+    if (std::holds_alternative<event::OutputSet>(event.payload)) {
+      outputs += to_json_line(event, run).dump() + "\n";
+    } else if (std::holds_alternative<event::SessionStarted>(event.payload)) {
+      end.clear();
+    } else if (std::holds_alternative<event::SessionEnded>(event.payload) ||
+               std::holds_alternative<event::RunFinished>(event.payload)) {
+      end += to_json_line(event, run).dump() + "\n";
+    }
+  });
+  return outputs + end;
+}
+
+/// Nothing is left to do: says so, and gives the results again.
+int say_finished(Context& context, const Project& project, Store& store, const RunRow& row) {
+  if (static_cast<RunPhase>(row.state) != RunPhase::ok) {
+    throw Error(Code::run_finished,
+                fmt::format("run {} has already ended: {}", row.id,
+                            phase_name(static_cast<RunPhase>(row.state))),
+                "start a new run: " + command_text("run", {row.recipe}));
+  }
+  context.err.write(fmt::format("Nothing left to do: run {} of {} is done.\n", row.id, row.recipe));
+  if (output_format(context.arguments, true) == OutputFormat::json) {
+    context.out.write(result_events(store, row.id));
+    return 0;
+  }
+  const RunState state = read_run_state(store, row.id);
+  show_secret_names(context, project, row.id, state);
+  context.out.write(output_lines(state));
+  return 0;
+}
+
+int resume(Context& context) {
+  const Project project = existing_project(context.arguments);
+  RunOptions options = session_options(context.arguments, project);
+  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_write);
+  const RunRow row = run_to_resume(context, project, *store);
+  if (!is_unfinished(row) && options.rerun.empty()) {
+    return say_finished(context, project, *store, row);
+  }
+  check_mocks(*store, row.id, context.arguments.has("mocks"), "resume");
+  go_on_with(options, project, *store, row);
+  check_typed_steps(context, *store, options);
+  if (!confirm_older(context, project, *store, row)) {
+    return kNotConfirmed;
+  }
+  if (!options.rerun.empty()) {
+    const RunState state = read_run_state(*store, row.id);
+    show_secret_names(context, project, row.id, state);
+    if (!confirm_reruns(context, state, options.rerun)) {
+      return kNotConfirmed;
+    }
+  }
+  options.as_new = context.arguments.all("new");
+  options.as_same = context.arguments.all("same");
+  const OutputFormat format = output_format(context.arguments, true);
+  if (format != OutputFormat::json && format != OutputFormat::quiet) {
+    context.err.write(fmt::format("Resuming run {} of {}.\n", row.id, row.recipe));
+  }
+  return report_session(context, project, *store, std::move(options)).exit;
+}
+
+}  // namespace
+
+Command resume_command() {
+  using enum CommandParameter::Count;
+  return {"Everyday", "resume", "resume a run from where it stopped",
+          session_parameters(
+              {{"run", "",
+                "run ID or ID prefix, @last, @failed, or a recipe name, which selects the recipe's "
+                "latest run (default: the latest run, or the only unfinished run)",
+                optional},
+               {"--same", "STEP",
+                "confirm that this step was renamed, and keep the work recorded under its old name",
+                many},
+               {"--new", "STEP",
+                "treat this step as new, even if it makes the same calls as a recorded step", many},
+               kMayChangeParameter}),
+          resume};
+}
+
+}  // namespace runbook

@@ -1,0 +1,194 @@
+// runbook runs: the runs of the project, the newest first.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "engine/base/duration.h"
+#include "engine/base/error.h"
+#include "engine/base/shown_text.h"
+#include "engine/base/suggestion.h"
+#include "engine/cli/shared/chosen_run.h"
+#include "engine/cli/shared/run_facts.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/journal/damaged_run.h"
+#include "engine/view/answered_question.h"
+#include "engine/view/run_json.h"
+
+namespace runbook {
+
+namespace {
+
+/// A run and the pid of who drives it, 0 if nobody does.
+struct RunEntry {
+  RunRow row;
+  int driver = 0;
+};
+
+constexpr std::array<std::pair<const char*, RunPhase>, 4> kStates = {
+    {{"failed", RunPhase::failed},
+     {"waiting", RunPhase::waiting},
+     {"unknown", RunPhase::unknown},
+     {"running", RunPhase::running}}};
+
+/// Returns why a cancelled run ended by an error; empty if a person cancelled it. A run that
+/// cancels itself keeps the exit code of its failure. One that the next `runbook run` cancels exits
+/// 0, and is recognised by the reason in its journal.
+std::string failure_of_cancelled(Store& store, const RunRow& row) {
+  constexpr int kCancelledWhileRunning = 143;
+  if (static_cast<RunPhase>(row.state) != RunPhase::cancelled) {
+    return {};
+  }
+  const std::optional<RunState> state = read_intact_run_state(store, row.id);
+  if (!state || !state->cancel) {
+    return {};
+  }
+  const std::string& reason = state->cancel->reason;
+  // Earlier releases recorded an interruption as "it was cut off".
+  const bool has_failed = (row.exit > 0 && row.exit != kCancelledWhileRunning) ||
+                          reason == "it was interrupted" || reason == "it was cut off" ||
+                          reason == "it failed again" || reason.starts_with("it failed (") ||
+                          reason.starts_with("its recipe ended it: ");
+  return has_failed ? one_line(reason) : std::string();
+}
+
+/// Returns what the line of a run adds to its state; usually nothing.
+std::string remark_on(const Arguments& arguments, Store& store, const RunEntry& listed) {
+  if (row_phase(listed.row, listed.driver) != RunPhase::waiting) {
+    return arguments.has("failed") ? failure_of_cancelled(store, listed.row) : std::string();
+  }
+  const RunState state = read_intact_run_state(store, listed.row.id).value_or(RunState());
+  std::string remark;
+  for (const auto& [path, question] : state.questions) {
+    const StepState* step = state.find_step(path);
+    if (step == nullptr || step->state != State::waiting) {
+      continue;
+    }
+    if (!question.answer) {
+      return {};  // it still waits for a person
+    }
+    remark = answered_text(state, *step);
+  }
+  return remark;
+}
+
+/// In one of the states that were asked for; in any, if none was.
+bool has_wanted_state(const Arguments& arguments, Store& store, const RunEntry& listed) {
+  if (arguments.has("failed") && !failure_of_cancelled(store, listed.row).empty()) {
+    return true;
+  }
+  bool any = true;
+  for (const auto& [option, phase] : kStates) {
+    if (arguments.has(option)) {
+      any = false;
+      if (row_phase(listed.row, listed.driver) == phase) {
+        return true;
+      }
+    }
+  }
+  return any;
+}
+
+void check_recipe(const Project& project, const std::vector<RunRow>& rows,
+                  const std::string& recipe) {
+  std::vector<std::string> known;
+  for (const RunRow& row : rows) {
+    if (is_of_recipe(project, row, recipe)) {
+      return;
+    }
+    known.push_back(row.recipe);
+    known.push_back(row.name);
+  }
+  throw Error(Code::run_not_found, fmt::format("no runs found for recipe \"{}\"{}", recipe,
+                                               did_you_mean(recipe, known)));
+}
+
+std::vector<RunEntry> wanted_runs(Context& context, Store& store, const Project& project) {
+  const Arguments& arguments = context.arguments;
+  const std::vector<RunRow> rows = store.list_runs();
+  const std::string recipe = arguments.has("recipe") ? arguments.text("recipe") : "";
+  if (!recipe.empty()) {
+    check_recipe(project, rows, recipe);
+  }
+  const Timestamp since =
+      arguments.has("since") ? context.clock.now() - parse_duration(arguments.text("since")).count()
+                             : 0;
+  std::vector<RunEntry> wanted;
+  for (const RunRow& row : rows) {
+    const RunEntry listed{row, store.driver_of(row.id).pid};
+    if (row.updated >= since && (recipe.empty() || is_of_recipe(project, row, recipe)) &&
+        has_wanted_state(arguments, store, listed)) {
+      wanted.push_back(listed);
+    }
+  }
+  return wanted;
+}
+
+/// What is known of a run whose journal is damaged.
+RunState state_of_row(const RunRow& row) {
+  RunState state;
+  state.created.recipe = row.recipe;
+  state.created_time = row.created;
+  state.updated = row.updated;
+  state.phase = row_phase(row, 0);
+  state.exit = row.exit;
+  return state;
+}
+
+std::string as_json(Context& context, Store& store, const std::vector<RunEntry>& runs) {
+  OrderedJson list = OrderedJson::array();
+  for (const RunEntry& listed : runs) {
+    RunFacts facts;
+    facts.row = listed.row;
+    facts.driver = listed.driver;
+    facts.now = context.clock.now();
+    const std::optional<RunState> state = read_intact_run_state(store, listed.row.id);
+    list.push_back(run_head_json(state ? *state : state_of_row(listed.row), facts));
+  }
+  return list.dump() + "\n";
+}
+
+int runs(Context& context) {
+  const OutputFormat format = output_format(context.arguments, false);
+  const Project project = existing_project(context.arguments);
+  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
+  const std::vector<RunEntry> wanted = wanted_runs(context, *store, project);
+  if (format == OutputFormat::json) {
+    context.out.write(as_json(context, *store, wanted));
+    return 0;
+  }
+  for (const RunEntry& listed : wanted) {
+    std::string line = run_line(listed.row, listed.driver, context.clock.now(), "");
+    if (const std::string remark = remark_on(context.arguments, *store, listed); !remark.empty()) {
+      line.insert(line.size() - 1, fmt::format("  ({})", remark));
+    }
+    context.out.write(line);
+  }
+  if (wanted.empty()) {
+    context.err.write("no matching runs\n");
+  }
+  return 0;
+}
+
+}  // namespace
+
+Command runs_command() {
+  using enum CommandParameter::Count;
+  return {
+      "Inspect",
+      "runs",
+      "list the project's runs",
+      {{"--failed", "", "only failed runs, including runs cancelled because of an error", optional},
+       {"--waiting", "", "only runs that are waiting for operator input", optional},
+       {"--unknown", "", "only runs with an unknown outcome", optional},
+       {"--running", "", "only runs that are currently executing", optional},
+       {"--recipe", "RECIPE", "only runs of this recipe", optional},
+       {"--since", "DURATION", "only runs that were active within this period, such as 7d",
+        optional},
+       kOutputParameter,
+       kStateParameter},
+      runs};
+}
+
+}  // namespace runbook

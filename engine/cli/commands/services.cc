@@ -1,0 +1,94 @@
+// runbook services [RUN]: the background processes of a run and whether they live.
+// runbook services stop RUN NAME ends one by hand.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/base/error.h"
+#include "engine/base/suggestion.h"
+#include "engine/cli/shared/chosen_run.h"
+#include "engine/cli/shared/run_facts.h"
+#include "engine/io/loop.h"
+#include "engine/journal/load.h"
+#include "engine/service/service.h"
+#include "engine/view/wording.h"
+
+namespace runbook {
+
+namespace {
+
+constexpr std::chrono::milliseconds kGrace{10'000};
+
+// Nothing is recorded: a resume that needs the service says that it is gone, or starts it again.
+int stop_service(Context& context) {
+  const Arguments& arguments = context.arguments;
+  if (!arguments.has("service")) {
+    throw Error(Code::usage, "services stop: a run and a service name are required",
+                "runbook services stop RUN NAME");
+  }
+  const Project project = existing_project(arguments);
+  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
+  const std::string run = choose_run_or_recipe(*store, project, arguments.text("of")).id;
+  const std::string name = arguments.text("service");
+  Loop loop(context.clock);
+  Services services(loop, run_folder(project, run), run);
+  const std::vector<std::string> names = services.names();
+  if (std::ranges::find(names, name) == names.end()) {
+    throw Error(Code::service_not_found,
+                fmt::format("run {} has no service {}{}", run, name, did_you_mean(name, names)));
+  }
+  const bool lives = services.status(name).supervised;
+  loop.spawn(services.stop(name, kGrace));
+  loop.run();
+  context.err.write(fmt::format("service {} {}\n", name, lives ? "stopped" : "is not running"));
+  return 0;
+}
+
+int services(Context& context) {
+  const Arguments& arguments = context.arguments;
+  if (arguments.has("run") && arguments.text("run") == "stop") {
+    return stop_service(context);
+  }
+  if (arguments.has("of")) {
+    throw Error(Code::usage, "services accepts only one run",
+                "to stop a service: runbook services stop RUN NAME");
+  }
+  const Project project = existing_project(arguments);
+  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
+  const RunRow row =
+      choose_run_or_recipe(*store, project, arguments.has("run") ? arguments.text("run") : "");
+  const RunState state = read_run_state(*store, row.id);
+  if (state.services.empty()) {
+    context.err.write(fmt::format("run {} has not started any services\n", row.id));
+    return 0;
+  }
+  Loop loop(context.clock);
+  const Services files(loop, run_folder(project, row.id), row.id);
+  std::vector<std::pair<std::string, std::string>> rows;
+  for (const ServiceLine& line : service_lines(context, project, row.id, state)) {
+    rows.emplace_back(line.name,
+                      fmt::format("{}  log {}", line.status, files.log_path(line.name).string()));
+  }
+  context.out.write(aligned(rows, ""));
+  return 0;
+}
+
+}  // namespace
+
+Command services_command() {
+  using enum CommandParameter::Count;
+  return {"Inspect",
+          "services",
+          "list or stop a run's background services",
+          {{"run", "",
+            "run ID or ID prefix, @last, @failed, or a recipe name (default: the latest run). To "
+            "stop a service, use: runbook services stop RUN NAME",
+            optional},
+           {"of", "RUN", "the run that started the service (only for `services stop`)", optional},
+           {"service", "", "the name of the service (only for `services stop`)", optional},
+           kStateParameter},
+          services};
+}
+
+}  // namespace runbook

@@ -1,0 +1,383 @@
+// runbook test [FILE…]: recipes are run as their tests say, and killed with --crash.
+
+#include <fmt/format.h>
+#include <stdlib.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <thread>
+
+#include "engine/base/duration.h"
+#include "engine/base/error.h"
+#include "engine/base/file.h"
+#include "engine/base/path.h"
+#include "engine/cli/shared/state_folder.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/lua/module.h"
+#include "engine/recipe/catalogue.h"
+#include "engine/runner/runner.h"
+#include "engine/store/memory_store.h"
+#include "engine/testing/answered_primitives.h"
+#include "engine/testing/left_services.h"
+#include "engine/testing/test_module.h"
+#include "engine/view/failure_card.h"
+
+namespace runbook {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+/// How long --crash takes.
+constexpr std::chrono::milliseconds kCrashTests{60'000};
+constexpr std::string_view kTests = "tests";  // the step that all tests are items of
+
+/// For the files of tested runs; gone with the object. Short, since sockets lie in it.
+class TestFolder {
+ public:
+  TestFolder() {
+    std::error_code missing;
+    const fs::path parent = fs::temp_directory_path(missing);
+    std::string name = (parent / "runbook-XXXXXX").string();
+    if (missing || ::mkdtemp(name.data()) == nullptr) {
+      refuse(Code::file_unwritable,
+             missing ? "TMPDIR is not a directory"
+                     : fmt::format("cannot create a directory in {}", parent.string()));
+    }
+    path_ = name;
+  }
+  ~TestFolder() {
+    std::error_code ignored;  // what is left lies among temporary files
+    fs::remove_all(path_, ignored);
+  }
+  TestFolder(const TestFolder&) = delete;
+  TestFolder& operator=(const TestFolder&) = delete;
+  const fs::path& path() const { return path_; }
+
+ private:
+  fs::path path_;
+};
+
+/// As a text in Lua.
+std::string quoted(const std::string& text) {
+  std::string lua = "\"";
+  for (const char c : text) {
+    lua += c == '\\' || c == '"' ? "\\" : "";
+    lua += c;
+  }
+  return lua + "\"";
+}
+
+/// Prints each test as it ends, and counts.
+class TestReporter {
+ public:
+  explicit TestReporter(Context& context)
+      : context_(context),
+        is_json_(output_format(context.arguments, false) == OutputFormat::json) {}
+
+  void begin_file(std::string name) { file_ = std::move(name); }
+
+  void event(const Event& event, const RunState& state) {
+    const auto* finished = std::get_if<event::StepFinished>(&event.payload);
+    if (finished == nullptr || parent_path(event.step) != kTests) {
+      return;
+    }
+    const StepState* step = state.find_step(event.step);
+    const Json value = finished->value.parse();
+    const bool is_skipped = finished->state == State::skipped;
+    const bool has_ended_well = has_result(finished->state);
+    const bool is_untried = has_ended_well && value.is_object() && value.value("untried", false);
+    const bool is_ok = has_ended_well && !is_untried;
+    ++(is_skipped ? skipped_ : is_untried ? untried_ : is_ok ? passed_ : failed_);
+    const Timestamp ms = event.time - step->started_time;
+    const std::string name(last_segment(event.step));
+    if (is_json_) {
+      context_.out.write(json_line({{"file", file_},
+                                    {"test", name},
+                                    {"ok", is_ok},
+                                    {"ms", ms},
+                                    {has_ended_well ? "result" : "error", value}}));
+    } else {
+      context_.out.write(fmt::format("{} {}: {} ({})\n{}",
+                                     is_skipped   ? "skipped"
+                                     : is_untried ? "untried"
+                                     : is_ok      ? "ok     "
+                                                  : "FAILED ",
+                                     file_, name, format_duration(std::chrono::milliseconds(ms)),
+                                     has_ended_well ? crash_lines(value) : message_lines(value)));
+    }
+  }
+
+  /// The file itself is at fault.
+  void fail(const Error& error) {
+    ++failed_;
+    context_.err.write(error_lines(error, context_.state_option));
+  }
+
+  int end() {
+    if (untried_ > 0) {
+      context_.err.write(
+          "hint: use --timeout 10m to give --crash more time. Alternatively, use --cuts 3 to test "
+          "only 3 crash points per test, with no time limit\n");
+    }
+    if (!is_json_) {
+      context_.out.write(
+          fmt::format("{} passed, {} failed, {} skipped{}\n", passed_, failed_, skipped_,
+                      untried_ == 0 ? std::string() : fmt::format(", {} not tried", untried_)));
+    }
+    return failed_ > 0 ? 1 : untried_ > 0 ? code_info(Code::timed_out).exit : 0;
+  }
+
+ private:
+  static std::string message_lines(const Json& error) {
+    std::string text = Error::from_json(error).message;
+    std::string lines;
+    while (!text.empty()) {
+      const std::size_t end = std::min(text.find('\n'), text.size());
+      lines += fmt::format("       {}\n", text.substr(0, end));
+      text.erase(0, end + 1);
+    }
+    return lines;
+  }
+
+  /// What --crash has to say of a test that passed.
+  static std::string crash_lines(const Json& result) {
+    if (!result.is_object()) {
+      return "";
+    }
+    if (result.value("untried", false)) {
+      return "       no crash point was tested: the time limit was reached\n";
+    }
+    const int tried = result.value("tried", 0);
+    const int cuts = result.value("cuts", 0);
+    std::string text = fmt::format("       killed at {} of {} crash points{}\n", tried, cuts,
+                                   tried < cuts ? "; to test all of them, use --cuts all" : "");
+    std::vector<std::string> ignored = result.value("ignored", std::vector<std::string>());
+    constexpr std::size_t kShown = 5;
+    if (ignored.size() > kShown) {
+      const std::size_t more = ignored.size() - kShown;
+      ignored.resize(kShown);
+      ignored.push_back(fmt::format("and {} more", more));
+    }
+    if (!ignored.empty()) {
+      text +=
+          fmt::format("       not compared (varies between runs): {}\n", fmt::join(ignored, ", "));
+    }
+    for (const std::string& note : result.value("notes", std::vector<std::string>())) {
+      text += fmt::format("       note: {}\n", note);
+    }
+    return text;
+  }
+
+  Context& context_;
+  bool is_json_;
+  std::string file_;
+  int passed_ = 0, failed_ = 0, skipped_ = 0;
+  int untried_ = 0;  ///< by --crash, for want of time
+};
+
+/// Hears of the session that runs one test file.
+class FileObserver final : public RunObserver {
+ public:
+  FileObserver(Context& context, TestReporter& reporter) : context_(context), reporter_(reporter) {}
+  void notice(const std::string& sentence) override { context_.err.write(sentence + "\n"); }
+  void event(const Event& event, const RunState& state) override { reporter_.event(event, state); }
+
+ private:
+  Context& context_;
+  TestReporter& reporter_;
+};
+
+int number_of(const Arguments& arguments, const char* name, int otherwise) {
+  if (!arguments.has(name)) {
+    return otherwise;
+  }
+  const std::string& text = arguments.text(name);
+  if (text.empty() || text.size() > 9 ||
+      text.find_first_not_of("0123456789") != std::string::npos) {
+    refuse(Code::usage,
+           fmt::format("--{} must be an integer of at most nine digits, not \"{}\"", name, text));
+  }
+  return std::stoi(text);
+}
+
+/// What the Lua of the tests is told (stdlib/test).
+Json settings_of(Context& context, const Project& project, const std::vector<Module>& modules) {
+  const Arguments& arguments = context.arguments;
+  const Timestamp now = context.clock.now();
+  const int cores = static_cast<int>(std::max(std::thread::hardware_concurrency(), 1U));
+  Json settings{{"root", project.root.string()},
+                {"at", now},
+                {"jobs", number_of(arguments, "jobs", cores)},
+                {"seed", number_of(arguments, "seed", 1)},
+                {"crash", arguments.has("crash")},
+                {"record", arguments.has("record")},
+                {"primitives", testing::answered_primitives(project, modules)}};
+  if (arguments.has("filter")) {
+    settings["filter"] = arguments.text("filter");
+  }
+  if (arguments.has("cut")) {
+    settings["cut"] = number_of(arguments, "cut", 0);
+  }
+  if (arguments.has("cuts")) {
+    const bool all = arguments.text("cuts") == "all";
+    settings["cuts"] = all ? Json("all") : Json(number_of(arguments, "cuts", 0));
+    if (settings["cuts"] == 0) {
+      refuse(Code::usage, "--cuts must be a positive integer or \"all\"");
+    }
+  }
+  const bool says_where = arguments.has("cuts") || arguments.has("cut");
+  if (arguments.has("timeout") || !says_where) {
+    const std::chrono::milliseconds time =
+        arguments.has("timeout") ? parse_duration(arguments.text("timeout")) : kCrashTests;
+    constexpr int kBegins = 5, kParts = 6;  // what has begun by then ends in time
+    settings["ends"] = static_cast<double>(now + time.count() * kBegins / kParts) / 1000;
+  }
+  return settings;
+}
+
+/// Returns it as Lua reads it. Throws Error(encoding_invalid) if a path in it is no UTF-8 text.
+std::string told_text(const Json& told) {
+  try {
+    return dump_json(told);
+  } catch (const Error& error) {
+    refuse(Code::encoding_invalid, "invalid test path: " + error.message,
+           "rename the file or directory");
+  }
+}
+
+/// A test file, and what it is called.
+struct TestFile {
+  fs::path path;
+  std::string name;
+  bool is_generated = false;  ///< by make_test()
+};
+
+/// For a recipe that has none: its commands and requests succeed.
+fs::path make_test(const fs::path& folder, const fs::path& recipe, const Arguments& arguments) {
+  std::string params;
+  for (const std::string& parameter : arguments.all("param")) {
+    const std::size_t equals = parameter.find('=');
+    if (equals == std::string::npos) {
+      refuse(Code::usage, fmt::format("-p expects NAME=VALUE, not \"{}\"", parameter));
+    }
+    params += fmt::format("[{}] = {}, ", quoted(parameter.substr(0, equals)),
+                          quoted(parameter.substr(equals + 1)));
+  }
+  std::string params_files;
+  for (const std::string& name : arguments.all("params-file")) {
+    params_files += quoted(fs::absolute(name).string()) + ", ";
+  }
+  const fs::path file = folder / (recipe.stem().string() + "_test.lua");
+  write_file_atomically(file, fmt::format("local test = require 'test'\n"
+                                          "test('all calls succeed', function()\n"
+                                          "  test.run({}, {{\n"
+                                          "    params = {{ {} }}, params_file = {{ {} }}, calls = "
+                                          "{{ process = {{}}, http = {{}} }},\n"
+                                          "  }})\n"
+                                          "end)\n",
+                                          quoted(recipe.string()), params, params_files));
+  return file;
+}
+
+std::vector<TestFile> chosen_files(const Context& context, const Project& project,
+                                   const fs::path& folder) {
+  const std::vector<std::string> named = context.arguments.all("file");
+  std::vector<TestFile> files;
+  if (named.empty()) {
+    for (const fs::path& path : test_files(project)) {
+      files.push_back({path, recipe_name(project, path)});
+    }
+  }
+  for (const std::string& name : named) {
+    const fs::path file = find_recipe(project, fs::current_path(), name, context.modules);
+    files.push_back({is_test_file(file) ? file : make_test(folder, file, context.arguments),
+                     recipe_name(project, file), !is_test_file(file)});
+  }
+  return files;
+}
+
+/// Of the tests themselves.
+void end_services(Clock& clock, const fs::path& state_folder) {
+  Loop loop(clock);
+  loop.spawn(testing::end_services(loop, state_folder));
+  loop.run();
+}
+
+int test(Context& context) {
+  const Project project = project_of(context.arguments);
+  const TestFolder folder;
+  std::vector<Module> modules = context.modules.all();
+  const Json settings = settings_of(context, project, modules);
+  modules.push_back(test_module());
+  TestReporter reporter(context);
+  const std::vector<TestFile> files = chosen_files(context, project, folder.path());
+  if (files.empty()) {
+    refuse(Code::recipe_not_found, fmt::format("no tests found in {}", project.root.string()),
+           "create a file NAME_test.lua next to the recipe. For the test API, run: runbook explain "
+           "test.run");
+  }
+  int number = 0;
+  for (const TestFile& file : files) {
+    const std::unique_ptr<Store> store = make_memory_store();
+    RunOptions options;
+    options.root = project.root;
+    options.recipe = file.path;
+    options.state_folder = folder.path() / "session";
+    options.inbox_every = std::chrono::milliseconds{0};
+    Json told = settings;
+    told["file"] = file.path.string();
+    told["is_generated"] = file.is_generated;
+    told["files_left"] = files.size() - static_cast<std::size_t>(number);
+    told["folder"] = (folder.path() / std::to_string(++number)).string();
+    options.epilogue =
+        fmt::format("require('test').run_all(require('json').decode({}))", quoted(told_text(told)));
+    make_private_directory(options.state_folder);
+    reporter.begin_file(file.name);
+    FileObserver observer(context, reporter);
+    const RunReport report = drive(context.clock, *store, modules, std::move(options), observer, {},
+                                   Journal::Writer::on_loop);
+    end_services(context.clock, folder.path() / "session");
+    const bool is_of_test = report.error && parent_path(report.error->path) == kTests;
+    if (report.error && !is_of_test && report.error->code != Code::items_failed) {
+      reporter.fail(*report.error);
+    }
+  }
+  return reporter.end();
+}
+
+}  // namespace
+
+Command test_command() {
+  using enum CommandParameter::Count;
+  return {
+      "Everyday",
+      "test",
+      "run recipe tests, optionally with simulated crashes",
+      {{"file", "",
+        "NAME_test.lua files to run, or a recipe to test without a test file; default: all tests "
+        "in the project",
+        many},
+       {"-p,--param", "NAME=VALUE", "set a parameter when testing a recipe without a test file",
+        many},
+       {"-P,--params-file", "FILE",
+        "read parameters from a file when testing a recipe without a test file", many},
+       {"--filter", "TEXT", "run only tests whose name contains TEXT", optional},
+       {"--crash", "", "kill each run at many points, resume it, and compare the results",
+        optional},
+       {"--cuts", "N",
+        "number of crash points to try per test, or \"all\"; default: as many as fit in a minute",
+        optional},
+       {"--seed", "N", "seed for the random choice of crash points; default: 1", optional},
+       {"--cut", "N", "test only crash point number N", optional},
+       {"--timeout", "DURATION", "time limit for --crash; default: 1m, or no limit with --cuts",
+        optional},
+       {"--jobs", "N", "number of tests to run concurrently; default: one per CPU", optional},
+       {"--record", "",
+        "use the real tools for calls mocked with test.recorded(), and save the results", optional},
+       kStateParameter,
+       kOutputParameter},
+      test};
+}
+
+}  // namespace runbook

@@ -1,0 +1,142 @@
+// The store: can it be read and written, are the journals whole, who holds locks?
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "engine/base/error.h"
+#include "engine/base/file_lock.h"
+#include "engine/base/shown_text.h"
+#include "engine/cli/doctor/doctor.h"
+#include "engine/cli/shared/chosen_run.h"
+#include "engine/journal/load.h"
+#include "engine/journal/shared_rows.h"
+
+namespace runbook {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+using Is = Finding::State;
+
+/// Writes a message that nobody reads, and takes it away again.
+Finding try_writing(const fs::path& folder, std::size_t runs) {
+  const auto store = open_store(folder, OpenMode::read_write);
+  const std::string inbox = fmt::format("doctor/{}", getpid());
+  store->put_message(inbox, "null");
+  for (const InboxMessage& message : store->list_messages(inbox)) {
+    store->remove_message(message.id);
+  }
+  return {Is::ok, "store",
+          fmt::format("{} {}, readable and writable", runs, runs == 1 ? "run" : "runs"), ""};
+}
+
+void look_at_shared_rows(Store& store, const RunRow& row, const RunState& state,
+                         std::vector<Finding>& findings) {
+  const std::vector<std::string> damaged = damaged_rows(store, row.id, state);
+  if (store.find_run(row.id).value().head != state.last) {
+    return;  // it is running, and its rows are newer than `state`
+  }
+  for (const std::string& text : damaged) {
+    findings.push_back({Is::wrong, "store", text, "restore state.db from a backup"});
+  }
+}
+
+void look_at_project_state(Store& store, std::vector<Finding>& findings) {
+  StateCheck check;
+  for (const StateEntry& entry : store.list_state("")) {
+    try {
+      check.check(store, entry);
+    } catch (const Error& error) {
+      findings.push_back(wrong("state", error));
+    }
+  }
+}
+
+/// Reads every journal: the chain of hashes shows what was changed or cut off.
+void look_at_journals(Store& store, const std::vector<RunRow>& runs,
+                      std::vector<Finding>& findings) {
+  std::size_t whole = 0;
+  Sequence events = 0;
+  for (const RunRow& row : runs) {
+    try {
+      const RunState state = read_run_state(store, row.id);
+      events += state.last;
+      ++whole;
+      look_at_shared_rows(store, row, state, findings);
+    } catch (const Error& error) {
+      findings.push_back(wrong("journal", error));
+      if (error.code == Code::journal_corrupt &&
+          static_cast<RunPhase>(row.state) == RunPhase::cancelled) {
+        findings.back() = {Is::remark, "journal", error.message + "; the run is cancelled", ""};
+      }
+    }
+  }
+  if (whole == runs.size()) {
+    findings.push_back(
+        {Is::ok, "journals", fmt::format("{} events, all hash chains intact", events), ""});
+  }
+}
+
+void look_at_lock(Store& store, const fs::path& folder, const RunRow& row,
+                  std::vector<Finding>& findings) {
+  const Driver driver = store.driver_of(row.id);
+  const int reaper = FileLock::holder_pid(folder / "children.lock");
+  if (driver.pid != 0) {
+    findings.push_back({Is::remark, "lock",
+                        fmt::format("run {} is being executed by {} ({})", row.id,
+                                    process_text(driver.pid), one_line(driver.name)),
+                        ""});
+  } else if (reaper != 0) {
+    findings.push_back(
+        {Is::remark, "lock",
+         fmt::format("child processes of run {} are still exiting ({} is waiting for them)", row.id,
+                     process_text(reaper)),
+         "if you resume the run, runbook first waits for these processes to exit"});
+  } else if (!row.lock.empty() && is_unfinished(row)) {
+    findings.push_back(
+        {Is::remark, "lock",
+         fmt::format("lock \"{}\" is held by run {}, which is unfinished but not running", row.lock,
+                     row.id),
+         fmt::format("runbook resume {}", row.id)});
+  }
+}
+
+void look_at_runs(const Project& project, std::vector<Finding>& findings) {
+  const auto store = open_store(project.state, OpenMode::read_only);
+  const std::vector<RunRow> runs = store->list_runs();
+  try {
+    findings.push_back(try_writing(project.state, runs.size()));
+  } catch (const Error& error) {
+    findings.push_back(wrong("store", error));
+  }
+  look_at_journals(*store, runs, findings);
+  look_at_project_state(*store, findings);
+  for (const RunRow& row : runs) {
+    try {
+      look_at_lock(*store, run_folder(project, row.id), row, findings);
+    } catch (const Error& error) {
+      findings.push_back(wrong("lock", error));
+    }
+  }
+}
+
+}  // namespace
+
+void look_at_store(const Project& project, std::vector<Finding>& findings) {
+  std::error_code hidden;
+  if (!fs::status_known(fs::status(project.state / "runs", hidden))) {
+    return;  // the folder's own finding says why
+  }
+  try {
+    if (has_store(project.state)) {
+      look_at_runs(project, findings);
+    } else {
+      findings.push_back({Is::remark, "store", "not created yet", ""});
+    }
+  } catch (const Error& error) {
+    findings.push_back(wrong("store", error));
+  }
+}
+
+}  // namespace runbook

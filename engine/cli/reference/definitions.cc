@@ -1,0 +1,149 @@
+#include "engine/cli/reference/definitions.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/base/shown_text.h"
+#include "engine/check/checker.h"
+#include "engine/cli/reference/lua_definitions.h"
+#include "engine/cli/reference/lua_functions.h"
+#include "engine/cli/reference/primitives.h"
+#include "engine/lua/loader.h"
+
+namespace runbook {
+
+namespace {
+
+std::string comment_line(std::string_view text) {
+  std::string line = "--- " + one_line(text, 1000);
+  line.erase(line.find_last_not_of(' ') + 1);
+  return line + "\n";
+}
+
+std::string option_class(const Primitive& primitive, const std::vector<Handle>& handles) {
+  std::string text = comment_line(fmt::format("@class {}.Options", primitive.name()));
+  for (const Option& option : primitive.function->options) {
+    const bool known = std::any_of(handles.begin(), handles.end(), [&](const Handle& handle) {
+      return handle.options.contains(option.name);
+    });
+    const bool optional = known || option.required == Required::no;
+    text += comment_line(fmt::format("@field {}{} {} {}", option.rest ? "[integer]" : option.name,
+                                     optional && !option.rest ? "?" : "",
+                                     option.rest ? "any" : annotated_type(option), option.help));
+  }
+  return text + "\n";
+}
+
+std::string result_class(const Primitive& primitive) {
+  std::string text;
+  for (const Field& field : primitive.function->returns.fields) {
+    const bool optional = field.type.ends_with('?');
+    text += comment_line(fmt::format("@field {}{} {} {}", field.name, optional ? "?" : "",
+                                     field.type.substr(0, field.type.find('?')), field.help));
+  }
+  return text.empty()
+             ? ""
+             : comment_line(fmt::format("@class {}.Result", primitive.name())) + text + "\n";
+}
+
+/// The parameters of a function that is called with a table, or with values by position: the first
+/// of those may be the table.
+std::string parameters_of(const Primitive& primitive, std::vector<std::string>& names) {
+  std::string text;
+  bool needs_any = false;
+  for (const Option& option : primitive.function->options) {
+    needs_any = needs_any || option.required == Required::yes;
+    if (option.positional) {
+      text += comment_line(
+          names.empty()
+              ? fmt::format("@param {}{} {}|{}.Options {}", option.name,
+                            option.required == Required::yes ? "" : "?", annotated_type(option),
+                            primitive.name(), option.help)
+              : fmt::format("@param {}? {} {}", option.name, annotated_type(option), option.help));
+      names.emplace_back(option.name);
+    }
+  }
+  if (names.empty() && !primitive.function->options.empty()) {
+    names.emplace_back("options");
+    text += comment_line(
+        fmt::format("@param options{} {}.Options", needs_any ? "" : "?", primitive.name()));
+  }
+  return text;
+}
+
+std::string definition(const Primitive& primitive) {
+  const Function& function = *primitive.function;
+  std::string text = comment_line(function.summary);
+  text += comment_line(fmt::format("Effect class: {}; after an interruption: {}.",
+                                   effect_text(function), settled_text(function)));
+  std::string errors;
+  for (const Code code : function.errors) {
+    errors += fmt::format("{}{} {}", errors.empty() ? "Errors: " : " · ", code_text(code),
+                          code_info(code).sentence);
+  }
+  text += errors.empty() ? "" : comment_line(errors);
+  std::vector<std::string> names;
+  text += parameters_of(primitive, names);
+  text += comment_line(
+      fmt::format("@return {} result {}", result_type(primitive), function.returns.words));
+  return text + fmt::format("function {}({}) end\n\n", primitive.name(), fmt::join(names, ", "));
+}
+
+bool is_redefined(const std::vector<LuaFunction>& functions, std::string_view name) {
+  return std::any_of(functions.begin(), functions.end(),
+                     [&](const LuaFunction& function) { return function.name == name; });
+}
+
+}  // namespace
+
+std::string global_definitions() {
+  return source_definitions(lua::stdlib_source("core/globals").value_or(""), "G", "", nullptr) +
+         source_definitions(lua::stdlib_source("param").value_or(""), "M", "param.", nullptr) +
+         "--- @type param\nparam = {}\n\n--- @type bigint.make\nbigint = nil\n\n--- @alias path "
+         "string relative to the project root\n--- @alias duration string such as \"30s\"\n--- "
+         "@alias url string\n--- @alias secret string returned by secret()\n";
+}
+
+std::string module_definitions(const Module& module) {
+  std::string text = comment_line(module.summary);
+  text += fmt::format("--- @class {}\nlocal {} = {{}}\n\n", module.name, module.name);
+  const std::vector<LuaFunction> redefined = lua_functions(module);
+  const std::vector<Handle> handles = handles_of(module);
+  for (const Function& function : module.functions) {
+    if (function.in_lua) {
+      continue;  // its own comment says it all
+    }
+    const Primitive primitive{&module, &function};
+    text += function.options.empty() ? "" : option_class(primitive, handles);
+    text += result_class(primitive);
+    text += is_redefined(redefined, function.name) ? "" : definition(primitive);
+  }
+  return text + source_definitions(module.lua, "M", fmt::format("{}.", module.name), &module);
+}
+
+std::string data_definitions() {
+  return R"(--- Helpers for JSON values that Lua cannot represent directly: null and empty arrays.
+--- @class data
+--- @field null userdata JSON null, as stored in lists and returned by pairs. A null field reads as nil, unless the
+--- recipe refers to data.null; then the field reads as data.null too
+local data = {}
+
+--- Marks a table as a list, even if it is empty. Without an argument, creates a new list.
+--- @param list? table
+--- @return table
+function data.array(list) end
+
+--- Returns true for nil and for data.null.
+--- @param value any
+--- @return boolean
+function data.is_null(value) end
+
+--- @param value any
+--- @return boolean
+function data.is_array(value) end
+
+)";
+}
+
+}  // namespace runbook

@@ -1,0 +1,91 @@
+#include "engine/cli/shared/run_facts.h"
+
+#include <fmt/format.h>
+
+#include "engine/base/error.h"
+#include "engine/base/file_lock.h"
+#include "engine/cli/shared/chosen_run.h"
+#include "engine/io/loop.h"
+#include "engine/service/service.h"
+#include "engine/view/wording.h"
+
+namespace runbook {
+
+namespace {
+
+std::string describe(const ServiceStatus& status, const Json& recorded, Timestamp now) {
+  std::string text;
+  if (status.running) {
+    text = fmt::format("running  pid {}", status.pid);
+    if (recorded.is_object() && recorded.value("port", 0) != 0) {
+      text += fmt::format("  port {}", recorded.value("port", 0));
+    }
+  } else if (status.exit) {
+    text = fmt::format("exited with code {}", *status.exit);
+  } else if (status.signal) {
+    text = fmt::format("killed by signal {}", *status.signal);
+  } else {
+    return "not running";
+  }
+  return status.since == 0 ? text : fmt::format("{}  since {}", text, ago(status.since, now));
+}
+
+}  // namespace
+
+void refuse_finished(const RunRow& row) {
+  if (!is_unfinished(row)) {
+    throw Error(Code::run_finished, fmt::format("run {} has already ended: {}", row.id,
+                                                phase_name(static_cast<RunPhase>(row.state))));
+  }
+}
+
+void refuse_driven(Store& store, const std::string& run) {
+  if (const int driver = store.driver_of(run).pid; driver != 0) {
+    throw Error(
+        Code::run_locked, fmt::format("run {} is being executed by {}", run, process_text(driver)),
+        fmt::format("stop the run first: press Ctrl-C in its terminal, or use runbook cancel {}",
+                    run));
+  }
+}
+
+RunPhase row_phase(const RunRow& row, int driver) {
+  const auto phase = static_cast<RunPhase>(row.state);
+  if (driver != 0) {
+    return RunPhase::running;
+  }
+  return phase == RunPhase::running ? RunPhase::interrupted : phase;
+}
+
+std::string run_line(const RunRow& row, int driver, Timestamp now, std::string_view indent) {
+  const std::string file = std::filesystem::path(row.recipe).stem().string();
+  return fmt::format("{}{:<22} {:<11} {:>11}  {}{}\n", indent, row.id,
+                     phase_name(row_phase(row, driver)), ago(row.updated, now),
+                     row.name == file ? "" : row.name + "  ", row.recipe);
+}
+
+std::vector<ServiceLine> service_lines(Context& context, const Project& project,
+                                       const std::string& run, const RunState& state) {
+  std::vector<ServiceLine> lines;
+  if (state.services.empty()) {
+    return lines;
+  }
+  Loop loop(context.clock);
+  Services services(loop, run_folder(project, run), run);
+  for (const auto& [name, recorded] : state.services) {
+    lines.push_back({name, describe(services.status(name), recorded, context.clock.now())});
+  }
+  return lines;
+}
+
+RunFacts run_facts(Context& context, const Project& project, Store& store, const RunRow& row,
+                   const RunState& state) {
+  RunFacts facts;
+  facts.row = row;
+  facts.driver = store.driver_of(row.id).pid;
+  facts.now = context.clock.now();
+  facts.state_option = context.state_option;
+  facts.services = service_lines(context, project, row.id, state);
+  return facts;
+}
+
+}  // namespace runbook

@@ -1,0 +1,177 @@
+#include "engine/cli/shared/session.h"
+
+#include <algorithm>
+#include <array>
+
+#include "engine/base/duration.h"
+#include "engine/base/error.h"
+#include "engine/base/installed.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/cli/shared/typed_steps.h"
+#include "engine/runner/runner.h"
+#include "engine/testing/served_mocks.h"
+#include "engine/view/github.h"
+#include "engine/view/github_command.h"
+#include "engine/view/jsonl.h"
+#include "engine/view/plain.h"
+#include "engine/view/quiet.h"
+#include "engine/view/tree.h"
+
+namespace runbook {
+
+namespace {
+
+// What a person would be asked for, given beforehand; and where they want to be asked.
+void read_answers(const Arguments& arguments, RunOptions& options) {
+  options.approve = arguments.all("approve");
+  options.answers = arguments.all("answer");
+  for (const std::string& answer : options.answers) {
+    const std::size_t dot = answer.find('.');
+    if (dot == 0 || dot == std::string::npos || answer.find('=', dot) == std::string::npos) {
+      throw Error(Code::usage, "--answer must have the form STEP.FIELD=VALUE");
+    }
+  }
+  options.confirm_steps = arguments.has("step");
+  if (options.confirm_steps && !can_ask(arguments)) {
+    throw Error(Code::usage, "--step prompts before each step, but input is not interactive",
+                "remove --step, or run the command in a terminal");
+  }
+  if (arguments.has("until")) {
+    options.until = arguments.text("until");
+  }
+}
+
+std::unique_ptr<View> make_view(OutputFormat format, ViewOutput output) {
+  switch (format) {
+    case OutputFormat::json:
+      return make_jsonl_view(std::move(output));
+    case OutputFormat::quiet:
+      return make_quiet_view(std::move(output));
+    case OutputFormat::tree:
+      return make_tree_view(std::move(output));
+    case OutputFormat::github:
+      return make_github_view(std::move(output));
+    case OutputFormat::plain:
+      break;
+  }
+  return make_plain_view(std::move(output));
+}
+
+}  // namespace
+
+std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> own) {
+  using enum CommandParameter::Count;
+  const std::initializer_list<CommandParameter> shared{
+      {"-p,--param", "NAME=VALUE", "set a recipe parameter", many},
+      {"-P,--params-file", "FILE",
+       "read parameters from a JSON, YAML, TOML or env file (- for standard input)", many},
+      kStateParameter,
+      {"-o,--output", "FORMAT",
+       "output format: auto, tree, plain, github, json (one event per line) or quiet", optional,
+       "auto tree plain github json quiet"},
+      {"--color", "WHEN", "when to use color: auto (on a terminal), always or never", optional,
+       "auto always never"},
+      {"--add-mask", "",
+       "in GitHub Actions, print an ::add-mask:: line for each secret on stderr, so that later "
+       "steps of the job also mask the secret. Do not redirect stderr when you use this option",
+       optional},
+      {"--no-input", "", "never prompt; if input is needed, fail and show the flag to pass",
+       optional},
+      {"--approve", "STEP", "approve this gate when it is reached", many},
+      {"--answer", "STEP.FIELD=VALUE", "answer one field of an `ask` or `manual` step", many},
+      {"--step", "", "prompt before each step", optional},
+      {"--until", "STEP", "stop after this step; the run can be resumed", optional},
+      kAllowUnknownStepParameter,
+      {"--paths", "WHERE",
+       "if the project has moved, choose whether path parameters refer to the old or the new "
+       "location",
+       optional, "old new"},
+      {"--timeout", "DURATION",
+       "stop the session after this duration (exit 124); the run can be resumed", optional},
+      {"--grace", "DURATION",
+       "how long to let running non-idempotent calls finish after a parallel step fails", optional},
+      {"--cancel-on-failure", "",
+       "if the run fails, cancel it permanently and run its finally steps", optional},
+      {"--rerun", "STEP", "run this step again and repeat all its side effects, including payments",
+       many},
+      {"--accept-new", "", "treat steps that appear to be renamed as new steps", optional}};
+  own.insert(own.end(), shared);
+  own.push_back(kMocksParameter);
+  return own;
+}
+
+std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> own) {
+  static constexpr std::array<std::string_view, 11> kOfUse{
+      "-p,--param", "-P,--params-file", "--may-change", "--state",    "-o,--output", "--color",
+      "--no-input", "--timeout",        "--paths",      "--add-mask", "--mocks"};
+  std::vector<CommandParameter> parameters = session_parameters({});
+  parameters.push_back(kMayChangeParameter);
+  std::ranges::copy_if(parameters, std::back_inserter(own), [](const CommandParameter& parameter) {
+    return std::ranges::find(kOfUse, parameter.name) != kOfUse.end();
+  });
+  return own;
+}
+
+RunOptions session_options(const Arguments& arguments, const Project& project) {
+  RunOptions options;
+  options.state_folder = project.state;
+  options.root = project.root;
+  options.parameters = arguments.all("param");
+  options.directory = std::filesystem::current_path();
+  if (arguments.has("paths")) {
+    options.paths = arguments.text("paths");
+  }
+  for (const std::string& file : arguments.all("params-file")) {
+    const std::filesystem::path here = std::filesystem::current_path();
+    options.parameter_files.emplace_back(file == "-" ? std::filesystem::path(file)
+                                                     : here / find_named_file(here, file));
+  }
+  options.rerun = arguments.all("rerun");
+  options.accept_new = arguments.has("accept-new");
+  options.may_change = arguments.all("may-change");
+  options.cancel_on_failure = arguments.has("cancel-on-failure");
+  read_answers(arguments, options);
+  if (arguments.has("timeout")) {
+    options.timeout = parse_duration(arguments.text("timeout"));
+  }
+  if (arguments.has("grace")) {
+    options.grace = parse_duration(arguments.text("grace"));
+  }
+  return options;
+}
+
+void go_on_with(RunOptions& options, const Project& project, Store& store, const RunRow& run) {
+  RunPlace place = place_of(project, store, run);
+  options.run = run.id;
+  options.root = std::move(place.root);
+  options.recipe = std::move(place.recipe);
+}
+
+RunReport report_session(Context& context, const Project& project, Store& store, RunOptions options,
+                         const std::function<bool(const RunReport&)>& hides) {
+  std::unique_ptr<CallAnswers> mocks;
+  if (context.arguments.has("mocks") && !options.force) {
+    mocks = testing::connect_to_mocks(project.state);
+    options.call_answers = mocks.get();
+  }
+  const OutputFormat format = output_format(context.arguments, true);
+  const std::unique_ptr<View> view =
+      make_view(format, {context.out, context.err, log_files(project),
+                         screen_style(context.arguments, format), context.state_option,
+                         github_summary_file(), &context.clock, can_ask(context.arguments)});
+  context.out.redact_with(view->redactor, format == OutputFormat::json
+                                              ? TextStream::Reader::program
+                                              : TextStream::Reader::person);
+  context.err.redact_with(view->redactor);
+  if (context.arguments.has("add-mask")) {
+    view->redactor->tell(
+        [&context](std::string_view value) { context.err.write_unmasked(github_mask(value)); });
+  }
+  RunReport report = drive(context.clock, store, context.modules, std::move(options), *view);
+  if (!hides || !hides(report)) {
+    view->end(report);
+  }
+  return report;
+}
+
+}  // namespace runbook

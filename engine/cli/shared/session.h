@@ -1,0 +1,38 @@
+#pragma once
+// One session on the terminal: what `run` and `resume` share.
+
+#include <functional>
+
+#include "engine/cli/shared/command.h"
+#include "engine/cli/shared/state_folder.h"
+
+namespace runbook {
+
+struct RunOptions;
+struct RunReport;
+
+/// Returns a command's own parameters, and behind them those of all commands that drive a run.
+std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> own);
+/// Returns the same for cancel and undo, which only end a run: fewer of these, and --may-change.
+std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> own);
+/// A parameter of commands that go on with a run: resume, cancel and undo.
+inline constexpr CommandParameter kMayChangeParameter{
+    "--may-change", "NAME",
+    "allow this parameter or secret to differ from its original value, such as after a rotation",
+    CommandParameter::Count::many};
+/// A parameter of every command that continues or changes a run that uses mocks.
+inline constexpr CommandParameter kMocksParameter{
+    "--mocks", "", "send all calls to the mock server of `runbook demo bitte`",
+    CommandParameter::Count::optional};
+/// Returns the options of a session, as they were typed, without the recipe or the run: the caller
+/// sets that. Throws Error(usage | duration_invalid).
+RunOptions session_options(const Arguments& arguments, const Project& project);
+/// Makes the session go on with this run, in the folder and with the recipe that it began with.
+/// Fails as place_of() does.
+void go_on_with(RunOptions& options, const Project& project, Store& store, const RunRow& run);
+/// Drives the session, shows it as --output says, and returns how it ended: with an error, too,
+/// which is not thrown. If `hides` returns true for that, the end is not shown.
+RunReport report_session(Context& context, const Project& project, Store& store, RunOptions options,
+                         const std::function<bool(const RunReport&)>& hides = {});
+
+}  // namespace runbook

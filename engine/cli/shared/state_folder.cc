@@ -1,0 +1,82 @@
+#include "engine/cli/shared/state_folder.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+#include "engine/base/error.h"
+#include "engine/cli/shared/commands.h"
+#include "engine/step/step_log.h"
+
+namespace runbook {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+/// Relative, if it lies under the current folder.
+fs::path shortened(const fs::path& path) {
+  const fs::path shorter = path.lexically_relative(fs::current_path());
+  return shorter.empty() || *shorter.begin() == ".." ? path : shorter;
+}
+
+}  // namespace
+
+Project project_of(const Arguments& arguments) {
+  const char* variable = std::getenv("RUNBOOK_STATE");
+  return find_project(fs::current_path(), arguments.has("state") ? arguments.text("state") : "",
+                      variable == nullptr ? "" : variable);
+}
+
+Project existing_project(const Arguments& arguments) {
+  Project project = project_of(arguments);
+  if (has_store(project.state)) {
+    return project;
+  }
+  std::error_code absent;
+  if (!fs::is_directory(project.state, absent)) {
+    throw Error(Code::run_not_found,
+                fmt::format("there are no runs: {} does not exist", project.state.string()),
+                "change to the project directory, or specify the state directory with --state DIR");
+  }
+  throw Error(
+      Code::run_not_found,
+      fmt::format("there are no runs yet: {} has no store", project.state.string()),
+      "start one with runbook run RECIPE, or specify another state directory with --state DIR");
+}
+
+fs::path run_folder(const Project& project, std::string_view run) {
+  return project.state / "runs" / run;
+}
+
+bool takes_state(const Command& command) {
+  return std::ranges::any_of(command.parameters, [](const CommandParameter& parameter) {
+    return parameter.name == kStateParameter.name;
+  });
+}
+
+StateOption state_option_for(const Arguments& arguments) {
+  const Project project = project_of(arguments);
+  const Project found = find_project(fs::current_path(), "", "");
+  if (project.state == found.state) {
+    return {};
+  }
+  std::vector<std::string_view> commands;
+  for (const Command& command : all_commands()) {
+    if (takes_state(command)) {
+      commands.push_back(command.name);
+    }
+  }
+  return {shortened(project.state).string(), std::move(commands)};
+}
+
+LogFile log_files(const Project& project) {
+  const fs::path runs = shortened(project.state / "runs");
+  return [runs](const std::string& run, std::size_t ordinal, const StepState& step) {
+    return (runs / run / "logs" / step_log_name(ordinal, step.path, step.attempts)).string();
+  };
+}
+
+}  // namespace runbook

@@ -1,0 +1,75 @@
+#include "engine/cli/shared/steering_command.h"
+
+#include <fmt/format.h>
+
+#include "engine/base/error.h"
+#include "engine/base/file.h"
+#include "engine/base/identity.h"
+#include "engine/base/text_file.h"
+#include "engine/cli/shared/chosen_run.h"
+#include "engine/journal/load.h"
+#include "engine/view/next_commands.h"
+
+namespace runbook {
+
+namespace {
+
+constexpr std::size_t kResultLimit = std::size_t{1} << 20;
+
+std::string text_of(const Arguments& arguments, std::string_view name) {
+  return arguments.has(name) ? arguments.text(name) : std::string();
+}
+
+}  // namespace
+
+SteeringCommand begin_steering(const Context& context, Instruction::Kind kind) {
+  const Arguments& arguments = context.arguments;
+  SteeringCommand command;
+  command.project = existing_project(arguments);
+  command.store = open_store(command.project.state, OpenMode::read_write);
+  command.row = choose_run_or_recipe(*command.store, command.project, text_of(arguments, "run"));
+  make_private_directory(run_folder(command.project, command.row.id));
+  Instruction& instruction = command.instruction;
+  instruction.kind = kind;
+  instruction.run = command.row.id;
+  instruction.step = text_of(arguments, "step");
+  instruction.actor = actor_name();
+  instruction.groups = group_names();
+  instruction.reason = text_of(arguments, arguments.has("comment") ? "comment" : "reason");
+  return command;
+}
+
+InstructionResult give_instruction(const Context& context, const SteeringCommand& command) {
+  const InstructionContext with{
+      context.clock, *command.store, run_folder(command.project, command.row.id),
+      [&](const std::string& sentence) { context.err.write(sentence + "\n"); }};
+  InstructionResult done = instruct(with, command.instruction);
+  context.err.write(done.sentence + "\n");
+  if (!done.by_driver && command.instruction.kind != Instruction::Kind::cancel) {
+    const RunState state = read_run_state(*command.store, command.row.id);
+    context.err.write(context.state_option.put_into(
+        fmt::format("Next:  {}\n", continue_command(state, command.row.id))));
+  }
+  return done;
+}
+
+Json result_argument(const Arguments& arguments) {
+  if (!arguments.has("result")) {
+    return nullptr;
+  }
+  std::string text = arguments.text("result");
+  if (text.starts_with('@')) {
+    text = value_in_file(read_file(text.substr(1), kResultLimit));
+  }
+  if (text.size() > kResultLimit) {
+    throw Error(Code::result_too_large,
+                fmt::format("--result is too large ({} bytes)", text.size()));
+  }
+  if (!Json::accept(text)) {
+    throw Error(Code::usage, "--result is not valid JSON",
+                "a JSON string needs double quotes inside the shell quotes: --result '\"text\"'");
+  }
+  return parse_json(text, "--result");
+}
+
+}  // namespace runbook

@@ -1,0 +1,141 @@
+#include "engine/cli/shared/typed_steps.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/base/path.h"
+#include "engine/base/shown_text.h"
+#include "engine/check/step_lookup.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/journal/load.h"
+
+namespace runbook {
+namespace {
+
+/// Looks for typed step paths in a run, its recipe, and the recipe's last successful run.
+class TypedSteps {
+ public:
+  /// `run` is empty if there is none yet.
+  TypedSteps(const Project& project, Store& store, const std::string& run, RunPlace place)
+      : project_(project), store_(store), place_(std::move(place)), in_run_(paths_in(run)) {}
+
+  StepLookup look_up(const std::string& path) const {
+    const bool is_in_run = std::ranges::any_of(
+        in_run_, [&path](const std::string& step) { return is_under(step, path); });
+    std::error_code unreadable;  // loading the recipe reports that
+    if (is_in_run || is_ending(path) || !std::filesystem::exists(place_.recipe, unreadable)) {
+      return {};
+    }
+    std::set<std::string> seen = paths_in(last_successful_run());
+    seen.insert(in_run_.begin(), in_run_.end());
+    return look_up_step(place_.root, place_.recipe, path, seen);
+  }
+
+  /// `source` is the option or command that names the step.
+  [[noreturn]] void reject(std::string_view source, const std::string& path,
+                           const StepLookup& lookup) const {
+    const std::string recipe = recipe_name({place_.root, {}}, place_.recipe);
+    std::string message = fmt::format("{}: {} has no step \"{}\"", source, recipe, one_line(path));
+    if (!lookup.suggestion.empty()) {
+      message += fmt::format("; did you mean {}?", shell_word(lookup.suggestion));
+    }
+    throw Error(Code::step_not_found, std::move(message),
+                fmt::format("correct the name (a nested step is written GROUP/STEP). If the name "
+                            "is already correct, add {}",
+                            kAllowUnknownStepParameter.name));
+  }
+
+ private:
+  std::set<std::string> paths_in(const std::string& run) const {
+    std::set<std::string> paths;
+    if (!run.empty()) {
+      const RunState state = read_run_state(store_, run);
+      for (const StepState& step : state.steps) {
+        paths.insert(step.path);
+      }
+    }
+    return paths;
+  }
+
+  /// Returns its id; empty if there is none.
+  std::string last_successful_run() const {
+    for (const RunRow& row : store_.list_runs()) {
+      if (static_cast<RunPhase>(row.state) == RunPhase::ok &&
+          is_run_of(project_, store_, row, place_.recipe)) {
+        return row.id;
+      }
+    }
+    return {};
+  }
+
+  const Project& project_;
+  Store& store_;
+  RunPlace place_;
+  std::set<std::string> in_run_;
+};
+
+/// Returns the steps of --approve and --answer, each with its option.
+std::map<std::string, std::string_view> answered_steps(const RunOptions& options) {
+  std::map<std::string, std::string_view> steps;
+  for (const std::string& step : options.approve) {
+    steps.emplace(step, "--approve");
+  }
+  for (const std::string& answer : options.answers) {
+    const std::size_t equals = answer.find('=', answer.find('.'));
+    steps.emplace(answer.substr(0, answer.rfind('.', equals)), "--answer");
+  }
+  return steps;
+}
+
+void check_until(Context& context, const TypedSteps& steps, const std::string& until) {
+  const StepLookup lookup = steps.look_up(until);
+  if (lookup.verdict == StepLookup::Verdict::missing) {
+    steps.reject("--until", until, lookup);
+  }
+  if (lookup.verdict == StepLookup::Verdict::computed &&
+      output_format(context.arguments, true) != OutputFormat::json) {
+    context.err.write(fmt::format(
+        "warning: --until {} cannot be verified, because the recipe computes its step names\n",
+        shell_word(one_line(until))));
+  }
+}
+
+}  // namespace
+
+void check_typed_steps(Context& context, Store& store, const RunOptions& options) {
+  const std::map<std::string, std::string_view> answered = answered_steps(options);
+  if (context.arguments.has("allow-unknown-step") || (options.until.empty() && answered.empty())) {
+    return;
+  }
+  const Project project = options.project();
+  const TypedSteps steps(project, store, options.run, {options.root, options.recipe});
+  if (!options.until.empty()) {
+    check_until(context, steps, options.until);
+  }
+  // A script may answer the gates of several recipes, so an unknown name alone is no error.
+  for (const auto& [step, option] : answered) {
+    const StepLookup lookup = steps.look_up(step);
+    if (!lookup.suggestion.empty() && !answered.contains(lookup.suggestion)) {
+      steps.reject(option, step, lookup);
+    }
+  }
+}
+
+void check_skipped_step(const Context& context, const Project& project, Store& store,
+                        const RunRow& run, const std::string& step) {
+  if (context.arguments.has("allow-unknown-step")) {
+    return;
+  }
+  const TypedSteps steps(project, store, run.id, place_of(project, store, run));
+  // A step may be skipped before it is added to the recipe, so an unknown name alone is no error.
+  if (const StepLookup lookup = steps.look_up(step); !lookup.suggestion.empty()) {
+    steps.reject("skip", step, lookup);
+  }
+}
+
+}  // namespace runbook

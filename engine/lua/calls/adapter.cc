@@ -1,0 +1,251 @@
+#include "engine/lua/calls/adapter.h"
+
+#include <fmt/core.h>
+
+#include <deque>
+#include <optional>
+#include <utility>
+
+#include <lua.hpp>
+
+#include "engine/lua/calls/call_answers.h"
+#include "engine/lua/calls/effect_calls.h"
+#include "engine/lua/calls/escaped_secrets.h"
+#include "engine/lua/calls/live_call.h"
+#include "engine/lua/calls/made_secrets.h"
+#include "engine/lua/calls/passing.h"
+#include "engine/lua/calls/primitive.h"
+#include "engine/lua/calls/secret_numbers.h"
+#include "engine/lua/error_value.h"
+#include "engine/lua/registry.h"
+#include "engine/lua/state.h"
+#include "engine/lua/values.h"
+#include "engine/lua/watchdog.h"
+
+namespace runbook::lua {
+
+namespace {
+
+/// Is the call inside a pcall of the recipe? That looks at its error and goes on. A module in Lua
+/// catches an error only to say it better, below the function that the recipe has called.
+bool is_in_pcall(lua_State* L) {
+  push_slot(L, kGlobals);
+  lua_getfield(L, -1, "pcall");
+  const int pcall = lua_gettop(L);
+  bool found = false;
+  lua_Debug record{};
+  for (int level = 1; lua_getstack(L, level, &record) != 0; ++level) {
+    lua_getinfo(L, "Sf", &record);
+    const bool is_declared = std::string_view(record.source) == "=stdlib/core/declared";
+    found = !is_declared && (found || lua_rawequal(L, -1, pcall) != 0);
+    lua_settop(L, pcall);
+  }
+  lua_pop(L, 2);
+  return found;
+}
+
+/// In a test: is the call made by a function in Lua that is made for real, or by its probe? Both
+/// are called by a function of this name (core/declared.lua, core/probe.lua).
+bool is_in_real_body(lua_State* L) {
+  lua_Debug record{};
+  for (int level = 1; lua_getstack(L, level, &record) != 0; ++level) {
+    lua_getinfo(L, "Sn", &record);
+    if (record.name != nullptr && std::string_view(record.name) == "for_real" &&
+        std::string_view(record.source).starts_with("=stdlib/core/")) {
+      return true;
+    }
+  }
+  return false;
+}
+
+/// Where nothing is repeated, nobody asks who handles the error.
+bool handles_error(lua_State* L, const Scope& scope) {
+  const Retries* retries = scope.attempt->retries;
+  return retries != nullptr && retries->options.retry.attempts > 1 && is_in_pcall(L);
+}
+
+}  // namespace
+
+struct Adapter::Impl {
+  Impl(Scheduler& s, Session& session_in, Host& host_in, ModuleList modules_in,
+       std::string secret_file)
+      : scheduler(s),
+        session(session_in),
+        host(host_in),
+        modules(std::move(modules_in)),
+        primitives(modules),
+        secrets(session, scheduler.state().sources(), std::move(secret_file)),
+        effects(scheduler, session, host, primitives, secrets) {}
+
+  static int call(lua_State* L);
+  static int end_body(lua_State* L);
+  void push_end_of_body(lua_State* L, ToldCall told);
+  int invoke(lua_State* L, const Primitive& primitive);
+  Json compute(Scope& scope, const Function& function, const Json& options);
+  Task<Json> compute_apart(Scope& scope, const Function& function, Json options);
+  Task<Json> wait_for(Scope& scope, const Primitive& primitive, Json options, Caller caller);
+  bool has_secrets(const Json& options) const;
+
+  Scheduler& scheduler;
+  Session& session;
+  Host& host;
+  const ModuleList modules;
+  Primitives primitives;
+  std::deque<Primitive> of_libraries;  ///< that lib/NAME.lua declares
+  std::deque<ToldCall> bodies;         ///< of functions in Lua that a test has made for real
+  MadeSecrets secrets;
+  EffectCalls effects;
+};
+
+int Adapter::Impl::call(lua_State* L) {
+  auto* impl = static_cast<Impl*>(lua_touserdata(L, lua_upvalueindex(1)));
+  const auto* primitive = static_cast<const Primitive*>(lua_touserdata(L, lua_upvalueindex(2)));
+  return impl->invoke(L, *primitive);
+}
+
+/// Takes what a body has returned.
+int Adapter::Impl::end_body(lua_State* L) {
+  auto* impl = static_cast<Impl*>(lua_touserdata(L, lua_upvalueindex(1)));
+  const auto* told = static_cast<const ToldCall*>(lua_touserdata(L, lua_upvalueindex(2)));
+  return impl->scheduler.at_once(L, [&](lua_State* state) {
+    impl->effects.end_body(*told, to_json(state, 1, fmt::format("the result of {}", told->name)));
+    return 0;
+  });
+}
+
+void Adapter::Impl::push_end_of_body(lua_State* L, ToldCall told) {
+  lua_pushlightuserdata(L, this);
+  lua_pushlightuserdata(L, &bodies.emplace_back(std::move(told)));
+  lua_pushcclosure(L, guarded<end_body>, 2);
+  scheduler.make_raising(L);
+}
+
+int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
+  const Function& function = *primitive.function;
+  Json options;
+  std::optional<Error> refused;
+  try {
+    options = read_arguments(L, primitive.name, function, host.root);
+  } catch (const Error& error) {
+    refused = error;
+  }
+  const bool is_real = host.answers != nullptr && is_in_real_body(L);
+  const CallAnswers* answers = is_real ? nullptr : host.answers;
+  const bool is_answered = answers != nullptr && answers->answers(primitive.name);
+  if (!refused && function.in_lua && !is_answered) {
+    return scheduler.at_once(L, [&](lua_State* state) {
+      lua_pushboolean(state, 0);
+      push_result(state, options, Form::stored);
+      if (answers == nullptr || !answers->makes_real(primitive.name)) {
+        return 2;
+      }
+      push_end_of_body(state, effects.begin_body(scheduler.scope(), primitive, options));
+      return 3;
+    });
+  }
+  if (refused || function.compute != nullptr) {
+    return scheduler.at_once(L, [&](lua_State* state) {
+      if (refused) {
+        throw *refused;
+      }
+      const Watchdog::InPrimitive running(primitive.name.c_str());
+      push_result(state, compute(scheduler.scope(), function, options),
+                  function.tagged ? Form::stored : Form::plain);
+      return 1;
+    });
+  }
+  const Caller caller{.handles_error = handles_error(L, scheduler.scope()), .is_real = is_real};
+  return scheduler.await(L,
+                         [this, &primitive, caller, options = std::move(options)](
+                             Scope& scope) mutable -> Task<Scheduler::Push> {
+                           const bool in_lua = primitive.function->in_lua;
+                           Json result =
+                               co_await wait_for(scope, primitive, std::move(options), caller);
+                           co_return [in_lua, result = std::move(result)](lua_State* state) {
+                             if (in_lua) {
+                               lua_pushboolean(state, 1);
+                             }
+                             push_result(state, result, Form::stored);
+                             return in_lua ? 2 : 1;
+                           };
+                         });
+}
+
+bool Adapter::Impl::has_secrets(const Json& options) const {
+  return !session.vault.empty() &&
+         session.vault.mentions(options.dump(-1, ' ', false, Json::error_handler_t::replace));
+}
+
+// Pure primitives: no scope rules. Those that look at text get secret values, and what they return
+// is a secret again. The others write text around secrets, or read it.
+Json Adapter::Impl::compute(Scope& scope, const Function& function, const Json& options) {
+  const auto compute_with = [&](const Json& given) {
+    LiveCall call(session, &scope, host, given, scope.cancel, {}, {});
+    return function.compute(call);
+  };
+  if (!has_secrets(options)) {
+    return compute_with(options);
+  }
+  if (!function.reveals) {
+    return compute_around_numbers(session.vault, function, options, [&](const Json& given) {
+      return compute_around_secrets(session.vault, given, compute_with);
+    });
+  }
+  Json result = compute_with(session.vault.reveal(options));
+  return function.result_public ? result : secrets.derive(std::move(result));
+}
+
+// The same for one that takes long: the loop goes on meanwhile.
+Task<Json> Adapter::Impl::compute_apart(Scope& scope, const Function& function, Json options) {
+  const bool is_revealed = function.reveals && has_secrets(options);
+  LiveCall call(session, &scope, host, is_revealed ? session.vault.reveal(options) : options,
+                scope.cancel, {}, {});
+  Json result = co_await function.run(call);
+  result = function.tagged ? std::move(result) : escape_keys(result);
+  co_return is_revealed && !function.result_public ? secrets.derive(std::move(result)) : result;
+}
+
+Task<Json> Adapter::Impl::wait_for(Scope& scope, const Primitive& primitive, Json options,
+                                   Caller caller) {
+  const Function& function = *primitive.function;
+  if (function.effect == Effect::pure && function.effect_of == nullptr) {
+    return compute_apart(scope, function, std::move(options));
+  }
+  return effects.perform(scope, primitive, std::move(options), caller);
+}
+
+Adapter::Adapter(Scheduler& scheduler, Session& session, Host& host, const ModuleList& modules,
+                 std::string secret_file)
+    : impl_(std::make_unique<Impl>(scheduler, session, host, modules, std::move(secret_file))) {}
+
+Adapter::~Adapter() = default;
+
+void Adapter::limit(Permissions permissions) {
+  impl_->effects.limit(std::move(permissions));
+}
+
+void Adapter::keep_secret(const std::string& name, const std::string& value) {
+  impl_->secrets.keep(name, value);
+}
+
+void Adapter::push_primitive(lua_State* L, const Module& module, const Function& function) {
+  const std::string name = fmt::format("{}.{}", module.name, function.name);
+  const Primitive* known = impl_->primitives.find(name);
+  const bool is_known = known != nullptr && known->function == &function;
+  const Primitive& primitive =
+      is_known ? *known : impl_->of_libraries.emplace_back(Primitive{&module, &function, name});
+  lua_pushlightuserdata(L, impl_.get());
+  lua_pushlightuserdata(L, const_cast<Primitive*>(&primitive));
+  lua_pushcclosure(L, guarded<Impl::call>, 2);
+  impl_->scheduler.make_raising(L);
+}
+
+const ModuleList& Adapter::modules() const {
+  return impl_->modules;
+}
+
+Task<std::optional<Outcome>> Adapter::probe(const CallState& call, CancelPtr cancel) {
+  return impl_->effects.probe(call, std::move(cancel));
+}
+
+}  // namespace runbook::lua

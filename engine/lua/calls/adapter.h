@@ -1,0 +1,44 @@
+#pragma once
+// Makes functions that Lua can call of the declarations of all modules. Pure primitives it calls
+// itself; the others are calls of a step (effect_calls.h).
+
+#include <memory>
+#include <string>
+
+#include "engine/lua/calls/permissions.h"
+#include "engine/lua/module.h"
+#include "engine/lua/module_list.h"
+#include "engine/lua/scheduler.h"
+#include "engine/step/session.h"
+
+namespace runbook::lua {
+
+class Adapter {
+ public:
+  /// Keeps the secrets that the run makes in `secret_file`; in memory if that is empty. Everything
+  /// that this refers to must outlive it. Fails as read_secret_file() does.
+  Adapter(Scheduler& scheduler, Session& session, Host& host, const ModuleList& modules,
+          std::string secret_file);
+  ~Adapter();
+
+  /// Pushes the function (LoaderHost::push_primitive). Module and function must outlive the
+  /// adapter.
+  void push_primitive(lua_State* L, const Module& module, const Function& function);
+  /// Returns the modules that it was given.
+  const ModuleList& modules() const;
+
+  /// Returns what the primitive's probe says of a cut-off call; nullopt if it has none, and
+  /// cannot_tell if the call has a secret without a value. Throws what the probe throws.
+  Task<std::optional<Outcome>> probe(const CallState& call, CancelPtr cancel);
+  /// Refuses from now on what recipe{ allow = } does not list.
+  void limit(Permissions permissions);
+  /// Keeps a secret's value in the secret file, so that a resume has it. It is on the disk when
+  /// this returns. The caller gives it to the vault. Fails as write_secret_file() does.
+  void keep_secret(const std::string& name, const std::string& value);
+
+ private:
+  struct Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace runbook::lua

@@ -1,0 +1,215 @@
+#include "engine/lua/calls/arguments.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <sstream>
+
+#include "engine/base/shown_text.h"
+#include "engine/base/suggestion.h"
+
+namespace runbook::lua {
+namespace {
+
+const Option* find_option(const Function& function, std::string_view name) {
+  for (const Option& option : function.options) {
+    if (option.name == name) {
+      return &option;
+    }
+  }
+  return nullptr;
+}
+
+/// The hint of all that is wrong with what a function was given.
+std::string options_of(const std::string& name) {
+  return fmt::format("list the options with runbook explain {}", name);
+}
+
+/// process.run "ls -la": it takes a list.
+void refuse_line(const std::string& name, const Function& function, const Json& positional) {
+  const auto list = std::ranges::find(function.options, true, &Option::rest);
+  if (list == function.options.end() || !positional.front().is_string()) {
+    return;
+  }
+  std::string words;
+  std::istringstream line(positional.front().get<std::string>());
+  for (std::string word; line >> word;) {
+    words += (words.empty() ? "" : ", ") + dump_json(Json(word));
+  }
+  refuse(Code::option_invalid,
+         fmt::format("{} takes a list: {{ {} }}: {}", name, words, list->help), options_of(name));
+}
+
+void refuse_unknown(const std::string& name, const Function& function, std::string_view given) {
+  std::vector<std::string_view> known;
+  for (const Option& option : function.options) {
+    known.push_back(option.name);
+  }
+  refuse(Code::option_unknown,
+         fmt::format("{} has no option \"{}\"{}", name, given, did_you_mean_or_all(given, known)),
+         options_of(name));
+}
+
+bool all_strings(const Json& list) {
+  for (const Json& entry : list) {
+    if (!entry.is_string()) {
+      return false;
+    }
+  }
+  return true;
+}
+
+bool fits(const Json& value, Type type) {
+  switch (type) {
+    case Type::string:
+    case Type::bytes:
+    case Type::path:
+    case Type::url:
+    case Type::secret:
+    case Type::duration:
+      return value.is_string();
+    case Type::integer:
+      return value.is_number_integer();
+    case Type::number:
+      return value.is_number();
+    case Type::boolean:
+      return value.is_boolean();
+    case Type::list:
+      return value.is_array() || (value.is_object() && value.empty());
+    case Type::strings:
+      return (value.is_array() && all_strings(value)) || (value.is_object() && value.empty());
+    case Type::table:
+      return value.is_object();
+    case Type::data:
+      return true;
+  }
+  return false;
+}
+
+/// A whole number in a list of strings is what people write for ports and counts: taken as its
+/// text.
+void numbers_to_text(Json& list) {
+  for (Json& entry : list) {
+    if (entry.is_number_integer()) {
+      entry = std::to_string(entry.get<std::int64_t>());
+    }
+  }
+}
+
+void check_word(const std::string& name, const Option& option, std::string_view word) {
+  if (std::ranges::find(option.one_of, word) == option.one_of.end()) {
+    refuse(Code::option_invalid,
+           fmt::format("{}: option \"{}\" cannot be \"{}\"{}", name, option.name, word,
+                       did_you_mean_or_all(word, option.one_of)),
+           options_of(name));
+  }
+}
+
+/// Resolves a relative path against the project's root, and one that starts with ~/ against HOME.
+std::string absolute_path(const std::string& name, const std::string& path,
+                          const std::filesystem::path& root) {
+  if (!path.starts_with("~/")) {
+    return (root / path).lexically_normal().string();
+  }
+  const char* home = std::getenv("HOME");
+  if (home == nullptr || *home != '/') {
+    refuse(Code::option_invalid,
+           fmt::format("{}: {} starts with ~/, but HOME is not an absolute path", name, path),
+           "set the environment variable HOME, or give an absolute path");
+  }
+  std::error_code absent;
+  if (std::filesystem::is_directory(root / "~", absent)) {
+    refuse(Code::option_invalid,
+           fmt::format("{}: {} is ambiguous: the project has a directory named ~", name, path),
+           fmt::format("write ./{} to use that directory, or rename it: mv {} {}", path,
+                       shell_word((root / "~").string()), shell_word((root / "tilde").string())));
+  }
+  return std::filesystem::path(home + path.substr(1)).lexically_normal().string();
+}
+
+Json check_value(const std::string& name, const Option& option, Json value,
+                 const std::filesystem::path& root) {
+  if (option.type == Type::strings && value.is_array()) {
+    numbers_to_text(value);
+  }
+  if (!fits(value, option.type)) {
+    refuse(Code::option_invalid,
+           fmt::format("{}: option \"{}\" must be {}, not {}", name, option.name,
+                       type_name(option.type), value.type_name()),
+           options_of(name));
+  }
+  if (!option.one_of.empty()) {
+    check_word(name, option, value.get<std::string>());
+  }
+  if ((option.type == Type::list || option.type == Type::strings) && value.is_object()) {
+    value = Json::array();  // {} in Lua is an object until somebody says otherwise
+  }
+  if (option.type == Type::duration) {
+    try {
+      parse_duration(value.get<std::string>());
+    } catch (Error& error) {
+      refuse(Code::option_invalid,
+             fmt::format("{}: option \"{}\": {}", name, option.name, error.message));
+    }
+  }
+  if (option.type == Type::path) {
+    value = absolute_path(name, value.get<std::string>(), root);
+  }
+  return value;
+}
+
+void place_positional(const std::string& name, const Function& function, const Json& positional,
+                      Json& given) {
+  std::size_t next = 0;
+  for (const Option& option : function.options) {
+    if (!option.positional || next == positional.size()) {
+      continue;
+    }
+    if (!positional[next].is_null()) {
+      given[std::string(option.name)] = positional[next];
+    }
+    ++next;
+  }
+  if (next < positional.size()) {
+    refuse_line(name, function, positional);
+    refuse(Code::option_invalid,
+           fmt::format("{} takes {} positional arguments, not {}", name, next, positional.size()),
+           options_of(name));
+  }
+}
+
+}  // namespace
+
+Json check_arguments(const std::string& qualified_name, const Function& function,
+                     const Json& positional, const Json& table, const std::filesystem::path& root) {
+  Json given = table.is_object() ? table : Json::object();
+  place_positional(qualified_name, function, positional, given);
+  Json checked = Json::object();
+  for (auto& [key, value] : given.items()) {
+    const Option* option = find_option(function, key);
+    if (option == nullptr) {
+      refuse_unknown(qualified_name, function, key);
+    }
+    if (!value.is_null()) {
+      checked[key] = check_value(qualified_name, *option, std::move(value), root);
+    }
+  }
+  for (const Option& option : function.options) {
+    const std::string key(option.name);
+    if (checked.contains(key)) {
+      continue;
+    }
+    if (option.required == Required::yes) {
+      refuse(Code::option_missing,
+             fmt::format("{}: option \"{}\" is missing: {}", qualified_name, key, option.help),
+             options_of(qualified_name));
+    }
+    if (!option.fallback.is_null()) {
+      checked[key] = option.fallback;
+    }
+  }
+  return checked;
+}
+
+}  // namespace runbook::lua

@@ -1,0 +1,400 @@
+#include "engine/lua/calls/effect_calls.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "engine/base/hash.h"
+#include "engine/base/id.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/io/passing_clock.h"
+#include "engine/lua/calls/kept_secrets.h"
+#include "engine/lua/calls/outside.h"
+#include "engine/lua/calls/plain_hint.h"
+#include "engine/lua/calls/probed_options.h"
+#include "engine/lua/calls/resumed_secrets.h"
+#include "engine/lua/calls/secret_numbers.h"
+#include "engine/lua/calls/unusable.h"
+#include "engine/lua/values.h"
+
+namespace runbook::lua {
+namespace {
+
+// In the intent of a call that a test answers.
+constexpr const char* kToken = "call";
+constexpr const char* kProbed = "probed";  // whether its primitive has a probe
+
+std::string token_in(const std::vector<Json>& intents) {
+  const bool has_token = !intents.empty() && intents.front().contains(kToken);
+  return has_token ? intents.front().at(kToken).get<std::string>() : std::string();
+}
+
+/// Of a call of a module in Lua. One that was made for real has a probe, or it would not have
+/// begun.
+bool is_probed_in_lua(const std::vector<Json>& intents) {
+  return intents.empty() || intents.front().value(kProbed, true);
+}
+
+/// As a test is told it: stored form, with secrets masked.
+Json masked(const SecretVault& vault, Json value) {
+  quote_secret_numbers(vault, value);
+  Redactor::Stream stream = vault.masked_stream();
+  const std::string text = stream.write(value.dump(-1, ' ', false, Json::error_handler_t::replace));
+  return parse_json(text + stream.finish(), "a value without secrets");
+}
+
+/// A test is told of a call that is made for real, and its clock waits for it.
+class MadeForReal {
+ public:
+  MadeForReal(CallAnswers* answers, const ToldCall& told, Clock& clock)
+      : answers_(answers), told_(told), hold_(clock) {
+    if (answers_ != nullptr) {
+      answers_->begins(told_);
+    }
+  }
+  void ends(const SecretVault& vault, const Json& result) const {
+    if (answers_ != nullptr) {
+      answers_->ends(told_, masked(vault, result));
+    }
+  }
+
+ private:
+  CallAnswers* answers_;
+  const ToldCall& told_;
+  ClockHold hold_;
+};
+
+/// The step's calls that the state knows.
+std::vector<const CallState*> calls_of(const Session& session, const std::string& path) {
+  const StepState* step = session.state().find_step(path);
+  return step == nullptr ? std::vector<const CallState*>() : session.state().calls_of(*step);
+}
+
+/// Whether an earlier attempt of the step began this very call.
+bool was_begun_before(const Session& session, const std::string& path, const CallSpec& spec) {
+  const std::string print = spec.fingerprint();
+  return std::ranges::any_of(calls_of(session, path), [&](const CallState* call) {
+    return call->primitive == spec.primitive && call->fingerprint == print;
+  });
+}
+
+std::vector<Json> readable(const SecretVault& vault, const std::vector<Json>& intents) {
+  std::vector<Json> all;
+  for (const Json& intent : intents) {
+    all.push_back(unescape_keys(vault.reveal(vault.from_references(intent))));
+  }
+  return all;
+}
+
+/// As Call::failed_intents() says.
+std::vector<Json> failed_intents(Session& session, const std::string& path,
+                                 const std::string& primitive) {
+  std::vector<Json> all;
+  for (const CallState* call : calls_of(session, path)) {
+    if (call->primitive != primitive || call->end == CallState::End::ok) {
+      continue;
+    }
+    try {
+      std::ranges::move(readable(session.vault, call->intents), std::back_inserter(all));
+    } catch (const Error& error) {  // it holds a secret that is not declared again yet
+      RB_CHECK(error.code == Code::secret_missing);
+    }
+  }
+  return all;
+}
+
+void refuse_taken(const std::string& name, Primitives& primitives) {
+  const Primitive* other = primitives.find(name);
+  if (other != nullptr && !other->function->in_lua) {
+    refuse(Code::option_invalid, fmt::format("as = \"{}\" is the name of another primitive", name));
+  }
+}
+
+}  // namespace
+
+/// A call as the recipe asked for it.
+struct EffectCalls::Asked {
+  Scope& scope;
+  const Primitive& primitive;
+  Json options;                    ///< with the values of secrets
+  bool is_named = false;           ///< by a module in Lua, whose probe settles it
+  bool is_answered = false;        ///< by a test
+  bool has_failed = false;         ///< within this attempt
+  CallAnswers* answers = nullptr;  ///< of a test that is told of it
+  ToldCall told{};
+  Json with_numbers{};  ///< options with secret numbers, which `options` has as strings
+};
+
+EffectCalls::EffectCalls(Scheduler& scheduler, Session& session, Host& host, Primitives& primitives,
+                         MadeSecrets& secrets)
+    : session_(session),
+      host_(host),
+      primitives_(primitives),
+      secrets_(secrets),
+      probes_(scheduler, session),
+      leases_(session) {}
+
+Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json options,
+                                Caller caller) {
+  const Function& function = *primitive.function;
+  check_allowed(primitive, options);
+  if (options.contains("keep")) {
+    check_keep(options.at("keep"));
+  }
+  CallSpec spec;
+  spec.is_handled = caller.handles_error;
+  spec.effect = function.effect_of != nullptr ? function.effect_of(options) : function.effect;
+  const std::string name = spec.effect == Effect::once ? options.value("as", "") : "";
+  const Json known = name.empty() ? Json() : options.value("intent", Json::object());
+  options.erase("as");
+  options.erase("intent");
+  const SecretVault& vault = session_.vault;
+  spec.primitive = name.empty() ? primitive.name : name;
+  spec.arguments = recordable(vault, function.takes_tagged ? options : escape_keys(options));
+  if (options.contains("keep")) {  // adding these to a recipe must not repeat a finished call
+    spec.arguments.erase("plain");
+    spec.arguments.erase("unencrypted");
+  }
+  if (primitive.name == "process.run") {  // it affects only how a status is judged
+    spec.arguments.erase("remote");
+  }
+  Json with_numbers = options_with_numbers(vault, function, options);
+  const auto asked = std::make_shared<Asked>(
+      Asked{.scope = scope, .primitive = primitive, .options = vault.reveal(std::move(options))});
+  asked->with_numbers = std::move(with_numbers);
+  asked->is_named = !name.empty();
+  tell_test(*asked, spec.effect, caller.is_real);
+  if (asked->is_named && known.contains("identity")) {
+    spec.identity = recordable(vault, escape_keys(known["identity"]));
+  } else if (function.identity != nullptr) {
+    LiveCall call(session_, &scope, host_, asked->options, scope.cancel, {}, {});
+    try {
+      spec.identity = recordable(vault, escape_keys(function.identity(call)));
+    } catch (const Error& error) {  // a test need not have the files that it reads
+      if (!asked->is_answered || error.code != Code::file_not_found) {
+        throw;
+      }
+    }
+  }
+  spec.prepare = preparation(asked, spec);
+  spec.run = [this, asked](CancelPtr cancel, std::vector<Json> intents, CallSpec::Amend amend) {
+    return run(asked, std::move(cancel), std::move(intents), std::move(amend));
+  };
+  if (asked->is_named) {
+    refuse_taken(name, primitives_);
+    co_await probes_.watch(scope, spec, known);
+  }
+  record_rotations(session_, spec);
+  Task<Json> call = make_call(session_, scope, std::move(spec));
+  Json result = co_await with_plain_hint(vault, asked->options, std::move(call));
+  throw_unusable(result);
+  co_return result;
+}
+
+void EffectCalls::check_allowed(const Primitive& primitive, const Json& options) const {
+  const std::vector<ToolProgram>& tools = primitive.module->tools;
+  if (tools.empty()) {
+    check_permissions(permissions_, primitive.name, *primitive.function, options, host_.root);
+  } else {
+    check_tools(permissions_, primitive.name, tools, *primitive.function, options);
+  }
+}
+
+/// A test is told of what reaches outside, and of what changes something.
+void EffectCalls::tell_test(Asked& asked, Effect effect, bool is_real) const {
+  const Function& function = *asked.primitive.function;
+  const bool is_local = asked.primitive.module->is_local || function.is_local;
+  if (host_.answers == nullptr || (is_local && effect == Effect::read)) {
+    return;
+  }
+  asked.answers = host_.answers;
+  asked.is_answered = !is_local && !is_real && host_.answers->answers(asked.primitive.name);
+  asked.told = {
+      .name = asked.primitive.name,
+      .step = asked.scope.path,
+      .options = masked(session_.vault,
+                        function.takes_tagged ? asked.options : escape_keys(asked.options)),
+      .effect = effect,
+      .is_local = is_local,
+      .is_within = is_real};
+  if (is_local) {
+    check_changed_files(asked.primitive.name, function, asked.options, host_);
+  }
+}
+
+ToldCall EffectCalls::begin_body(const Scope& scope, const Primitive& primitive,
+                                 const Json& options) const {
+  const Function& function = *primitive.function;
+  const SecretVault& vault = session_.vault;
+  ToldCall told{
+      .name = primitive.name,
+      .step = scope.path,
+      .options = masked(vault, vault.reveal(options)),
+      .effect = function.effect_of != nullptr ? function.effect_of(options) : function.effect,
+      .is_body = true};
+  host_.answers->begins(told);
+  return told;
+}
+
+void EffectCalls::end_body(const ToldCall& told, const Json& result) const {
+  host_.answers->ends(told, masked(session_.vault, result));
+}
+
+/// Empty if nothing has to be found out before the call.
+decltype(CallSpec::prepare) EffectCalls::preparation(const AskedPtr& asked, const CallSpec& spec) {
+  if (asked->is_answered) {
+    const Function& function = *asked->primitive.function;
+    const bool is_probed = asked->is_named || function.probe != nullptr || function.probed_in_lua;
+    return [is_probed](CancelPtr /*cancel*/, std::uint32_t /*occurrence*/) -> Task<Intent> {
+      co_return Intent{{{kToken, new_uuid()}, {kProbed, is_probed}}, {}};
+    };
+  }
+  if (asked->primitive.function->prepare == nullptr) {
+    return {};
+  }
+  const std::string& path = asked->scope.attempt->path;
+  return [this, asked, begun_before = was_begun_before(session_, path, spec),
+          name = fmt::format("{}\n{}\n{}\n{}", host_.run_id, path, spec.primitive,
+                             spec.fingerprint())](CancelPtr cancel, std::uint32_t occurrence) {
+    return prepare(asked, begun_before, fmt::format("{}\n{}", name, occurrence), std::move(cancel));
+  };
+}
+
+/// `name`: no other call of any run has it.
+Task<Intent> EffectCalls::prepare(AskedPtr asked, bool begun_before, std::string name,
+                                  CancelPtr cancel) {
+  LiveCall call(session_, &asked->scope, host_, asked->options, std::move(cancel), {}, {});
+  call.set_failed_intents(
+      [&] { return failed_intents(session_, asked->scope.attempt->path, asked->primitive.name); });
+  call.set_net_check(net_check(asked->primitive));
+  call.set_leases(leases_);
+  call.set_begun_before(begun_before || asked->has_failed);
+  const Digest own = sha256(name);
+  call.set_own_bytes({own.begin(), own.end()});
+  Task<Intent> work = asked->primitive.function->prepare(call);
+  Intent intent = co_await with_log(call, std::move(work));
+  intent.data = stored_from_outside(session_.vault, std::move(intent.data));
+  co_return intent;
+}
+
+Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> intents,
+                            CallSpec::Amend amend) {
+  for (Json& intent : intents) {
+    intent = unescape_keys(std::move(intent));
+  }
+  const Function& function = *asked->primitive.function;
+  Json options = asked->options;
+  options.update(asked->with_numbers);
+  LiveCall call(session_, &asked->scope, host_, std::move(options), std::move(cancel),
+                std::move(intents), std::move(amend));
+  call.set_net_check(net_check(asked->primitive));
+  call.set_leases(leases_);
+  call.set_begun_before(std::exchange(asked->has_failed, true));  // called again only if it fails
+  call.set_probed(asked->is_named);
+  Json result;
+  try {
+    if (asked->is_answered) {
+      ToldCall told = asked->told;
+      told.token = token_in(call.intents());
+      result = asked->answers->answer(told);
+      result = function.tagged ? std::move(result) : unescape_keys(std::move(result));
+    } else {
+      const MadeForReal made(asked->answers, asked->told, host_.loop.clock());
+      Task<Json> work = function.run(call);
+      result = co_await with_log(call, std::move(work));
+      result = without_placeholders(session_.vault, std::move(result));
+      if (!call.keeps()) {
+        quote_secret_numbers(session_.vault, result);
+      }
+      made.ends(session_.vault, function.tagged ? result : escape_keys(result));
+    }
+  } catch (const Unusable& unusable) {
+    co_return unusable_record(unusable);
+  }
+  try {
+    secrets_.keep_and_log(call, result);
+  } catch (const Error& error) {  // the secret may stand anywhere in it: nothing is recorded
+    co_return unusable_record({error, Json::object()});
+  }
+  if (!call.keeps()) {
+    report_replaced_fields(session_, asked->scope.path, result, asked->options);
+  }
+  if (function.tagged) {
+    co_return result;
+  }
+  co_return escape_keys(std::move(result));  // what a tool or a network said has no tags of ours
+}
+
+Task<std::optional<Outcome>> EffectCalls::probe(const CallState& call, CancelPtr cancel) {
+  const Primitive* known = primitives_.find(call.primitive);
+  const bool is_named = known == nullptr || known->function->in_lua;
+  const bool is_probed =
+      is_named ? is_probed_in_lua(call.intents) : known->function->probe != nullptr;
+  if (CallAnswers* answers = host_.answers) {
+    const ToldCall told{.name = call.primitive,
+                        .step = call.step,
+                        .options = call.arguments,
+                        .effect = Effect::read,
+                        .is_probe = true,
+                        .token = token_in(call.intents),
+                        .is_probed = is_probed};
+    if (!told.token.empty()) {
+      if (std::optional<Outcome> outcome = answers->settle(told)) {
+        co_return outcome;
+      }
+    } else if (is_probed) {
+      answers->begins(told);  // made for real: what it started takes its time
+    }
+  }
+  if (!is_probed) {
+    co_return std::nullopt;
+  }
+  if (auto refusal = check_maskable(session_, call, is_named ? nullptr : known->function)) {
+    co_return refusal;
+  }
+  if (is_named) {
+    const bool is_real = host_.answers != nullptr && host_.answers->makes_real(call.primitive);
+    co_return co_await probes_.settle(call, is_real, std::move(cancel));
+  }
+  const Function& function = *known->function;
+  CallSpec::Amend amend_call = [this, begun = call.begun, step = call.step,
+                                attempt = call.attempt](Json intent) {
+    return amend(begun, step, attempt, std::move(intent));
+  };
+  try {
+    const SecretVault& vault = session_.vault;
+    LiveCall live(session_, nullptr, host_, probed_options(vault, function, call.arguments),
+                  std::move(cancel), readable(vault, call.intents), std::move(amend_call));
+    live.set_net_check(net_check(*known));
+    live.set_leases(leases_);
+    Task<Outcome> work = function.probe(live);
+    Outcome outcome = co_await with_log(live, std::move(work));
+    outcome.value = function.tagged ? without_placeholders(vault, std::move(outcome.value))
+                                    : stored_from_outside(vault, std::move(outcome.value));
+    outcome.error = stored_from_outside(vault, std::move(outcome.error));
+    co_return outcome;
+  } catch (const Error& error) {
+    if (error.code != Code::secret_missing) {
+      throw;
+    }
+    co_return Outcome::cannot_tell(error.message);
+  }
+}
+
+// Of a call of an earlier attempt, while it is examined.
+Task<void> EffectCalls::amend(Sequence begun, std::string step, std::uint32_t attempt,
+                              Json intent) {
+  Json recorded = recordable(session_.vault, intent);
+  session_.journal.append(event::CallAmended{.call = begun, .intent = std::move(recorded)}, step,
+                          attempt);
+  co_await session_.journal.durable();
+}
+
+LiveCall::NetCheck EffectCalls::net_check(const Primitive& primitive) const {
+  return
+      [this, &primitive](const std::string& url) { check_net(permissions_, primitive.name, url); };
+}
+
+}  // namespace runbook::lua

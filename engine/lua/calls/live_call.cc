@@ -1,0 +1,213 @@
+#include "engine/lua/calls/live_call.h"
+
+#include <fmt/core.h>
+
+#include "engine/base/secrets/secret.h"
+#include "engine/journal/shared_rows.h"
+#include "engine/lua/calls/outside.h"
+#include "engine/lua/values.h"
+#include "engine/step/fingerprint.h"
+
+namespace runbook::lua {
+namespace {
+
+/// What another run reads must mean the same there: a reference would be that run's secret of the
+/// same name. REQUIRES: secrets are revealed, as a primitive gets them.
+void refuse_secret(const SecretVault& vault, const std::string& key, const Json& value) {
+  if (vault.conceal(key) == key && recordable(vault, value) == value) {
+    return;
+  }
+  refuse(Code::value_not_data,
+         fmt::format("{}: a secret belongs to its run and cannot be saved in the project state",
+                     vault.conceal(key)),
+         "save the secret's location (a path or a name) instead");
+}
+
+/// State that an older runbook wrote may refer to secrets: never to those of this run.
+void refuse_reference(const SecretVault& vault, const std::string& key, const Json& value) {
+  if (vault.from_references(value) != value) {
+    refuse(
+        Code::secret_missing,
+        fmt::format("the project state key {} refers to a secret of the run that wrote it", key),
+        "save the key again, with the secret's location (a path or a name) instead of the secret");
+  }
+}
+
+}  // namespace
+
+LiveCall::LiveCall(Session& session, Scope* scope, Host& host, Json options, CancelPtr cancel,
+                   std::vector<Json> intents, CallSpec::Amend amend)
+    : Call(host, std::move(options), std::move(cancel)),
+      session_(session),
+      scope_(scope),
+      amend_(std::move(amend)),
+      out_(session.vault.masked_stream()),
+      err_(session.vault.masked_stream()) {
+  intents_ = std::move(intents);
+}
+
+LiveCall::~LiveCall() = default;
+
+void LiveCall::end_log() {
+  if (scope_ != nullptr) {
+    flush_log();
+    session_.log_output(*scope_, "out", out_.finish());
+    session_.log_output(*scope_, "err", err_.finish());
+  }
+}
+
+void LiveCall::check_net(const std::string& url) const {
+  RB_CHECK(net_check_ != nullptr);
+  net_check_(url);
+}
+
+// The same call of a later attempt has the same name but for its number, which is higher; so has
+// one that is repeated within its attempt.
+CommandOrigin LiveCall::origin() const {
+  if (scope_ == nullptr) {
+    return {};
+  }
+  constexpr std::uint32_t kMostRepeats = 1'000;
+  const Attempt& attempt = *scope_->attempt;
+  const int failed = attempt.retries == nullptr ? 0 : attempt.retries->failed;
+  const std::uint32_t number = attempt.number * kMostRepeats + static_cast<std::uint32_t>(failed);
+  const Json arguments = recordable(session_.vault, escape_keys(options()));
+  return {.call = fmt::format("{}.{} {}", fingerprint(arguments), number, attempt.path),
+          .log = session_.log_file(*scope_),
+          .is_repeated = attempt.number > 1 || failed > 0};
+}
+
+void LiveCall::log(Stream stream, std::string_view line) {
+  constexpr std::size_t kMostUnwritten = std::size_t{32} << 10;
+  if (scope_ == nullptr) {
+    return;
+  }
+  if (stream != unwritten_stream_ || unwritten_.size() >= kMostUnwritten) {
+    flush_log();
+  }
+  unwritten_stream_ = stream;
+  unwritten_.append(line).push_back('\n');
+  if (scheduled_flush_ == nullptr) {
+    scheduled_flush_ = std::make_shared<LiveCall*>(this);
+    session_.loop.spawn(flush_log_soon(session_.loop, scheduled_flush_));
+  }
+}
+
+Task<void> LiveCall::flush_log_soon(Loop& loop, std::weak_ptr<LiveCall*> weak_call) {
+  co_await loop.sleep(std::chrono::milliseconds(0), nullptr);
+  if (const std::shared_ptr<LiveCall*> call = weak_call.lock()) {
+    (*call)->scheduled_flush_.reset();
+    (*call)->flush_log();
+  }
+}
+
+void LiveCall::flush_log() {
+  if (unwritten_.empty()) {
+    return;
+  }
+  const bool is_out = unwritten_stream_ == Stream::out;
+  const std::string masked = (is_out ? out_ : err_).write(unwritten_);
+  unwritten_.clear();
+  session_.log_output(*scope_, is_out ? "out" : "err", masked);
+}
+
+void LiveCall::waits(const std::string& why, Timestamp until) {
+  if (scope_ != nullptr) {
+    session_.show_wait(*scope_, why, until);
+  }
+}
+
+Task<void> LiveCall::amend(Json intent) {
+  RB_CHECK(amend_ != nullptr);
+  intents_.push_back(intent);
+  co_await amend_(stored_from_outside(session_.vault, std::move(intent)));
+  held_.clear();  // what they protected is recorded
+}
+
+Task<std::vector<OpenIntent>> LiveCall::open_intents(std::string resource_prefix) {
+  co_await session_.journal.durable();
+  std::vector<OpenIntent> found;
+  std::function<void(Store&)> read = [&](Store& store) {
+    found = store.open_intents(resource_prefix);
+  };
+  co_await session_.journal.on_store(std::move(read));
+  co_return found;
+}
+
+Task<std::vector<SignedNonce>> LiveCall::signed_nonces(std::string account, std::uint64_t from) {
+  std::vector<SignedNonce> found;
+  std::function<void(Store&)> read = [&](Store& store) {
+    found = store.signed_nonces(account, from);
+  };
+  co_await session_.journal.on_store(std::move(read));
+  co_return found;
+}
+
+Task<std::optional<SignedNonce>> LiveCall::payment_before(std::string account,
+                                                          std::uint64_t nonce) {
+  std::optional<SignedNonce> found;
+  std::function<void(Store&)> read = [&](Store& store) {
+    found = store.payment_before(account, nonce);
+  };
+  co_await session_.journal.on_store(std::move(read));
+  co_return found;
+}
+
+Task<void> LiveCall::keep_nonce(SignedNonce nonce) {
+  std::function<void(Store&)> write = [&](Store& store) { store.keep_nonce(nonce); };
+  co_await session_.journal.on_store(std::move(write));
+}
+
+Task<void> LiveCall::lease(std::string name, std::chrono::milliseconds timeout) {
+  RB_CHECK(holder_ != nullptr);
+  held_.push_back(co_await holder_->hold(std::move(name), host().run_id, timeout, cancel()));
+}
+
+Task<std::optional<Json>> LiveCall::state_get(std::string key) {
+  const auto own = session_.state().state_puts.find(key);
+  if (own != session_.state().state_puts.end()) {
+    refuse_reference(session_.vault, key, own->second);
+    co_return own->second;
+  }
+  std::optional<StateEntry> entry;
+  StateCheck& check = host().of_session<StateCheck>();
+  std::function<void(Store&)> read = [&](Store& store) {
+    entry = store.read_state(key);
+    if (entry) {
+      check.check(store, *entry);
+    }
+  };
+  co_await session_.journal.on_store(std::move(read));
+  if (!entry) {
+    co_return std::nullopt;
+  }
+  Json value = parse_json(entry->value, "project state");
+  refuse_reference(session_.vault, key, value);
+  co_return value;
+}
+
+Task<std::vector<StateEntry>> LiveCall::state_list(std::string prefix) {
+  co_await session_.journal.durable();
+  std::vector<StateEntry> entries;
+  StateCheck& check = host().of_session<StateCheck>();
+  std::function<void(Store&)> read = [&](Store& store) {
+    entries = store.list_state(prefix);
+    for (const StateEntry& entry : entries) {
+      check.check(store, entry);
+    }
+  };
+  co_await session_.journal.on_store(std::move(read));
+  for (const StateEntry& entry : entries) {
+    refuse_reference(session_.vault, entry.key, parse_json(entry.value, "project state"));
+  }
+  co_return entries;
+}
+
+void LiveCall::state_put(std::string key, Json value) {
+  refuse_secret(session_.vault, key, value);
+  event::StatePut put{.key = std::move(key), .value = std::move(value)};
+  session_.journal.append(std::move(put), scope_ == nullptr ? std::string() : scope_->attempt->path,
+                          scope_ == nullptr ? 0 : scope_->attempt->number);
+}
+
+}  // namespace runbook::lua

@@ -1,0 +1,82 @@
+#pragma once
+// A Call in a run that is driven. module.h says what its functions do.
+
+#include <functional>
+#include <vector>
+
+#include "engine/lua/calls/leases.h"
+#include "engine/lua/module.h"
+#include "engine/step/calls.h"
+#include "engine/step/session.h"
+
+namespace runbook::lua {
+
+class LiveCall final : public Call {
+ public:
+  /// Logs into the step of `scope`, where the call is made. Null: a probe asks what became of a
+  /// call, and nothing is logged.
+  LiveCall(Session& session, Scope* scope, Host& host, Json options, CancelPtr cancel,
+           std::vector<Json> intents, CallSpec::Amend amend);
+  /// Gives its leases back.
+  ~LiveCall() override;
+
+  /// Sets what check_net() asks. REQUIRES: before a primitive goes to the network.
+  using NetCheck = std::function<void(const std::string& url)>;
+  void set_net_check(NetCheck check) { net_check_ = std::move(check); }
+  void check_net(const std::string& url) const override;
+  /// Sets where lease() asks. REQUIRES: before a primitive takes one.
+  void set_leases(Leases& leases) { holder_ = &leases; }
+  /// Sets what failed_intents() asks.
+  void set_failed_intents(std::function<std::vector<Json>()> read) { failed_ = std::move(read); }
+  std::vector<Json> failed_intents() const override {
+    return failed_ ? failed_() : std::vector<Json>();
+  }
+  /// Sets what was_begun_before() returns.
+  void set_begun_before(bool value) { begun_before_ = value; }
+  bool was_begun_before() const override { return begun_before_; }
+  /// Sets what is_probed() returns.
+  void set_probed(bool value) { probed_ = value; }
+  bool is_probed() const override { return probed_; }
+  CommandOrigin origin() const override;
+  /// Sets what own_bytes() returns.
+  void set_own_bytes(std::string bytes) { own_bytes_ = std::move(bytes); }
+  std::string own_bytes() const override { return own_bytes_; }
+  /// Lines that arrive within one turn of the loop are masked and written together. A line whose
+  /// end may be the beginning of a secret is held back until the next line arrives.
+  void log(Stream stream, std::string_view line) override;
+  /// Logs what was held back. The destructor does not: a call may outlive the session.
+  void end_log();
+  void waits(const std::string& why, Timestamp until) override;
+  Task<void> amend(Json intent) override;
+  Task<std::vector<OpenIntent>> open_intents(std::string resource_prefix) override;
+  Task<std::vector<SignedNonce>> signed_nonces(std::string account, std::uint64_t from) override;
+  Task<std::optional<SignedNonce>> payment_before(std::string account,
+                                                  std::uint64_t nonce) override;
+  Task<void> keep_nonce(SignedNonce nonce) override;
+  Task<void> lease(std::string name, std::chrono::milliseconds timeout) override;
+  void give_back_leases() override { held_.clear(); }
+  Task<std::optional<Json>> state_get(std::string key) override;
+  Task<std::vector<StateEntry>> state_list(std::string prefix) override;
+  void state_put(std::string key, Json value) override;
+
+ private:
+  void flush_log();
+  static Task<void> flush_log_soon(Loop& loop, std::weak_ptr<LiveCall*> weak_call);
+
+  Session& session_;
+  Scope* scope_;
+  CallSpec::Amend amend_;
+  NetCheck net_check_;
+  std::function<std::vector<Json>()> failed_;
+  bool begun_before_ = false;
+  bool probed_ = false;
+  std::string own_bytes_;
+  Leases* holder_ = nullptr;
+  std::vector<std::shared_ptr<Leases::Held>> held_;
+  Redactor::Stream out_, err_;  ///< secrets may go on from one line to the next
+  std::string unwritten_;       ///< lines of `unwritten_stream_` that wait for flush_log()
+  Stream unwritten_stream_ = Stream::out;
+  std::shared_ptr<LiveCall*> scheduled_flush_;  ///< null unless flush_log_soon() is waiting
+};
+
+}  // namespace runbook::lua

@@ -1,0 +1,60 @@
+#pragma once
+// Secrets that come into being in a run: what `keep =` takes out of a result, what is computed from
+// other secrets, what is found in a text. The run's secret file has their values, so that a resume
+// has them, too.
+
+#include <string>
+#include <vector>
+
+#include "engine/base/secrets/secret_file.h"
+#include "engine/lua/calls/plain_fields.h"
+#include "engine/step/session.h"
+
+namespace runbook::lua {
+
+class LiveCall;
+
+class MadeSecrets {
+ public:
+  /// Gives the session's vault the secrets that are in `file`, and its `keep_found`. An empty
+  /// `file`: they are kept in memory only. Session and sources must outlive it. Fails as
+  /// read_secret_file() does.
+  MadeSecrets(Session& session, SourceIndex& sources, std::string file);
+  ~MadeSecrets();
+  MadeSecrets(const MadeSecrets&) = delete;
+  MadeSecrets& operator=(const MadeSecrets&) = delete;
+
+  /// Keeps a value, in place of one that the name had; if there is a file, it is on the disk when
+  /// this returns. The caller gives it to the vault. Fails as write_secret_file() does.
+  void keep(const std::string& name, const std::string& value);
+  /// Makes secrets of what the option `keep` of a call, if it has one, names in the call's result:
+  /// by names, as kept_secrets() says, or by a list of JSON pointers. The texts that a list finds
+  /// become placeholders in `result`, and the output they were decoded from is emptied. If `keep`
+  /// is one name, texts that were decoded from the output become placeholders. Plain fields
+  /// (plain_fields.h) stay as they are. The caller conceals everything else. Throws
+  /// Error(secret_missing | secret_too_short), and as keep(). REQUIRES: the call's end is not
+  /// recorded yet, since the values must be known before.
+  void keep_produced(const Json& options, Json& result);
+  /// Calls keep_produced(). If `keep` has only field rules (secret_fields.h), then logs the output,
+  /// which was held back until its secrets were known.
+  void keep_and_log(LiveCall& call, Json& result);
+  /// Makes a secret of each text in a result that was computed from secrets, unless it is empty,
+  /// and returns the result with their placeholders. Equal texts have the same. Keys and numbers
+  /// stay. Fails as keep() does.
+  Json derive(Json result);
+
+ private:
+  /// Keeps a value that a field rule has found (secret_fields.h), and returns its placeholder.
+  std::string placeholder_for(const std::string& name, const std::string& value);
+  /// Hides the secret fields in these parts of the result's value, and drops the undecoded output.
+  void hide_parts(const Json& pointers, const Json& options, Json& result);
+  void classify_fields(const std::vector<ScalarField>& fields, const Json& options);
+  /// Replaces the field by a placeholder. The caller saves the file.
+  void hide_field(const ScalarField& field);
+
+  Session& session_;
+  SourceIndex& sources_;
+  SecretFile file_;
+};
+
+}  // namespace runbook::lua

@@ -1,0 +1,110 @@
+#include "engine/lua/calls/permissions.h"
+
+#include <fmt/core.h>
+#include <fnmatch.h>
+
+#include <algorithm>
+
+#include "engine/base/url.h"
+
+namespace runbook::lua {
+namespace {
+
+bool matches(const std::vector<std::string>& allowed, const std::string& what) {
+  return std::any_of(allowed.begin(), allowed.end(), [&](const std::string& pattern) {
+    return ::fnmatch(pattern.c_str(), what.c_str(), 0) == 0;
+  });
+}
+
+bool is_inside(const std::filesystem::path& path, const std::filesystem::path& folder) {
+  const std::filesystem::path relative = path.lexically_relative(folder);
+  return !relative.empty() && *relative.begin() != "..";
+}
+
+[[noreturn]] void refuse_access(const std::string& name, std::string_view kind,
+                                const std::string& what) {
+  refuse(
+      Code::permission_refused, fmt::format("{} needs {} access to \"{}\"", name, kind, what),
+      fmt::format("if this is intended, add it to recipe{{ allow = {{ {} = {{ … }} }} }}", kind));
+}
+
+}  // namespace
+
+void check_net(const Permissions& permissions, const std::string& name, const std::string& url) {
+  const std::string host(split_url(url).host);
+  if (permissions.limited && !matches(permissions.net, host)) {
+    refuse_access(name, "net", host);
+  }
+}
+
+void check_tools(const Permissions& permissions, const std::string& name,
+                 const std::vector<ToolProgram>& tools, const Function& function,
+                 const Json& options) {
+  if (!permissions.limited) {
+    return;
+  }
+  for (const ToolProgram& tool : tools) {
+    if (!matches(permissions.run, std::string(tool.name))) {
+      refuse_access(name, "run", std::string(tool.name));
+    }
+  }
+  for (const Option& option : function.options) {
+    const auto value = options.find(std::string(option.name));
+    if (option.type == Type::url && value != options.end()) {
+      check_net(permissions, name, *value);
+    }
+  }
+}
+
+void check_changed_files(const std::string& name, const Function& function, const Json& options,
+                         const Host& host) {
+  constexpr std::string_view kSource = "from";  // of a copy
+  for (const Option& option : function.options) {
+    const auto value = options.find(std::string(option.name));
+    if (option.type == Type::path && option.name != kSource && value != options.end() &&
+        !is_inside(value->get<std::string>(), host.root) &&
+        !is_inside(value->get<std::string>(), host.run_folder)) {
+      refuse(Code::permission_refused,
+             fmt::format("{} would change {}, which is outside the test's directory", name,
+                         value->get<std::string>()),
+             "a run under test has its own directory; use a path inside it, or make the path a "
+             "recipe parameter");
+    }
+  }
+}
+
+void check_permissions(const Permissions& permissions, const std::string& name,
+                       const Function& function, const Json& options,
+                       const std::filesystem::path& root) {
+  if (!permissions.limited) {
+    return;
+  }
+  const Effect effect =
+      function.effect_of != nullptr ? function.effect_of(options) : function.effect;
+  for (const Option& option : function.options) {
+    const auto value = options.find(std::string(option.name));
+    if (value == options.end()) {
+      continue;
+    }
+    if (option.rest && option.type == Type::strings && !value->empty()) {
+      const std::string program =
+          std::filesystem::path(value->front().get<std::string>()).filename();
+      if (!matches(permissions.run, program)) {
+        refuse_access(name, "run", program);
+      }
+    } else if (option.type == Type::url) {
+      check_net(permissions, name, *value);
+    } else if (option.type == Type::path &&
+               (effect == Effect::idempotent || effect == Effect::once)) {
+      const bool allowed = std::any_of(
+          permissions.write.begin(), permissions.write.end(), [&](const std::string& folder) {
+            return is_inside(value->get<std::string>(), (root / folder).lexically_normal());
+          });
+      if (!allowed) {
+        refuse_access(name, "write", *value);
+      }
+    }
+  }
+}
+
+}  // namespace runbook::lua

@@ -1,0 +1,104 @@
+#pragma once
+// The functions that every recipe has: step, gate, output … stdlib/core/globals.lua is their Lua
+// side, which sorts the arguments. The C++ side is here, by subject: step_globals.h,
+// question_globals.h, value_globals.h, run_globals.h.
+
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "engine/lua/globals/secret_sources.h"
+#include "engine/lua/globals/situation.h"
+#include "engine/lua/scheduler.h"
+#include "engine/step/session.h"
+
+namespace runbook::lua {
+
+struct Globals;
+
+/// A function of the host that globals.lua calls. It ends in await() or at_once(), or throws Error.
+struct HostFunction {
+  const char* name;
+  int (*call)(Globals& globals, lua_State* L);
+};
+
+/// The table of recipe{}: its data, in which `true` stands for each of the functions.
+struct RecipeTable {
+  Json data;
+  Ref target, lock;
+};
+
+/// What the recipe acts on, such as a chain: read once, recorded, and compared on resume.
+struct Target {
+  std::string name;
+  Ref read, verify;
+  Scheduler::Push arguments;  ///< of read; for recipe{ target = } the parameters
+  Ref final_check{};          ///< like verify, but called before the run ends ok; may be empty
+};
+
+/// What the host's functions share in one session. Loop thread only. The recipe runner owns it, and
+/// keeps scheduler and session alive longer.
+struct Globals {
+  /// What the recipe runner provides. Only `lock` and `log` may be empty.
+  struct Hooks {
+    /// Called by recipe{}. Returns the checked parameters in stored form; throws Error.
+    std::function<Task<Json>()> recipe;
+    /// Called for recipe{ lock = }. Takes the name for this run; throws SessionStop if another run
+    /// has it. Empty: the run has its lock, and a function there is not asked.
+    std::function<Task<void>(std::string name)> lock;
+    std::function<void(const std::string& step, const std::string& line)> log;
+    /// Checks what ask and manual declare, by name. Throws Error.
+    std::function<void(const Json& fields)> check_fields;
+    std::filesystem::path root;  ///< relative paths start here
+    /// Returns whether the secret may have another value than the run began with.
+    std::function<bool(const std::string& name)> may_change;
+    /// True in runs that version 0.1.0 began: each() goes through lists alone, up to the first
+    /// hole.
+    bool has_old_lists = false;
+  };
+
+  Globals(Scheduler& the_scheduler, Session& the_session, Hooks the_hooks);
+  Globals(const Globals&) = delete;
+  Globals& operator=(const Globals&) = delete;
+
+  /// Makes the functions known to the recipe. REQUIRES: there is a Loader, whose globals they take.
+  void install();
+
+  /// Returns a reference to the value at `index`.
+  Ref ref(lua_State* L, int index);
+  /// Returns the value at `index` as the journal may hold it. Throws Error if it is no data; `what`
+  /// names it.
+  Json stored(lua_State* L, int index, const std::string& what);
+  /// Calls a Lua function, and returns its first result, or null. Throws as Scheduler::run() does.
+  Task<Json> call_function(Ref function, Scope& scope, Scheduler::Push arguments);
+  /// Returns a step's body that calls the function by call_function().
+  Body body(Ref function, Scheduler::Push arguments = {});
+  /// Calls a Lua function that may only read, and returns its result. Throws what it raises; where
+  /// the session only replays, that is a SessionStop, which the recipe cannot catch.
+  Task<Json> look(Ref function, Scope& scope, Scheduler::Push arguments = {});
+  /// Returns what an ending is told of a failure, and of its item, if it has one. Lacks `ended`.
+  Situation situation_of(std::optional<Error> failure) const;
+  /// Stops the session instead of raising an error, which the recipe could catch. Ends a C function
+  /// as Scheduler::await() does: `return stop(L, error)`.
+  int stop(lua_State* L, Error error);
+
+  Scheduler& scheduler;
+  Session& session;
+  Hooks hooks;
+  // What the recipe has registered so far, in order.
+  std::vector<Ref> finally, on_fail;
+  std::vector<Target> targets;
+
+  std::map<std::string, Situation> failed_items;  ///< of this session, by path
+  std::map<std::string, std::size_t> notes;       ///< how often each note was met
+  SecretSources secret_sources;
+
+ private:
+  static int call(lua_State* L);
+
+  const std::vector<HostFunction> functions_;
+};
+
+}  // namespace runbook::lua

@@ -1,0 +1,321 @@
+#include "engine/lua/globals/run_globals.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include <lua.hpp>
+
+#include "engine/base/file.h"
+#include "engine/lua/globals/targets.h"
+#include "engine/lua/lazy.h"
+#include "engine/lua/state.h"
+#include "engine/lua/values.h"
+
+namespace runbook::lua {
+namespace {
+
+std::string text_argument(lua_State* L, int index, std::string_view what) {
+  if (lua_type(L, index) != LUA_TSTRING) {
+    refuse(Code::option_invalid,
+           fmt::format("{} must be a string, not {}", what, kind_of(L, index)));
+  }
+  std::size_t size = 0;
+  const char* text = lua_tolstring(L, index, &size);
+  return {text, size};
+}
+
+/// What is told to people may be a number, true or false too, as for print.
+std::string told_argument(lua_State* L, int index, std::string_view what) {
+  if (lua_isboolean(L, index)) {
+    return lua_toboolean(L, index) != 0 ? "true" : "false";
+  }
+  if (lua_type(L, index) != LUA_TNUMBER) {
+    return text_argument(L, index, what);
+  }
+  lua_pushvalue(L, index);  // the copy becomes text
+  std::string text = lua_tostring(L, -1);
+  lua_pop(L, 1);
+  return text;
+}
+
+/// Returns the name of recipe{ lock = }. Throws Error if it is no text, or holds a secret.
+Task<std::string> lock_name(Globals& globals, const RecipeTable& table, Scope& scope,
+                            Scheduler::Push parameters) {
+  Json name = table.data.at("lock");  // true stands for a function
+  if (table.lock) {
+    name = co_await globals.look(table.lock, scope, std::move(parameters));
+  }
+  if (!name.is_string()) {
+    throw Error(Code::recipe_header_invalid, "recipe{ lock } must return a string");
+  }
+  if (globals.session.vault.mentions(name.get<std::string>())) {
+    throw Error(Code::recipe_header_invalid,
+                "recipe{ lock } contains a secret, but lock names must be readable by other runs");
+  }
+  co_return name.get<std::string>();
+}
+
+// recipe { … }: the parameters, read-only.
+int global_recipe(Globals& globals, lua_State* L) {
+  if (!lua_istable(L, 1)) {
+    refuse(Code::recipe_header_invalid,
+           "recipe needs a table: recipe { name = …, params = { … } }");
+  }
+  RecipeTable table;
+  table.data = Json::object();
+  fill(L, 1);
+  lua_pushnil(L);
+  while (lua_next(L, 1) != 0) {
+    const std::string key = lua_type(L, -2) == LUA_TSTRING ? lua_tostring(L, -2) : "?";
+    if (lua_isfunction(L, -1) && (key == "target" || key == "lock")) {
+      (key == "target" ? table.target : table.lock) = globals.ref(L, -1);
+      table.data[key] = true;
+    } else {
+      table.data[key] = to_json(L, -1, "recipe." + key);
+    }
+    lua_pop(L, 1);
+  }
+  return globals.scheduler.await(
+      L, [&globals, table = std::move(table)](Scope& scope) -> Task<Scheduler::Push> {
+        Json parameters = co_await globals.hooks.recipe();
+        const Scheduler::Push give = [parameters](lua_State* state) {
+          push(state, parameters);
+          push_read_only(state, -1, "parameter");
+          lua_remove(state, -2);
+          return 1;
+        };
+        if (globals.hooks.lock && table.data.contains("lock")) {
+          std::string name = co_await lock_name(globals, table, scope, give);
+          co_await globals.hooks.lock(std::move(name));
+        }
+        if (table.target) {
+          Target target{.name = "target", .read = table.target, .verify = {}, .arguments = give};
+          co_await declare_target(globals, scope, std::move(target));
+        }
+        co_return give;
+      });
+}
+
+// target(name, read, verify?, final?)
+int global_target(Globals& globals, lua_State* L) {
+  Target target;
+  target.name = text_argument(L, 1, "target: the name");
+  require_function(L, 2, "target");
+  target.read = globals.ref(L, 2);
+  if (!lua_isnoneornil(L, 3)) {
+    require_function(L, 3, "target: verify");
+    target.verify = globals.ref(L, 3);
+  }
+  if (!lua_isnoneornil(L, 4)) {
+    require_function(L, 4, "target: final");
+    target.final_check = globals.ref(L, 4);
+  }
+  return globals.scheduler.await(
+      L, [&globals, target = std::move(target)](Scope& scope) -> Task<Scheduler::Push> {
+        co_await declare_target(globals, scope, target);
+        co_return Scheduler::Push{};
+      });
+}
+
+// setup(fn): runs at every start and resume; may only look.
+int global_setup(Globals& globals, lua_State* L) {
+  require_function(L, 1, "setup");
+  return globals.scheduler.await(
+      L, [&globals, function = globals.ref(L, 1)](Scope& scope) -> Task<Scheduler::Push> {
+        const Json result = co_await globals.look(function, scope);
+        co_return [result](lua_State* state) {
+          push(state, result);
+          return 1;
+        };
+      });
+}
+
+int global_output(Globals& globals, lua_State* L) {
+  const Json values = globals.stored(L, 1, "output");
+  if (!values.is_object()) {
+    refuse(Code::option_invalid, "output() needs a table of named results");
+  }
+  bool news = false;
+  for (const auto& [name, value] : values.items()) {
+    const auto known = globals.session.state().outputs.find(name);
+    news = news || known == globals.session.state().outputs.end() || known->second != value;
+  }
+  return globals.scheduler.at_once(L, [&](lua_State*) {
+    if (news && !globals.session.settings.replay_only) {
+      const Scope& scope = globals.scheduler.scope();
+      globals.session.journal.append(event::OutputSet{.values = values}, scope.attempt->path,
+                                     scope.attempt->number);
+    }
+    return 0;
+  });
+}
+
+// attach(path, { caption = }): the file's content into the journal; returns { name, sha256, size }.
+int global_attach(Globals& globals, lua_State* L) {
+  const std::string name = text_argument(L, 1, "attach: the file");
+  const Json options = to_json(L, 2, "attach");
+  const Json caption = options.is_object() ? options.value("caption", Json("")) : Json("");
+  if (!caption.is_string()) {
+    refuse(Code::option_invalid, "attach: caption must be a string");
+  }
+  return globals.scheduler.await(
+      L, [&globals, name, caption](Scope& scope) -> Task<Scheduler::Push> {
+        std::optional<event::AttachmentAdded> added;
+        for (const event::AttachmentAdded& attachment : globals.session.state().attachments) {
+          if (attachment.name == name && globals.session.is_replaying()) {
+            added = attachment;
+          }
+        }
+        if (!added && globals.session.settings.replay_only) {
+          throw RecordEnds();
+        }
+        if (!added) {
+          std::string content;
+          std::function<void()> read = [&] {
+            content = globals.session.vault.conceal(
+                std::string_view(read_file(globals.hooks.root / name)));
+          };
+          co_await globals.session.loop.blocking(std::move(read));
+          added = event::AttachmentAdded{.name = name,
+                                         .blob = {},
+                                         .caption = caption.get<std::string>(),
+                                         .size = content.size()};
+          added->blob = globals.session.journal.put_blob(std::move(content));
+          globals.session.journal.append(*added, scope.attempt->path, scope.attempt->number);
+        }
+        const Json result{{"name", added->name}, {"sha256", added->blob}, {"size", added->size}};
+        co_return [result](lua_State* state) {
+          push(state, result);
+          return 1;
+        };
+      });
+}
+
+// note(markdown): into the journal, once: the n-th equal note of a replay is the n-th of the
+// journal.
+int global_note(Globals& globals, lua_State* L) {
+  const std::string text =
+      globals.session.vault.conceal(std::string_view(told_argument(L, 1, "note")));
+  return globals.scheduler.at_once(L, [&](lua_State*) {
+    const std::vector<std::string>& notes = globals.session.state().notes;
+    const auto times = static_cast<std::size_t>(std::count(notes.begin(), notes.end(), text));
+    if (++globals.notes[text] > times && !globals.session.settings.replay_only) {
+      const Scope& scope = globals.scheduler.scope();
+      globals.session.journal.append(event::NoteAdded{.text = text}, scope.attempt->path,
+                                     scope.attempt->number);
+    }
+    return 0;
+  });
+}
+
+// log(text): to stderr and the step's log; silent where it was said before.
+int global_log(Globals& globals, lua_State* L) {
+  const std::string text = told_argument(L, 1, "log");
+  return globals.scheduler.at_once(L, [&](lua_State*) {
+    if (!globals.session.is_replaying()) {
+      Scope& scope = globals.scheduler.scope();
+      globals.session.log(scope, text);
+      if (globals.hooks.log) {
+        globals.hooks.log(scope.attempt->path, text);
+      }
+    }
+    return 0;
+  });
+}
+
+// fail "text" | fail { message, hint =, code =, exit = 1 | 2 | 12 | 40, final = true }
+int global_fail(Globals& /*globals*/, lua_State* L) {
+  Json options = Json::object();
+  if (lua_istable(L, 1)) {
+    fill(L, 1);
+    lua_rawgeti(L, 1, 1);
+    if (lua_type(L, -1) == LUA_TSTRING) {
+      options["message"] = lua_tostring(L, -1);
+    }
+    lua_pop(L, 1);
+    for (const char* name : {"message", "hint", "code", "exit", "final", "transient"}) {
+      lua_getfield(L, 1, name);
+      if (!lua_isnil(L, -1)) {
+        options[name] = to_json(L, -1, name);
+      }
+      lua_pop(L, 1);
+    }
+  } else {
+    options["message"] = text_argument(L, 1, "fail: the message");
+  }
+  const Json exit = options.value("exit", Json(1));
+  if (exit != 1 && exit != 2 && exit != 12 && exit != 40) {
+    refuse(Code::option_invalid, "fail: exit must be 1, 2, 12 or 40");
+  }
+  for (const char* name : {"final", "transient"}) {
+    if (options.contains(name) && !options[name].is_boolean()) {
+      refuse(Code::option_invalid, fmt::format("fail: {} must be true or false", name));
+    }
+  }
+  Json detail{{"exit_code", exit}};
+  for (const char* name : {"code", "final"}) {
+    if (options.contains(name)) {
+      detail[name] = options[name];
+    }
+  }
+  const Json message = options.value("message", Json("failed"));
+  const Json hint = options.value("hint", Json(""));
+  throw Error(Code::recipe_failed,
+              message.is_string() ? message.get<std::string>() : message.dump(),
+              hint.is_string() ? hint.get<std::string>() : hint.dump(), std::move(detail))
+      .with_transient(options.value("transient", false))
+      .with_effect(EffectDone::none);
+}
+
+// skip(reason): ends the innermost step as skipped; its body is dropped.
+int global_skip(Globals& globals, lua_State* L) {
+  const std::string reason = text_argument(L, 1, "skip: the reason");
+  if (!globals.scheduler.scope().in_step()) {
+    refuse(Code::wrong_place, "skip can only be called inside a step");
+  }
+  return globals.scheduler.await(L, [reason](Scope&) -> Task<Scheduler::Push> {
+    throw Skipped(reason);
+    co_return Scheduler::Push{};
+  });
+}
+
+int global_at_end(Globals& globals, lua_State* L) {
+  require_function(L, 1, "finally");
+  if (globals.scheduler.scope().in_step()) {
+    refuse(Code::wrong_place,
+           "finally must be called at the top level of the recipe, not inside a step");
+  }
+  globals.finally.push_back(globals.ref(L, 1));
+  return globals.scheduler.at_once(L, [](lua_State*) { return 0; });
+}
+
+int global_at_failure(Globals& globals, lua_State* L) {
+  require_function(L, 1, "on_fail");
+  if (globals.scheduler.scope().in_step()) {
+    refuse(Code::wrong_place,
+           "on_fail must be called at the top level of the recipe, not inside a step");
+  }
+  globals.on_fail.push_back(globals.ref(L, 1));
+  return globals.scheduler.at_once(L, [](lua_State*) { return 0; });
+}
+
+// situation(): what the function that the engine called is called for.
+int global_situation(Globals& globals, lua_State* L) {
+  return globals.scheduler.at_once(L, [&globals](lua_State* state) {
+    push_situation(state, globals.scheduler.scope().situation.get());
+    return 1;
+  });
+}
+
+}  // namespace
+
+std::vector<HostFunction> run_functions() {
+  return {
+      {"recipe", global_recipe},  {"target", global_target},      {"setup", global_setup},
+      {"output", global_output},  {"attach", global_attach},      {"note", global_note},
+      {"log", global_log},        {"fail", global_fail},          {"skip", global_skip},
+      {"finally", global_at_end}, {"on_fail", global_at_failure}, {"situation", global_situation}};
+}
+
+}  // namespace runbook::lua

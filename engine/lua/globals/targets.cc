@@ -1,0 +1,117 @@
+#include "engine/lua/globals/targets.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "engine/base/command_text.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/base/shown_text.h"
+#include "engine/lua/values.h"
+
+namespace runbook::lua {
+namespace {
+
+/// Returns the error for a target that is another now. `said` is what verify returned: a text,
+/// nothing, or { message, step, again }, where `step` is the first step whose effect is gone.
+/// `again` lists all of them, if it is enough to do those again.
+Error target_error(const std::string& run, const std::string& name, const Json& recorded,
+                   const Json& found, const Json& said) {
+  const Json table = said.is_object() ? said : Json::object();
+  const Json message = said.is_string() ? said : table.value("message", Json());
+  const Json step = table.value("step", Json());
+  Error error(Code::target_changed,
+              fmt::format("{}: {}", name,
+                          message.is_string()
+                              ? message.get<std::string>()
+                              : fmt::format("the run started with {}, but the target is now {}",
+                                            recorded.dump(), found.dump())));
+  if (step.is_string()) {
+    const Json again = table.value("again", Json::array());
+    std::string reruns;
+    for (const Json& one : again) {
+      reruns += " --rerun " + shell_word(one.get<std::string>());
+    }
+    if (!reruns.empty()) {
+      error.detail = {{"again", again}};
+    }
+    error.hint = !reruns.empty()
+                     ? fmt::format("to repeat only the lost work: {}",
+                                   command_text("resume", {run}, reruns.substr(1)))
+                     : fmt::format("switch back to the original target, or redo the lost work: {}",
+                                   command_text("rewind", {run},
+                                                "--to " + shell_word(step.get<std::string>())));
+  }
+  return error;
+}
+
+/// Calls a target's verify or final function with the recorded value and the finished once calls.
+Task<Json> call_check(Globals& globals, Ref function, Json recorded) {
+  Json calls = Json::array();
+  for (const CallState& call : globals.session.state().calls) {
+    if (call.end == CallState::End::ok && !call.forgotten) {
+      calls.push_back({{"step", call.step},
+                       {"primitive", call.primitive},
+                       {"arguments", call.arguments},
+                       {"intent", call.intents.back()},
+                       {"result", call.result.parse()}});
+    }
+  }
+  const Scheduler::Push arguments = [&](lua_State* L) {
+    push(L, recorded);
+    push(L, calls);
+    return 2;
+  };
+  co_return co_await globals.look(function, globals.session.root, arguments);
+}
+
+}  // namespace
+
+Task<void> declare_target(Globals& globals, Scope& scope, Target target) {
+  globals.targets.push_back(target);
+  const bool known = globals.session.state().targets.contains(target.name);
+  if (!known && globals.session.settings.replay_only) {
+    throw RecordEnds();
+  }
+  if (!known) {
+    Json value = co_await globals.look(target.read, scope, target.arguments);
+    value = recordable(globals.session.vault, value);
+    globals.session.journal.append(
+        event::TargetRecorded{.name = target.name, .value = std::move(value)});
+  } else if (!globals.session.is_replaying() && globals.session.state().sessions > 1) {
+    co_await check_target(globals, target);
+  }
+}
+
+Task<void> check_target(Globals& globals, Target target) {
+  const Json recorded =
+      globals.session.vault.from_references(globals.session.state().targets.at(target.name));
+  const Json found = co_await globals.look(target.read, globals.session.root, target.arguments);
+  Json same = found == recorded;
+  if (target.verify) {
+    same = co_await call_check(globals, target.verify, recorded);
+  }
+  if (same != true) {
+    throw SessionStop(RunPhase::interrupted, target_error(globals.session.journal.run(),
+                                                          target.name, recorded, found, same));
+  }
+}
+
+Task<void> check_target_finally(Globals& globals, Target target) {
+  Session& session = globals.session;
+  if (!session.state().targets.contains(target.name)) {
+    co_return;  // it could not be read, and the recipe caught that error
+  }
+  const Json recorded = session.vault.from_references(session.state().targets.at(target.name));
+  const Json found = co_await call_check(globals, target.final_check, recorded);
+  if (found.is_object() && found.contains("warning")) {
+    co_await session.journal.durable();  // the steps are shown first
+    session.notice(fmt::format("warning: {}: {}", target.name, value_text(found.at("warning"))));
+  } else if (found != true) {
+    const Json message = found == false || found.is_null() ? Json("its final check failed") : found;
+    throw SessionStop(RunPhase::interrupted, target_error(session.journal.run(), target.name,
+                                                          recorded, recorded, message));
+  }
+}
+
+}  // namespace runbook::lua

@@ -1,0 +1,260 @@
+#include "engine/lua/globals/value_globals.h"
+
+#include <fmt/core.h>
+
+#include <cstdlib>
+
+#include <lua.hpp>
+
+#include "engine/base/file.h"
+#include "engine/base/id.h"
+#include "engine/base/secrets/secret_forms.h"
+#include "engine/base/secrets/secret_name.h"
+#include "engine/base/text_file.h"
+#include "engine/base/valid_text.h"
+#include "engine/lua/calls/resumed_secrets.h"
+#include "engine/lua/state.h"
+#include "engine/lua/values.h"
+#include "engine/step/recorded_values.h"
+
+namespace runbook::lua {
+namespace {
+
+std::optional<std::string> optional_text(lua_State* L, int index, std::string_view what) {
+  if (lua_isnoneornil(L, index)) {
+    return std::nullopt;
+  }
+  if (lua_type(L, index) != LUA_TSTRING) {
+    refuse(Code::option_invalid, fmt::format("{} must be a string", what));
+  }
+  return lua_tostring(L, index);
+}
+
+// now(name?): seconds since 1970, with milliseconds.
+int global_now(Globals& globals, lua_State* L) {
+  const std::optional<std::string> name = optional_text(L, 1, "now: the name");
+  const Json value =
+      recorded_value(globals.session, globals.scheduler.scope(), "now", name, [&globals] {
+        return Json(static_cast<double>(globals.session.loop.clock().now()) / 1000.0);
+      });
+  return globals.scheduler.at_once(L, [&](lua_State* state) {
+    push(state, value);
+    return 1;
+  });
+}
+
+// random(): [0, 1) · random(n): 1…n · random(low, high).
+int global_random(Globals& globals, lua_State* L) {
+  const int count = lua_gettop(L);
+  const auto bound = [L](int index) {
+    const Json value = to_json(L, index, "random");
+    if (!value.is_number_integer()) {
+      refuse(Code::option_invalid, "the arguments of random() must be integers");
+    }
+    return value.get<std::int64_t>();
+  };
+  const std::int64_t low = count >= 2 ? bound(1) : 1;
+  const std::int64_t high = count >= 2 ? bound(2) : count == 1 ? bound(1) : 0;
+  if (count > 0 && low > high) {
+    refuse(Code::option_invalid,
+           fmt::format("random: the range from {} to {} is empty", low, high));
+  }
+  const std::string function = count == 0 ? "random" : fmt::format("random({},{})", low, high);
+  const Json value = recorded_value(
+      globals.session, globals.scheduler.scope(), function, std::nullopt, [&]() -> Json {
+        const double unit = random_unit();
+        if (count == 0) {
+          return unit;
+        }
+        return low + static_cast<std::int64_t>(unit * static_cast<double>(high - low + 1));
+      });
+  return globals.scheduler.at_once(L, [&](lua_State* state) {
+    push(state, value);
+    return 1;
+  });
+}
+
+// uuid(name?): inside a step an idempotency key, the same for all its attempts.
+int global_uuid(Globals& globals, lua_State* L) {
+  const std::optional<std::string> name = optional_text(L, 1, "uuid: the name");
+  const Json value = recorded_value(globals.session, globals.scheduler.scope(), "uuid", name,
+                                    [] { return Json(new_uuid()); });
+  return globals.scheduler.at_once(L, [&](lua_State* state) {
+    push(state, value);
+    return 1;
+  });
+}
+
+// env(variable, default?)
+int global_env(Globals& globals, lua_State* L) {
+  const std::optional<std::string> name = optional_text(L, 1, "env: the variable");
+  if (!name) {
+    refuse(Code::option_missing, "env needs the name of an environment variable");
+  }
+  if (names_secret(*name)) {
+    refuse(Code::environment_secret, fmt::format("env(\"{}\") looks like a secret", *name),
+           fmt::format("use secret(\"{}\", {{ env = \"{}\" }})", *name, *name));
+  }
+  const Json fallback = to_json(L, 2, "env: the default");
+  const Json value =
+      recorded_value(globals.session, globals.scheduler.scope(), "env", *name, [&]() -> Json {
+        if (const char* text = std::getenv(name->c_str())) {
+          return globals.session.vault.conceal(std::string_view(text));
+        }
+        if (fallback.is_null()) {
+          refuse(Code::environment_unset,
+                 fmt::format("the environment variable {} is not set", *name));
+        }
+        return fallback;
+      });
+  return globals.scheduler.at_once(L, [&](lua_State* state) {
+    push(state, value);
+    return 1;
+  });
+}
+
+/// Where secret() finds the value; empty if that is not said.
+std::string source_option(const Json& options, const char* name) {
+  const Json source = options.is_object() ? options.value(name, Json("")) : Json("");
+  if (!source.is_string()) {
+    refuse(Code::option_invalid, fmt::format("secret: {} must be a string", name));
+  }
+  return source.get<std::string>();
+}
+
+/// What secret() has found.
+struct ReadSecret {
+  std::string source;                ///< "env NAME" or "file PATH"; empty if none is given
+  std::optional<std::string> value;  ///< nullopt if the variable is unset, or there is no source
+  std::string as_first_read;         ///< by runbook 0.1.0, whose runs keep it
+};
+
+ReadSecret read_secret(const Globals& globals, const std::string& variable,
+                       const std::string& file) {
+  ReadSecret read;
+  if (!variable.empty()) {
+    read.source = "env " + variable;
+    if (const char* text = std::getenv(variable.c_str())) {
+      read.as_first_read = text;
+      read.value = without_line_end(text);
+    }
+  } else if (!file.empty()) {
+    const std::filesystem::path path = globals.hooks.root / file;
+    read.source =
+        "file " +
+        valid_text(path.lexically_normal().lexically_proximate(globals.hooks.root).string());
+    read.as_first_read = read_file(path, std::size_t{1} << 20);
+    read.value = value_in_file(read.as_first_read);
+    read.as_first_read.erase(read.as_first_read.find_last_not_of("\r\n") + 1);
+  }
+  return read;
+}
+
+/// Returns the value that the run has under this name: of a parameter, a declaration or a `keep`.
+std::optional<std::string> known_secret(const SecretVault& vault, const std::string& name) {
+  const std::optional<std::string> declared = vault.declared(name);
+  return declared ? declared : vault.value(name);
+}
+
+/// Adds the secret to the vault and records its fingerprint. Returns its placeholder, or nullopt if
+/// the value has changed since the run used it. `declaration` is null if it has no source.
+std::optional<std::string> accept_secret(Globals& globals, const std::string& name,
+                                         const ReadSecret& read,
+                                         const SecretSources::Declaration* declaration) {
+  Session& session = globals.session;
+  const auto& recorded = session.state().values;
+  const auto first = recorded.find(value_key("", "secret", "=" + name));
+  const bool is_recorded = first != recorded.end();
+  std::string value = *read.value;
+  if (is_recorded && !read.as_first_read.empty() && read.as_first_read != value &&
+      first->second == session.vault.fingerprint(read.as_first_read)) {
+    value = read.as_first_read;
+  }
+  const bool is_parameter = session.state().created.secrets.contains(name);
+  if (is_parameter && session.vault.declared(name).value_or(value) != value) {
+    refuse(Code::option_invalid,
+           fmt::format("the recipe declares the secret \"{}\" twice with different values: it is "
+                       "also a parameter",
+                       name),
+           "rename the secret or the parameter");
+  }
+  const std::string placeholder = session.vault.add(name, value);
+  const std::string print = session.vault.fingerprint(value);
+  const bool is_same = is_recorded && first->second == print;
+  if (is_recorded && !is_same && !globals.hooks.may_change(name)) {
+    return std::nullopt;
+  }
+  record_rotation(session, name, print);
+  if (declaration != nullptr) {
+    globals.secret_sources.assign(session, *declaration, name);
+  }
+  if (!is_same && !session.settings.replay_only) {
+    session.journal.append(
+        event::ValueRecorded{.function = "secret", .key = "=" + name, .value = print});
+  }
+  return placeholder;
+}
+
+// secret(name, { env = | file = }): the placeholder. Its fingerprint is recorded; another value on
+// resume is refused.
+int global_secret(Globals& globals, lua_State* L) {
+  const std::optional<std::string> given = optional_text(L, 1, "secret: the name");
+  if (!given) {
+    refuse(Code::option_missing, "secret needs a name");
+  }
+  Session& session = globals.session;
+  const Json options = to_json(L, 2, "secret");
+  const std::string variable = source_option(options, "env");
+  ReadSecret read = read_secret(globals, variable, source_option(options, "file"));
+  const std::string latest = globals.secret_sources.latest(*given);
+  std::string name = latest.empty() ? *given : latest;
+  // A restored value is that of the name's first source, which need not be the one that is meant.
+  const bool is_only_restored =
+      latest.empty() && has_recorded_source(session, name) && session.vault.declared(name);
+  std::optional<SecretSources::Declaration> declaration;
+  if (read.value && !session.state().created.secrets.contains(*given)) {
+    refuse_short_secret(*given, *read.value);
+    declaration = {.name = *given,
+                   .source = read.source,
+                   .step = globals.scheduler.scope().attempt->path,
+                   .fingerprint = session.vault.fingerprint(*read.value)};
+    name = globals.secret_sources.vault_name(session, *declaration);
+  } else if (!read.value && (read.source.empty() || latest.empty()) && !is_only_restored) {
+    read.value =
+        known_secret(session.vault, name);  // an unset variable never gets another source's
+  }
+  if (!read.value) {
+    Error missing(Code::secret_missing,
+                  fmt::format("the secret \"{}\" has no value{}", *given,
+                              variable.empty() ? "" : fmt::format(": {} is not set", variable)));
+    missing.effect = EffectDone::none;
+    if (session.settings.replay_only) {
+      return globals.stop(L, std::move(missing));
+    }
+    throw missing;
+  }
+  const std::optional<std::string> placeholder =
+      accept_secret(globals, name, read, declaration ? &*declaration : nullptr);
+  if (!placeholder) {
+    return globals.stop(
+        L, Error(Code::secret_changed, fmt::format("{} has changed since the run started", name),
+                 "restore the original value, or confirm that it was rotated",
+                 Json{{"secrets", {name}}}));
+  }
+  return globals.scheduler.at_once(L, [&](lua_State* state) {
+    push(state, *placeholder);
+    return 1;
+  });
+}
+
+}  // namespace
+
+std::vector<HostFunction> value_functions() {
+  return {{"now", global_now},
+          {"random", global_random},
+          {"uuid", global_uuid},
+          {"env", global_env},
+          {"secret", global_secret}};
+}
+
+}  // namespace runbook::lua

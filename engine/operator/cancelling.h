@@ -1,0 +1,32 @@
+#pragma once
+// Ends a run for good that is not done. First cancel.requested is recorded; then a session of
+// Purpose::cancel runs what the record has registered as `finally`, and nothing else.
+
+#include <string>
+#include <vector>
+
+#include "engine/session/engine_parts.h"
+
+namespace runbook {
+
+/// Stops the session, and its children like the second Ctrl-C, so that drive() goes on with a
+/// session of Purpose::cancel; does nothing in such a one. REQUIRES: cancel.requested is recorded,
+/// and whoever sent it has a reply, since the loop ends soon.
+void request_cancel(EngineParts& parts);
+
+/// Records cancel.requested, unless it is there.
+void record_cancel(EngineParts& parts, const std::string& reason);
+
+/// Returns `reruns`, the steps of --rerun. Throws Error(run_finished) if one of them is no
+/// `finally`: a cancelled run does nothing else. REQUIRES: it was cancelled.
+std::vector<std::string> reruns_of_cancel(const RunState& state,
+                                          const std::vector<std::string>& reruns);
+
+/// Makes sure that no payment which the run has signed can still happen. Throws SessionStop if that
+/// cannot be done, and Cancelled. With `force` it only tells the operator which may still happen.
+Task<void> settle_payments(EngineParts& parts, bool force);
+
+/// Returns whether the run was cancelled and has not ended yet.
+bool is_cancelled(const RunState& state);
+
+}  // namespace runbook

@@ -1,0 +1,185 @@
+#include "engine/operator/pending_questions.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/operator/prompts.h"
+#include "engine/operator/typed_answer.h"
+
+namespace runbook {
+namespace {
+
+/// In a test whoever is asked answers.
+void speak_for(const std::vector<std::string>& asked, Instruction& said) {
+  for (const std::string& name : asked) {
+    if (name.starts_with('@')) {
+      said.groups.push_back(name.substr(1));
+    } else {
+      said.actor = name + said.actor.substr(said.actor.rfind('@'));
+    }
+  }
+}
+
+}  // namespace
+
+PendingQuestions::PendingQuestions(OperatorDialog& dialog, const RunOptions& options)
+    : dialog_(dialog), parts_(dialog.parts), options_(options) {
+  parts_.session.ask = [this](const std::string& step, CancelPtr cancel) {
+    return ask(step, std::move(cancel));
+  };
+}
+
+const Question& PendingQuestions::question_of(const std::string& step) const {
+  return parts_.journal.state().questions.find(step)->second;
+}
+
+Task<void> PendingQuestions::ask(std::string step, CancelPtr cancel) {
+  const OperatorDialog::Asking asking(dialog_);
+  if (answer_by_flags(step, question_of(step)) || !dialog_.reporter.observer.can_ask()) {
+    co_return;
+  }
+  co_await dialog_.wait_for_turn(cancel);
+  const OperatorDialog::Turn turn(dialog_, step, cancel);
+  if (question_of(step).asked.fields.is_null()) {
+    co_await ask_verdict(step, turn.node());
+  } else {
+    co_await ask_fields(step, turn.node());
+  }
+}
+
+/// Returns the texts of --answer STEP.field=value for this step. A step's name may hold dots and
+/// equals signs, a field's neither.
+Json PendingQuestions::answers_in_flags(const std::string& step) const {
+  Json answers;
+  for (const std::string& flag : options_.answers) {
+    const std::size_t equals = flag.find('=', step.size());
+    if (!flag.starts_with(step + ".") || equals == std::string::npos) {
+      continue;
+    }
+    const std::string field = flag.substr(step.size() + 1, equals - step.size() - 1);
+    if (field.find_first_of(". ") == std::string::npos) {
+      answers[field] = flag.substr(equals + 1);
+    }
+  }
+  return answers;
+}
+
+/// Returns false if the flags leave something to be asked, and somebody can be. Stops the session
+/// if one of them is wrong: that is no error of the recipe.
+bool PendingQuestions::answer_by_flags(const std::string& step, const Question& question) {
+  Instruction said = dialog_.instruction(Instruction::Kind::approve, step);
+  if (options_.call_answers != nullptr) {
+    speak_for(question.asked.by, said);
+  }
+  if (std::ranges::find(options_.deny, step) != options_.deny.end()) {
+    said.kind = Instruction::Kind::deny;
+  } else if (question.asked.fields.is_null()) {
+    if (std::ranges::find(options_.approve, step) == options_.approve.end()) {
+      return false;
+    }
+  } else {
+    said.kind = Instruction::Kind::answer;
+    said.answers = answers_in_flags(step);
+    const bool is_complete =
+        std::ranges::all_of(question_fields(question), [&](const Parameter& field) {
+          return said.answers.contains(field.name) || !field.required || !field.fallback.is_null();
+        });
+    if (said.answers.is_null() || (!is_complete && dialog_.reporter.observer.can_ask())) {
+      return false;
+    }
+  }
+  try {
+    dialog_.take(said);
+  } catch (const Error& error) {
+    throw SessionStop(RunPhase::waiting, error);
+  }
+  return true;
+}
+
+Task<void> PendingQuestions::ask_verdict(std::string step, CancelPtr cancel) {
+  Prompt shown = verdict_prompt(*parts_.journal.state().find_step(step), question_of(step),
+                                parts_.loop.clock().now());
+  const std::optional<std::string> key = co_await dialog_.prompt(std::move(shown), cancel);
+  if (key != "a" && key != "d") {
+    co_return;  // left open
+  }
+  Instruction said = dialog_.instruction(Instruction::Kind::approve, step);
+  if (key == "d") {
+    said.kind = Instruction::Kind::deny;
+    Prompt why = comment_prompt(step);
+    const std::optional<std::string> comment = co_await dialog_.prompt(std::move(why), cancel);
+    said.reason = comment.value_or("");
+  }
+  dialog_.try_take(said);
+}
+
+/// Returns the text, empty for the default; nullopt if the question is left open.
+Task<std::optional<std::string>> PendingQuestions::ask_field(std::string step, Parameter field,
+                                                             bool is_first, CancelPtr cancel) {
+  const RunState& state = parts_.journal.state();
+  const bool may_be_empty = !field.required || !field.fallback.is_null();
+  for (;;) {
+    Prompt shown = field_prompt(*state.find_step(step), question_of(step), field, is_first,
+                                parts_.loop.clock().now());
+    is_first = false;
+    std::optional<std::string> text = co_await dialog_.prompt(std::move(shown), cancel);
+    if (!text || (text->empty() && may_be_empty)) {
+      co_return text;
+    }
+    const std::string problem =
+        text->empty() ? "is required" : answer_problem(field, *text, state.created.root);
+    if (problem.empty()) {
+      co_return text;
+    }
+    dialog_.reporter.notice(field.name + " " + problem);
+  }
+}
+
+Task<void> PendingQuestions::ask_fields(std::string step, CancelPtr cancel) {
+  Instruction said = dialog_.instruction(Instruction::Kind::answer, step);
+  said.answers = answers_in_flags(step);
+  if (said.answers.is_null()) {
+    said.answers = Json::object();
+  }
+  const std::vector<Parameter> fields = question_fields(question_of(step));
+  bool is_first = true;
+  for (const Parameter& field : fields) {
+    if (said.answers.contains(field.name)) {
+      continue;
+    }
+    std::optional<std::string> text = co_await ask_field(step, field, is_first, cancel);
+    is_first = false;
+    if (!text) {
+      co_return;
+    }
+    if (!text->empty()) {
+      said.answers[field.name] = std::move(*text);
+    }
+  }
+  dialog_.try_take(said);
+}
+
+void PendingQuestions::report_unused_flags() const {
+  const auto& questions = parts_.journal.state().questions;
+  const auto report = [this](const char* flag, const std::string& step) {
+    dialog_.reporter.notice(
+        fmt::format("{} {} was not used: no step with this name asked for input", flag, step));
+  };
+  for (const std::string& step : options_.approve) {
+    if (!questions.contains(step)) {
+      report("--approve", step);
+    }
+  }
+  for (const std::string& answer : options_.answers) {
+    const auto is_meant = [&](const auto& question) {
+      return answer.starts_with(question.first + ".");
+    };
+    if (std::ranges::none_of(questions, is_meant)) {
+      report("--answer", answer.substr(0, answer.find('=')));
+    }
+  }
+}
+
+}  // namespace runbook

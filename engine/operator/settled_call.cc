@@ -1,0 +1,97 @@
+#include "engine/operator/settled_call.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/journal/open_call.h"
+
+namespace runbook {
+namespace {
+
+const CallState* call_meant(const RunState& state, const StepState& step) {
+  const std::vector<const CallState*> open = state.open_calls_of(step.path);
+  if (!open.empty()) {
+    return open.front();
+  }
+  const std::vector<const CallState*> calls = state.calls_of(step);
+  const auto said = std::find_if(calls.rbegin(), calls.rend(),
+                                 [](const CallState* call) { return call->said_done.has_value(); });
+  return said == calls.rend() ? nullptr : *said;
+}
+
+std::string sentence_of(const CallState& call, const CallVerdict& word) {
+  std::string text = fmt::format("Marked {} in {} as {}: {}", call.primitive, call.step,
+                                 word.done ? "done" : "not done", arguments_text(call));
+  if (!call.resource.empty()) {
+    return text + fmt::format(
+                      "\nBecause the call uses {}, the next session checks the call's outcome "
+                      "itself. Your mark applies only if that check is inconclusive.",
+                      call.resource);
+  }
+  if (!word.done) {
+    return text +
+           "\nThe next session retries the call. Earlier calls of the step are not repeated.";
+  }
+  text += "\nThe step continues after the call.";
+  return word.result.is_null() ? text +
+                                     " The call returns nil: if the recipe uses its result, repeat "
+                                     "this command with --result."
+                               : text;
+}
+
+[[noreturn]] void refuse_settling(const StepState& step, std::string hint) {
+  throw Error(
+      Code::nothing_asked,
+      fmt::format("{} has no interrupted call: its state is {}", step.path, state_name(step.state)),
+      std::move(hint));
+}
+
+}  // namespace
+
+SettledCall settle_call(const RunState& state, const std::string& run, const StepState& step,
+                        CallVerdict word) {
+  const CallState* call = call_meant(state, step);
+  if (step.state == State::ok && !step.marked) {
+    refuse_settling(step, call != nullptr && word.done
+                              ? "you can still set the step's result: " +
+                                    command_text("mark", {run, step.path, "done"},
+                                                 "--reason '...' --result '...'")
+                              : "to run a step again: runbook resume --rerun STEP");
+  }
+  if (call != nullptr) {
+    std::string sentence = sentence_of(*call, word);
+    return {event::CallMarked{.call = call->begun,
+                              .done = word.done,
+                              .result = word.done ? RawJson::of(word.result) : RawJson(),
+                              .reason = std::move(word.reason),
+                              .actor = std::move(word.actor)},
+            std::move(sentence)};
+  }
+  if (word.done || !(step.marked || step.state == State::skipped)) {
+    refuse_settling(
+        step, has_result(step.state) ? "" : "to run the rest of the step, use: runbook resume");
+  }
+  return {event::StepMarked{.state = State::interrupted,
+                            .value = RawJson(),
+                            .reason = std::move(word.reason),
+                            .actor = std::move(word.actor),
+                            .renamed_from = {}},
+          fmt::format("{} is no longer marked {}: the next session runs the step. Its completed "
+                      "calls are not repeated.",
+                      step.path, state_name(step.state))};
+}
+
+std::string left_out_by_hand(const RunState& state, const std::string& run, const StepState& step) {
+  const std::vector<const CallState*> open = state.open_calls_of(step.path);
+  if (open.empty()) {
+    return {};
+  }
+  return fmt::format("\n{} To run the rest of the step instead: {}", left_out_text(*open.front()),
+                     command_text("mark", {run, step.path, "call-done"}, "--reason '...'"));
+}
+
+}  // namespace runbook

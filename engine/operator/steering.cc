@@ -1,0 +1,399 @@
+// From an instruction to events. What is refused here is refused the same whether a driver or a
+// command asks.
+
+#include "engine/operator/steering.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/command_text.h"
+#include "engine/base/path.h"
+#include "engine/base/secrets/secret_forms.h"
+#include "engine/base/valid_text.h"
+#include "engine/journal/open_call.h"
+#include "engine/journal/rewind.h"
+#include "engine/operator/settled_call.h"
+#include "engine/operator/typed_answer.h"
+#include "engine/operator/typed_secrets.h"
+#include "engine/session/moved_project.h"
+#include "engine/step/examination.h"
+
+namespace runbook {
+namespace {
+
+class Steering {
+ public:
+  Steering(const RunState& state, const Instruction& instruction, Timestamp now, bool driven,
+           SecretVault& vault)
+      : state_(state), said_(instruction), now_(now), driven_(driven), vault_(vault) {}
+
+  SteeringResult run() {
+    recognise_secrets(vault_, state_, {said_.reason, said_.answers, said_.result});
+    if (state_.finished) {
+      throw Error(Code::run_finished,
+                  fmt::format("run {} has already ended: {}", said_.run, phase_name(state_.phase)));
+    }
+    switch (said_.kind) {
+      case Instruction::Kind::approve:
+      case Instruction::Kind::deny:
+      case Instruction::Kind::answer:
+        answer();
+        break;
+      case Instruction::Kind::mark_done:
+      case Instruction::Kind::mark_failed:
+        mark();
+        break;
+      case Instruction::Kind::skip:
+        skip();
+        break;
+      case Instruction::Kind::cancel:
+        cancel();
+        break;
+      case Instruction::Kind::call_done:
+      case Instruction::Kind::not_done:
+        mark_call();
+        break;
+    }
+    return std::move(steered_);
+  }
+
+ private:
+  // --- questions -------------------------------------------------------------------------------
+
+  void answer() {
+    const Question& question = open_question();
+    check_actor(said_.step, question);
+    event::AnswerRecorded recorded;
+    recorded.actor = said_.actor;
+    if (said_.kind == Instruction::Kind::answer) {
+      const TypedAnswer typed = read_answer(question, said_.answers, said_.step, path_root(state_));
+      keep(typed.secrets);
+      recorded.answer = recordable_typed(vault_, typed.values);
+    }
+    recorded.comment = reason();
+    recorded.verdict = verdict_of(said_.kind);
+    steered_.sentence = fmt::format("{} {}.",
+                                    said_.kind == Instruction::Kind::approve ? "Approved"
+                                    : said_.kind == Instruction::Kind::deny  ? "Denied"
+                                                                             : "Answered",
+                                    said_.step);
+    add(std::move(recorded));
+  }
+
+  static std::string verdict_of(Instruction::Kind kind) {
+    return kind == Instruction::Kind::approve ? "approved"
+           : kind == Instruction::Kind::deny  ? "denied"
+                                              : "answered";
+  }
+
+  const Question& open_question() const {
+    const StepState& step = known_step();
+    const auto found = state_.questions.find(said_.step);
+    if (found == state_.questions.end() ||
+        (!found->second.answer && (step.marked || has_result(step.state)))) {
+      throw Error(Code::nothing_asked,
+                  fmt::format("{} is not waiting for an answer: its state is {}{}", said_.step,
+                              state_name(step.state), other_questions()));
+    }
+    const Question& question = found->second;
+    check_form(question);
+    if (question.answer) {
+      throw Error(Code::answered_already,
+                  fmt::format("{} was already {} by {} at {}", said_.step, question.answer->verdict,
+                              question.answer->actor, format_timestamp(question.answered_time)),
+                  question.answer->verdict == "denied"
+                      ? fmt::format("to reopen the question, run: runbook resume {}", said_.run)
+                      : std::string());
+    }
+    if (!question.is_open(now_)) {
+      throw Error(Code::gate_expired,
+                  fmt::format("the question in {} expired at {}", said_.step,
+                              format_timestamp(question.asked.expires)),
+                  fmt::format("to reopen the question, run: runbook resume {}", said_.run));
+    }
+    return question;
+  }
+
+  std::string other_questions() const {
+    std::vector<std::string_view> open;
+    for (const auto& [step, question] : state_.questions) {
+      if (question.is_open(now_) && step != said_.step) {
+        open.push_back(step);
+      }
+    }
+    return open.empty() ? "" : fmt::format("; waiting for an answer: {}", fmt::join(open, ", "));
+  }
+
+  /// A deny ends any question; the rest fits what was asked for.
+  void check_form(const Question& question) const {
+    const bool has_fields = !question.asked.fields.is_null();
+    if (said_.kind == Instruction::Kind::approve && has_fields) {
+      std::vector<std::string> words = {said_.run, said_.step};
+      for (const Parameter& field : question_fields(question)) {
+        words.push_back(field.name + "=...");
+      }
+      throw Error(Code::nothing_asked,
+                  fmt::format("{} expects values, not an approval", said_.step),
+                  command_text("answer", words));
+    }
+    if (said_.kind == Instruction::Kind::answer && !has_fields) {
+      throw Error(Code::nothing_asked,
+                  fmt::format("{} expects an approval or a denial, not values", said_.step),
+                  fmt::format("{}, or {}", command_text("approve", {said_.run, said_.step}),
+                              command_text("deny", {said_.run, said_.step})));
+    }
+  }
+
+  void check_actor(std::string_view path, const Question& question) const {
+    const std::vector<std::string>& by = question.asked.by;
+    const std::string user = said_.actor.substr(0, said_.actor.rfind('@'));
+    const auto is_meant = [&](const std::string& name) {
+      return name.starts_with('@')
+                 ? std::ranges::find(said_.groups, name.substr(1)) != said_.groups.end()
+                 : name == user;
+    };
+    if (!by.empty() && std::ranges::none_of(by, is_meant)) {
+      throw Error(Code::may_not_answer, fmt::format("{} can only be answered by {}, not by {}",
+                                                    path, fmt::join(by, ", "), user));
+    }
+  }
+
+  // --- ends by hand ----------------------------------------------------------------------------
+
+  void mark() {
+    const StepState& step = known_step();
+    refuse_stranger();
+    refuse_acting(step);
+    const bool done = said_.kind == Instruction::Kind::mark_done;
+    const Json value = result();
+    const Error failure(Code::step_marked_failed, reason());
+    event::StepMarked marked;
+    marked.state = done ? State::ok : State::failed;
+    marked.value = valid_json(done ? value : failure.to_json());  // the reason may be any bytes
+    marked.reason = reason();
+    marked.actor = said_.actor;
+    add(std::move(marked));
+    steered_.sentence = fmt::format("Marked {} as {}.{}", said_.step, done ? "done" : "failed",
+                                    done ? left_out_by_hand(state_, said_.run, step) : "");
+    settle_calls("mark", done ? Json() : failure.to_json());
+  }
+
+  void mark_call() {
+    const StepState& step = known_step();
+    refuse_stranger();
+    refuse_acting(step);
+    const bool done = said_.kind == Instruction::Kind::call_done;
+    SettledCall settled =
+        settle_call(state_, said_.run, step,
+                    {.done = done, .result = result(), .reason = reason(), .actor = said_.actor});
+    add(std::move(settled.event));
+    steered_.sentence = std::move(settled.sentence);
+  }
+
+  void skip() {
+    const StepState* step = state_.find_step(said_.step);
+    if (step == nullptr) {
+      check_new_name();
+    } else {
+      refuse_stranger();
+      refuse_acting(*step);
+    }
+    const Json value = result();
+    add(event::StepSkipped{.reason = reason(), .actor = said_.actor, .value = RawJson::of(value)});
+    steered_.sentence = "Skipped " + said_.step;
+    if (step == nullptr) {
+      const std::string near = near_step(state_, said_.step);
+      steered_.sentence += ", which has not started: the run has no step with this name yet";
+      steered_.sentence += near.empty() ? "." : near;
+    } else {
+      steered_.sentence += "." + left_out_by_hand(state_, said_.run, *step);
+    }
+    settle_calls("skip", Error(Code::step_marked_failed, reason()).to_json());
+  }
+
+  /// Who may not answer a question may not end it in another way either, nor what is around it
+  /// before it was passed.
+  void refuse_stranger() const {
+    for (const auto& [path, question] : state_.questions) {
+      if (path == said_.step || (is_under(path, said_.step) && !is_passed(path, question))) {
+        check_actor(path, question);
+      }
+    }
+  }
+
+  /// Whether somebody whom it is for has let the run go on.
+  bool is_passed(std::string_view path, const Question& question) const {
+    if (question.answer) {
+      return question.answer->verdict != "denied";
+    }
+    const StepState* step = state_.find_step(path);
+    return step != nullptr &&
+           (step->state == State::skipped || (step->state == State::ok && step->marked));
+  }
+
+  const Question* recorded_question() const {
+    const auto found = state_.questions.find(said_.step);
+    return found == state_.questions.end() ? nullptr : &found->second;
+  }
+
+  /// --result as it is recorded. Where it stands for an answer it has the fields of one, and what
+  /// is secret in it is kept; a step that is skipped may have none.
+  Json result() {
+    const Json typed_result = typed_json(said_.result);
+    const Question* question = recorded_question();
+    const bool answers = said_.kind == Instruction::Kind::mark_done ||
+                         (said_.kind == Instruction::Kind::skip && !said_.result.is_null());
+    if (!answers || question == nullptr || question->asked.fields.is_null()) {
+      return recordable_typed(vault_, typed_result);
+    }
+    const TypedAnswer typed = read_result(*question, typed_result, said_.step, path_root(state_));
+    keep(typed.secrets);
+    return recordable_typed(vault_, typed.values);
+  }
+
+  void check_new_name() const {
+    for (const std::string_view segment : path_segments(said_.step)) {
+      name_segment(segment);
+    }
+    name_segment(last_segment(said_.step));  // "a/" has an empty one at its end
+    refuse_prefix();
+  }
+
+  /// What is no step and has steps in it that began is a group, an each or a parallel.
+  void refuse_prefix() const {
+    bool has_steps = false;
+    std::vector<std::string> open;  // without a result
+    for (const StepState& step : state_.steps) {
+      if (step.attempts == 0 || !is_under(step.path, said_.step)) {
+        continue;
+      }
+      has_steps = true;
+      if (!has_result(step.state) && !is_in_step(step)) {
+        open.push_back(step.path);
+      }
+    }
+    if (!has_steps) {
+      return;
+    }
+    if (open.empty()) {
+      throw Error(
+          Code::step_not_found,
+          fmt::format("{} is a group of steps, all of which already have a result", said_.step));
+    }
+    throw Error(Code::step_not_found,
+                fmt::format("{} is a group of steps; these steps have no result yet: {}",
+                            said_.step, fmt::join(open, ", ")),
+                command_text("skip", {said_.run, open.front()}, "--reason '...'"));
+  }
+
+  /// Whether it lies in a step that lies in the prefix.
+  bool is_in_step(const StepState& step) const {
+    std::string_view above = parent_path(step.path);
+    while (above.size() > said_.step.size() && state_.find_step(above) == nullptr) {
+      above = parent_path(above);
+    }
+    return above.size() > said_.step.size();
+  }
+
+  void refuse_acting(const StepState& step) const {
+    const bool examined = std::ranges::any_of(state_.calls_of(step), [](const CallState* call) {
+      return call->end == CallState::End::open;
+    });
+    if (driven_ && (examined || (step.state == State::running && !only_waits(step.kind)))) {
+      throw Error(Code::step_acting,
+                  fmt::format("{} is currently executing ({} since {})", step.path,
+                              state_name(step.state), format_timestamp(step.started_time)));
+    }
+  }
+
+  /// A call whose intent names a resource stays open: only its primitive can tell what became of
+  /// it.
+  void settle_calls(std::string_view how, const Json& failure) {
+    for (const CallState* call : state_.open_calls_of(said_.step)) {
+      if (!call->resource.empty()) {
+        steered_.sentence += fmt::format(
+            "\nThis call may still take effect: {}.\nThe run's next session checks its outcome.",
+            open_call_text(*call));
+        continue;
+      }
+      event::CallEnded ended;
+      ended.call = call->begun;
+      ended.settled = how;
+      if (failure.is_null()) {
+        ended.result = RawJson::of(nullptr);
+      } else {
+        ended.error = failure;
+      }
+      add(std::move(ended));
+    }
+  }
+
+  // --- the run ---------------------------------------------------------------------------------
+
+  void cancel() {
+    if (state_.cancel) {
+      steered_.sentence =
+          fmt::format("Run {} was already cancelled by {}.", said_.run, state_.cancel->actor);
+      return;
+    }
+    Event event;
+    event.payload = event::CancelRequested{.reason = reason(), .actor = said_.actor};
+    steered_.events.push_back(std::move(event));
+    steered_.sentence =
+        fmt::format("Cancelling run {}: only its finally steps will run.", said_.run);
+    for (const std::uint32_t index : state_.open_calls) {
+      const CallState& call = state_.calls[index];
+      if (!call.resource.empty()) {
+        steered_.sentence +=
+            fmt::format("\nThis call may still take effect: {}.", open_call_text(call));
+      }
+    }
+  }
+
+  // --- shared ----------------------------------------------------------------------------------
+
+  /// As it is recorded. REQUIRES: what is secret in an answer beside it is kept.
+  std::string reason() const { return vault_.conceal(said_.reason); }
+
+  void keep(const std::vector<SecretPart>& secrets) {
+    for (const auto& [name, value] : secrets) {
+      refuse_short_secret(name, value);
+      steered_.secrets[vault_.add_made(name, value)] = value;
+    }
+  }
+
+  const StepState& known_step() const {
+    const StepState* step = state_.find_step(said_.step);
+    if (step == nullptr) {
+      refuse_step(state_, said_.step);
+    }
+    return *step;
+  }
+
+  void add(Payload payload) {
+    const StepState* step = state_.find_step(said_.step);
+    Event event;
+    event.step = said_.step;
+    event.attempt = step == nullptr ? 0 : step->attempts;
+    event.payload = std::move(payload);
+    steered_.events.push_back(std::move(event));
+  }
+
+  const RunState& state_;
+  const Instruction& said_;
+  const Timestamp now_;
+  const bool driven_;
+  SecretVault& vault_;
+  SteeringResult steered_;
+};
+
+}  // namespace
+
+SteeringResult steer(const RunState& state, const Instruction& instruction, Timestamp now,
+                     bool driven, SecretVault& vault) {
+  return Steering(state, instruction, now, driven, vault).run();
+}
+
+}  // namespace runbook

@@ -1,0 +1,41 @@
+#pragma once
+// What is asked before each step (--step), and where the session stops (--until).
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "engine/operator/operator_dialog.h"
+
+namespace runbook {
+
+/// Destroyed after the loop, which may hold coroutines that refer to it.
+class StepConfirmation {
+ public:
+  /// Holds each step of the recipe back from now on, until it may begin, if one of the two flags is
+  /// given. `options` must outlive it. REQUIRES: with --step, reporter.observer.can_ask().
+  StepConfirmation(OperatorDialog& dialog, const RunOptions& options);
+  StepConfirmation(const StepConfirmation&) = delete;
+  StepConfirmation& operator=(const StepConfirmation&) = delete;
+
+  /// Returns whether a step was held back because --until has ended. What runs beside it may still
+  /// end.
+  bool is_until_reached() const { return is_until_reached_; }
+  /// Returns Error(step_not_found) if the run never reached the step of --until; else nullopt.
+  std::optional<Error> missed_until() const;
+
+ private:
+  Task<void> before_attempt(std::string step, Kind kind, CancelPtr cancel);
+  Task<void> confirm(std::string step, Kind kind, CancelPtr cancel);
+  bool is_past_until(const std::string& step) const;
+  bool has_left_outer_step(const std::string& step) const;
+
+  OperatorDialog& dialog_;
+  const RunState& state_;
+  const std::string& until_;
+  bool is_asking_;  ///< --step, and nobody has said "all"
+  bool is_until_reached_ = false;
+  std::set<std::string> confirmed_;
+};
+
+}  // namespace runbook

@@ -1,0 +1,83 @@
+#include "engine/operator/unknown_outcome.h"
+
+#include <utility>
+
+#include "engine/operator/prompts.h"
+
+namespace runbook {
+namespace {
+
+/// Returns what a key says of the step; nullopt if the question is left.
+std::optional<Instruction::Kind> meaning_of(std::string_view key) {
+  return key == "y"   ? std::optional(Instruction::Kind::call_done)
+         : key == "n" ? std::optional(Instruction::Kind::not_done)
+         : key == "d" ? std::optional(Instruction::Kind::mark_done)
+         : key == "f" ? std::optional(Instruction::Kind::mark_failed)
+                      : std::nullopt;
+}
+
+/// Returns the result that the next lines of the recipe read; nullopt if the question is left.
+Task<std::optional<Json>> ask_result(OperatorDialog& dialog, std::string step, CancelPtr cancel) {
+  for (;;) {
+    Prompt shown = result_prompt(step);
+    const std::optional<std::string> text = co_await dialog.prompt(std::move(shown), cancel);
+    if (!text) {
+      co_return std::nullopt;
+    }
+    try {
+      co_return text->empty() ? Json() : parse_json(*text, "the result");
+    } catch (const Error&) {
+      dialog.reporter.notice("invalid JSON; strings must be \"in double quotes\"");
+    }
+  }
+}
+
+/// Asks until something can be done. Throws Cancelled.
+Task<Decision> ask_decision(OperatorDialog& dialog, const Error& unknown, CancelPtr cancel) {
+  const RunState& state = dialog.parts.journal.state();
+  for (;;) {
+    Prompt shown = unknown_prompt(*state.find_step(unknown.path), state, unknown.message);
+    const std::optional<std::string> key = co_await dialog.prompt(std::move(shown), cancel);
+    if (key == "r") {
+      co_return Decision::rerun;
+    }
+    const std::optional<Instruction::Kind> kind = meaning_of(key.value_or(""));
+    if (!kind) {
+      co_return Decision::none;
+    }
+    Instruction said = dialog.instruction(*kind, unknown.path);
+    said.reason = "decided at the terminal: " + unknown.message;
+    if (kind == Instruction::Kind::mark_done || kind == Instruction::Kind::call_done) {
+      std::optional<Json> result = co_await ask_result(dialog, unknown.path, cancel);
+      if (!result) {
+        continue;
+      }
+      said.result = std::move(*result);
+    }
+    if (dialog.try_take(said)) {
+      co_return Decision::settled;
+    }
+  }
+}
+
+}  // namespace
+
+Task<Decision> decide_unknown(OperatorDialog& dialog, Error unknown) {
+  const Session& session = dialog.parts.session;
+  if (!dialog.reporter.observer.can_ask() || session.is_stopping() ||
+      session.state().find_step(unknown.path) == nullptr) {
+    co_return Decision::none;
+  }
+  co_await dialog.parts.journal.durable();
+  const OperatorDialog::Turn turn(dialog, unknown.path, session.root.cancel);
+  try {
+    co_return co_await ask_decision(dialog, unknown, turn.node());
+  } catch (const Cancelled&) {
+    if (session.is_stopping()) {
+      co_return Decision::none;
+    }
+  }
+  co_return Decision::settled;  // somebody decided elsewhere
+}
+
+}  // namespace runbook

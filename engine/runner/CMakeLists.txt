@@ -1,0 +1,3 @@
+runbook_library(runbook_runner
+  SOURCES replaced_runs.cc resumption.cc runner.cc running_session.cc
+  LINK runbook_operator)

@@ -1,0 +1,81 @@
+#include "engine/runner/replaced_runs.h"
+
+#include <fmt/format.h>
+
+#include <set>
+
+#include "engine/base/normal_form.h"
+#include "engine/journal/damaged_run.h"
+#include "engine/journal/open_call.h"
+#include "engine/journal/signed_nonce.h"
+#include "engine/session/opened_run.h"
+
+namespace runbook {
+
+namespace {
+
+/// An address may be spelled in another way.
+bool has_same_parameters(const event::RunCreated& other, const Replacement& by) {
+  return shared_spelling(dump_json(other.parameters)) == shared_spelling(dump_json(by.parameters));
+}
+
+}  // namespace
+
+std::vector<std::string> replace_runs(Store& store, const Project& project, const Replacement& by) {
+  std::set<std::string> others;
+  for (const OpenIntent& intent : store.open_intents("")) {
+    others.insert(intent.run);
+  }
+  others.erase(by.run);
+  std::vector<std::string> replaced;
+  for (const std::string& id : others) {
+    if (store.driver_of(id).pid != 0) {
+      continue;
+    }
+    const std::optional<RunState> readable = read_intact_run_state(store, id);
+    if (!readable) {
+      continue;
+    }
+    const RunState& other = *readable;
+    const std::optional<RunRow> row = store.find_run(id);
+    if (other.finished || !row || !is_run_of(project, store, *row, by.recipe) ||
+        !has_same_parameters(other.created, by)) {
+      continue;
+    }
+    for (const std::uint32_t index : other.open_calls) {
+      const CallState& call = other.calls[index];
+      if (auto nonce = signed_nonce(id, call, SignedNonce::State::replaced)) {
+        Json intent = call.intents.back();
+        intent["replaced_by"] = by.run;
+        nonce->intent = dump_json(intent);
+        store.keep_nonce(*nonce);
+        replaced.push_back(fmt::format("run {}: {}", id, open_call_text(call)));
+      }
+    }
+  }
+  return replaced;
+}
+
+std::vector<std::string> open_call_warnings(Store& store, const Project& project,
+                                            const Replacement& by) {
+  std::vector<std::string> warnings;
+  for (const RunRow& row : store.list_runs()) {
+    if (is_for_good(static_cast<RunPhase>(row.state)) || store.driver_of(row.id).pid != 0 ||
+        !is_run_of(project, store, row, by.recipe)) {
+      continue;
+    }
+    const RunState other = read_intact_run_state(store, row.id).value_or(RunState());
+    for (const std::uint32_t index : other.open_calls) {
+      const CallState& call = other.calls[index];
+      if (call.resource.empty()) {
+        warnings.push_back(
+            fmt::format("warning: run {} was interrupted in a call that may have taken effect or "
+                        "still be running: {}",
+                        row.id, open_call_text(call)));
+      }
+    }
+  }
+  return warnings;
+}
+
+}  // namespace runbook

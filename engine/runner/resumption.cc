@@ -1,0 +1,198 @@
+#include "engine/runner/resumption.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <utility>
+
+#include "engine/base/path.h"
+#include "engine/journal/damaged_run.h"
+#include "engine/journal/open_call.h"
+#include "engine/lua/globals/targets.h"
+#include "engine/session/run_services.h"
+
+namespace runbook {
+namespace {
+
+Task<void> check_targets(PreparedRun& run) {
+  for (const lua::Target& target : run.globals.targets) {
+    if (run.parts.journal.state().targets.contains(target.name)) {
+      co_await lua::check_target(run.globals, target);
+    }
+  }
+}
+
+/// A `finally` that was cut off may have torn a target down, which does not answer then; that keeps
+/// nobody from ending the run. Another target is refused all the same.
+Task<void> check_targets_again(PreparedRun& run) {
+  const bool is_ending_already = std::ranges::any_of(
+      run.parts.journal.state().steps, [](const StepState& step) { return is_ending(step.path); });
+  try {
+    co_await check_targets(run);
+  } catch (const Error& error) {
+    if (!is_ending_already || !is_ending(run.parts.session.replayed.next) || !error.transient) {
+      throw;
+    }
+  }
+}
+
+bool has_begun_finally(const RunState& state) {
+  return std::ranges::any_of(state.steps,
+                             [](const StepState& step) { return is_under(step.path, "finally"); });
+}
+
+constexpr Sequence kLongestRun = 5'000;
+
+bool is_done(const RunState& state, const std::string& path) {
+  const StepState* step = state.find_step(path);
+  return step != nullptr && has_result(step->state);
+}
+
+/// Returns the paths, with the items of each `each` and `parallel` as one: "fund the team (11 of
+/// 12)". `lists`: how many items each of them has now. Only some of the items have been asked for
+/// when this is told: the record has the others.
+std::vector<std::string> kept_names(const RunState& state, const std::vector<std::uint32_t>& kept,
+                                    const std::map<std::string, std::size_t>& lists) {
+  std::vector<std::string> names;
+  std::map<std::string_view, std::size_t> items;  // of a prefix: which name
+  for (const std::uint32_t index : kept) {
+    const StepState& step = state.steps[index];
+    if (step.kind != Kind::item) {
+      names.push_back(step.path);
+      continue;
+    }
+    const std::string_view prefix = parent_path(step.path);
+    if (items.try_emplace(prefix, names.size()).second) {
+      names.emplace_back(prefix);
+    }
+  }
+  std::map<std::string_view, std::size_t> done;
+  for (const StepState& step : state.steps) {
+    if (step.kind == Kind::item && has_result(step.state)) {
+      ++done[parent_path(step.path)];
+    }
+  }
+  for (const auto& [prefix, name] : items) {
+    const auto list = lists.find(std::string(prefix));
+    const std::size_t all = list == lists.end() ? done[prefix] : list->second;
+    names[name] += done[prefix] < all ? fmt::format(" ({} of {})", done[prefix], all)
+                                      : fmt::format(" ({})", all);
+  }
+  return names;
+}
+
+/// Returns a text for each call whose end is not recorded, whatever happened to its step.
+std::vector<std::string> open_call_texts(const RunState& state) {
+  std::vector<std::string> texts;
+  for (const std::uint32_t index : state.open_calls) {
+    texts.push_back(open_call_text(state.calls[index]));
+  }
+  return texts;
+}
+
+/// Returns what is attempted now: "roll out (attempt 3)".
+std::string attempted(const RunState& state, const std::string& step) {
+  const StepState* known = state.find_step(step);
+  return known == nullptr ? step : fmt::format("{} (attempt {})", step, known->attempts + 1);
+}
+
+/// Returns the last finished run of the recipe; nullopt if there is none, or if it is too long to
+/// be read for this.
+std::optional<RunState> last_finished_run(Store& store, const std::string& recipe) {
+  for (const RunRow& row : store.list_runs()) {
+    if (row.recipe == recipe && row.state == static_cast<int>(RunPhase::ok) &&
+        row.head <= kLongestRun) {
+      return read_intact_run_state(store, row.id);
+    }
+  }
+  return std::nullopt;
+}
+
+/// Returns the steps that came after `next` in that run and have no result here.
+std::vector<std::string> expected_steps(const RunState& finished, const RunState& state,
+                                        const std::string& next) {
+  std::vector<std::string> expected;
+  const StepState* last = finished.find_step(next);
+  if (last == nullptr) {
+    return expected;
+  }
+  for (std::size_t i = last->index + 1; i < finished.steps.size(); ++i) {
+    const StepState& step = finished.steps[i];
+    if (step.kind != Kind::item && !is_done(state, step.path)) {
+      expected.push_back(step.path);
+    }
+  }
+  return expected;
+}
+
+/// Returns the steps that followed in the last finished run of the recipe.
+Task<std::vector<std::string>> find_expected(EngineParts& parts, std::string next) {
+  const RunState& state = parts.journal.state();
+  std::optional<RunState> finished;
+  std::function<void(Store&)> look = [&finished, recipe = state.created.recipe](Store& store) {
+    finished = last_finished_run(store, recipe);  // on the journal's thread: nothing of this run
+  };
+  co_await parts.journal.on_store(std::move(look));
+  co_return finished ? expected_steps(*finished, state, next) : std::vector<std::string>();
+}
+
+}  // namespace
+
+Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter) {
+  EngineParts& parts = run.parts;
+  if (parts.purpose == Purpose::run) {
+    co_await find_services_again(parts);
+  }
+  co_await check_targets_again(run);
+  if (parts.purpose != Purpose::run) {
+    co_return;
+  }
+  co_await parts.journal.durable();  // what is shown is durable first
+  const ReplayedSteps& replayed = parts.session.replayed;
+  std::vector<std::string> expected = co_await find_expected(parts, replayed.next);
+  const RunState& state = parts.journal.state();
+  reporter.observer.resume({kept_names(state, replayed.kept, replayed.lists), replayed.changed,
+                            replayed.inputs, run.changed_files, attempted(state, replayed.next),
+                            std::move(expected), open_call_texts(state)});
+}
+
+// Once a `finally` began to tear down, nothing need be there. What is wrong outside is no failure
+// of the recipe.
+Task<void> look_before_done(PreparedRun& run) {
+  if (!run.opened.resumed || run.globals.targets.empty() || !run.parts.session.is_replaying() ||
+      has_begun_finally(run.parts.journal.state())) {
+    co_return;
+  }
+  std::optional<Error> failure;  // a coroutine cannot wait inside a handler
+  try {
+    co_await find_services_again(run.parts);
+    co_await check_targets(run);
+  } catch (const Error& error) {
+    failure = error;
+  }
+  if (failure) {
+    throw SessionStop(RunPhase::failed, *failure);
+  }
+}
+
+Task<void> run_final_checks(PreparedRun& run) {
+  std::vector<lua::Target> targets;
+  std::ranges::copy_if(
+      run.globals.targets, std::back_inserter(targets),
+      [](const lua::Target& target) { return static_cast<bool>(target.final_check); });
+  if (targets.empty() || has_begun_finally(run.parts.journal.state())) {
+    co_return;
+  }
+  try {
+    for (const lua::Target& target : targets) {
+      co_await lua::check_target_finally(run.globals, target);
+    }
+  } catch (const Error& error) {
+    const bool is_open = error.code == Code::transaction_open;
+    throw SessionStop(is_open ? RunPhase::unknown : RunPhase::failed, error);
+  }
+}
+
+}  // namespace runbook

@@ -1,0 +1,23 @@
+#pragma once
+// What a resumed session looks at outside before it acts, or before it calls a run done.
+
+#include "engine/session/prepared_run.h"
+
+namespace runbook {
+
+/// Finds the run's services again, compares its targets, and tells the observer what is kept. For a
+/// cancel and an undo it only compares the targets. Called once, before the first request that is
+/// not a replay. Throws SessionStop if a person has to decide, and Error if a target cannot be read
+/// or a service not be started. Where an ending goes on, a target need not answer.
+Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter);
+
+/// Finds the run's services again and compares its targets, if it has targets, no `finally` has
+/// begun, and the session has only replayed it. Called when the recipe has ended. Throws
+/// SessionStop if one of them is gone, or is another.
+Task<void> look_before_done(PreparedRun& run);
+
+/// Runs the final checks of the targets, unless a `finally` has begun. Called when the recipe has
+/// ended and no call is open. Throws SessionStop if the run must not end ok.
+Task<void> run_final_checks(PreparedRun& run);
+
+}  // namespace runbook

@@ -1,0 +1,179 @@
+#include "engine/runner/runner.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/algorithm/string/replace.hpp>
+
+#include "engine/base/command_text.h"
+#include "engine/base/shown_text.h"
+#include "engine/journal/load.h"
+#include "engine/journal/undo_order.h"
+#include "engine/operator/cancelling.h"
+#include "engine/runner/running_session.h"
+#include "engine/session/mocked_run.h"
+#include "engine/session/recipe_lock.h"
+
+namespace runbook {
+namespace {
+
+using Next = SessionResult::Next;
+
+/// What a session leaves to the one that follows it in this process.
+struct PreviousSession {
+  std::unique_ptr<RunLock> lock{};  ///< of the run
+  int exit = 0;                     ///< exit code of a run that is cancelled
+};
+
+/// There is no run that could be resumed.
+void advise_new_start(Error& error) {
+  error.hint = error.hint.empty() ? code_info(error.code).hint : error.hint;
+  boost::algorithm::replace_first(error.hint, "then runbook resume", "then start it again");
+}
+
+/// Opens the run for its purpose. A recipe that is broken now keeps nobody from going on with a
+/// cancel: then `next` says so.
+OpenedRun open(const RunContext& context, const RunOptions& options, std::unique_ptr<RunLock> lock,
+               Next& next) {
+  if (!options.run.empty() && !options.force) {
+    check_mocks(context.store, options.run, options.call_answers != nullptr, "resume");
+  }
+  if (options.purpose != Purpose::run) {
+    return open_record(context, options, std::move(lock));
+  }
+  if (options.run.empty()) {
+    return begin_run(context, options);
+  }
+  try {
+    return open_run(context, options, std::move(lock));
+  } catch (const Error&) {
+    next = is_cancelled(read_run_state(context.store, options.run)) ? Next::cancel : Next::nothing;
+    throw;
+  }
+}
+
+/// Warns about -p and -P for a recipe without recipe{}. Shows no value, since it may be a secret.
+void warn_of_ignored_parameters(const RunOptions& options, RunReporter& reporter) {
+  std::vector<std::string> ignored;
+  for (const std::string& argument : options.parameters) {
+    const std::size_t equals = argument.find('=');
+    ignored.push_back(equals == std::string::npos ? "-p" : "-p " + argument.substr(0, equals));
+  }
+  for (const GivenFile& file : options.parameter_files) {
+    ignored.push_back("-P " + file.name());
+  }
+  if (!ignored.empty()) {
+    reporter.notice(fmt::format("ignoring {}: {} has no recipe{{}} to declare parameters",
+                                fmt::join(ignored, ", "), options.recorded_recipe()));
+  }
+}
+
+/// Says what is to be known of the parameters, once for each command.
+void tell_inputs(const PreparedRun& run, RunReporter& reporter) {
+  for (const std::string& notice : run.inputs.notices) {
+    reporter.notice(notice);
+  }
+  const StepList& steps = run.parts.journal.state().steps;
+  const auto done = std::ranges::find(steps, State::ok, &StepState::state);
+  if (!run.inputs.late.empty() && done != steps.end()) {
+    reporter.notice(
+        fmt::format("the completed steps ran without the new parameter {}. To run them again: {}",
+                    fmt::join(run.inputs.late, ", "),
+                    command_text("rewind", {run.opened.id}, "--to " + shell_word(done->path))));
+  }
+}
+
+/// Prepares the run and drives it. `exit` is the exit code of a run that is cancelled. Throws Error
+/// if it cannot begin or go on.
+SessionResult drive_opened(const RunContext& context, RunOptions& options, OpenedRun opened,
+                           int exit, bool is_first) {
+  auto run = std::make_unique<PreparedRun>(context, options, std::move(opened));
+  EngineParts& parts = run->parts;
+  if (!options.run.empty()) {  // a new run has its lock
+    run->globals.hooks.lock = [&parts, &options](std::string name) {
+      return take_recipe_lock(parts, options, std::move(name));
+    };
+  }
+  const RunState& state = parts.journal.state();
+  if (options.purpose == Purpose::run && is_cancelled(state)) {
+    return {.next = Next::cancel, .rerun = options.rerun, .lock = std::move(run->opened.lock)};
+  }
+  if (options.purpose == Purpose::run && undo_has_begun(state)) {
+    throw Error(Code::undo_begun, fmt::format("run {} is being undone", parts.run_id),
+                fmt::format("continue the undo: runbook undo {}", parts.run_id));
+  }
+  run->take_inputs();
+  for (const std::string& notice : run->inputs.path_notices) {
+    context.reporter.notice(notice);
+  }
+  if (options.purpose == Purpose::run && is_first) {
+    tell_inputs(*run, context.reporter);
+    if (!run->opened.file.header) {
+      warn_of_ignored_parameters(options, context.reporter);
+    }
+  }
+  return RunningSession(context, options, std::move(run), exit).run();
+}
+
+/// Takes a session through its stages. Never throws.
+SessionResult run_session(const RunContext& context, RunOptions options, PreviousSession previous) {
+  SessionResult result;
+  std::string run;
+  Next next = Next::nothing;
+  try {
+    if (std::optional<RunReport> done = finished_run(context.store, options);
+        done && options.rerun.empty()) {
+      return {.report = std::move(*done), .has_begun = true};
+    }
+    const bool is_first = !previous.lock;
+    OpenedRun opened = open(context, options, std::exchange(previous.lock, nullptr), next);
+    run = opened.id;
+    if (is_first) {
+      context.reporter.observer.begun(run);
+    }
+    result = drive_opened(context, options, std::move(opened), previous.exit, is_first);
+  } catch (const LockNotFound& not_found) {
+    result.report = not_found.report;
+  } catch (const Error& error) {
+    const int exit = code_info(error.code).exit;
+    result.report = {.exit = exit == 1 ? 3 : exit, .error = error};
+    result.next = next;
+    result.rerun = options.rerun;
+  }
+  result.report.run = std::move(run);
+  if (!result.has_begun) {
+    result.report.phase = RunPhase::running;
+    if (result.report.error && options.purpose == Purpose::run && options.run.empty()) {
+      advise_new_start(*result.report.error);
+    }
+  }
+  return result;
+}
+
+}  // namespace
+
+RunReport drive(Clock& clock, Store& store, const ModuleList& modules, RunOptions options,
+                RunObserver& observer, JournalHooks hooks, Journal::Writer writer) {
+  RunReporter reporter(observer);
+  const RunContext context{clock, store, modules, reporter, hooks, writer};
+  SessionResult session = run_session(context, options, {});
+  while (session.next != Next::nothing) {
+    const std::optional<Error> cause = session.report.error;
+    PreviousSession previous{.lock = std::move(session.lock)};
+    options.run = session.report.run.empty() ? options.run : session.report.run;
+    options.rerun = std::move(session.rerun);
+    if (session.next == Next::cancel) {
+      options.purpose = Purpose::cancel;
+      previous.exit = session.report.phase == RunPhase::failed ? session.report.exit : 143;
+    }
+    session = run_session(context, options, std::move(previous));
+    if (session.report.phase == RunPhase::cancelled) {
+      session.report.error = cause;
+    }
+  }
+  return session.report;
+}
+
+}  // namespace runbook

@@ -1,0 +1,320 @@
+#include "engine/runner/running_session.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "engine/lua/session_end.h"
+#include "engine/operator/cancelling.h"
+#include "engine/operator/prompts.h"
+#include "engine/operator/undoing.h"
+#include "engine/operator/unknown_outcome.h"
+#include "engine/runner/replaced_runs.h"
+#include "engine/runner/resumption.h"
+#include "engine/session/endings.h"
+#include "engine/session/session_record.h"
+#include "engine/step/examination.h"
+
+namespace runbook {
+namespace {
+
+/// Returns whether the recipe has said `fail { final = true }`, and nothing caught it.
+bool is_final(const RunReport& report) {
+  return report.phase == RunPhase::failed && report.error && report.error->detail.is_object() &&
+         report.error->detail.value("final", Json()) == true;
+}
+
+/// Returns a step that has failed in this session although the recipe goes on beside it; null if
+/// there is none. Its exit code outranks that of a question or of --until.
+const StepState* find_failure(const RunState& state) {
+  const auto failed = std::ranges::find_if(state.steps, [&state](const StepState& step) {
+    return step.state == State::failed && !step.handled && !step.marked &&
+           step.session == state.sessions;
+  });
+  return failed == state.steps.end() ? nullptr : &*failed;
+}
+
+}  // namespace
+
+RunningSession::RunningSession(const RunContext& context, RunOptions& options,
+                               std::unique_ptr<PreparedRun> run, int exit)
+    : context_(context), options_(options), exit_(exit), run_(std::move(run)), parts_(run_->parts) {
+  dialog_ = std::make_unique<OperatorDialog>(parts_, context.reporter);
+  questions_ = std::make_unique<PendingQuestions>(*dialog_, options);
+  confirmation_ = std::make_unique<StepConfirmation>(*dialog_, options);
+  inbox_ = std::make_unique<Inbox>(parts_, *dialog_);
+  parts_.session.before_first_action = [this] {
+    return look_before_acting(*run_, context_.reporter);
+  };
+  parts_.loop.on_idle([this] {
+    parts_.journal.flush();
+    on_idle();
+  });
+}
+
+SessionResult RunningSession::run() {
+  const bool was_cancelled = is_cancelled(parts_.journal.state());
+  stops_.emplace(parts_, context_.reporter, options_.timeout);
+  parts_.loop.spawn(drive());
+  parts_.loop.run();
+  const bool was_stopped = stops_->stopped();
+  stops_.reset();
+  const bool must_cancel = options_.purpose != Purpose::cancel && !was_cancelled && !was_stopped &&
+                           is_cancelled(parts_.journal.state());
+  parts_.journal.close();
+  if (result_.next == SessionResult::Next::nothing && must_cancel) {
+    result_.next = SessionResult::Next::cancel;
+    result_.rerun = options_.rerun;
+  }
+  result_.lock = std::move(run_->opened.lock);
+  return std::move(result_);
+}
+
+Task<void> RunningSession::drive() {
+  co_await do_purpose();
+  co_await decide();
+  inbox_over_->request(CancelReason::stop);
+  if (result_.has_begun) {
+    co_await end();
+    if (!stops_->stopped() && parts_.host.answers == nullptr) {  // a test expects no more calls
+      co_await lua::run_session_end_callbacks(parts_.loop, parts_.scheduler);
+    }
+  }
+  RunReport& report = result_.report;
+  if (std::optional<Error> missed = confirmation_->missed_until();
+      missed && report.phase == RunPhase::ok) {
+    report.exit = code_info(missed->code).exit;  // of the command: the run itself is done
+    report.error = std::move(missed);
+  }
+  parts_.loop.stop();
+}
+
+Task<void> RunningSession::do_purpose() {
+  RunReport& report = result_.report;
+  report.phase = RunPhase::ok;
+  try {
+    if (options_.purpose == Purpose::cancel) {
+      co_await cancel_run();
+    } else if (options_.purpose == Purpose::undo) {
+      co_await undo_run();
+    } else {
+      co_await drive_recipe();
+    }
+  } catch (const Error& error) {
+    report = failed(error, parts_.journal.state());
+  } catch (const SessionStop& stop) {
+    report = stopped(stop);
+  } catch (const Cancelled&) {
+    report = dialog_->ending().value_or(stops_->ending());
+  }
+}
+
+// --- to drive the recipe ------------------------------------------------------------------------
+
+Task<void> RunningSession::drive_recipe() {
+  std::vector<std::string> replaced = co_await replace_others();
+  begin();
+  if (!replaced.empty()) {
+    co_await parts_.journal.durable();  // the screen has the run's beginning first
+  }
+  for (const std::string& sentence : replaced) {
+    context_.reporter.notice(sentence);
+  }
+  former_results_ = record_reruns(parts_, std::exchange(options_.rerun, {}));
+  if (run_->opened.resumed) {
+    co_await inbox_->take_messages();  // what was said when nobody drove the run any more
+  }
+  listen();
+  co_await wait_for_dead_session();
+  co_await run_recipe();
+  co_await run_endings(parts_, run_->globals, result_.report);
+}
+
+Task<void> RunningSession::run_recipe() {
+  lua::Ref recipe = run_->loader.load_recipe();
+  try {
+    co_await parts_.scheduler.run(std::move(recipe), parts_.session.root, {}, {});
+    co_await run_->run_epilogue();
+    co_await look_before_done(*run_);
+    co_await settle_calls(parts_.session, OpenCalls::before_finally);
+    co_await run_final_checks(*run_);
+  } catch (const Error& error) {
+    result_.report = failed(error, parts_.journal.state());
+  }
+}
+
+/// Takes over the payments of unfinished runs, and returns the notices for the operator. It does so
+/// before it is on record: if it is killed in between, it begins as a new one again, and does it
+/// then.
+Task<std::vector<std::string>> RunningSession::replace_others() {
+  std::vector<std::string> replaced;
+  if (run_->opened.resumed) {
+    co_return replaced;
+  }
+  const Replacement by{.run = parts_.run_id,
+                       .recipe = options_.recorded_recipe(),
+                       .parameters = parts_.vault.to_references(run_->inputs.values)};
+  std::function<void(Store&)> replace = [&](Store& store) {
+    for (const std::string& call : replace_runs(store, options_.project(), by)) {
+      replaced.push_back("this run replaces " + call);
+    }
+    if (options_.beside_others) {
+      std::ranges::move(open_call_warnings(store, options_.project(), by),
+                        std::back_inserter(replaced));
+    }
+  };
+  co_await parts_.journal.on_store(std::move(replace));
+  co_return replaced;
+}
+
+// --- to cancel and to undo a run ----------------------------------------------------------------
+
+Task<void> RunningSession::cancel_run() {
+  begin();
+  listen();
+  record_cancel(parts_, options_.reason);
+  co_await parts_.journal.durable();
+  co_await wait_for_dead_session();
+  co_await replay_record();
+  if (!options_.force) {
+    co_await wait_for_open_calls(parts_.session);
+  }
+  record_reruns(parts_, reruns_of_cancel(parts_.journal.state(), options_.rerun));
+  result_.report = {.phase = RunPhase::cancelled, .exit = exit_, .error = std::nullopt};
+  co_await run_endings(parts_, run_->globals, result_.report);
+  co_await settle_payments(parts_, options_.force);
+}
+
+// An undo that is refused leaves no trace: the run may be one that is done.
+Task<void> RunningSession::undo_run() {
+  co_await replay_record();
+  std::vector<Undo> undos =
+      plan_undo(parts_.session, parts_.run_id, options_.except, options_.rerun);
+  begin();
+  listen();
+  record_reruns(parts_, options_.rerun);
+  record_exceptions(parts_, options_.except, options_.reason);
+  co_await wait_for_dead_session();
+  co_await wait_for_open_calls(parts_.session);
+  co_await undo_steps(parts_, std::move(undos));
+  result_.report = {.phase = RunPhase::undone, .exit = 0, .error = std::nullopt};
+  co_await run_endings(parts_, run_->globals, result_.report);
+}
+
+/// Leads the recipe as far as its record goes; then steps run again. An error is the recipe's own:
+/// what looks outside stops the session instead (Globals::look).
+Task<void> RunningSession::replay_record() {
+  if (!run_->opened.recorded.empty()) {  // else it died before anything was loaded
+    lua::Ref recipe = run_->loader.load_recipe();
+    try {
+      co_await parts_.scheduler.run(std::move(recipe), parts_.session.root, {}, {});
+    } catch (const RecordEnds&) {  // as it should
+    } catch (const Error&) {       // the recipe's
+    }
+  }
+  parts_.session.settings.replay_only = false;
+  parts_.session.settings.collect_undos = false;
+}
+
+// --- what all of them do ------------------------------------------------------------------------
+
+void RunningSession::begin() {
+  record_start(parts_, run_->opened, options_, run_->inputs);
+  result_.has_begun = true;
+}
+
+/// Looks at the inbox from now on. REQUIRES: what lay there is done, since a message has one
+/// reader.
+void RunningSession::listen() {
+  if (options_.inbox_every.count() > 0) {
+    parts_.loop.spawn(inbox_->watch(options_.inbox_every, inbox_over_));
+  }
+}
+
+/// Nothing that a dead session started may act while this one does.
+Task<void> RunningSession::wait_for_dead_session() {
+  std::function<void(const std::string&)> waiting = [this](const std::string& holder) {
+    context_.reporter.notice("waiting: " + holder);
+  };
+  co_await parts_.reaper.wait_for_dead_session(parts_.loop, waiting, parts_.session.root.cancel);
+}
+
+/// Stops the session if nothing but people could go on with the run, and nobody is being asked.
+void RunningSession::on_idle() {
+  if (dialog_->is_asking() || parts_.session.is_stopping() ||
+      !parts_.session.waiting->all_wait_for_people()) {
+    return;
+  }
+  const RunState& state = parts_.journal.state();
+  const StepState* failure = find_failure(state);
+  RunReport report{.phase = RunPhase::interrupted, .exit = 0, .error = std::nullopt};
+  if (confirmation_->is_until_reached()) {
+    report.error = confirmation_->missed_until();
+    if (report.error) {
+      report.exit = code_info(report.error->code).exit;
+    } else {
+      context_.reporter.notice("stopped after " + options_.until + " (--until)");
+    }
+    if (failure != nullptr) {
+      report.error = Error::from_json(parts_.vault.from_references(failure->value.parse()));
+      report.error->path = failure->path;
+      report.exit = 1;
+    }
+  } else {
+    Error error = input_needed(state, parts_.run_id, parts_.loop.clock().now());
+    if (error.path.empty()) {
+      return;  // it expires this very moment
+    }
+    error.message += context_.reporter.observer.can_ask() ? "" : ", but input is not interactive";
+    report = {.phase = RunPhase::waiting,
+              .exit = failure != nullptr ? 1 : code_info(error.code).exit,
+              .error = std::move(error)};
+  }
+  dialog_->stop(std::move(report), StopLevel::none);
+}
+
+/// Lets whoever sits at the terminal decide now about a step of unknown outcome.
+Task<void> RunningSession::decide() {
+  const RunReport& report = result_.report;
+  dialog_->end_recipe();
+  if (report.phase == RunPhase::ok || report.phase == RunPhase::waiting) {
+    questions_->report_unused_flags();
+  }
+  if (report.phase != RunPhase::unknown || options_.purpose != Purpose::run || !report.error) {
+    co_return;
+  }
+  const Decision decision = co_await decide_unknown(*dialog_, *report.error);
+  if (decision != Decision::none) {
+    result_.next = SessionResult::Next::go_on;
+  }
+  if (decision == Decision::rerun) {
+    result_.rerun = {report.error->path};
+  }
+}
+
+/// Records how the session has ended.
+Task<void> RunningSession::end() {
+  const RunReport& report = result_.report;
+  if (report.phase == RunPhase::failed && options_.cancel_on_failure) {
+    record_cancel(parts_, "it failed (--cancel-on-failure)");
+  } else if (options_.purpose == Purpose::run && is_final(report)) {
+    record_cancel(parts_, "its recipe ended it: " + report.error->message);
+  }
+  co_await tell_new_results();
+  record_end(parts_, report);
+  co_await parts_.journal.durable();
+  co_await inbox_->clear_up();
+}
+
+Task<void> RunningSession::tell_new_results() {
+  const std::vector<std::string> sentences = new_results(
+      parts_.journal.state(), parts_.run_id, former_results_, is_for_good(result_.report.phase));
+  if (!sentences.empty()) {
+    co_await parts_.journal.durable();  // the screen has the steps first
+  }
+  for (const std::string& sentence : sentences) {
+    context_.reporter.notice(sentence);
+  }
+}
+
+}  // namespace runbook

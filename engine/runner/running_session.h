@@ -1,0 +1,76 @@
+#pragma once
+// The third stage of a session: it drives the recipe, cancels the run or undoes it, and reports.
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/operator/inbox.h"
+#include "engine/operator/pending_questions.h"
+#include "engine/operator/step_confirmation.h"
+#include "engine/session/new_results.h"
+#include "engine/session/prepared_run.h"
+#include "engine/session/stops.h"
+
+namespace runbook {
+
+/// What a session leaves to the command that drove it.
+struct SessionResult {
+  /// What follows: nothing, another session of the run, or one that cancels it.
+  enum class Next { nothing, go_on, cancel };
+
+  RunReport report;
+  bool has_begun = false;  ///< the session is on record
+  Next next = Next::nothing;
+  std::vector<std::string> rerun;  ///< --rerun of the next session
+  std::unique_ptr<RunLock> lock;   ///< of the run, for the next session
+};
+
+class RunningSession {
+ public:
+  /// Takes the run over. `exit` is the exit code of a run that is cancelled. `context` and
+  /// `options` must outlive it. REQUIRES: run->take_inputs() was called.
+  RunningSession(const RunContext& context, RunOptions& options, std::unique_ptr<PreparedRun> run,
+                 int exit);
+  RunningSession(const RunningSession&) = delete;
+  RunningSession& operator=(const RunningSession&) = delete;
+
+  /// Runs the loop, once, until the session has ended and, if it began, is on record. The caller
+  /// sets report.run in the result. Throws Error if the journal cannot be written.
+  SessionResult run();
+
+ private:
+  Task<void> drive();
+  Task<void> do_purpose();
+  Task<void> drive_recipe();
+  Task<void> run_recipe();
+  Task<void> cancel_run();
+  Task<void> undo_run();
+  void begin();
+  void listen();
+  Task<void> replay_record();
+  Task<void> wait_for_dead_session();
+  Task<std::vector<std::string>> replace_others();
+  Task<void> end();
+  Task<void> decide();
+  Task<void> tell_new_results();
+  void on_idle();
+
+  const RunContext& context_;
+  RunOptions& options_;
+  const int exit_;
+  // Before the run, whose loop may hold coroutines that refer to them.
+  std::unique_ptr<OperatorDialog> dialog_;
+  std::unique_ptr<PendingQuestions> questions_;
+  std::unique_ptr<StepConfirmation> confirmation_;
+  std::unique_ptr<Inbox> inbox_;
+  std::unique_ptr<PreparedRun> run_;
+  EngineParts& parts_;
+  std::optional<Stops> stops_;
+  CancelPtr inbox_over_ = Cancel::root();
+  std::vector<FormerResult> former_results_;  ///< of the steps of --rerun
+  SessionResult result_;
+};
+
+}  // namespace runbook

@@ -1,0 +1,115 @@
+#include "engine/session/admission.h"
+
+#include <fmt/core.h>
+
+#include "engine/base/command_text.h"
+#include "engine/base/file_lock.h"
+#include "engine/base/normal_form.h"
+#include "engine/journal/load.h"
+#include "engine/journal/open_call.h"
+#include "engine/journal/undo_order.h"
+#include "engine/session/opened_run.h"
+
+namespace runbook {
+namespace {
+
+/// Compares what is asked with the other runs of the store, the newest first.
+class Comparison {
+ public:
+  Comparison(Store& store, const Project& project, const Admission& asked)
+      : store_(store), project_(project), asked_(asked) {}
+
+  bool keeps_out(const RunRow& other) {
+    const bool has_ended = is_for_good(static_cast<RunPhase>(other.state));
+    if (has_ended && recipe_is_done_) {
+      return false;
+    }
+    const bool same_lock =
+        !asked_.run.lock.empty() && shared_spelling(other.lock) == shared_spelling(asked_.run.lock);
+    const bool same_recipe =
+        asked_.alone_of_recipe && is_run_of(project_, store_, other, asked_.run.recipe);
+    if (!same_lock && !same_recipe) {
+      return false;
+    }
+    if (has_ended) {
+      recipe_is_done_ = recipe_is_done_ || same_recipe;
+      return false;
+    }
+    const int driver = store_.driver_of(other.id).pid;
+    Rival found{.run = other, .driver = driver, .lock = same_lock ? other.lock : std::string()};
+    if (driver == 0) {
+      const bool counts = same_lock || !recipe_is_done_;
+      const RunState state = counts ? read_run_state(store_, other.id) : RunState();
+      if (state.steps.empty()) {
+        return false;
+      }
+      found.payments = open_payments_text(state);
+      found.way_on = undo_has_begun(state) && !state.cancel ? "undo" : "resume";
+    }
+    rival_ = std::move(found);
+    return true;
+  }
+
+  const std::optional<Rival>& rival() const { return rival_; }
+
+ private:
+  Store& store_;
+  const Project& project_;
+  const Admission& asked_;
+  bool recipe_is_done_ = false;  ///< a newer run has ended: older ones are left as they are
+  std::optional<Rival> rival_;
+};
+
+}  // namespace
+
+Error Rival::refusal(const std::string& start) const {
+  const Json detail{{"run", run.id}, {"way_on", way_on}};
+  if (driver != 0 && !lock.empty()) {
+    return {Code::lock_held,
+            fmt::format("lock \"{}\" is held by run {}, which is still running", lock, run.id),
+            fmt::format("follow it: {}", command_text("logs", {run.id}, "-f")), detail};
+  }
+  const std::string another = "start another: " + start;
+  if (driver != 0) {
+    return {
+        Code::unfinished_run,
+        fmt::format("run {} of this recipe is already running ({})", run.id, process_text(driver)),
+        fmt::format("follow it:        {}\nor {}", command_text("logs", {run.id}, "-f"), another),
+        detail};
+  }
+  const std::string unseen =
+      payments.empty() ? "" : fmt::format("; resuming checks the outcome of {}", payments);
+  const std::string ways =
+      fmt::format("continue it:      {}\nor cancel it:     {}", command_text(way_on, {run.id}),
+                  command_text("cancel", {run.id}));
+  if (!lock.empty()) {
+    return {Code::unfinished_run,
+            fmt::format("unfinished run {} holds the lock \"{}\"{}", run.id, lock, unseen),
+            start.empty() ? ways : fmt::format("{}\nand then start:   {}", ways, start), detail};
+  }
+  return {Code::unfinished_run,
+          fmt::format("an unfinished run of this recipe exists: {} (since {}){}", run.id,
+                      format_timestamp(run.updated), unseen),
+          fmt::format("{}\nor {}", ways, another), detail};
+}
+
+std::optional<Rival> admit(Store& store, const Project& project, const Admission& asked) {
+  Comparison comparison(store, project, asked);
+  store.admit_run(asked.run,
+                  [&comparison](const RunRow& other) { return comparison.keeps_out(other); });
+  return comparison.rival();
+}
+
+std::optional<Rival> find_rival(Store& store, const Project& project, const std::string& recipe) {
+  Admission asked{.run = {}, .alone_of_recipe = true};
+  asked.run.recipe = recipe;
+  Comparison comparison(store, project, asked);
+  for (const RunRow& other : store.list_runs()) {
+    if (comparison.keeps_out(other)) {
+      break;
+    }
+  }
+  return comparison.rival();
+}
+
+}  // namespace runbook

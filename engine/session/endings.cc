@@ -1,0 +1,99 @@
+#include "engine/session/endings.h"
+
+#include <fmt/core.h>
+
+#include <cstdint>
+#include <utility>
+
+#include "engine/lua/globals/situation.h"
+#include "engine/session/opened_run.h"
+#include "engine/session/run_services.h"
+#include "engine/step/examination.h"
+#include "engine/step/steps.h"
+
+namespace runbook {
+namespace {
+
+/// The system keeps only the last byte of an exit code: 256 would be 0.
+constexpr std::int64_t kHighestExit = 255;
+
+using SituationPtr = std::shared_ptr<const Situation>;
+
+/// Runs a body as the step `prefix`/`number`. Returns its error, if it failed.
+Task<std::optional<Error>> run_ending(Session& session, std::string prefix, Kind kind,
+                                      std::size_t number, Body body, SituationPtr situation) {
+  Scope scope = session.root;
+  scope.path = std::move(prefix);
+  scope.situation = std::move(situation);
+  StepSpec spec;
+  spec.segment = std::to_string(number);
+  spec.kind = kind;
+  std::optional<Error> error;
+  try {
+    co_await run_step(session, scope, std::move(spec), std::move(body));
+  } catch (const Error& thrown) {
+    error = thrown;
+  }
+  co_return error;
+}
+
+Task<void> run_finally(EngineParts& parts, lua::Globals& globals, RunReport& report) {
+  const bool is_ok = report.phase == RunPhase::ok;
+  Situation situation =
+      globals.situation_of(is_ok || report.error ? report.error : last_failure(parts.session));
+  situation.ended = phase_name(report.phase);
+  const auto told = std::make_shared<const Situation>(std::move(situation));
+  for (std::size_t number = globals.finally.size(); number > 0; --number) {
+    Body body = globals.body(globals.finally[number - 1]);
+    const std::optional<Error> error =
+        co_await run_ending(parts.session, "finally", Kind::finally, number, std::move(body), told);
+    if (error) {
+      report = failed(*error, parts.journal.state());
+    }
+  }
+  if (is_ok) {
+    co_await settle_calls(parts.session, OpenCalls::all);
+    name_services(parts);
+  } else if (is_for_good(report.phase)) {  // else a resume repeats the finally that failed
+    co_await end_services(parts);
+  }
+}
+
+Task<void> run_on_fail(EngineParts& parts, lua::Globals& globals, const RunReport& report) {
+  const auto told = std::make_shared<const Situation>(globals.situation_of(report.error));
+  const std::string prefix = fmt::format("on_fail/{}", parts.journal.state().sessions);
+  for (std::size_t number = 1; number <= globals.on_fail.size(); ++number) {
+    Body body = globals.body(globals.on_fail[number - 1]);
+    co_await run_ending(parts.session, prefix, Kind::on_fail, number, std::move(body), told);
+  }
+}
+
+}  // namespace
+
+int exit_code(const Error& error, const RunState& state) {
+  if (error.code == Code::recipe_failed && error.detail.is_object()) {
+    const Json given = error.detail.value("exit_code", Json());
+    const std::int64_t exit = given.is_number_integer() ? given.get<std::int64_t>() : 1;
+    return exit > 0 && exit <= kHighestExit ? static_cast<int>(exit) : 1;
+  }
+  const int code = code_info(error.code).exit;
+  return code == 1 && state.steps.empty() ? 3 : code;
+}
+
+RunReport failed(const Error& error, const RunState& state) {
+  return {.phase = RunPhase::failed, .exit = exit_code(error, state), .error = error};
+}
+
+RunReport stopped(const SessionStop& stop) {
+  return {.phase = stop.phase, .exit = code_info(stop.error.code).exit, .error = stop.error};
+}
+
+Task<void> run_endings(EngineParts& parts, lua::Globals& globals, RunReport& report) {
+  if (is_for_good(report.phase)) {
+    co_await run_finally(parts, globals, report);
+  } else if (report.phase == RunPhase::failed) {
+    co_await run_on_fail(parts, globals, report);
+  }
+}
+
+}  // namespace runbook

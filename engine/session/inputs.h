@@ -1,0 +1,44 @@
+#pragma once
+// The parameters of a session: checked when the run begins, compared with the record when it is
+// resumed.
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "engine/base/secrets/secret.h"
+#include "engine/journal/run_state.h"
+#include "engine/recipe/header.h"
+#include "engine/session/run_options.h"
+
+namespace runbook {
+
+struct Inputs {
+  Json values = Json::object();        ///< as the recipe gets them: secrets as placeholders
+  Json fingerprints = Json::object();  ///< of the secrets, by name
+  Json sources = Json::object();       ///< by name: "default", "env RPC_URL", "-p" …
+  std::map<std::string, std::string>
+      url_secrets;                   ///< parts of URLs, to be kept in the run's secret file
+  std::vector<std::string> notices;  ///< sentences about what was given and does not count
+  std::vector<std::string> late;     ///< had no value when the run began, and have a new one now
+  Json paths = Json::object();       ///< recorded with the session (moved_project.h)
+  std::vector<std::string> path_notices;  ///< how a move of the project affects this session
+};
+
+/// Returns the parameters of a new run. `vault` learns the secrets. Throws
+/// Error(parameters_invalid), which lists all that is wrong.
+Inputs first_inputs(const Header& header, const RunOptions& options, SecretVault& vault);
+
+/// Returns the parameters of a run that began with those of `created`; `added` is
+/// added_parameters(). Throws Error(parameters_invalid) as first_inputs(), so also if a secret is
+/// not supplied again; Error(parameters_changed), or secret_changed for a secret, if one without
+/// may_change has another value now. REQUIRES: allow_changes(header, …), for --may-change.
+Inputs resumed_inputs(const Header& header, const RunOptions& options,
+                      const event::RunCreated& created, SecretVault& vault,
+                      const Json& added = Json::object(), const Json& typed_paths = {});
+/// Returns the same for a recorded run, with path parameters adjusted if the project has moved.
+/// Also throws as session_paths() does.
+Inputs resumed_inputs(const Header& header, const RunOptions& options, const RunState& state,
+                      SecretVault& vault);
+
+}  // namespace runbook

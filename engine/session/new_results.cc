@@ -1,0 +1,70 @@
+#include "engine/session/new_results.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/base/command_text.h"
+#include "engine/base/path.h"
+#include "engine/base/shown_text.h"
+#include "engine/journal/rewind.h"
+
+namespace runbook {
+namespace {
+
+constexpr std::size_t kNamed = 8;
+
+/// The finished steps behind `again` that have not been done since it was.
+std::vector<std::string> done_before(const RunState& state, const StepState& again) {
+  std::vector<std::string> steps;
+  for (const std::string& path : forgotten_by_rewind(state, again.path)) {
+    const StepState* step = state.find_step(path);
+    if (step != nullptr && has_result(step->state) && step->finished < again.started &&
+        !is_under(path, again.path)) {
+      steps.push_back(path);
+    }
+  }
+  return steps;
+}
+
+/// A run that is over is not rewound.
+std::string command_for(const std::string& run, const std::string& step,
+                        const std::vector<std::string>& behind, bool is_over) {
+  if (!is_over) {
+    return command_text("rewind", {run}, "--to " + shell_word(step));
+  }
+  std::string reruns;
+  for (const std::string& path : behind) {
+    reruns += (reruns.empty() ? "--rerun " : " --rerun ") + shell_word(path);
+  }
+  return command_text("resume", {run}, reruns);
+}
+
+}  // namespace
+
+std::vector<std::string> new_results(const RunState& state, const std::string& run,
+                                     const std::vector<FormerResult>& former, bool is_over) {
+  std::vector<std::string> sentences;
+  for (const FormerResult& result : former) {
+    const StepState* step = state.find_step(result.step);
+    if (step == nullptr || !has_result(step->state) || step->value == result.value) {
+      continue;
+    }
+    const std::vector<std::string> behind = done_before(state, *step);
+    if (behind.empty()) {
+      continue;
+    }
+    const auto named =
+        behind.begin() + static_cast<std::ptrdiff_t>(std::min(behind.size(), kNamed));
+    const std::size_t left = behind.size() - std::min(behind.size(), kNamed);
+    sentences.push_back(fmt::format(
+        "the result of {} has changed. These steps completed with the old result and were not "
+        "rerun: {}{}. To run {} again: {}",
+        step->path, fmt::join(behind.begin(), named, ", "),
+        left == 0 ? "" : fmt::format(" and {} more", left), behind.size() == 1 ? "it" : "them",
+        command_for(run, step->path, behind, is_over)));
+  }
+  return sentences;
+}
+
+}  // namespace runbook

@@ -1,0 +1,210 @@
+#include "engine/session/opened_run.h"
+
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include <utility>
+
+#include "engine/base/command_text.h"
+#include "engine/base/file.h"
+#include "engine/base/id.h"
+#include "engine/base/identity.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/journal/load.h"
+#include "engine/lua/module.h"
+#include "engine/recipe/libraries.h"
+#include "engine/recipe/needs.h"
+#include "engine/session/admission.h"
+#include "engine/session/recipe_lock.h"
+#include "engine/session/start_command.h"
+
+namespace runbook {
+namespace {
+
+/// Throws Error if the recipe needs tools that this machine does not have. `parameters` are those
+/// of the run; `again` is what to type once the tools are there.
+void check_tools(const RunContext& context, const RunOptions& options, const Header& header,
+                 const Json& parameters, const std::string& again) {
+  if (header.needs.empty() || options.call_answers != nullptr) {
+    return;  // a test answers instead of the tools
+  }
+  check_needs(needs_with(header.needs, parameters),
+              modules_of_recipe(options.root, options.recipe, context.modules.all()), options.root,
+              typed_recipe(options), again);
+}
+
+/// Checks the parameters of a run that has no events, and the tools that it needs.
+void check_beginning(const RunContext& context, const RunOptions& options, OpenedRun& run) {
+  if (run.file.header) {
+    const Header& header = *run.file.header;
+    run.inputs = first_inputs(header, options, *run.vault);
+    check_tools(context, options, header, run.inputs->values,
+                start_command(options, header.parameters));
+  }
+}
+
+/// Takes the run for this session, and makes its folder: logs and secrets lie on this machine.
+std::unique_ptr<RunLock> lock_run(Store& store, const std::string& run, const RunOptions& options,
+                                  Clock& clock) {
+  std::unique_ptr<RunLock> lock = store.lock_run(
+      run,
+      fmt::format("pid {} on {} since {}", ::getpid(), host_name(), format_timestamp(clock.now())));
+  make_private_directory(options.state_folder / "runs" / run);
+  return lock;
+}
+
+/// Returns the text of all files that the run has loaded, as they were when it last did.
+std::map<std::string, std::string> recorded_sources(Store& store, const std::string& run) {
+  static const std::string kPrefix = value_key("", "source", "");
+  const RunState state = read_run_state(store, run);
+  std::map<std::string, std::string> sources;
+  for (const auto& [key, hash] : state.values) {
+    if (!key.starts_with(kPrefix)) {
+      continue;
+    }
+    const std::string path = key.substr(kPrefix.size());
+    const std::optional<std::string> content = store.get_blob(hash.get<std::string>());
+    if (!content) {
+      throw Error(Code::journal_corrupt, fmt::format("the recorded source of {} is missing", path),
+                  fmt::format("restore the store from a backup, or force-cancel the run: {}",
+                              command_text("cancel", {run}, "--force")));
+    }
+    sources[path] = *content;
+  }
+  return sources;
+}
+
+/// Creates the run in the store, unless another one keeps it out. REQUIRES: its lock is held.
+void let_in(const RunContext& context, const RunOptions& options, OpenedRun& run) {
+  Admission asked{.run = new_row(context.clock, run, options),
+                  .alone_of_recipe = !options.beside_others};
+  std::vector<Parameter> declared;
+  if (run.file.header) {
+    const Header& header = *run.file.header;
+    declared = header.parameters;
+    asked.run.lock =
+        header.has_lock ? ask_recipe_lock(context, options, run) : header.lock.value_or("");
+  }
+  if (const std::optional<Rival> rival = admit(context.store, options.project(), asked)) {
+    throw rival->refusal(fresh_start_command(options, declared));
+  }
+}
+
+/// Returns the parameters of a recipe; none if it is broken.
+std::vector<Parameter> declared_parameters(const ModuleList& modules, const RunOptions& options) {
+  try {
+    return read_recipe_file(options.root, options.recipe, modules)
+        .header.value_or(Header())
+        .parameters;
+  } catch (const Error&) {
+    return {};
+  }
+}
+
+OpenedRun opened(const RunContext& context, std::string id, RecipeFile file) {
+  OpenedRun run{.id = std::move(id), .file = std::move(file)};
+  run.vault = std::make_unique<SecretVault>(run.id, *context.reporter.observer.redactor);
+  return run;
+}
+
+bool has_events(Store& store, const std::string& run) {
+  const std::optional<RunRow> row = store.find_run(run);
+  return row && row->head > 0;
+}
+
+}  // namespace
+
+OpenedRun begin_run(const RunContext& context, const RunOptions& options) {
+  if (!options.beside_others) {  // said first: it may make the parameters needless
+    if (const auto rival =
+            find_rival(context.store, options.project(), options.recorded_recipe())) {
+      throw rival->refusal(
+          fresh_start_command(options, declared_parameters(context.modules, options)));
+    }
+  }
+  RecipeFile file = read_recipe_file(options.root, options.recipe, context.modules);
+  OpenedRun run = opened(context, new_run_id(), std::move(file));
+  check_beginning(context, options, run);
+  run.lock = lock_run(context.store, run.id, options, context.clock);
+  const std::filesystem::path folder = options.state_folder / "runs" / run.id;
+  try {
+    let_in(context, options, run);
+  } catch (...) {          // `run` may have been moved from
+    std::error_code left;  // an empty folder is in nobody's way; why the run was refused counts
+    std::filesystem::remove_all(folder, left);
+    throw;
+  }
+  return run;
+}
+
+OpenedRun open_run(const RunContext& context, const RunOptions& options,
+                   std::unique_ptr<RunLock> held) {
+  RecipeFile file = read_recipe_file(options.root, options.recipe, context.modules);
+  OpenedRun run = opened(context, options.run, std::move(file));
+  run.lock = held ? std::move(held) : lock_run(context.store, run.id, options, context.clock);
+  run.resumed = has_events(context.store, run.id);
+  if (!run.resumed) {  // it died before its first event was durable
+    check_beginning(context, options, run);
+  } else if (run.file.header && !run.file.header->needs.empty()) {
+    check_tools(context, options, *run.file.header,
+                read_run_state(context.store, run.id).created.parameters,
+                command_text("resume", {run.id}));
+  }
+  return run;
+}
+
+OpenedRun open_record(const RunContext& context, const RunOptions& options,
+                      std::unique_ptr<RunLock> held) {
+  OpenedRun run = opened(context, options.run, {});
+  run.lock = held ? std::move(held) : lock_run(context.store, run.id, options, context.clock);
+  run.resumed = has_events(context.store, run.id);
+  if (!options.force) {
+    run.recorded = recorded_sources(context.store, run.id);
+  }
+  if (!run.recorded.empty()) {
+    run.file =
+        read_recipe_file(options.root, options.recipe, context.modules, source_of(run.recorded));
+  }
+  return run;
+}
+
+RunRow new_row(Clock& clock, const OpenedRun& run, const RunOptions& options) {
+  RunRow row;
+  row.id = run.id;
+  row.recipe = options.recorded_recipe();
+  row.name = run_name(options, run.file);
+  row.created = row.updated = clock.now();
+  row.state = static_cast<int>(RunPhase::running);
+  return row;
+}
+
+std::string run_name(const RunOptions& options, const RecipeFile& file) {
+  return file.header && !file.header->name.empty() ? file.header->name
+                                                   : options.recipe.stem().string();
+}
+
+SourceReader source_of(const std::map<std::string, std::string>& recorded) {
+  return [&recorded](const std::string& path) -> std::optional<std::string> {
+    const auto found = recorded.find(path);
+    return found == recorded.end() ? std::nullopt : std::optional<std::string>(found->second);
+  };
+}
+
+std::optional<RunReport> finished_run(Store& store, const RunOptions& options) {
+  const std::optional<RunRow> row =
+      options.run.empty() ? std::nullopt : store.find_run(options.run);
+  if (!row) {
+    return std::nullopt;
+  }
+  const auto phase = static_cast<RunPhase>(row->state);
+  if (!is_for_good(phase) || (options.purpose == Purpose::undo && phase != RunPhase::undone)) {
+    return std::nullopt;
+  }
+  return RunReport{.phase = phase, .exit = row->exit, .error = std::nullopt, .run = row->id};
+}
+
+bool is_for_good(RunPhase phase) {
+  return phase == RunPhase::ok || phase == RunPhase::cancelled || phase == RunPhase::undone;
+}
+
+}  // namespace runbook

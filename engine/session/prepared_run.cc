@@ -1,0 +1,189 @@
+#include "engine/session/prepared_run.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include <lua.hpp>
+
+#include "engine/base/command_text.h"
+#include "engine/lua/source.h"
+#include "engine/session/run_services.h"
+#include "engine/session/session_record.h"
+
+namespace runbook {
+namespace {
+
+lua::Permissions permissions_of(const Header& header) {
+  lua::Permissions permissions;
+  if (header.allow) {
+    permissions.limited = true;
+    permissions.run = header.allow->run.value_or(std::vector<std::string>{});
+    permissions.net = header.allow->net.value_or(std::vector<std::string>{});
+    permissions.write = header.allow->write.value_or(std::vector<std::string>{});
+  }
+  return permissions;
+}
+
+lua::Limits limits_of(const Header& header) {
+  lua::Limits limits;
+  limits.time = header.lua_time.value_or(limits.time);
+  limits.memory = header.memory.value_or(limits.memory);
+  return limits;
+}
+
+constexpr std::string_view kPrefix = "params.";  // how a header names them
+
+[[noreturn]] void refuse_field(std::string_view problem) {
+  refuse(Code::option_invalid, std::string(problem));
+}
+
+[[noreturn]] void refuse_late_header(bool is_second) {
+  const std::string nested =
+      "a recipe cannot require another recipe: put the shared steps into a function in lib/";
+  if (is_second) {
+    refuse(Code::recipe_too_late, "recipe{} is called a second time", nested);
+  }
+  refuse(Code::recipe_too_late, "recipe{} is called after code that requires a run, such as a step",
+         "move the recipe{} call to the top of the file. If the call is in a file loaded with "
+         "require, note that " +
+             nested);
+}
+
+/// Checks the fields that ask and manual ask for: they are declared like parameters. Throws
+/// Error(option_invalid), which names the field.
+void check_asked_fields(const Json& fields) {
+  for (const auto& [name, declaration] : fields.items()) {
+    Parameter field;
+    try {
+      field = parse_parameter(name, declaration);
+    } catch (const Error& error) {
+      const std::string_view problem = error.message;
+      refuse_field(problem.substr(problem.starts_with(kPrefix) ? kPrefix.size() : 0));
+    }
+    if (!field.env.empty() || !field.file.empty()) {
+      refuse_field(fmt::format(
+          "{}: the env and file options do not apply to a field that the operator answers", name));
+    }
+  }
+}
+
+}  // namespace
+
+PreparedRun::PreparedRun(const RunContext& context, RunOptions& options, OpenedRun run)
+    : opened(std::move(run)),
+      parts(context, options, opened),
+      globals(parts.scheduler, parts.session, global_hooks(context.reporter)),
+      loader(parts.state, options.root, options.recipe, loader_host()),
+      options_(options) {
+  globals.install();
+  record_services(parts);
+  if (opened.file.header) {
+    parts.adapter.limit(permissions_of(*opened.file.header));
+    parts.state.set_limits(limits_of(*opened.file.header));
+  }
+}
+
+lua::Globals::Hooks PreparedRun::global_hooks(RunReporter& reporter) {
+  lua::Globals::Hooks hooks;
+  // The header was read before, up to the first thing that needs a run.
+  hooks.recipe = [this]() -> Task<Json> {
+    if (!opened.file.header || has_header_) {
+      refuse_late_header(has_header_);
+    }
+    has_header_ = true;
+    co_return inputs.values;
+  };
+  hooks.log = [&reporter](const std::string& step, const std::string& line) {
+    reporter.log(step, line);
+  };
+  hooks.check_fields = check_asked_fields;
+  hooks.may_change = [this](const std::string& name) {
+    const RunState& state = parts.journal.state();
+    return changes_allowed(state, options_).contains(name) || !was_used(state, parts.vault, name);
+  };
+  hooks.root = parts.host.root;
+  hooks.has_old_lists = !hides_null_fields(parts.journal.state());
+  return hooks;
+}
+
+lua::LoaderHost PreparedRun::loader_host() {
+  lua::LoaderHost host;
+  if (!opened.recorded.empty()) {
+    host.source = source_of(opened.recorded);
+  }
+  host.modules = parts.adapter.modules();
+  host.push_primitive = [this](lua_State* L, const Module& module, const Function& function) {
+    parts.adapter.push_primitive(L, module, function);
+  };
+  host.hides_null_fields = hides_null_fields(parts.journal.state());
+  host.loaded = [this](const std::string& path, const std::string& content) {
+    if (record_source(parts, path, content)) {
+      changed_files.push_back(path);
+    }
+  };
+  return host;
+}
+
+Inputs PreparedRun::read_inputs() {
+  Header& header = *opened.file.header;
+  const RunState& state = parts.journal.state();
+  allow_changes(header, state, options_);
+  if (opened.inputs) {
+    return std::move(*opened.inputs);
+  }
+  return opened.resumed ? resumed_inputs(header, options_, state, parts.vault)
+                        : first_inputs(header, options_, parts.vault);
+}
+
+/// Lets secrets have another value that no call has used yet: a key that was mistyped at first.
+/// Returns false if `error` is about something else; it then says what a cancel can do.
+bool PreparedRun::allow_corrections(Error& error) {
+  if (options_.purpose == Purpose::cancel && error.code == Code::parameters_invalid) {
+    error.hint = fmt::format(
+        "provide the parameters that the finally steps need, or cancel without running them:\n{}",
+        command_text("cancel", {options_.run}, "--force"));
+  }
+  if (error.code != Code::secret_changed) {
+    return false;
+  }
+  const auto names = error.detail.at("secrets").get<std::vector<std::string>>();
+  const RunState& state = parts.journal.state();
+  const bool are_unused = std::ranges::none_of(
+      names, [&](const std::string& name) { return was_used(state, parts.vault, name); });
+  if (are_unused) {
+    options_.may_change.insert(options_.may_change.end(), names.begin(), names.end());
+  }
+  return are_unused;
+}
+
+void PreparedRun::take_inputs() {
+  if (!opened.file.header) {
+    return;
+  }
+  try {
+    inputs = read_inputs();
+  } catch (Error& error) {
+    if (!allow_corrections(error)) {
+      throw;
+    }
+    inputs = read_inputs();
+  }
+  for (const auto& [name, value] : inputs.url_secrets) {
+    parts.adapter.keep_secret(name, value);
+  }
+}
+
+Task<void> PreparedRun::run_epilogue() {
+  if (options_.epilogue.empty()) {
+    co_return;
+  }
+  lua_State* L = parts.state.main();
+  parts.state.compile(L, options_.epilogue, "=runbook");
+  lua::Ref epilogue(L, L, -1);
+  lua_pop(L, 1);
+  co_await parts.scheduler.run(std::move(epilogue), parts.session.root, {}, {});
+}
+
+}  // namespace runbook

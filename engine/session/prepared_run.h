@@ -1,0 +1,46 @@
+#pragma once
+// The second stage of a session: the journal is loaded, the parameters are known, and the recipe
+// can be run. Nothing of it has run.
+
+#include <string>
+#include <vector>
+
+#include "engine/lua/globals/globals.h"
+#include "engine/lua/loader.h"
+#include "engine/session/engine_parts.h"
+
+namespace runbook {
+
+class PreparedRun {
+ public:
+  /// Takes the run over. Throws Error if its journal cannot be read. `options` must outlive it.
+  /// Whoever wants recipe{ lock = } to be heard sets globals.hooks.lock.
+  PreparedRun(const RunContext& context, RunOptions& options, OpenedRun run);
+  PreparedRun(const PreparedRun&) = delete;
+  PreparedRun& operator=(const PreparedRun&) = delete;
+
+  /// Reads the parameters into `inputs`, if the recipe has a header. Throws Error if they are
+  /// wrong, or not those that the run began with. A secret that no call has used yet may be
+  /// another; it is added to options.may_change. REQUIRES: the recipe has not run yet.
+  void take_inputs();
+  /// Runs what tests have added to the recipe, if anything. Throws as lua::Scheduler::run().
+  Task<void> run_epilogue();
+
+  OpenedRun opened;
+  EngineParts parts;
+  Inputs inputs;
+  lua::Globals globals;
+  lua::Loader loader;
+  std::vector<std::string> changed_files;  ///< sources that are not what the run loaded before
+
+ private:
+  lua::Globals::Hooks global_hooks(RunReporter& reporter);
+  lua::LoaderHost loader_host();
+  Inputs read_inputs();
+  bool allow_corrections(Error& error);
+
+  RunOptions& options_;
+  bool has_header_ = false;  ///< recipe{} was called
+};
+
+}  // namespace runbook

@@ -1,0 +1,216 @@
+#include "engine/session/session_record.h"
+
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/hash.h"
+#include "engine/base/identity.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/base/suggestion.h"
+#include "engine/io/process/process_table.h"
+#include "engine/journal/rewind.h"
+
+namespace runbook {
+namespace {
+
+constexpr const char* kRules = "language";  // of values that the journal keeps as JSON
+constexpr const char* kNullFields = "null fields";
+constexpr const char* kParameter = "parameter";
+constexpr const char* kMayChange = "may_change";
+
+/// What sessions recorded for the whole run under this function, by key.
+Json recorded_by(const RunState& state, std::string_view function) {
+  const std::string prefix = value_key("", function, "");
+  Json found = Json::object();
+  for (const auto& [key, value] : state.values) {
+    if (key.starts_with(prefix)) {
+      found[key.substr(prefix.size())] = value;
+    }
+  }
+  return found;
+}
+
+/// Whether a run has recorded nothing but that it began.
+bool is_blank(const RunState& state) {
+  return state.values.empty() && state.steps.empty();
+}
+
+}  // namespace
+
+// A blank run follows today's rules, whether it is new or was killed before it could record them.
+bool hides_null_fields(const RunState& state) {
+  return is_blank(state) || state.values.contains(value_key("", kRules, kNullFields));
+}
+
+void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& options,
+                  const Inputs& inputs) {
+  Journal& journal = parts.journal;
+  const bool was_blank = is_blank(journal.state());
+  if (!run.resumed) {
+    event::RunCreated created;
+    created.recipe = options.recorded_recipe();
+    created.name = run_name(options, run.file);
+    created.root = options.root.string();
+    created.parameters = parts.vault.to_references(inputs.values);
+    created.sources = inputs.sources;
+    created.secrets = inputs.fingerprints;
+    created.user = user_name();
+    created.host = host_name();
+    if (options.call_answers != nullptr) {
+      created.mocked = true;
+    }
+    journal.append(std::move(created));
+  }
+  event::SessionStarted started;
+  started.resumed = run.resumed;
+  started.pid = ::getpid();
+  started.user = user_name();
+  started.host = host_name();
+  started.boot = boot_id();
+  started.options = Json{{"accept_new", options.accept_new},
+                         {"rerun", options.rerun},
+                         {"cancel_on_failure", options.cancel_on_failure}};
+  if (!inputs.paths.empty()) {
+    started.options["paths"] = parts.vault.to_references(inputs.paths);
+  }
+  if (!options.as_new.empty()) {
+    started.options["new"] = options.as_new;
+  }
+  if (!options.as_same.empty()) {
+    started.options["same"] = options.as_same;
+  }
+  if (options.purpose == Purpose::cancel) {
+    started.options["cancel"] = true;
+  }
+  if (options.purpose == Purpose::undo) {
+    started.options["undo"] = parts.vault.conceal(options.reason);
+  }
+  journal.append(std::move(started));
+  if (was_blank) {
+    journal.append(
+        event::ValueRecorded{.function = kRules, .key = kNullFields, .value = "read as nil"});
+  }
+  for (const std::string& name : options.may_change) {
+    journal.append(event::ValueRecorded{.function = kMayChange, .key = name, .value = true});
+  }
+  for (const std::string& name : inputs.late) {
+    journal.append(
+        event::ValueRecorded{.function = kParameter,
+                             .key = name,
+                             .value = parts.vault.to_references(inputs.values.at(name))});
+  }
+}
+
+Json added_parameters(const RunState& state) {
+  return recorded_by(state, kParameter);
+}
+
+std::set<std::string> changes_allowed(const RunState& state, const RunOptions& options) {
+  std::set<std::string> names(options.may_change.begin(), options.may_change.end());
+  const Json recorded = recorded_by(state, kMayChange);
+  for (const auto& entry : recorded.items()) {
+    names.insert(entry.key());
+  }
+  return names;
+}
+
+bool was_used(const RunState& state, const SecretVault& vault, const std::string& secret) {
+  if (!state.created.secrets.contains(secret) &&
+      !state.values.contains(value_key("", "secret", "=" + secret))) {
+    return true;  // a part of a URL has a name of its own
+  }
+  const std::string reference = Json{{"$secret", secret}}.dump();
+  const std::string placeholder = vault.placeholder(secret);  // in a longer text
+  const auto has_it = [&](const std::string& text) {
+    return text.find(reference) != std::string::npos || text.find(placeholder) != std::string::npos;
+  };
+  return std::ranges::any_of(state.calls,
+                             [&](const CallState& call) {
+                               return call.end != CallState::End::failed &&
+                                      has_it(call.arguments.dump());
+                             }) ||
+         std::ranges::any_of(state.steps, [&](const StepState& step) {
+           return has_result(step.state) && has_it(step.value.text());
+         });
+}
+
+void allow_changes(Header& header, const RunState& state, const RunOptions& options) {
+  std::vector<std::string> known;  // parameters, and what the recipe asked for by secret()
+  for (const Parameter& parameter : header.parameters) {
+    known.push_back(parameter.name);
+  }
+  const Json secrets = recorded_by(state, "secret");
+  for (const auto& entry : secrets.items()) {
+    if (entry.key().starts_with('=')) {  // "=NAME" has the fingerprint
+      known.push_back(entry.key().substr(1));
+    }
+  }
+  for (const std::string& name : options.may_change) {
+    if (std::ranges::find(known, name) == known.end()) {
+      throw Error(Code::parameters_invalid,
+                  fmt::format("--may-change {}: the run has no such parameter or secret{}", name,
+                              did_you_mean(name, known)));
+    }
+  }
+  const std::set<std::string> allowed = changes_allowed(state, options);
+  for (Parameter& parameter : header.parameters) {
+    parameter.may_change = parameter.may_change || allowed.contains(parameter.name);
+  }
+}
+
+std::vector<FormerResult> record_reruns(EngineParts& parts, const std::vector<std::string>& steps) {
+  std::vector<FormerResult> former;
+  for (const std::string& step : steps) {
+    const RunState& state = parts.journal.state();
+    if (const StepState* known = state.find_step(step);
+        known != nullptr && has_result(known->state)) {
+      former.push_back({step, known->value});
+    }
+    std::vector<std::string> forgotten = forgotten_by_rerun(state, step);
+    for (const CallState* call : calls_made_again(state, step, forgotten)) {
+      if (call->end == CallState::End::open && call->resource.empty()) {
+        event::CallEnded ended{.call = call->begun, .result = {}, .error = {}, .settled = "rerun"};
+        ended.error = Error(Code::outcome_unknown, "abandoned by --rerun")
+                          .with_effect(EffectDone::none)
+                          .to_json();
+        parts.journal.append(std::move(ended), call->step, call->attempt);
+      }
+    }
+    parts.journal.append(event::RunRewound{.kind = "rerun",
+                                           .to = step,
+                                           .reason = "--rerun",
+                                           .actor = user_name(),
+                                           .forgotten = std::move(forgotten)});
+  }
+  return former;
+}
+
+bool record_source(EngineParts& parts, const std::string& path, const std::string& content) {
+  const std::string hash = to_hex(sha256(content));
+  const RunState& state = parts.journal.state();
+  const auto known = state.values.find(value_key("", "source", path));
+  if (known != state.values.end() && known->second == hash) {
+    return false;
+  }
+  const bool is_another = known != state.values.end();
+  parts.journal.put_blob(content);  // not after the event: it would name what is not there
+  parts.journal.append(event::ValueRecorded{.function = "source", .key = path, .value = hash});
+  return is_another;
+}
+
+void record_end(EngineParts& parts, const RunReport& ending) {
+  Json error;
+  if (ending.error) {
+    error = recordable(parts.vault, ending.error->to_json());
+  }
+  parts.journal.append(
+      event::SessionEnded{.state = ending.phase, .exit = ending.exit, .error = std::move(error)});
+  if (is_for_good(ending.phase)) {
+    parts.journal.append(event::RunFinished{.state = ending.phase});
+  }
+}
+
+}  // namespace runbook

@@ -1,0 +1,47 @@
+#pragma once
+// What a session records of itself: its beginning and its end, --rerun, the sources it loaded.
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "engine/session/engine_parts.h"
+#include "engine/session/new_results.h"
+
+namespace runbook {
+
+/// Records that the session begins, and before that the run, if it is new.
+void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& options,
+                  const Inputs& inputs);
+
+/// Returns whether null fields read as nil. In runs that version 0.1.0 began they are `data.null`.
+bool hides_null_fields(const RunState& state);
+
+/// Returns the parameters, by name, that had no value when the run began and were given one since,
+/// as the journal has them: secrets as references.
+Json added_parameters(const RunState& state);
+
+/// Returns what may have another value than the run began with, because a person has said so: by
+/// --may-change, now or in a session before.
+std::set<std::string> changes_allowed(const RunState& state, const RunOptions& options);
+/// Returns whether the secret was given to a call that did not fail, or returned by a step. Also
+/// true for a name by which the run has recorded no secret, such as that of a URL.
+bool was_used(const RunState& state, const SecretVault& vault, const std::string& secret);
+/// Sets may_change in the header for what changes_allowed() returns. Throws
+/// Error(parameters_invalid) if --may-change names no parameter or secret of the run.
+void allow_changes(Header& header, const RunState& state, const RunOptions& options);
+
+/// Forgets each step of --rerun, what is under it, and the results of what is around it. Returns
+/// the results that the steps had. The open calls of all that is done again are given up, since the
+/// operator has decided so; but those that use up a resource stay open, and are settled by their
+/// primitive. Throws Error(step_not_found).
+std::vector<FormerResult> record_reruns(EngineParts& parts, const std::vector<std::string>& steps);
+
+/// Keeps a source that was loaded. Returns whether it is another one than when the run loaded it
+/// before. Throws Error if the journal could not be written.
+bool record_source(EngineParts& parts, const std::string& path, const std::string& content);
+
+/// Records that the session has ended, and the run, if that is for good.
+void record_end(EngineParts& parts, const RunReport& ending);
+
+}  // namespace runbook

@@ -1,0 +1,79 @@
+#include "engine/session/stops.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <csignal>
+
+namespace runbook {
+namespace {
+
+/// "pid 4133, 4140"; empty if nothing runs.
+std::string named_pids(const std::vector<int>& pids) {
+  constexpr std::size_t kNamed = 5;
+  std::string text = pids.empty() ? "" : "pid ";
+  for (std::size_t i = 0; i < std::min(pids.size(), kNamed); ++i) {
+    text += fmt::format("{}{}", i == 0 ? "" : ", ", pids[i]);
+  }
+  return pids.size() > kNamed ? fmt::format("{} and {} more", text, pids.size() - kNamed) : text;
+}
+
+std::string what_a_stop_does(StopLevel level, const Processes& processes) {
+  const std::string saving = processes.saving();
+  if (level > StopLevel::interrupt && !saving.empty()) {
+    return saving +
+           ", and receives no further signals until then. To stop it immediately, use kill -9";
+  }
+  const std::vector<int> children = processes.alive();
+  const std::string pids = named_pids(children);
+  switch (level) {
+    case StopLevel::interrupt:
+      return pids.empty()
+                 ? "stopping after the current operation; press Ctrl-C again to stop immediately"
+                 : fmt::format(
+                       "sent SIGINT to {}, waiting for it to exit; press Ctrl-C again to stop "
+                       "waiting (the outcome may then be unknown)",
+                       pids);
+    case StopLevel::terminate:
+      return pids.empty()
+                 ? "stopping now; press Ctrl-C again to kill the remaining processes"
+                 : fmt::format(
+                       "sent SIGTERM to {}; press Ctrl-C again to kill the remaining processes",
+                       pids);
+    default:
+      return "killing the remaining processes" + (pids.empty() ? "" : ": " + pids);
+  }
+}
+
+Task<void> stop_after(Loop& loop, std::chrono::milliseconds limit, CancelPtr root, bool& passed) {
+  co_await loop.sleep(limit, Cancel::root());
+  passed = true;
+  root->request(CancelReason::stop, StopLevel::terminate);
+}
+
+}  // namespace
+
+Stops::Stops(EngineParts& parts, RunReporter& reporter,
+             std::optional<std::chrono::milliseconds> timeout)
+    : signals_(parts.loop, [this, &reporter, &parts, root = parts.session.root.cancel](
+                               StopLevel level, int signal) {
+        signal_ = signal_ == 0 ? signal : signal_;
+        root->request(CancelReason::stop, level);
+        reporter.notice(what_a_stop_does(level, parts.processes));
+      }) {
+  if (timeout) {
+    parts.loop.spawn(stop_after(parts.loop, *timeout, parts.session.root.cancel, timed_out_));
+  }
+}
+
+RunReport Stops::ending() const {
+  RunReport ending;
+  ending.phase = RunPhase::interrupted;
+  ending.exit = timed_out_ ? 124 : signal_ == SIGINT ? 130 : 143;
+  if (timed_out_) {
+    ending.error = Error(Code::timed_out, "the session reached its time limit");
+  }
+  return ending;
+}
+
+}  // namespace runbook
