@@ -33,7 +33,6 @@ files['examples'] = { std = 'recipe' }
 files['recipes'] = { std = 'recipe' }
 files['tests/crash/recipes'] = { std = 'recipe' }
 files['tests/recipes'] = { std = 'recipe' }
-files['tests/stdlib'] = { std = 'recipe' }
-files['tests/teranode'] = { std = 'recipe' }
+files['tests/engine/stdlib'] = { std = 'recipe' }
 files['tests/bench/chains'] = { std = 'recipe' }
 files['tests/bench/ssh'] = { std = 'recipe' }

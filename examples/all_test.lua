@@ -25,7 +25,7 @@ local examples = {
 }
 
 -- These start a chain.
-local files = { ['examples/node_modules'] = test.real, ['tests/contracts/artifacts/Coin.json'] = test.real }
+local files = { ['examples/node_modules'] = test.real, ['tests/support/contracts/artifacts/Coin.json'] = test.real }
 local env = { DEPLOYER_KEY = '0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80' }
 for _, name in ipairs { 'quickstart', '18_deploy', '19_top_up' } do
   -- After a kill payments may lie in other blocks than before.

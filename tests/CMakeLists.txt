@@ -1,7 +1,7 @@
 # One executable per folder of the tree, each case a ctest. tests/run.sh counts them.
 find_package(Catch2 REQUIRED)
 include(Catch)
-add_library(test_main STATIC main.cc)
+add_library(test_main STATIC support/main.cc)
 target_link_libraries(test_main PUBLIC Catch2::Catch2)
 target_include_directories(test_main PUBLIC ${CMAKE_SOURCE_DIR})
 
@@ -23,10 +23,11 @@ function(runbook_test name)
   catch_discover_tests(${name} TEST_PREFIX "${name}: " PROPERTIES TIMEOUT 300)
 endfunction()
 
-foreach(folder base io io_http store journal step service lua recipe check recipes modules stdlib view testing cli lint bench fuzz crash campaign teranode)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
-    add_subdirectory(${folder})
-  endif()
+foreach(folder base io io/http store journal step service lua recipe check stdlib view testing cli)
+  add_subdirectory(engine/${folder})
+endforeach()
+foreach(folder modules recipes/crib fakes/teranode lint bench fuzz crash)
+  add_subdirectory(${folder})
 endforeach()
 
 # Tests of recipes, which stand beside them: each file is a ctest.
@@ -74,9 +75,9 @@ recipe_test("Teranode in containers through crashes" --crash --cuts 2 --filter "
 
 # Recipes with processes that stand for the real ones.
 add_test(NAME "recipes: thirty-three services of Teranode"
-  COMMAND node --test --test-name-pattern=thirty-three ${CMAKE_CURRENT_SOURCE_DIR}/teranode/binary_test.mjs)
+  COMMAND node --test --test-name-pattern=thirty-three ${CMAKE_CURRENT_SOURCE_DIR}/recipes/teranode/binary_test.mjs)
 add_test(NAME "recipes: Teranode without containers"
-  COMMAND node --test "--test-name-pattern=^(a|the|what)" ${CMAKE_CURRENT_SOURCE_DIR}/teranode/binary_test.mjs)
+  COMMAND node --test "--test-name-pattern=^(a|the|what)" ${CMAKE_CURRENT_SOURCE_DIR}/recipes/teranode/binary_test.mjs)
 
 # The rules that all modules keep. The systems that need real tools run in tests/real.
 foreach(suite once secrets resumed_secrets limits replay)
@@ -92,19 +93,19 @@ endforeach()
 
 # `runbook demo`, from the checkout and from an installed tree.
 foreach(suite checkout installed)
-  add_test(NAME "demo: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/demo/${suite}_test.mjs)
+  add_test(NAME "demo: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/demo/${suite}_test.mjs)
   set_tests_properties("demo: ${suite}" PROPERTIES TIMEOUT 600 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
 endforeach()
 
 # Stand-ins for services that cannot be had, each tested apart.
 add_test(NAME "stand-ins: bitte"
-  COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/bitte/units_test.mjs ${CMAKE_CURRENT_SOURCE_DIR}/bitte/checkouts_test.mjs)
-add_test(NAME "stand-ins: coophive" COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/coophive/services_test.mjs)
-add_test(NAME "stand-ins: github" COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/github/github_test.mjs)
+  COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/units_test.mjs ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/checkouts_test.mjs)
+add_test(NAME "stand-ins: coophive" COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/coophive/services_test.mjs)
+add_test(NAME "stand-ins: github" COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/github_test.mjs)
 add_test(NAME "recipes: GitHub clients"
-  COMMAND ${CMAKE_COMMAND} -E env RUNBOOK=$<TARGET_FILE:runbook> node --test ${CMAKE_CURRENT_SOURCE_DIR}/github/clients_test.mjs)
+  COMMAND ${CMAKE_COMMAND} -E env RUNBOOK=$<TARGET_FILE:runbook> node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/clients_test.mjs)
 add_test(NAME "stand-ins: hashicorp_cloud"
-  COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/hashicorp_cloud/hashicorp_cloud_test.mjs)
-add_test(NAME "stand-ins: minikube" COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/minikube/minikube_test.sh)
-add_test(NAME "stand-ins: quorum" COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/quorum/quorum_test.mjs)
+  COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/hashicorp_cloud/hashicorp_cloud_test.mjs)
+add_test(NAME "stand-ins: minikube" COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/fakes/minikube/minikube_test.sh)
+add_test(NAME "stand-ins: quorum" COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/quorum/quorum_test.mjs)
 add_test(NAME "stand-ins: systemctl" COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/modules/systemd/stand_in_test.sh)

@@ -10,7 +10,7 @@ build=${RUNBOOK_BUILD:-build}
 passed=0
 failed=0
 skipped=0
-. tests/suite.sh
+. tests/support/suite.sh
 
 finish() {
   say_missed

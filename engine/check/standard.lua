@@ -1,6 +1,6 @@
 --- @meta _
 -- luacheck: ignore
--- What recipes have of Lua itself (engine/lua/sandbox.cc decides what that is; tests/check compares), as `runbook check`
+-- What recipes have of Lua itself (engine/lua/sandbox.cc decides what that is; tests/engine/check compares), as `runbook check`
 -- needs to know it. Nothing runs this.
 
 --- @param value any

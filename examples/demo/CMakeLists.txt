@@ -2,7 +2,7 @@
 runbook_library(chainlink_stand_in
   SOURCES chainlink/stand_in.cc chainlink/node_api.cc chainlink/node_jobs.cc chainlink/node_keys.cc
           chainlink/node_lists.cc chainlink/node_state.cc chainlink/node_transfers.cc
-          ${CMAKE_SOURCE_DIR}/tests/io_http/http_server.cc
+          ${CMAKE_SOURCE_DIR}/tests/support/http_server.cc
   LINK runbook_io dependency_boost)
 target_link_libraries(chainlink_stand_in PRIVATE dependency_toml)
 

@@ -7,8 +7,8 @@
 #include <sqlite3.h>
 
 #include "engine/base/error.h"
-#include "tests/base/temporary_folder.h"
 #include "tests/bench/measure.h"
+#include "tests/support/temporary_folder.h"
 
 namespace runbook::bench {
 

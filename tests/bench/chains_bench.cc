@@ -31,7 +31,7 @@ class Chains {
     fs::create_directory_symlink(test::real_cache() / "hardhat/node_modules",
                                  path() / "node_modules");
     fs::create_directory(path() / "contracts");
-    fs::copy_file(source / "tests/contracts/Counter.sol", path() / "contracts/Counter.sol");
+    fs::copy_file(source / "tests/support/contracts/Counter.sol", path() / "contracts/Counter.sol");
   }
   const fs::path& path() const { return folder_.path(); }
 

@@ -17,8 +17,8 @@
 #include "engine/io/loop.h"
 #include "engine/io/process/process.h"
 #include "engine/io/process/reaper.h"
-#include "tests/base/temporary_folder.h"
 #include "tests/bench/measure.h"
+#include "tests/support/temporary_folder.h"
 
 namespace runbook::bench {
 namespace {

@@ -7,10 +7,10 @@
 
 #include "engine/base/error.h"
 #include "engine/base/file.h"
-#include "tests/base/temporary_folder.h"
 #include "tests/bench/bare_sqlite.h"
 #include "tests/bench/measure.h"
 #include "tests/bench/program.h"
+#include "tests/support/temporary_folder.h"
 
 namespace runbook::bench {
 namespace {

@@ -13,8 +13,8 @@
 #include "engine/base/error.h"
 #include "engine/base/file.h"
 #include "tests/bench/measure.h"
-#include "tests/cli/program.h"
-#include "tests/real_cache.h"
+#include "tests/support/program.h"
+#include "tests/support/real_cache.h"
 
 namespace runbook::bench {
 namespace {

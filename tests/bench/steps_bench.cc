@@ -11,9 +11,9 @@
 #include "engine/lua/module.h"
 #include "engine/runner/runner.h"
 #include "modules/modules.h"
-#include "tests/base/temporary_folder.h"
 #include "tests/bench/bare_sqlite.h"
 #include "tests/bench/measure.h"
+#include "tests/support/temporary_folder.h"
 
 namespace runbook::bench {
 namespace {

@@ -5,9 +5,9 @@
 
 #include <utility>
 
-#include "tests/catch.h"
 #include "tests/crash/recipes.h"
 #include "tests/crash/report.h"
+#include "tests/support/catch.h"
 
 namespace runbook {
 namespace {

@@ -11,9 +11,9 @@
 #include <sstream>
 #include <thread>
 
-#include "tests/catch.h"
-#include "tests/cli/program.h"
-#include "tests/share.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
+#include "tests/support/share.h"
 
 namespace runbook {
 namespace {

@@ -9,8 +9,8 @@
 #include <sstream>
 
 #include "engine/base/json.h"
-#include "tests/catch.h"
-#include "tests/cli/program.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
 
 namespace runbook {
 namespace {

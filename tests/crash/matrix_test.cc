@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "tests/catch.h"
 #include "tests/crash/recipes.h"
 #include "tests/crash/report.h"
+#include "tests/support/catch.h"
 
 namespace runbook {
 namespace {

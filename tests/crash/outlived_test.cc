@@ -10,10 +10,10 @@
 #include <thread>
 #include <vector>
 
-#include "tests/catch.h"
-#include "tests/cli/killing.h"
-#include "tests/cli/program.h"
-#include "tests/share.h"
+#include "tests/engine/cli/killing.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
+#include "tests/support/share.h"
 
 namespace runbook {
 namespace {

@@ -11,7 +11,7 @@
 #include "engine/store/memory_store.h"
 #include "engine/store/sqlite_store.h"
 #include "modules/modules.h"
-#include "tests/store/faulty_store.h"
+#include "tests/engine/store/faulty_store.h"
 
 namespace runbook {
 namespace {

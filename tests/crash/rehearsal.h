@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "engine/runner/runner.h"
-#include "tests/base/temporary_folder.h"
 #include "tests/crash/run_ending.h"
 #include "tests/crash/world.h"
-#include "tests/store/forgetful_vfs.h"
+#include "tests/engine/store/forgetful_vfs.h"
+#include "tests/support/temporary_folder.h"
 
 namespace runbook {
 

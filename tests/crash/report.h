@@ -1,8 +1,8 @@
 #pragma once
 // Gathers what went wrong in many trials; says the first few.
 
-#include "tests/catch.h"
 #include "tests/crash/rehearsal.h"
+#include "tests/support/catch.h"
 
 namespace runbook {
 

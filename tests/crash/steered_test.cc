@@ -6,9 +6,9 @@
 #include "engine/base/secrets/secret.h"
 #include "engine/journal/rewind.h"
 #include "engine/operator/steering.h"
-#include "tests/catch.h"
 #include "tests/crash/recipes.h"
 #include "tests/crash/report.h"
+#include "tests/support/catch.h"
 
 namespace runbook {
 namespace {

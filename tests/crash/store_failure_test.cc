@@ -1,9 +1,9 @@
 // A store that stops working: exit 50, nothing acknowledged is lost, and a resume completes the
 // run.
 
-#include "tests/catch.h"
 #include "tests/crash/recipes.h"
 #include "tests/crash/report.h"
+#include "tests/support/catch.h"
 
 namespace runbook {
 namespace {

@@ -12,8 +12,8 @@
 #include "engine/lua/module.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/recipe/parameters.h"
-#include "tests/base/temporary_folder.h"
 #include "tests/fuzz/target.h"
+#include "tests/support/temporary_folder.h"
 
 namespace {
 

@@ -4,8 +4,8 @@
 #include <regex>
 #include <set>
 
-#include "tests/catch.h"
 #include "tests/lint/tree.h"
+#include "tests/support/catch.h"
 
 using namespace runbook::lint;
 

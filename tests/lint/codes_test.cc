@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "engine/base/error.h"
-#include "tests/catch.h"
 #include "tests/lint/tree.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::lint;

@@ -11,7 +11,7 @@
 #include "engine/base/file.h"
 #include "engine/lua/module.h"
 #include "modules/modules.h"
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 

@@ -4,9 +4,9 @@
 
 #include <map>
 
-#include "tests/catch.h"
 #include "tests/lint/statements.h"
 #include "tests/lint/tree.h"
+#include "tests/support/catch.h"
 
 using namespace runbook::lint;
 

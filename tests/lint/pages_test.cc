@@ -5,8 +5,8 @@
 
 #include "engine/base/error.h"
 #include "engine/base/error_pages.h"
-#include "tests/catch.h"
 #include "tests/lint/tree.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::lint;

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "engine/base/file.h"
-#include "tests/base/temporary_folder.h"
-#include "tests/catch.h"
+#include "tests/support/catch.h"
+#include "tests/support/temporary_folder.h"
 
 using namespace runbook;
 namespace fs = std::filesystem;
@@ -22,7 +22,7 @@ class Repository {
   Repository() {
     fs::create_directories(top() / "tests");
     fs::copy(SOURCE_FOLDER "/tests/real", top() / "tests/real", fs::copy_options::recursive);
-    fs::copy(SOURCE_FOLDER "/tests/suite.sh", top() / "tests/suite.sh");
+    fs::copy(SOURCE_FOLDER "/tests/support/suite.sh", top() / "tests/support/suite.sh");
     for (const char* folder : {"engine", "modules/kubectl", "modules/eth"}) {
       fs::create_directories(top() / folder);
       write_file_atomically(top() / folder / "a.cc", "1\n");

@@ -6,9 +6,9 @@
 #include <iostream>
 #include <map>
 
-#include "tests/catch.h"
 #include "tests/lint/statements.h"
 #include "tests/lint/tree.h"
+#include "tests/support/catch.h"
 
 using namespace runbook::lint;
 

@@ -1,4 +1,4 @@
-// tests/suite.sh: nothing that failed goes unsaid, also when it passes a second time.
+// tests/support/suite.sh: nothing that failed goes unsaid, also when it passes a second time.
 #include <sys/wait.h>
 
 #include <cstdio>
@@ -6,8 +6,8 @@
 #include <string>
 
 #include "engine/base/file.h"
-#include "tests/base/temporary_folder.h"
-#include "tests/catch.h"
+#include "tests/support/catch.h"
+#include "tests/support/temporary_folder.h"
 
 using namespace runbook;
 
@@ -22,7 +22,8 @@ struct Suite {
 Suite run_suite(const std::string& tests) {
   const TemporaryFolder folder;
   write_file_atomically(folder.path() / "CTestTestfile.cmake", tests);
-  const std::string command = "cd " SOURCE_FOLDER " && sh -c '. tests/suite.sh; run_suite " +
+  const std::string command = "cd " SOURCE_FOLDER
+                              " && sh -c '. tests/support/suite.sh; run_suite " +
                               folder.path().string() +
                               " -j2; code=$?; say_missed; echo $suite_passed passed, $suite_failed "
                               "failed, $suite_skipped skipped; exit $code' 2>&1";

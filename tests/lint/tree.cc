@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "engine/base/file.h"
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 namespace runbook::lint {
 

@@ -5,7 +5,7 @@
 #include <array>
 #include <set>
 
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 using namespace runbook::lint;
 

@@ -2,10 +2,10 @@
 
 #include "engine/lua/module.h"
 #include "modules/modules.h"
-#include "tests/base/expect_error.h"
-#include "tests/cli/program.h"
 #include "tests/modules/example.h"
 #include "tests/modules/primitive.h"
+#include "tests/support/expect_error.h"
+#include "tests/support/program.h"
 
 using namespace runbook;
 

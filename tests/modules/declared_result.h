@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "engine/lua/module.h"
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 namespace runbook {
 

@@ -5,9 +5,9 @@
 #include "engine/lua/module.h"
 #include "modules/fs/change.h"
 #include "modules/modules.h"
-#include "tests/base/another_user.h"
-#include "tests/base/expect_error.h"
+#include "tests/engine/base/another_user.h"
 #include "tests/modules/primitive.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 namespace fs = std::filesystem;

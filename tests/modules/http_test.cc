@@ -1,8 +1,8 @@
 #include "engine/lua/module.h"
 #include "modules/modules.h"
-#include "tests/base/expect_error.h"
-#include "tests/io_http/http_server.h"
 #include "tests/modules/primitive.h"
+#include "tests/support/expect_error.h"
+#include "tests/support/http_server.h"
 
 using namespace runbook;
 using test::HttpServer;

@@ -3,8 +3,8 @@
 #include <csignal>
 #include <filesystem>
 
-#include "tests/catch.h"
-#include "tests/cli/program.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "engine/base/json.h"
-#include "tests/base/temporary_folder.h"
+#include "tests/support/temporary_folder.h"
 
 namespace runbook {
 

@@ -12,9 +12,9 @@
 #include "engine/io/http/http.h"
 #include "engine/lua/module.h"
 #include "engine/service/service.h"
-#include "tests/base/temporary_folder.h"
 #include "tests/modules/declared_result.h"
 #include "tests/modules/taken_options.h"
+#include "tests/support/temporary_folder.h"
 
 namespace runbook {
 

@@ -10,8 +10,8 @@
 #include <thread>
 #include <utility>
 
-#include "tests/cli/program.h"
-#include "tests/real_cache.h"
+#include "tests/support/program.h"
+#include "tests/support/real_cache.h"
 
 namespace runbook::test {
 

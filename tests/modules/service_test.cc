@@ -9,8 +9,8 @@
 
 #include "engine/base/file.h"
 #include "modules/modules.h"
-#include "tests/catch.h"
 #include "tests/modules/recorded_call.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 

@@ -1,8 +1,8 @@
 #include "engine/base/file.h"
 #include "engine/lua/module.h"
 #include "modules/modules.h"
-#include "tests/base/expect_error.h"
 #include "tests/modules/primitive.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 

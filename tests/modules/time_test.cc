@@ -1,7 +1,7 @@
 #include "engine/lua/module.h"
 #include "modules/modules.h"
-#include "tests/base/expect_error.h"
 #include "tests/modules/primitive.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 

@@ -4,9 +4,9 @@
 
 #include <filesystem>
 
-#include "tests/base/expect_error.h"
-#include "tests/catch.h"
 #include "tests/modules/primitive.h"
+#include "tests/support/catch.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 

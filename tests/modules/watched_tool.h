@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "tests/cli/program.h"
+#include "tests/support/program.h"
 
 namespace runbook::test {
 

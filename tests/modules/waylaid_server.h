@@ -12,10 +12,10 @@
 #include <thread>
 #include <utility>
 
-#include "tests/catch.h"
-#include "tests/cli/program.h"
-#include "tests/io_http/client.h"
-#include "tests/io_http/http_server.h"
+#include "tests/support/catch.h"
+#include "tests/support/client.h"
+#include "tests/support/http_server.h"
+#include "tests/support/program.h"
 
 namespace runbook::test {
 

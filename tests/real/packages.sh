@@ -66,7 +66,7 @@ first_recipe() {
 # prove PROGRAM FOLDER: where its recipes are
 prove() {
   "$1" check "$2/share/runbook/recipes"
-  (cd "$top" && RUNBOOK_INSTALLED=$1 TMPDIR=$projects build/tests/recipes/test_crib '[.installed]')
+  (cd "$top" && RUNBOOK_INSTALLED=$1 TMPDIR=$projects build/tests/recipes/crib/test_crib '[.installed]')
 }
 
 # expect_demo CODE TEXT ARGUMENT…: runs `runbook demo` in the current root as an ordinary user.

@@ -9,24 +9,24 @@ parts() {
   cat <<'END'
 linters | 120 | 120 | linters | modules stdlib recipes tests .clang-tidy .luarc.json
 conformance | 420 | 140 | conformance | modules stdlib/core tests/conformance
-campaign | 240 | 60 | | modules/eth tests/campaign tests/modules/eth
-geth | 45 | 45 | geth | modules/eth tests/modules/eth tests/contracts
+campaign | 240 | 60 | | modules/eth tests/modules/eth
+geth | 45 | 45 | geth | modules/eth tests/modules/eth tests/support/contracts
 random_kills | 240 | 30 | | tests/crash examples
-terraform | 240 | 140 | infrastructure | modules/terraform tests/modules/terraform modules/process modules/tool.cc modules/tool.h tests/cli/test_terraform.cc
+terraform | 240 | 140 | infrastructure | modules/terraform tests/modules/terraform modules/process modules/tool.cc modules/tool.h tests/engine/cli/test_terraform.cc
 kubernetes | 100 | 100 | kubernetes | modules/kubectl tests/modules/kubectl tests/real/kubernetes
 hardhat | 240 | 240 | hardhat | modules/hardhat tests/modules/hardhat tests/real/package.json
-coophive | 60 | 60 | hardhat | tests/coophive examples/demo/coophive tests/real/package.json
-kaleido | 90 | 40 | chains | recipes/kaleido modules/minikube tests/minikube tests/quorum
-coophive_stack | 300 | 240 | docker | recipes/coophive tests/coophive examples/demo/coophive tests/real/docker_daemon.sh tests/real/package.json
+coophive | 60 | 60 | hardhat | tests/fakes/coophive examples/demo/coophive tests/real/package.json
+kaleido | 90 | 40 | chains | recipes/kaleido modules/minikube tests/fakes/minikube tests/fakes/quorum tests/recipes/kaleido
+coophive_stack | 300 | 240 | docker | recipes/coophive tests/recipes/coophive tests/fakes/coophive examples/demo/coophive tests/real/docker_daemon.sh tests/real/package.json
 hardhat_node | 30 | 30 | hardhat | modules/eth tests/modules/eth tests/real/package.json
-crib_on_geth | 45 | 45 | geth | recipes/crib modules/eth modules/chainlink tests/recipes
-crib_in_kubernetes | 160 | 100 | kubernetes | recipes/crib modules/kubectl tests/recipes
+crib_on_geth | 45 | 45 | geth | recipes/crib modules/eth modules/chainlink tests/recipes/crib
+crib_in_kubernetes | 160 | 100 | kubernetes | recipes/crib modules/kubectl tests/recipes/crib
 ssh | 140 | 140 | ssh | modules/ssh modules/systemd tests/modules/ssh tests/modules/systemd
-coophive_production | 100 | 100 | hosts | recipes/coophive tests/coophive examples/demo/coophive modules/systemd
+coophive_production | 100 | 100 | hosts | recipes/coophive tests/recipes/coophive tests/fakes/coophive examples/demo/coophive modules/systemd
 helm_releases | 30 | 30 | kubernetes | modules/devspace modules/helm modules/kubectl tests/modules/devspace
-threads | 200 | 200 | clang | tests/journal
-crib_kills | 180 | 45 | | recipes/crib modules/eth modules/chainlink tests/recipes
-crib_provisioning_kills | 240 | 60 | | recipes/crib modules/eth modules/chainlink tests/recipes
+threads | 200 | 200 | clang | tests/engine/journal
+crib_kills | 180 | 45 | | recipes/crib modules/eth modules/chainlink tests/recipes/crib
+crib_provisioning_kills | 240 | 60 | | recipes/crib modules/eth modules/chainlink tests/recipes/crib
 benchmarks | 320 | 320 | peers | tests/bench modules/eth modules/ssh
 sanitizers | 700 | 240 | clang | stdlib tests
 fuzzing | 700 | 200 | clang | modules/eth tests/fuzz
@@ -40,23 +40,23 @@ nix | 15 | 15 | nix | modules/nix tests/modules/nix
 sops | 15 | 15 | secrets | modules/sops tests/modules/sops
 vault | 50 | 50 | tokens | modules/vault tests/modules/vault tests/real/vault_server.sh
 consul | 40 | 40 | consul | modules/consul tests/modules/consul tests/real/consul_agent.sh
-bitte_bootstrap | 600 | 300 | clusters | recipes/bitte modules/nix modules/sops modules/vault modules/terraform modules/ssh tests/bitte tests/bitte_bootstrap tests/aws tests/hashicorp_cloud
+bitte_bootstrap | 600 | 300 | clusters | recipes/bitte modules/nix modules/sops modules/vault modules/terraform modules/ssh tests/fakes/bitte tests/recipes/bitte tests/fakes/aws tests/fakes/hashicorp_cloud
 packages | 240 | 240 | packages | engine/packages examples/demo tests/real/packages.sh
-aws_stand_in | 180 | 60 | accounts | modules/aws tests/aws tests/stand_in.mjs tests/started.mjs
+aws_stand_in | 180 | 60 | accounts | modules/aws tests/fakes/aws tests/fakes/stand_in.mjs tests/fakes/started.mjs
 END
 }
 
 # The same for parts that run only when they are named: run.sh plutus.
 named_parts() {
   cat <<'END'
-bitte_stand_ins | 240 | 80 | clusters | modules/terraform tests/bitte tests/hashicorp_cloud tests/stand_in.mjs tests/started.mjs
-bitte_generation_c | 600 | 600 | clusters | recipes/bitte tests/bitte tests/bitte_bootstrap tests/aws
-bitte_prepare | 300 | 100 | accounts | recipes/bitte modules/aws tests/aws tests/bitte_prepare tests/real/moto_server.sh
-plutus | 900 | 200 | deployments | recipes/plutus modules/nomad modules/git tests/plutus tests/github tests/bitte/plutus
-teranode_containers | 2100 | 1300 | containers | recipes/teranode modules/docker modules/compose tests/teranode
-teranode_kubernetes | 1200 | 1200 | releases | recipes/teranode modules/kubectl modules/helm tests/teranode tests/real/control_plane.sh
-teranode_infrastructure | 60 | 60 | terraform | recipes/teranode/infrastructure.lua modules/terraform tests/teranode/infrastructure_test.mjs
-teranode_release | 1500 | 240 | images | recipes/teranode tests/teranode tests/github tests/real/registry.sh
+bitte_stand_ins | 240 | 80 | clusters | modules/terraform tests/fakes/bitte tests/fakes/hashicorp_cloud tests/fakes/stand_in.mjs tests/fakes/started.mjs
+bitte_generation_c | 600 | 600 | clusters | recipes/bitte tests/fakes/bitte tests/recipes/bitte tests/fakes/aws
+bitte_prepare | 300 | 100 | accounts | recipes/bitte modules/aws tests/fakes/aws tests/recipes/bitte tests/real/moto_server.sh
+plutus | 900 | 200 | deployments | recipes/plutus modules/nomad modules/git tests/recipes/plutus tests/fakes/github tests/fakes/bitte/plutus
+teranode_containers | 2100 | 1300 | containers | recipes/teranode tests/recipes/teranode modules/docker modules/compose tests/fakes/teranode
+teranode_kubernetes | 1200 | 1200 | releases | recipes/teranode tests/recipes/teranode modules/kubectl modules/helm tests/fakes/teranode tests/real/control_plane.sh
+teranode_infrastructure | 60 | 60 | terraform | recipes/teranode/infrastructure.lua modules/terraform tests/recipes/teranode/infrastructure_test.mjs
+teranode_release | 1500 | 240 | images | recipes/teranode tests/recipes/teranode tests/fakes/teranode tests/fakes/github tests/real/registry.sh
 END
 }
 
@@ -101,11 +101,11 @@ prove_conformance() {
 
 prove_campaign() {
   [ -z "$1" ] || return  # it has played again, alone, what failed
-  RUNBOOK_CAMPAIGN_SECONDS=$((240 * RUNBOOK_SHARE / 100)) program campaign/test_campaign '[.campaign]'
+  RUNBOOK_CAMPAIGN_SECONDS=$((240 * RUNBOOK_SHARE / 100)) program modules/eth/campaign/test_campaign '[.campaign]'
 }
 prove_random_kills() { program crash/test_crash '[.random]'; }
 prove_terraform() {
-  offline build/tests/cli/test_outliving '[.terraform]' &&
+  offline build/tests/engine/cli/test_outliving '[.terraform]' &&
     offline build/tests/modules/terraform/test_modules_terraform '[.terraform]'
 }
 prove_geth() { program modules/test_chains '[.geth]'; }
@@ -117,9 +117,9 @@ prove_docker_current() {
     '[#interruption_test],logins override*,A missing compose*,What goes wrong with containers*'
 }
 prove_git() { PATH="$cache/conda/git/bin:$PATH" program modules/git/test_modules_git; }
-prove_coophive() { node --test tests/coophive/chain_test.mjs; }
-prove_kaleido() { node --test tests/quorum/cluster_test.mjs; }
-prove_coophive_stack() { sh tests/real/setup.sh geth hardhat && node --test tests/coophive/stack_test.mjs; }
+prove_coophive() { node --test tests/fakes/coophive/chain_test.mjs; }
+prove_kaleido() { node --test tests/recipes/kaleido/cluster_test.mjs; }
+prove_coophive_stack() { sh tests/real/setup.sh geth hardhat && node --test tests/recipes/coophive/stack_test.mjs; }
 prove_hardhat_node() { program modules/test_chains '[.hardhat]'; }
 prove_hardhat() { program modules/test_modules_hardhat '[.hardhat]'; }
 prove_kubernetes() { program modules/kubectl/test_modules_kubectl '[.kubernetes]'; }
@@ -132,7 +132,7 @@ alone() {
   unshare --mount --net --pid --fork --mount-proc --kill-child sh -c '"$0" ip link set lo up && exec "$@"' \
     "$cache/debian/docker/bin/busybox" "$@"
 }
-prove_coophive_production() { alone node --test tests/coophive/production_test.mjs; }
+prove_coophive_production() { alone node --test tests/recipes/coophive/production_test.mjs; }
 # apart FILE PATTERN…: tests in node, alone, and the real tools come first on PATH: all, or those that $names matches. If
 # there is no time for them, only those whose names match one of the patterns, another each time.
 apart() {
@@ -144,30 +144,30 @@ apart() {
     node --test-name-pattern "$only" --test "$file"
 }
 prove_aws_stand_in() {
-  apart tests/aws/aws_test.mjs 'profile|principal|caller' 'client token|have little|zones' 'ours|file|organisation|answers' &&
-    apart tests/aws/module_test.mjs 'server fault|errors are' 'secrets|binary|new key' &&
-    RUNBOOK_TEST_AWS=aws1 apart tests/aws/module_test.mjs 'server fault|errors are' 'secrets|binary|new key'
+  apart tests/fakes/aws/aws_test.mjs 'profile|principal|caller' 'client token|have little|zones' 'ours|file|organisation|answers' &&
+    apart tests/fakes/aws/module_test.mjs 'server fault|errors are' 'secrets|binary|new key' &&
+    RUNBOOK_TEST_AWS=aws1 apart tests/fakes/aws/module_test.mjs 'server fault|errors are' 'secrets|binary|new key'
 }
 prove_bitte_stand_ins() {
-  apart tests/hashicorp_cloud/terraform_test.mjs . &&
-    apart tests/bitte/cluster_test.mjs 'flake|dev shell|missing|in their order' 'bootstrapped|quorum' 'works in|Gen C|plutus-ops'
+  apart tests/fakes/hashicorp_cloud/terraform_test.mjs . &&
+    apart tests/fakes/bitte/cluster_test.mjs 'flake|dev shell|missing|in their order' 'bootstrapped|quorum' 'works in|Gen C|plutus-ops'
 }
-prove_bitte_prepare() { apart tests/bitte_prepare/prepare_test.mjs 'is prepared' 'killed' 'explained'; }
+prove_bitte_prepare() { apart tests/recipes/bitte/prepare_test.mjs 'is prepared' 'killed' 'explained'; }
 prove_bitte_bootstrap() {
-  names='generation B|newer|makefile' apart tests/bitte_bootstrap/bootstrap_test.mjs 'generation B' 'newer|makefile'
+  names='generation B|newer|makefile' apart tests/recipes/bitte/bootstrap_test.mjs 'generation B' 'newer|makefile'
 }
 prove_bitte_generation_c() {
-  names='generation C' apart tests/bitte_bootstrap/bootstrap_test.mjs 'generation C' &&
-    apart tests/bitte_bootstrap/jobs_test.mjs .
+  names='generation C' apart tests/recipes/bitte/bootstrap_test.mjs 'generation C' &&
+    apart tests/recipes/bitte/jobs_test.mjs .
 }
 prove_plutus() {
-  apart tests/plutus/edits_test.mjs . && apart tests/plutus/redeploy_test.mjs . &&
-    apart tests/plutus/environment_test.mjs 'kills' 'a job that fails' 'login'
+  apart tests/recipes/plutus/edits_test.mjs . && apart tests/recipes/plutus/redeploy_test.mjs . &&
+    apart tests/recipes/plutus/environment_test.mjs 'kills' 'a job that fails' 'login'
 }
-prove_teranode_containers() { node --test tests/teranode/containers_test.mjs; }
-prove_teranode_kubernetes() { node --test tests/teranode/cluster_test.mjs tests/teranode/environment_test.mjs tests/teranode/mainnet_test.mjs; }
-prove_teranode_infrastructure() { node --test tests/teranode/infrastructure_test.mjs; }
-prove_teranode_release() { apart tests/teranode/release_test.mjs .; }
+prove_teranode_containers() { node --test tests/recipes/teranode/containers_test.mjs; }
+prove_teranode_kubernetes() { node --test tests/fakes/teranode/cluster_test.mjs tests/recipes/teranode/environment_test.mjs tests/recipes/teranode/mainnet_test.mjs; }
+prove_teranode_infrastructure() { node --test tests/recipes/teranode/infrastructure_test.mjs; }
+prove_teranode_release() { apart tests/recipes/teranode/release_test.mjs .; }
 
 prove_helm_releases() { program modules/devspace/test_modules_devspace '[.kubernetes]'; }
 prove_nomad() { offline env RUNBOOK_TEST_NOMAD=real build/tests/modules/nomad/test_modules_nomad '[cluster],[.nomad]'; }
@@ -180,8 +180,8 @@ prove_sops() { offline build/tests/modules/sops/test_modules_sops '[.sops]'; }
 prove_vault() { offline env RUNBOOK_TEST_VAULT=real build/tests/modules/vault/test_modules_vault '[vault],[.aws]'; }
 prove_consul() { offline env RUNBOOK_TEST_CONSUL=real build/tests/modules/consul/test_modules_consul; }
 prove_helm() { some_cases modules/helm/test_modules_helm '[.releases]'; }
-prove_crib_on_geth() { program recipes/test_crib '[.geth]'; }
-prove_crib_in_kubernetes() { program recipes/test_crib '[.kubernetes]'; }
+prove_crib_on_geth() { program recipes/crib/test_crib '[.geth]'; }
+prove_crib_in_kubernetes() { program recipes/crib/test_crib '[.kubernetes]'; }
 prove_crib_kills() { kill_recipes 180 recipes/crib/01_deploy_contracts_test.lua recipes/crib/02_deploy_jobspecs_test.lua; }
 prove_crib_provisioning_kills() { kill_recipes 240 recipes/crib/provision_test.lua; }
 

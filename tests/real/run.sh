@@ -14,7 +14,7 @@ minutes=${RUNBOOK_SECOND_TIER_MINUTES:-35}
 passed=0
 failed=0
 skipped=0
-. tests/suite.sh
+. tests/support/suite.sh
 . tests/real/parts.sh
 . tests/real/plan.sh
 here=$(commit_here)

@@ -240,10 +240,10 @@ fetch_aws1() {
 }
 
 # The provider that makes terraform's resources in the folder which stands for AWS.
-have_aws_provider() { cat "$top/tests/bitte/provider"/* | cmp -s - "$cache/go/terraform-provider-aws/complete"; }
+have_aws_provider() { cat "$top/tests/fakes/bitte/provider"/* | cmp -s - "$cache/go/terraform-provider-aws/complete"; }
 fetch_aws_provider() {
   need go aws_provider
-  RUNBOOK_REAL_CACHE=$cache sh "$top/tests/bitte/provider.sh" || lack aws_provider 'go build failed'
+  RUNBOOK_REAL_CACHE=$cache sh "$top/tests/fakes/bitte/provider.sh" || lack aws_provider 'go build failed'
 }
 
 # A registry of images, for loopback.

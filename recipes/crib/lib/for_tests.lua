@@ -14,7 +14,7 @@ local M = {
   OTHER = '0x70997970C51812dc3A010C7d01b50e0d17dc79C8',
   --- Transactions of the first run of 01: two contracts, a configuration, a transmitter.
   FIRST_RUN = 4,
-  BYTECODE = 'tests/contracts/artifacts',
+  BYTECODE = 'tests/support/contracts/artifacts',
 }
 
 local DATA = 'tests/recipes/crib/data/'

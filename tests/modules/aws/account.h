@@ -6,7 +6,7 @@
 #include <string>
 
 #include "engine/base/json.h"
-#include "tests/cli/program.h"
+#include "tests/support/program.h"
 
 namespace runbook::test {
 

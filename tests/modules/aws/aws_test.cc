@@ -4,10 +4,10 @@
 
 #include <tuple>
 
-#include "tests/catch.h"
 #include "tests/modules/aws/account.h"
 #include "tests/modules/killing_tool.h"
 #include "tests/modules/watched_tool.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -2,8 +2,8 @@
 
 #include <tuple>
 
-#include "tests/catch.h"
 #include "tests/modules/aws/account.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

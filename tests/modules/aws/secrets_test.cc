@@ -1,7 +1,7 @@
 // Secrets in the responses of aws.call.
 
-#include "tests/catch.h"
 #include "tests/modules/aws/account.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -1,7 +1,7 @@
 // What answers may be no Chainlink node, or none that is well: each way is an error of its own.
-#include "tests/base/expect_error.h"
-#include "tests/catch.h"
 #include "tests/modules/chainlink/node_calls.h"
+#include "tests/support/catch.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -1,8 +1,8 @@
 // Jobs and keys are made once, whatever the answer was.
 #include "modules/chainlink/job_spec.h"
-#include "tests/base/expect_error.h"
-#include "tests/catch.h"
 #include "tests/modules/chainlink/node_calls.h"
+#include "tests/support/catch.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::test;

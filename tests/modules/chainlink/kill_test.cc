@@ -6,9 +6,9 @@
 #include <atomic>
 #include <thread>
 
-#include "tests/catch.h"
-#include "tests/cli/program.h"
 #include "tests/modules/chainlink/node_calls.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -1,9 +1,9 @@
 // Who is let in, how often one logs in, and what of it is ever told.
 #include <thread>
 
-#include "tests/base/expect_error.h"
-#include "tests/catch.h"
 #include "tests/modules/chainlink/node_calls.h"
+#include "tests/support/catch.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -5,8 +5,8 @@
 
 #include "examples/demo/chainlink/stand_in.h"
 #include "modules/modules.h"
-#include "tests/io_http/http_server.h"
 #include "tests/modules/recorded_call.h"
+#include "tests/support/http_server.h"
 
 namespace runbook::test {
 

@@ -1,7 +1,7 @@
 // What a node says of itself: health, version, keys, jobs, runs, bridges.
-#include "tests/base/expect_error.h"
-#include "tests/catch.h"
 #include "tests/modules/chainlink/node_calls.h"
+#include "tests/support/catch.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::test;

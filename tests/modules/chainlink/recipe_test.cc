@@ -2,10 +2,10 @@
 #include <fstream>
 
 #include "engine/lua/module.h"
-#include "tests/catch.h"
-#include "tests/cli/program.h"
 #include "tests/modules/chainlink/node_calls.h"
 #include "tests/modules/example.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
 
 using namespace runbook;
 using namespace runbook::test;

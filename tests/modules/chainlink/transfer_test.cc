@@ -1,7 +1,7 @@
 // Coins of a node's account are sent once, and what is not certain is not guessed at.
-#include "tests/base/expect_error.h"
-#include "tests/catch.h"
 #include "tests/modules/chainlink/node_calls.h"
+#include "tests/support/catch.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "engine/base/file.h"
-#include "tests/catch.h"
-#include "tests/fakes/fake_tool.h"
+#include "tests/fakes/tool/fake_tool.h"
+#include "tests/support/catch.h"
 
 namespace runbook::test {
 

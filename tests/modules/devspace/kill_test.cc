@@ -5,9 +5,9 @@
 #include <filesystem>
 #include <thread>
 
-#include "tests/catch.h"
-#include "tests/cli/program.h"
 #include "tests/modules/devspace/fake_tools.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -2,10 +2,10 @@
 
 #include <signal.h>
 
-#include "tests/catch.h"
 #include "tests/modules/docker/daemon.h"
 #include "tests/modules/killing_tool.h"
 #include "tests/modules/watched_tool.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <tuple>
 
-#include "tests/catch.h"
 #include "tests/modules/docker/docker_project.h"
 #include "tests/modules/killing_tool.h"
 #include "tests/modules/watched_tool.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

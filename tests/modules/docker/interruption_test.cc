@@ -3,8 +3,8 @@
 
 #include <signal.h>
 
-#include "tests/catch.h"
 #include "tests/modules/docker/docker_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "tests/catch.h"
-#include "tests/cli/program.h"
-#include "tests/fakes/fake_tool.h"
+#include "tests/fakes/tool/fake_tool.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
 
 using namespace runbook;
 using namespace runbook::test;

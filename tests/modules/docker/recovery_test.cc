@@ -4,8 +4,8 @@
 
 #include <cstdlib>
 
-#include "tests/catch.h"
-#include "tests/cli/program.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -5,8 +5,8 @@
 #include "modules/eth/abi/encode.h"
 #include "modules/eth/abi/log.h"
 #include "modules/eth/abi/signature.h"
-#include "tests/base/expect_error.h"
 #include "tests/modules/eth/vectors.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::eth;

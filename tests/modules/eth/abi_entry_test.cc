@@ -1,7 +1,7 @@
 #include "modules/eth/abi/json.h"
 #include "modules/eth/abi/signature.h"
-#include "tests/base/expect_error.h"
 #include "tests/modules/eth/vectors.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::eth;

@@ -1,8 +1,8 @@
 #include "modules/eth/values/address.h"
 
 #include "engine/base/keccak.h"
-#include "tests/base/expect_error.h"
 #include "tests/modules/eth/vectors.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::eth;

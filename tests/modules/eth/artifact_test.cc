@@ -5,8 +5,8 @@
 #include "modules/eth/abi/json.h"
 #include "modules/eth/contracts/artifact_files.h"
 #include "modules/eth/contracts/init_code.h"
-#include "tests/base/expect_error.h"
-#include "tests/base/temporary_folder.h"
+#include "tests/support/expect_error.h"
+#include "tests/support/temporary_folder.h"
 
 using namespace runbook;
 using namespace runbook::eth;

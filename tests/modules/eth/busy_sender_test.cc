@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "engine/base/file.h"
-#include "tests/catch.h"
-#include "tests/cli/advice.h"
 #include "tests/modules/eth/chain_project.h"
+#include "tests/support/advice.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

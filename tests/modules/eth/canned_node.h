@@ -7,8 +7,8 @@
 #include "engine/base/json.h"
 #include "engine/lua/module.h"
 #include "modules/modules.h"
-#include "tests/io_http/http_server.h"
 #include "tests/modules/primitive.h"
+#include "tests/support/http_server.h"
 
 namespace runbook::test {
 

@@ -148,7 +148,7 @@ std::uint64_t waiting_in_pool(Node& node) {
 }
 
 ChainProject::ChainProject(std::string url, std::string key, const std::string& recipe) {
-  fs::create_directory_symlink(fs::path(SOURCE_FOLDER) / "tests/contracts/artifacts",
+  fs::create_directory_symlink(fs::path(SOURCE_FOLDER) / "tests/support/contracts/artifacts",
                                folder_.path() / "artifacts");
   url_ = std::move(url);
   use_key(std::move(key));

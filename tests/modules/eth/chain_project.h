@@ -42,7 +42,7 @@ std::map<std::uint64_t, Json> mined_from(Node& node, const std::string& sender);
 /// How many transactions wait in anvil's pool, queued ones too.
 std::uint64_t waiting_in_pool(Node& node);
 
-/// One folder with r.lua, tests/contracts/artifacts as `artifacts`, and the run's state.
+/// One folder with r.lua, tests/support/contracts/artifacts as `artifacts`, and the run's state.
 class ChainProject {
  public:
   /// Before `recipe` are put the lines that make `chain` and `url`; the key is in the environment.

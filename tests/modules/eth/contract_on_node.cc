@@ -30,7 +30,7 @@ Artifact artifact_of(const std::string& name) {
 }  // namespace
 
 fs::path contract_file(const std::string& name) {
-  return fs::path(SOURCE_FOLDER) / "tests/contracts" / name;
+  return fs::path(SOURCE_FOLDER) / "tests/support/contracts" / name;
 }
 
 std::string account_of(int number) {

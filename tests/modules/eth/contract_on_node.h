@@ -1,6 +1,6 @@
 #pragma once
-// A contract of tests/contracts on a node, spoken to without runbook's own steps, so that a test
-// asks the contract and nothing else.
+// A contract of tests/support/contracts on a node, spoken to without runbook's own steps, so that a
+// test asks the contract and nothing else.
 
 #include <string>
 
@@ -9,7 +9,7 @@
 
 namespace runbook::test {
 
-/// tests/contracts/NAME.
+/// tests/support/contracts/NAME.
 std::filesystem::path contract_file(const std::string& name);
 /// A list whatever is in it: two texts in braces would be a table.
 template <typename... Values>

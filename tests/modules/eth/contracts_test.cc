@@ -1,8 +1,9 @@
-// Contracts of tests/contracts on anvil: linked, with immutables, and refusing in every way.
+// Contracts of tests/support/contracts on anvil: linked, with immutables, and refusing in every
+// way.
 #include <fmt/core.h>
 
-#include "tests/catch.h"
 #include "tests/modules/eth/chain_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

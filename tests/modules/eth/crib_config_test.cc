@@ -1,9 +1,9 @@
-// What the contracts of tests/contracts that stand for OCR3 and its forwarders keep, how they
-// digest it, and what they refuse.
+// What the contracts of tests/support/contracts that stand for OCR3 and its forwarders keep, how
+// they digest it, and what they refuse.
 #include "engine/base/file.h"
-#include "tests/catch.h"
 #include "tests/modules/eth/chain_project.h"
 #include "tests/modules/eth/contract_on_node.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -1,10 +1,10 @@
-// The contracts of tests/contracts that stand for those of a CRIB cluster have the interface of the
-// real ones.
+// The contracts of tests/support/contracts that stand for those of a CRIB cluster have the
+// interface of the real ones.
 #include <algorithm>
 
 #include "engine/base/file.h"
-#include "tests/catch.h"
 #include "tests/modules/eth/contract_on_node.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;
@@ -13,7 +13,7 @@ namespace {
 
 struct Likeness {
   std::string ours;
-  std::string given;              ///< by what file of tests/contracts/abi
+  std::string given;              ///< by what file of tests/support/contracts/abi
   std::vector<std::string> used;  ///< by recipes
   bool has_bytecode_file = true;
 };

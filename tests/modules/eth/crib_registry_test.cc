@@ -1,7 +1,7 @@
-// What the registry of tests/contracts keeps, shows and refuses.
+// What the registry of tests/support/contracts keeps, shows and refuses.
 #include "engine/base/file.h"
-#include "tests/catch.h"
 #include "tests/modules/eth/contract_on_node.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -4,9 +4,9 @@
 #include "engine/lua/module.h"
 #include "modules/eth/keys/mnemonic.h"
 #include "modules/modules.h"
-#include "tests/base/expect_error.h"
 #include "tests/modules/eth/vectors.h"
 #include "tests/modules/primitive.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::eth;

@@ -1,8 +1,8 @@
 // A run checks its payments once more before it ends ok.
 #include <fmt/core.h>
 
-#include "tests/catch.h"
 #include "tests/modules/eth/waiting_run.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

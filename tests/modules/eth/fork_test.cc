@@ -1,8 +1,8 @@
 // A fork has the identity of its chain. Transactions signed for one must not reach the other.
 #include <fmt/core.h>
 
-#include "tests/catch.h"
 #include "tests/modules/eth/waiting_run.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -11,8 +11,8 @@
 #include "modules/eth/keys/key.h"
 #include "modules/eth/transactions/transaction.h"
 #include "modules/eth/values/address.h"
-#include "tests/catch.h"
 #include "tests/modules/eth/chain_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::eth;

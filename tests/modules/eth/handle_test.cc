@@ -1,9 +1,9 @@
 // The handle as recipes use it, on anvil.
 #include <fstream>
 
-#include "tests/catch.h"
 #include "tests/modules/eth/chain_project.h"
 #include "tests/modules/eth/vectors.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -2,8 +2,8 @@
 // transaction.
 #include <fmt/core.h>
 
-#include "tests/catch.h"
 #include "tests/modules/eth/chain_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

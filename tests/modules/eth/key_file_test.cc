@@ -5,9 +5,9 @@
 #include "modules/eth/keys/keystore.h"
 #include "modules/eth/values/address.h"
 #include "modules/modules.h"
-#include "tests/base/expect_error.h"
-#include "tests/cli/program.h"
 #include "tests/modules/recorded_call.h"
+#include "tests/support/expect_error.h"
+#include "tests/support/program.h"
 
 using namespace runbook;
 using namespace runbook::eth;

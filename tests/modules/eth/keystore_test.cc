@@ -6,10 +6,10 @@
 #include "modules/eth/keys/scrypt.h"
 #include "modules/eth/transactions/account.h"
 #include "modules/modules.h"
-#include "tests/base/expect_error.h"
 #include "tests/modules/eth/vectors.h"
 #include "tests/modules/primitive.h"
 #include "tests/modules/recorded_call.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::eth;

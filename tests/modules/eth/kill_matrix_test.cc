@@ -3,9 +3,9 @@
 #include <fmt/core.h>
 #include <signal.h>
 
-#include "tests/catch.h"
 #include "tests/modules/eth/chain_project.h"
 #include "tests/modules/eth/fault_proxy.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

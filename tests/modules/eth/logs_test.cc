@@ -9,9 +9,9 @@
 #include "modules/eth/chain/client.h"
 #include "modules/eth/chain/log_filter.h"
 #include "modules/eth/contracts/contract_call.h"
-#include "tests/base/expect_error.h"
-#include "tests/base/temporary_folder.h"
 #include "tests/modules/eth/canned_node.h"
+#include "tests/support/expect_error.h"
+#include "tests/support/temporary_folder.h"
 
 using namespace runbook;
 using namespace runbook::eth;

@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "engine/io/rpc/jsonrpc.h"
-#include "tests/io_http/http_server.h"
+#include "tests/support/http_server.h"
 
 namespace runbook::test {
 

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "engine/base/json.h"
-#include "tests/cli/program.h"
-#include "tests/io_http/client.h"
-#include "tests/real_cache.h"
+#include "tests/support/client.h"
+#include "tests/support/program.h"
+#include "tests/support/real_cache.h"
 
 namespace runbook::test {
 

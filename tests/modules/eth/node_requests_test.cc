@@ -3,8 +3,8 @@
 #include <chrono>
 
 #include "modules/eth/chain/piece_size.h"
-#include "tests/base/expect_error.h"
 #include "tests/modules/eth/canned_node.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::eth;

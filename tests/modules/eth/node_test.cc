@@ -2,8 +2,8 @@
 #include "tests/modules/eth/node.h"
 
 #include "engine/io/rpc/jsonrpc.h"
-#include "tests/catch.h"
 #include "tests/modules/eth/fault_proxy.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -4,9 +4,9 @@
 
 #include "engine/base/hash.h"
 #include "engine/base/keccak.h"
-#include "tests/base/expect_error.h"
-#include "tests/io_http/client.h"
 #include "tests/modules/eth/canned_node.h"
+#include "tests/support/client.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::eth;

@@ -1,9 +1,9 @@
 // Answers that no sound node gives: each ends as an error that says what was wrong with it.
 #include <csignal>
 
-#include "tests/base/expect_error.h"
 #include "tests/modules/eth/canned_node.h"
 #include "tests/modules/recorded_call.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::test;

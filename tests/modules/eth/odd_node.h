@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "engine/io/rpc/jsonrpc.h"
-#include "tests/io_http/client.h"
 #include "tests/modules/eth/canned_node.h"
+#include "tests/support/client.h"
 
 namespace runbook::test {
 

@@ -4,8 +4,8 @@
 #include <fmt/core.h>
 
 #include "engine/base/file.h"
-#include "tests/catch.h"
 #include "tests/modules/eth/chain_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

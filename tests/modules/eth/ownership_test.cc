@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <set>
 
-#include "tests/catch.h"
 #include "tests/modules/eth/chain_project.h"
 #include "tests/modules/eth/odd_node.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

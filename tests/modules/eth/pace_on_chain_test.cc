@@ -5,10 +5,10 @@
 #include <set>
 
 #include "engine/base/hash.h"
-#include "tests/catch.h"
 #include "tests/modules/eth/chain_project.h"
 #include "tests/modules/eth/odd_node.h"
 #include "tests/modules/eth/rlp_item.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -1,6 +1,6 @@
 #include "modules/eth/nonces/pace.h"
 
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::eth;

@@ -3,8 +3,8 @@
 
 #include "engine/base/bigint.h"
 #include "modules/eth/chain/client.h"
-#include "tests/base/expect_error.h"
 #include "tests/modules/eth/canned_node.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::eth;

@@ -1,10 +1,10 @@
 // The primitives as recipes meet them: by the real program.
 #include "engine/base/keccak.h"
 #include "engine/lua/module.h"
-#include "tests/catch.h"
-#include "tests/cli/program.h"
 #include "tests/modules/eth/vectors.h"
 #include "tests/modules/example.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
 
 namespace runbook::eth {
 std::vector<Function> abi_functions();

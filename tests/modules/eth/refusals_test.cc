@@ -3,8 +3,8 @@
 
 #include <sstream>
 
-#include "tests/catch.h"
 #include "tests/modules/eth/chain_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

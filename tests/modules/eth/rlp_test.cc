@@ -1,9 +1,9 @@
 #include "modules/eth/values/rlp.h"
 
 #include "engine/base/hash.h"
-#include "tests/base/expect_error.h"
 #include "tests/modules/eth/rlp_item.h"
 #include "tests/modules/eth/vectors.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::eth;

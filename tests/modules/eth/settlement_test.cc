@@ -1,7 +1,7 @@
 #include "modules/eth/transactions/settlement.h"
 
 #include "modules/eth/nonces/take_nonce.h"
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::eth;

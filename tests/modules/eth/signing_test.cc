@@ -4,9 +4,9 @@
 #include "modules/eth/keys/key.h"
 #include "modules/eth/signing/typed_data.h"
 #include "modules/modules.h"
-#include "tests/base/expect_error.h"
 #include "tests/modules/eth/vectors.h"
 #include "tests/modules/primitive.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::eth;

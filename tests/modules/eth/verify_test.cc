@@ -1,7 +1,7 @@
 // The target of a handle: chain, sender, and whether what the run did is still there.
 #include "modules/eth/sending/anchors.h"
-#include "tests/base/expect_error.h"
 #include "tests/modules/eth/canned_node.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::eth;

@@ -4,8 +4,8 @@
 #include <fmt/core.h>
 #include <sys/wait.h>
 
-#include "tests/catch.h"
 #include "tests/modules/eth/chain_project.h"
+#include "tests/support/catch.h"
 
 namespace runbook::test {
 

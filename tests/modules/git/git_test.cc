@@ -9,12 +9,12 @@
 #include "engine/base/file.h"
 #include "engine/io/process/process.h"
 #include "engine/io/process/program.h"
-#include "tests/catch.h"
-#include "tests/cli/program.h"
-#include "tests/io_http/http_server.h"
 #include "tests/modules/git/repositories.h"
 #include "tests/modules/killing_tool.h"
 #include "tests/modules/watched_tool.h"
+#include "tests/support/catch.h"
+#include "tests/support/http_server.h"
+#include "tests/support/program.h"
 
 using namespace runbook;
 using namespace runbook::test;

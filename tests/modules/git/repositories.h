@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "tests/catch.h"
-#include "tests/cli/program.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
 
 namespace runbook::test {
 

@@ -1,8 +1,8 @@
 #include "modules/hardhat/code_check.h"
 
 #include "modules/hardhat/raw_transaction.h"
-#include "tests/catch.h"
 #include "tests/modules/hardhat/recorded.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::hardhat;

@@ -1,5 +1,5 @@
-#include "tests/catch.h"
 #include "tests/modules/hardhat/recorded.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::hardhat;

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "engine/base/json.h"
-#include "tests/io_http/http_server.h"
+#include "tests/support/http_server.h"
 
 namespace runbook::test {
 

@@ -8,10 +8,10 @@
 
 #include "engine/base/file.h"
 #include "modules/modules.h"
-#include "tests/catch.h"
 #include "tests/modules/hardhat/fake_chain.h"
 #include "tests/modules/hardhat/recorded.h"
 #include "tests/modules/recorded_call.h"
+#include "tests/support/catch.h"
 
 namespace runbook::test {
 

@@ -1,8 +1,8 @@
 #include "modules/hardhat/ignition.h"
 
-#include "tests/base/expect_error.h"
-#include "tests/catch.h"
 #include "tests/modules/hardhat/recorded.h"
+#include "tests/support/catch.h"
+#include "tests/support/expect_error.h"
 
 using namespace runbook;
 using namespace runbook::hardhat;

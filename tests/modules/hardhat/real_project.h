@@ -4,8 +4,8 @@
 
 #include <fmt/core.h>
 
-#include "tests/catch.h"
 #include "tests/modules/eth/node.h"
+#include "tests/support/catch.h"
 
 namespace runbook::test {
 

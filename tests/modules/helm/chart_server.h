@@ -5,7 +5,7 @@
 
 #include "engine/base/hash.h"
 #include "engine/base/json.h"
-#include "tests/io_http/http_server.h"
+#include "tests/support/http_server.h"
 
 namespace runbook::test {
 

@@ -2,7 +2,7 @@
 #include "modules/helm/crds.h"
 
 #include "modules/helm/crd_changes.h"
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::helm;

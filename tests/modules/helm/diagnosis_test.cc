@@ -2,7 +2,7 @@
 #include "modules/helm/diagnosis.h"
 
 #include "engine/base/file.h"
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::helm;

@@ -2,7 +2,7 @@
 #include "modules/helm/first_install.h"
 
 #include "engine/base/hash.h"
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::helm;

@@ -5,7 +5,7 @@
 #include "engine/base/secrets/redactor.h"
 #include "engine/base/session_masking.h"
 #include "modules/helm/manifest_diff.h"
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::helm;

@@ -3,7 +3,7 @@
 
 #include "engine/base/file.h"
 #include "modules/helm/record.h"
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::helm;

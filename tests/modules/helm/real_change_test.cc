@@ -2,9 +2,9 @@
 #include <filesystem>
 
 #include "engine/base/file.h"
-#include "tests/catch.h"
 #include "tests/modules/helm/chart_server.h"
 #include "tests/modules/helm/helm_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -1,6 +1,6 @@
 // Integration tests of a chart's CRDs in upgrade and diff, with helm 4 and 3.
-#include "tests/catch.h"
 #include "tests/modules/helm/helm_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

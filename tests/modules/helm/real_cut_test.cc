@@ -6,8 +6,8 @@
 #include <stop_token>
 #include <thread>
 
-#include "tests/catch.h"
 #include "tests/modules/helm/helm_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -1,8 +1,8 @@
 // Integration tests of hooks in failed or interrupted installs and uninstalls, with helm 4 and 3.
 #include <csignal>
 
-#include "tests/catch.h"
 #include "tests/modules/helm/helm_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -1,8 +1,8 @@
 // What an operator does wrong most, with the real helm: the message names the cause, and a command
 // that helps. And where no secret may be found. The second tier.
 #include "engine/base/file.h"
-#include "tests/catch.h"
 #include "tests/modules/helm/helm_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

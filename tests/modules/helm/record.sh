@@ -29,7 +29,7 @@ columns='--output=jsonpath={range .items[*]}{.metadata.labels.name}{"\t"}{.metad
 keep() {
   name=$1
   shift
-  sh "$tests/fakes/record.sh" "$recorded" "$name" "$@"
+  sh "$tests/fakes/tool/record.sh" "$recorded" "$name" "$@"
   sed -i "s|$plane|/plane|g" "$recorded/$name".*  # the fake wants the same text on every machine
 }
 helm_asked() { name=$1; shift; keep "$name" "$helm" --kube-context=admin --namespace=web "$@"; }

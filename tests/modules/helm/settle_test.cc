@@ -2,8 +2,8 @@
 #include "modules/helm/settle.h"
 
 #include "modules/modules.h"
-#include "tests/catch.h"
 #include "tests/modules/recorded_call.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::helm;

@@ -8,8 +8,8 @@
 #include <stdexcept>
 #include <thread>
 
-#include "tests/io_http/http_server.h"
 #include "tests/modules/eth/node.h"
+#include "tests/support/http_server.h"
 
 namespace runbook::test {
 

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/cli/program.h"
+#include "tests/support/program.h"
 
 namespace runbook::test {
 

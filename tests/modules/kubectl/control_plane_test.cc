@@ -3,7 +3,7 @@
 
 #include <sys/stat.h>
 
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 using namespace runbook::test;
 

@@ -4,7 +4,7 @@
 #include "modules/kubectl/diff_text.h"
 #include "modules/kubectl/pod_problem.h"
 #include "modules/kubectl/words.h"
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 

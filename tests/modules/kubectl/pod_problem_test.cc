@@ -1,7 +1,7 @@
 // Why pods are not ready, and when that is no longer worth waiting for.
 #include "modules/kubectl/pod_problem.h"
 
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 namespace runbook::kubectl {
 namespace {

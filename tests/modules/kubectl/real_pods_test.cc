@@ -2,8 +2,8 @@
 #include <signal.h>
 
 #include "engine/base/json.h"
-#include "tests/catch.h"
 #include "tests/modules/kubectl/killing_kubectl.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -4,10 +4,10 @@
 #include "engine/base/json.h"
 #include "engine/lua/module.h"
 #include "modules/modules.h"
-#include "tests/catch.h"
-#include "tests/io_http/http_server.h"
 #include "tests/modules/example.h"
 #include "tests/modules/kubectl/killing_kubectl.h"
+#include "tests/support/catch.h"
+#include "tests/support/http_server.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -1,7 +1,7 @@
 // The handle, and what is recorded of a cluster: by the real program, with the fake on its PATH.
 #include "engine/base/file.h"
-#include "tests/cli/program.h"
 #include "tests/modules/kubectl/kubectl_calls.h"
+#include "tests/support/program.h"
 
 using namespace runbook;
 using namespace runbook::test;

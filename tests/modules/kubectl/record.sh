@@ -37,7 +37,7 @@ keep() {
   shift
   folder=recorded
   [ "$wanted" = '  ' ] || case $wanted in *" $name "*) ;; *) folder=$plane ;; esac
-  sh "$tests/fakes/record.sh" "$folder" "$name" kubectl "$@"
+  sh "$tests/fakes/tool/record.sh" "$folder" "$name" kubectl "$@"
   sed -i "s|$plane|/plane|g" "$folder/$name".*  # the fake wants the same text on every machine
 }
 # As our primitives ask: in the namespace web, in none, and as another context.

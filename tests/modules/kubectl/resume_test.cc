@@ -2,8 +2,8 @@
 #include <signal.h>
 
 #include "engine/service/service.h"
-#include "tests/cli/program.h"
 #include "tests/modules/kubectl/kubectl_calls.h"
+#include "tests/support/program.h"
 
 using namespace runbook;
 using namespace runbook::test;

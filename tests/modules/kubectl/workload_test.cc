@@ -3,7 +3,7 @@
 
 #include "modules/kubectl/progress.h"
 #include "modules/kubectl/revisions.h"
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 namespace runbook::kubectl {
 namespace {

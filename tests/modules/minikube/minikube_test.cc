@@ -1,12 +1,13 @@
-// The module minikube, with the stand-in of tests/minikube, which answers as the real one does.
+// The module minikube, with the stand-in of tests/fakes/minikube, which answers as the real one
+// does.
 
 #include <signal.h>
 
 #include <cstdlib>
 
-#include "tests/catch.h"
-#include "tests/cli/program.h"
 #include "tests/modules/killing_tool.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
 
 using namespace runbook;
 using namespace runbook::test;
@@ -17,7 +18,7 @@ namespace {
 class Machine {
  public:
   Machine() {
-    std::filesystem::copy(SOURCE_FOLDER "/tests/minikube/minikube", program());
+    std::filesystem::copy(SOURCE_FOLDER "/tests/fakes/minikube/minikube", program());
     environment = {{"HOME", tool.path().string()},
                    {"PATH", tool.path().string() + ":" + std::getenv("PATH")}};
   }

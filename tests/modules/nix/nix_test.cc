@@ -5,11 +5,11 @@
 #include <cstdlib>
 #include <tuple>
 
-#include "tests/catch.h"
-#include "tests/cli/program.h"
-#include "tests/fakes/fake_tool.h"
+#include "tests/fakes/tool/fake_tool.h"
 #include "tests/modules/killing_tool.h"
-#include "tests/real_cache.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
+#include "tests/support/real_cache.h"
 
 using namespace runbook;
 using namespace runbook::test;

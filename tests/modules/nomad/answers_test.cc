@@ -7,11 +7,11 @@
 #include "modules/nomad/rollout.h"
 #include "modules/nomad/shown_job.h"
 #include "modules/nomad/verdict.h"
-#include "tests/base/expect_error.h"
-#include "tests/catch.h"
-#include "tests/io_http/http_server.h"
 #include "tests/modules/nomad/recorded.h"
 #include "tests/modules/recorded_call.h"
+#include "tests/support/catch.h"
+#include "tests/support/expect_error.h"
+#include "tests/support/http_server.h"
 
 using namespace runbook;
 using namespace runbook::nomad;

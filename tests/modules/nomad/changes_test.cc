@@ -2,9 +2,9 @@
 #include "modules/nomad/shown_job.h"
 #include "modules/nomad/unlisted_changes.h"
 #include "modules/nomad/verdict.h"
-#include "tests/catch.h"
 #include "tests/modules/nomad/nomad_project.h"
 #include "tests/modules/nomad/recorded.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -6,8 +6,8 @@
 #include <stdexcept>
 #include <thread>
 
-#include "tests/io_http/client.h"
 #include "tests/modules/nomad/agent_process.h"
+#include "tests/support/client.h"
 
 namespace runbook::test {
 

@@ -5,8 +5,8 @@
 #include <atomic>
 #include <thread>
 
-#include "tests/catch.h"
 #include "tests/modules/nomad/nomad_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

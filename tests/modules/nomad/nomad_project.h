@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "engine/base/file.h"
-#include "tests/cli/program.h"
 #include "tests/modules/nomad/cluster.h"
+#include "tests/support/program.h"
 
 namespace runbook::test {
 

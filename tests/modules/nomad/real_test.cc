@@ -1,7 +1,7 @@
 // What only a real cluster can show: the second tier.
-#include "tests/catch.h"
 #include "tests/modules/nomad/nomad_project.h"
-#include "tests/real_cache.h"
+#include "tests/support/catch.h"
+#include "tests/support/real_cache.h"
 
 using namespace runbook;
 using namespace runbook::test;

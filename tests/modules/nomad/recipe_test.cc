@@ -1,11 +1,11 @@
 // The module as recipes meet it: by the real program, on a stand-in of a cluster.
 #include "engine/lua/module.h"
 #include "modules/modules.h"
-#include "tests/catch.h"
-#include "tests/io_http/http_server.h"
 #include "tests/modules/example.h"
 #include "tests/modules/nomad/nomad_project.h"
 #include "tests/modules/nomad/recorded.h"
+#include "tests/support/catch.h"
+#include "tests/support/http_server.h"
 
 using namespace runbook;
 using namespace runbook::test;

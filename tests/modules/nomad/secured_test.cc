@@ -1,6 +1,6 @@
 // A cluster that wants certificates and tokens: what it says to those who have the wrong ones.
-#include "tests/catch.h"
 #include "tests/modules/nomad/agent_process.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -12,7 +12,7 @@
 
 #include <memory>
 
-#include "tests/io_http/http_server.h"
+#include "tests/support/http_server.h"
 
 namespace runbook::test {
 

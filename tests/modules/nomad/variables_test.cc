@@ -2,10 +2,10 @@
 #include "modules/nomad/variables.h"
 
 #include "modules/nomad/hcl_items.h"
-#include "tests/base/expect_error.h"
-#include "tests/catch.h"
 #include "tests/modules/nomad/nomad_project.h"
-#include "tests/real_cache.h"
+#include "tests/support/catch.h"
+#include "tests/support/expect_error.h"
+#include "tests/support/real_cache.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -8,12 +8,12 @@
 
 #include "engine/io/process/process.h"
 #include "engine/io/process/program.h"
-#include "tests/catch.h"
-#include "tests/cli/program.h"
-#include "tests/fakes/fake_tool.h"
+#include "tests/fakes/tool/fake_tool.h"
 #include "tests/modules/killing_tool.h"
 #include "tests/modules/watched_tool.h"
-#include "tests/real_cache.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
+#include "tests/support/real_cache.h"
 
 using namespace runbook;
 using namespace runbook::test;

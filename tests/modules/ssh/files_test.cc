@@ -3,8 +3,8 @@
 #include <string>
 
 #include "engine/base/file.h"
-#include "tests/catch.h"
 #include "tests/modules/ssh/project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -10,7 +10,7 @@
 #include <thread>
 
 #include "engine/base/file.h"
-#include "tests/real_cache.h"
+#include "tests/support/real_cache.h"
 
 namespace runbook::test {
 

@@ -3,9 +3,9 @@
 #include <string>
 
 #include "engine/base/file.h"
-#include "tests/catch.h"
 #include "tests/modules/ssh/project.h"
-#include "tests/real_cache.h"
+#include "tests/support/catch.h"
+#include "tests/support/real_cache.h"
 
 using namespace runbook;
 using namespace runbook::test;

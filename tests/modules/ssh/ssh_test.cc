@@ -4,8 +4,8 @@
 #include <signal.h>
 
 #include "engine/base/file.h"
-#include "tests/catch.h"
 #include "tests/modules/ssh/project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -6,8 +6,8 @@
 #include <filesystem>
 
 #include "engine/base/file.h"
-#include "tests/catch.h"
 #include "tests/modules/systemd/machine.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -6,9 +6,9 @@
 
 #include "engine/base/file.h"
 #include "modules/modules.h"
-#include "tests/catch.h"
-#include "tests/fakes/fake_tool.h"
+#include "tests/fakes/tool/fake_tool.h"
 #include "tests/modules/recorded_call.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

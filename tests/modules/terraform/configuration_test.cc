@@ -8,8 +8,8 @@
 #include "modules/terraform/hcl_outline.h"
 #include "modules/terraform/plan_changes.h"
 #include "modules/terraform/warnings.h"
-#include "tests/catch.h"
-#include "tests/cli/program.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
 
 using namespace runbook;
 using namespace runbook::terraform;

@@ -1,6 +1,6 @@
 // Integration tests: the content of gates, results and outputs.
-#include "tests/catch.h"
 #include "tests/modules/terraform/real_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -1,6 +1,6 @@
 // States and locks of a real terraform: the second tier.
-#include "tests/catch.h"
 #include "tests/modules/terraform/real_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

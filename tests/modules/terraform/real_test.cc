@@ -3,9 +3,9 @@
 
 #include "engine/lua/module.h"
 #include "modules/modules.h"
-#include "tests/catch.h"
 #include "tests/modules/example.h"
 #include "tests/modules/terraform/real_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -1,6 +1,6 @@
 // Integration tests: input variables reach every command that needs them.
-#include "tests/catch.h"
 #include "tests/modules/terraform/real_project.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::test;

@@ -1,8 +1,8 @@
 // The module as recipes meet it: by the real program, with a stand-in for terraform.
 #include <stdlib.h>
 
-#include "tests/catch.h"
-#include "tests/cli/program.h"
+#include "tests/support/catch.h"
+#include "tests/support/program.h"
 
 using namespace runbook::test;
 

@@ -35,7 +35,7 @@ server=$!
 trap 'kill $server; rm -rf "$folder"' EXIT
 until curl -s -o /dev/null http://127.0.0.1:8099/state; do sleep 0.1; done
 
-keep() { name=$1; shift; sh "$tests/fakes/record.sh" "$here/recorded" "$name" terraform "$@" </dev/null; rm "$here/recorded/$name.argv"; }
+keep() { name=$1; shift; sh "$tests/fakes/tool/record.sh" "$here/recorded" "$name" terraform "$@" </dev/null; rm "$here/recorded/$name.argv"; }
 begin() { mkdir "$folder/$1"; cd "$folder/$1"; cat >main.tf; }
 quiet() { terraform "$@" >/dev/null 2>&1 </dev/null; }
 

@@ -9,9 +9,9 @@
 #include <thread>
 
 #include "engine/base/json.h"
-#include "tests/cli/program.h"
-#include "tests/io_http/http_server.h"
-#include "tests/real_cache.h"
+#include "tests/support/http_server.h"
+#include "tests/support/program.h"
+#include "tests/support/real_cache.h"
 
 namespace runbook::test {
 

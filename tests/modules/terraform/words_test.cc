@@ -8,7 +8,7 @@
 #include "modules/terraform/plan_changes.h"
 #include "modules/terraform/plan_variables.h"
 #include "modules/terraform/progress.h"
-#include "tests/catch.h"
+#include "tests/support/catch.h"
 
 using namespace runbook;
 using namespace runbook::terraform;

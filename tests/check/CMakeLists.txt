@@ -1,6 +1,0 @@
-runbook_test(test_check
-  SOURCES mistakes_test.cc right_recipes_test.cc output_test.cc ../cli/program.cc
-  LINK runbook_io dependency_boost)
-add_dependencies(test_check runbook)
-add_test(NAME "check: misspellings of recipes are found"
-  COMMAND luajit ${CMAKE_CURRENT_SOURCE_DIR}/misspellings.lua $<TARGET_FILE:runbook> 18 WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})

@@ -1,0 +1,204 @@
+// Common operator mistakes: each is reported, and the command in the hint resolves it.
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Project, cache, runbook } from '../../conformance/project.mjs';
+
+/** Runs a shell command in `directory`, checks its exit code, and returns its output. */
+async function exits(project, code, command, directory = '.') {
+  project.install('runbook', `exec '${runbook}' "$@"`);
+  const ran = await project.start('sh', '-c', `cd "$0" && ${command}`, directory).ended;
+  assert.equal(ran.code, code, `${command}\n${ran.output}`);
+  return ran.output;
+}
+
+/** Returns the command that the first group of `pattern` finds in a hint. */
+function hinted(output, pattern) {
+  assert.match(output, pattern);
+  return output.match(pattern)[1];
+}
+
+const TOUCH = "function() require('fs').write('ran', '') end";
+
+test('an empty step name is rejected before anything runs', async (t) => {
+  const project = new Project(t);
+  project.write('r.lua', `step('a', ${TOUCH})`);
+  for (const command of [
+    'run r.lua --until', 'run r.lua --approve', 'resume --until', 'resume --rerun', 'resume --same', 'resume --new',
+    'undo @last --except', 'undo @last --rerun', 'rewind @last --to',
+  ]) {
+    assert.match(await exits(project, 2, `runbook ${command} ''`), /needs the name of a step/);
+  }
+  await exits(project, 2, 'runbook run r.lua --until=');
+  assert.ok(!project.exists('ran'));
+});
+
+test('a step path with spaces around the slash gets a usable suggestion', async (t) => {
+  const project = new Project(t);
+  project.write('r.lua', `group('web', function() step('stop', ${TOUCH}) end)`);
+  for (const typed of ['web / stop', 'web / stopp']) {
+    assert.match(await exits(project, 2, `runbook run r.lua --until '${typed}'`), /did you mean web\/stop\?/);
+  }
+});
+
+test('a recipe without recipe{} runs, and names the parameters that it ignores', async (t) => {
+  const project = new Project(t);
+  project.write('r.lua', `step('a', ${TOUCH})`);
+  assert.doesNotMatch(await exits(project, 0, 'runbook run r.lua && rm ran'), /ignoring/);
+  const output = await exits(project, 0, 'runbook run r.lua -p token=hunter2 -p hunter3 -P prod.yaml');
+  assert.match(output, /ignoring -p token, -p, -P \S*prod\.yaml: r\.lua has no recipe\{\}/);
+  assert.doesNotMatch(output, /hunter/);
+  assert.ok(project.exists('ran'));
+});
+
+test('only a missing parameter gets the hint to give it', async (t) => {
+  const project = new Project(t);
+  project.write('r.lua', 'recipe { params = { count = param.integer {} } }');
+  assert.match(await exits(project, 2, 'runbook run r.lua'), /pass them with -p/);
+  assert.match(await exits(project, 2, 'runbook run r.lua -p count=many'), /correct the name or value/);
+});
+
+/** Starts a recipe in old/ whose step "pay" runs `body`, and then moves the project to new/. */
+async function movedProject(t, code, body) {
+  const project = new Project(t);
+  project.write('old/r.lua', `
+    local fs, process = require 'fs', require 'process'
+    local p = recipe { params = { file = param.path { default = 'in' } } }
+    step('pay', function() ${body} end)
+    gate 'go'
+    step('use', function() fs.write('used', p.file) end)`);
+  await exits(project, code, 'runbook run r.lua', 'old');
+  await project.sh('mv old new && touch new/ready');
+  return project;
+}
+
+const payWith = (argument) => `
+  process.run { 'sh', '-c', 'echo paid >>ledger', ${argument} }
+  if not fs.exists 'ready' then fail 'not ready' end`;
+
+test('--paths new is rejected after a once call with an old path, and the hint gets there', async (t) => {
+  // The command kills runbook, which leaves the call open.
+  const project = await movedProject(t, 137,
+    "process.run { 'sh', '-c', 'echo paid >>ledger; kill -9 $PPID', p.file }");
+  assert.match(await exits(project, 0, 'runbook status', 'new'), /process\.run in pay: .*echo paid/);
+  await exits(project, 0, 'runbook mark @last pay call-done --reason checked', 'new');
+  const output = await exits(project, 12, 'runbook resume --paths new', 'new');
+  await exits(project, 0, hinted(output, /finish that step: +(.*)/), 'new');
+  await exits(project, 0, `${hinted(output, /then switch: +(.*)/)} --approve go`, 'new');
+  assert.deepEqual(project.lines('new/ledger'), ['paid']);
+  assert.equal(project.read('new/used'), project.path('new/in'));
+});
+
+test('--paths new with --rerun repeats the call at the new location', async (t) => {
+  const project = await movedProject(t, 1, payWith('p.file'));
+  const output = await exits(project, 12, 'runbook resume', 'new');
+  await exits(project, 0, `${hinted(output, /repeat its calls: +(.*)/)} --approve go`, 'new');
+  assert.deepEqual(project.lines('new/ledger'), ['paid', 'paid']);
+  assert.equal(project.read('new/used'), project.path('new/in'));
+});
+
+test('--paths old returns to the old paths after they have followed the project', async (t) => {
+  const project = await movedProject(t, 1, payWith("p.file .. '.log'"));
+  await exits(project, 11, 'runbook resume', 'new');
+  const output = await exits(project, 11, 'runbook resume --paths old', 'new');
+  await exits(project, 0, `${hinted(output, /without repeating any call: (runbook resume .*)/)} --approve go`, 'new');
+  assert.deepEqual(project.lines('new/ledger'), ['paid']);
+  assert.equal(project.read('new/used'), project.path('old/in'));
+});
+
+test('--paths old is rejected after a once call with a new path', async (t) => {
+  const project = await movedProject(t, 1,
+    "if fs.exists 'ready' then process.run { 'true', p.file } end fail 'not ready'");
+  await exits(project, 1, 'runbook resume', 'new');
+  assert.match(await exits(project, 12, 'runbook resume --paths old', 'new'), /"pay" has already used a path/);
+});
+
+/** Creates the repository up/, and a recipe that has cloned it into "my app's". */
+async function clonedProject(t) {
+  const project = new Project(t);
+  project.write('.gitconfig', '[user]\nname = Ada\nemail = ada@example.com\n');
+  project.write('r.lua', `step('get', function() require('git').clone('up', "my app's", { ref = 'main' }) end)`);
+  await project.sh('git init -b main up && git -C up commit --allow-empty -m First');
+  await exits(project, 0, 'runbook run r.lua');
+  return project;
+}
+
+const IN_CLONE = `git -C "my app's"`;
+const ADD_UPSTREAM = 'echo theirs >up/new && git -C up add new && git -C up commit -m Second';
+
+/** Runs the recipe, which must fail, and then its hint, after which it must resume. */
+async function followGitHint(project) {
+  const output = await exits(project, 1, 'runbook run r.lua');
+  await project.sh(hinted(output, /: ((?:git -C|rm) .*); then runbook resume/));
+  await exits(project, 0, 'runbook resume');
+}
+
+test('git.clone: the hint sets aside an untracked file that the update would overwrite', async (t) => {
+  const project = await clonedProject(t);
+  await project.sh(`echo ours >"my app's/new" && ${ADD_UPSTREAM}`);
+  await followGitHint(project);
+  assert.equal(project.read("my app's/new"), 'theirs\n');
+  assert.equal(await project.sh(`${IN_CLONE} show 'stash^3:new'`), 'ours');
+});
+
+test('git.clone: the hint removes a stale lock whose path contains an apostrophe', async (t) => {
+  const project = await clonedProject(t);
+  await project.sh(`touch "my app's/.git/index.lock" && ${ADD_UPSTREAM}`);
+  await followGitHint(project);
+});
+
+test('git.clone: the hint saves local commits under an unused branch name', async (t) => {
+  const project = await clonedProject(t);
+  await project.sh(`${IN_CLONE} branch main-local && ${IN_CLONE} branch saved`);
+  for (const [checkout, branch] of [['main', 'main-local-2'], ['--detach', 'saved-2']]) {
+    await project.sh(`${IN_CLONE} checkout ${checkout} && ${IN_CLONE} commit --allow-empty -m ${branch}`);
+    await followGitHint(project);
+    assert.equal(await project.sh(`${IN_CLONE} log -1 --format=%s ${branch}`), branch);
+  }
+});
+
+test('git.clone: an equivalent origin is accepted, and the hint corrects any other', async (t) => {
+  const project = await clonedProject(t);
+  const up = project.path('up');
+  for (const origin of [`${up}/`, `file://${up}/.git/`]) {
+    await project.sh(`${IN_CLONE} remote set-url origin '${origin}'`);
+    await exits(project, 0, 'runbook run r.lua');
+  }
+  for (const change of [`set-url origin '${up}.git'`, 'remove origin']) {
+    await project.sh(`${IN_CLONE} remote ${change}`);
+    await followGitHint(project);
+  }
+});
+
+const terraform = join(cache, 'bin/terraform');
+
+test('terraform: the hint plans again in a copy of the project', { skip: !existsSync(terraform) }, async (t) => {
+  const project = new Project(t, { CHECKPOINT_DISABLE: '1' });
+  project.install('terraform', `exec '${terraform}' "$@"`);
+  project.write('old/main.tf', 'resource "terraform_data" "a" { input = "x" }');
+  project.write('old/r.lua', `
+    local infra = require('terraform').workspace { create = true }
+    local planned = step('make plan', function() return infra:plan() end)
+    gate 'go'
+    step('apply', function() return infra:apply(planned) end)`);
+  await exits(project, 10, 'runbook run r.lua', 'old');
+  await project.sh('cp -a old new');
+  const output = await exits(project, 1, 'runbook resume --approve go', 'new');
+  await exits(project, 0, hinted(output, /plan again .*kept\): (runbook resume .*--rerun 'make plan')/), 'new');
+  assert.match(project.read('new/terraform.tfstate'), /terraform_data/);
+  assert.doesNotMatch(project.read('old/terraform.tfstate'), /terraform_data/);
+});
+
+test('a nil among the arguments of a command is rejected, wherever it is', async (t) => {
+  for (const [list, position] of [["nil, 'ran'", 2], ["'ran', nil, 'b'", 3], ["'ran', 'b', nil, 'c'", 4]]) {
+    const project = new Project(t);
+    project.write('r.lua', `step('a', function() require('process').run { 'touch', ${list} } end)`);
+    assert.match(await exits(project, 1, 'runbook run r.lua'), new RegExp(`argument ${position} is nil`));
+    assert.ok(!project.exists('ran'));
+  }
+  const project = new Project(t);
+  project.write('r.lua', "step('a', function() require('process').run { 'touch', 'ran', nil } end)");
+  await exits(project, 0, 'runbook run r.lua');
+  assert.ok(project.exists('ran'));
+});

@@ -1,0 +1,149 @@
+// Once calls that an edit of the recipe moves from one step to another.
+
+#include "tests/engine/step/step_run.h"
+#include "tests/support/catch.h"
+
+namespace runbook {
+namespace {
+
+/// A step that pays so many times, runs its children, and then ends as specified.
+struct PlannedStep {
+  std::string name;
+  int payments = 0;
+  bool fails = false;
+  bool crashes = false;  ///< in its first payment
+  std::vector<PlannedStep> children{};
+};
+
+Task<void> run_planned(StepRun& run, Scope& outer, const PlannedStep& planned) {
+  Body body = [&run, &planned](Scope& scope) -> Task<Json> {
+    for (const PlannedStep& child : planned.children) {
+      co_await run_planned(run, scope, child);
+    }
+    Json result;
+    for (int i = 0; i < planned.payments; ++i) {
+      CallSpec spec = run.call("pay", Effect::once, [&planned] {
+        if (planned.crashes) {
+          throw Crash();
+        }
+      });
+      result = co_await make_call(*run.current, scope, std::move(spec));
+    }
+    if (planned.fails) {
+      throw failure("broken");
+    }
+    co_return result;
+  };
+  co_await run_step(*run.current, outer, named(planned.name), body);
+}
+
+/// Runs one session of a recipe whose source has this version. `options` are those of the command
+/// line, such as {"same": ["pay"]}.
+StepRun::End run_version(StepRun& run, int version, const std::vector<PlannedStep>& steps,
+                         const Json& options = nullptr) {
+  run.options = options;
+  return run.session([&](Session& session) -> Task<void> {
+    session.view.use_of_name = [](std::string_view name) {
+      return NameUse{.places = name == "inlined" ? 0U : 1U};
+    };
+    const auto known = session.state().values.find(value_key("", "source", "r.lua"));
+    if (known == session.state().values.end() || known->second != version) {
+      session.journal.append(
+          event::ValueRecorded{.function = "source", .key = "r.lua", .value = version});
+    }
+    for (const PlannedStep& step : steps) {
+      co_await run_planned(run, session.root, step);
+    }
+  });
+}
+
+PlannedStep pays(const std::string& name) {
+  return {.name = name, .payments = 1};
+}
+
+PlannedStep pays_and_fails(int payments = 1) {
+  return {.name = "release", .payments = payments, .fails = true};
+}
+
+Json said(const char* option, const std::string& step) {
+  return {{option, Json::array({step})}};
+}
+
+TEST_CASE("a finished call that is moved out of a failed step is not repeated without a decision") {
+  const PlannedStep release{.name = "release"};
+  const PlannedStep parent{.name = "release", .children = {pays("pay")}};
+  using Layout = std::pair<std::string, std::vector<PlannedStep>>;
+  const std::vector<Layout> layouts = {
+      {"pay", {pays("pay"), release}}, {"pay", {release, pays("pay")}}, {"release/pay", {parent}}};
+  const Layout& layout = layouts[GENERATE(0U, 1U, 2U)];
+  const std::string& path = layout.first;
+  StepRun run;
+  run_version(run, 1, {pays_and_fails()});
+  for (int session = 0; session < 2; ++session) {
+    const Error error = run_version(run, 2, layout.second).error.value_or(failure(""));
+    CHECK(error.code == Code::step_renamed);
+    CHECK(error.path == path);
+  }
+  CHECK(run.world["pay"] == 1);
+  SECTION("--same returns the recorded result") {
+    CHECK(run_version(run, 2, layout.second, said("same", path)).phase == RunPhase::ok);
+    CHECK(run.world["pay"] == 1);
+    CHECK(run.result_of(path) == Json{{"did", "pay"}});
+    CHECK(run.state().calls.front().step == path);
+  }
+  SECTION("--new makes the call") {
+    CHECK(run_version(run, 2, layout.second, said("new", path)).phase == RunPhase::ok);
+    CHECK(run.world["pay"] == 2);
+  }
+}
+
+TEST_CASE("of two equal calls one can be moved, and the other stays replayed") {
+  StepRun run;
+  run_version(run, 1, {pays_and_fails(2)});
+  const std::vector<PlannedStep> steps = {pays("pay"), pays("release")};
+  CHECK(run_version(run, 2, steps, said("same", "pay")).phase == RunPhase::ok);
+  CHECK(run.world["pay"] == 2);
+}
+
+TEST_CASE("an open call that is moved is examined in its new step") {
+  StepRun run;
+  run_version(run, 1, {{.name = "release", .payments = 1, .crashes = true}});
+  const std::vector<PlannedStep> steps = {pays("pay"), {.name = "release"}};
+  CHECK(run_version(run, 2, steps).phase == RunPhase::interrupted);
+  run.probe_call = [](const CallState&, CancelPtr) -> Task<std::optional<Outcome>> {
+    co_return Outcome::done("receipt");
+  };
+  CHECK(run_version(run, 2, steps, said("same", "pay")).phase == RunPhase::ok);
+  CHECK(run.result_of("pay") == Json("receipt"));
+  CHECK(run.world["pay"] == 1);
+}
+
+TEST_CASE("a call of a finished child is not repeated when it is merged into its failed parent") {
+  StepRun run;
+  run_version(run, 1, {{.name = "release", .fails = true, .children = {pays("inlined")}}});
+  CHECK(run_version(run, 2, {pays("release")}).phase == RunPhase::interrupted);
+  CHECK(run_version(run, 2, {pays("release")}, said("same", "release")).phase == RunPhase::ok);
+  CHECK(run.world["pay"] == 1);
+}
+
+TEST_CASE("an equal call is made if the failed step still makes its own") {
+  StepRun run;
+  run_version(run, 1, {pays_and_fails()});
+  SECTION("in the same session") {}
+  SECTION("in an earlier session") {
+    run_version(run, 2, {pays("release"), {.name = "check", .fails = true}});
+  }
+  CHECK(run_version(run, 2, {pays("release"), {.name = "check"}, pays("pay")}).phase ==
+        RunPhase::ok);
+  CHECK(run.world["pay"] == 2);
+}
+
+TEST_CASE("a run whose recipe did not change is never asked about moved calls") {
+  StepRun run;
+  run_version(run, 1, {pays_and_fails()});
+  CHECK(run_version(run, 1, {pays("pay"), pays("release")}).phase == RunPhase::ok);
+  CHECK(run.world["pay"] == 2);
+}
+
+}  // namespace
+}  // namespace runbook

@@ -1,0 +1,305 @@
+// recipes/bitte/bootstrap for real: terraform 0.12 and OpenTofu, nix, git, ssh, sops with a key of KMS, cfssl, vault and
+// consul.
+// AWS, the machines and the place of terraform's state are stand-ins. In a network of its own (tests/real/parts.sh says
+// how), as root. RUNBOOK_KILLS=12 kills it so often, RUNBOOK_SEED=7 always at the same places.
+import { strict as assert } from 'node:assert';
+import { execFileSync, spawn } from 'node:child_process';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { createServer, request } from 'node:http';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+
+import { Site, cache, eventually } from '../../fakes/bitte/site.mjs';
+import { answerFor } from '../../fakes/https_names.mjs';
+import { Started } from '../../fakes/started.mjs';
+import { Servers } from './servers.mjs';
+
+const top = join(dirname(fileURLToPath(import.meta.url)), '../../..');
+const gates = ['the repository', 'network', 'core', 'consul', 'clients'].map((name) => `approve ${name}`);
+const kills = Number(process.env.RUNBOOK_KILLS ?? 12);
+const seed = Number(process.env.RUNBOOK_SEED ?? Date.now() % 1000000);
+const cluster = 'infra-production';
+const google = { client_id: '1-a.apps.googleusercontent.com', client_secret: 'correct-horse' };
+
+/// An AWS account with a key, images and two admins, a skeleton that belongs to others, and the machines that terraform makes.
+async function makeSite(t, settings, terraform) {
+  const aws = await Started.begin(t, 'aws/aws.mjs');
+  const states = await Started.begin(t, 'hashicorp_cloud/hashicorp_cloud.mjs');
+  const environment = { ...aws.environment, ...states.environment, AWS_PROFILE: 'cluster', AWS_REGION: 'eu-central-1' };
+  const others = { cluster: 'other/playground', keys: 'yes', secrets: 'yes' };
+  const site = await Site.make(t, { ...others, ...settings }, { terraform, environment });
+  const ask = (line) => site.must(`aws --output text ${line}`, site.folder).then((text) => text.trim());
+  site.user = await ask('sts get-caller-identity --query Arn');
+  await ask('iam create-user --user-name grace');
+  site.key = await ask('kms create-key --query KeyMetadata.Arn');
+  const register = (name) => ask(`ec2 register-image --name ${name} --root-device-name /dev/xvda --query ImageId`);
+  site.images = { core_image: await register('core'), client_image: await register('client') };
+  site.aws = aws;
+  site.states = states;
+  await site.must('git config --global user.name Ada && git config --global user.email ada@example.com', site.folder);
+  site.ours = join(site.folder, 'ours');
+  site.start(process.execPath, join(top, 'tests/fakes/bitte/machines.mjs'), site.cloud);
+  return site;
+}
+
+/// One session of the recipe; whoever is asked says yes, and has a login of Google. { exit, out }
+function session(site, ...words) {
+  const yes = gates.flatMap((name) => ['--approve', name]);
+  const login = Object.entries(google).map((pair) => `make the login of the pages at Google.${pair.join('=')}`);
+  const answers = [...yes, ...login.flatMap((answer) => ['--answer', answer])];
+  const child = spawn(join(top, 'build/runbook'), [...words, '--output', 'plain', ...answers], {
+    cwd: site.folder,
+    env: site.env,
+  });
+  const its = { child, out: '' };
+  const log = process.env.BOOTSTRAP_LOG; // a file that shows how far it is
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (text) => {
+      its.out += text;
+      if (log) appendFileSync(log, text);
+    });
+  its.ended = new Promise((resolve) =>
+    child.on('close', (code) => {
+      site.isOver ||= code !== null; // not killed
+      resolve((its.exit = code ?? 'killed'));
+    }),
+  );
+  return its;
+}
+
+/// Terraform Cloud, where the first generation keeps its state, and the login that `terraform login` leaves.
+async function findTerraformCloud(t, site) {
+  const { CLOUD_URL: url } = site.env;
+  await answerFor(t, site.folder, ['app.terraform.io'], (asked, answer) => {
+    const { host, ...headers } = asked.headers;
+    const onward = request(url + asked.url, { method: asked.method, headers }, (reply) => {
+      reply.pipe(answer.writeHead(reply.statusCode, reply.headers));
+    });
+    asked.pipe(onward.on('error', () => answer.destroy()));
+  });
+  const folder = join(site.folder, '.terraform.d');
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'credentials.tfrc.json'), site.states.read('credentials.tfrc.json'));
+}
+
+/// Parameters as words of a command line.
+const asked = (given) =>
+  Object.entries(given).flatMap(([name, value]) => (value === undefined ? [] : ['-p', `${name}=${value}`]));
+
+/// `more`: where terraform keeps its state, and what else differs.
+function bootstrap(site, more) {
+  const given = {
+    cluster,
+    domain: 'infra.example.org',
+    profile: 'cluster',
+    admins: `${site.user.split('/').at(-1)},grace`,
+    folder: 'ours',
+    skeleton: 'infra-ops',
+    kms: site.key,
+    bucket: 'infra-bucket',
+    ...site.images,
+    ...more,
+  };
+  return session(site, 'run', join(top, 'recipes/bitte/bootstrap.lua'), ...asked(given));
+}
+
+const behindHttp = ({ env }) => ({ state_user: env.TF_HTTP_USERNAME, state_url: `${env.CLOUD_URL}/state` });
+const inCloud = { email: 'ada@example.com', invite: 'grace@example.com' };
+
+async function ends(run) {
+  await run.ended;
+  assert.equal(run.exit, 0, run.out);
+}
+
+/// Kills the session once it is at a step, and goes on.
+async function killAt(site, run, step) {
+  await eventually(`it is at ${step}`, () => run.exit !== undefined || run.out.includes(`running     ${step}`));
+  run.child.kill('SIGKILL');
+  await run.ended;
+  assert.equal(run.exit, 'killed', run.out);
+  return session(site, 'resume', '@last');
+}
+
+/// Kills sessions again and again, each somewhere behind the one before, and returns the last one.
+async function killedOften(site, run) {
+  console.log(`RUNBOOK_KILLS=${kills} RUNBOOK_SEED=${seed}`);
+  let state = seed;
+  const random = () => (state = (state * 48271 + 11) % 2147483647) / 2147483647;
+  for (let left = kills; left > 0; left--) {
+    const events = 1 + Math.floor(random() * 24);
+    const isThere = () => run.exit !== undefined || run.out.match(/^\S+ (running|ok) /gm)?.length >= events;
+    await eventually(`event ${events}`, isThere);
+    await Promise.race([run.ended, sleep(random() * 1000)]);
+    if (run.exit !== undefined) break;
+    console.log(`killed in: ${run.out.match(/(?<=^\S+ running +)\S.*$/gm)?.at(-1)}`);
+    run.child.kill('SIGKILL');
+    await run.ended;
+    run = session(site, 'resume', '@last');
+  }
+  return run;
+}
+
+/// The servers begin with the secrets that the recipe has made.
+async function startServers(t, site) {
+  const servers = new Servers(t, { folder: join(site.folder, 'servers'), repository: site.ours, environment: site.env });
+  const last = join(site.ours, 'encrypted/nomad.json');
+  await eventually('there are secrets', () => site.isOver || statSync(last, { throwIfNoEntry: false })?.size > 0);
+  await servers.startVault(site.user, site.env.AWS_ENDPOINT_URL);
+  await servers.startConsul();
+  site.told = { ...site.told, machines: { all: { real_consul: true, nomad_token: await servers.startNomad() } } };
+  site.tell(site.told);
+  return servers;
+}
+
+const verify = (site, ...words) =>
+  execFileSync('openssl', ['verify', ...words], { cwd: join(site.ours, 'secrets'), encoding: 'utf8' });
+
+/// What terraform has made of a type, and not removed: attributes.
+function things(site, type) {
+  const folder = join(site.cloud, 'things');
+  const all = readdirSync(folder).map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')));
+  return all.filter((one) => one.type === type).map(({ attributes }) => attributes);
+}
+
+function isWhole(site) {
+  assert.match(verify(site, '-CAfile', 'ca.pem', 'issuing.pem'), /OK/);
+  assert.match(verify(site, '-CAfile', 'ca.pem', '-untrusted', 'full.pem', 'cert.pem'), /OK/);
+  const made = site.history(/^made aws_instance/);
+  assert.equal(made.length, 5, made.join('\n'));
+  assert.deepEqual(site.history(/^destroyed|^quorum lost/), []);
+  const subnets = things(site, 'aws_subnet').filter(({ tags }) => tags.Name.startsWith('core-'));
+  assert.deepEqual(subnets.map((one) => one.availability_zone).sort(), ['a', 'b', 'c'].map((zone) => `eu-central-1${zone}`));
+}
+
+test('a cluster of generation B is made with Terraform Cloud, however often it is killed', async (t) => {
+  const site = await makeSite(t, { generation: 'B' }, 'terraform-0.12');
+  await findTerraformCloud(t, site);
+  const first = bootstrap(site, inCloud);
+  const serving = startServers(t, site);
+  const run = await killedOften(site, first);
+  const servers = await serving;
+  await ends(run);
+  isWhole(site);
+  assert.equal(things(site, 'aws_launch_configuration').length, 1);
+
+  // What vault issues from now on is trusted by whoever trusts the cluster.
+  await servers.vault('POST', 'pki/roles/server', { allow_any_name: true, key_type: 'ec', key_bits: 256 });
+  const { data } = await servers.vault('POST', 'pki/issue/server', { common_name: 'web.service.consul' });
+  site.write('../ours/secrets/issued.pem', data.certificate);
+  assert.match(verify(site, '-CAfile', 'ca.pem', '-untrusted', 'issuing.pem', 'issued.pem'), /OK/);
+
+  const before = readFileSync(join(site.ours, 'encrypted/cert.json'), 'utf8');
+  await ends(bootstrap(site, inCloud)); // again: nothing changes
+  assert.equal(readFileSync(join(site.ours, 'encrypted/cert.json'), 'utf8'), before);
+  isWhole(site);
+});
+
+/// Has the skeleton run clients in another region, too. Returns their image there, which the skeleton does not name.
+async function addRegion(site, region) {
+  const file = 'clusters/other/playground/default.nix';
+  const group = `{ region = "${region}"; desiredCapacity = 0; }`;
+  site.write(file, site.read(file).replace('(lib.forEach [', `(lib.forEach [ ${group} `));
+  const register = `aws ec2 register-image --region ${region} --name client --root-device-name /dev/xvda`;
+  return (await site.must(`${register} --query ImageId --output text`)).trim();
+}
+
+test('a cluster of generation C is made by OpenTofu in a new account, with the login of its pages', async (t) => {
+  const site = await makeSite(t, { generation: 'C' }, 'tofu');
+  assert.match(await site.must('terraform version'), /^OpenTofu v/);
+  const elsewhere = await addRegion(site, 'us-east-2');
+  const message = 'The Launch Configuration creation operation is not available in your account.';
+  const request = 'autoscaling CreateLaunchConfiguration';
+  site.aws.tell({ faults: [{ request, error: 'UnsupportedOperation', message, times: 9 }] });
+  site.told = { refuses: { aws_launch_configuration: `UnsupportedOperation: ${message}` } };
+  let run = bootstrap(site, behindHttp(site));
+  await run.ended;
+  assert.equal(run.exit, 12, run.out);
+  assert.match(run.out, /clients are configured in us-east-2, but no client image is set for that region/);
+  site.isOver = false;
+  const file = '../ours/clusters/infra/production/default.nix';
+  site.write(file, site.read(file).replace('amis = {', `amis = { us-east-2 = "${elsewhere}";`));
+  run = session(site, 'resume', '@last');
+  await startServers(t, site);
+  run = await killAt(site, run, 'apply core');
+  run = await killAt(site, run, 'set up/core-1');
+  run = await killAt(site, run, 'sign the authority of vault');
+  await ends(run);
+  isWhole(site);
+  const templates = things(site, 'aws_launch_template');
+  assert.deepEqual(templates.map((one) => one.image_id).sort(), [elsewhere, site.images.client_image].sort());
+  assert.match(Buffer.from(templates[0].user_data, 'base64').toString(), /environment\.etc\.ready\.text = "true";/);
+
+  const login = await site.must('sops --decrypt encrypted/oauth-secrets', site.ours);
+  const [id, secret, cookies] = login.trim().split('\n');
+  assert.equal(id, `OAUTH2_PROXY_CLIENT_ID=${google.client_id}`);
+  assert.equal(secret, `OAUTH2_PROXY_CLIENT_SECRET=${google.client_secret}`);
+  assert.match(cookies, /^OAUTH2_PROXY_COOKIE_SECRET=\w{32}$/);
+  assert.doesNotMatch(run.out, /correct-horse/);
+
+  // What has failed there for good is restarted until it runs, and what somebody has stopped is started.
+  const fails = { nomad: { times: 2, says: 'no space left on device' } };
+  const { machines } = site.told;
+  site.tell({ ...site.told, machines: { ...machines, 'core-2': { gives_up: true, fails } } });
+  const systemctl = (name, words) => {
+    const { public_ip: address } = things(site, 'aws_instance').find(({ tags }) => tags.Name === name);
+    return site.run(`ssh -F secrets/ssh_config root@${address} systemctl ${words}`, site.ours);
+  };
+  assert.match((await systemctl('core-2', 'restart nomad')).err, /Job for nomad.service failed/);
+  assert.equal((await systemctl('core-3', 'stop nomad')).exit, 0);
+  const helped = session(site, 'run', join(top, 'recipes/bitte/troubleshoot.lua'), ...asked({ cluster, folder: 'ours' }));
+  await ends(helped);
+  assert.match(helped.out, / ok +round 1\/restart nomad\/core-3.* ok +round 2\/restart nomad\/core-2/s);
+  assert.deepEqual(site.history(/^quorum lost/), []);
+});
+
+test('a newer bitte is refused before anything is made', async (t) => {
+  const site = await makeSite(t, { generation: 'D' });
+  const run = bootstrap(site, inCloud);
+  await run.ended;
+  assert.equal(run.exit, 12, run.out);
+  assert.match(run.out, /uses a newer version of bitte/);
+  assert.equal(existsSync(site.ours), false);
+  assert.deepEqual(readdirSync(join(site.cloud, 'things')), []);
+});
+
+/// Has a server keep the skeleton that wants a login. Returns its URL, with this login.
+async function keepBehindLogin(t, site) {
+  await site.must('git clone --quiet --bare . ../skeleton.git && git -C ../skeleton.git update-server-info');
+  const server = createServer(({ url, headers }, answer) => {
+    const file = join(site.folder, url.split('?')[0]);
+    if (headers.authorization !== `Basic ${btoa('ada:battery/staple')}`)
+      answer.writeHead(401, { 'WWW-Authenticate': 'Basic realm="git"' }).end();
+    else if (existsSync(file)) answer.end(readFileSync(file));
+    else answer.writeHead(404).end();
+  });
+  await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+  t.after(() => server.close());
+  return `http://ada:battery%2Fstaple@127.0.0.1:${server.address().port}/skeleton.git`;
+}
+
+test('the makefile of a skeleton behind a login replaces the key pair, and the recipe brings it back', async (t) => {
+  const site = await makeSite(t);
+  const skeleton = await keepBehindLogin(t, site);
+  const refused = bootstrap(site, { ...behindHttp(site), skeleton });
+  await refused.ended;
+  assert.match(refused.out, /the URL in the skeleton parameter contains a password.*SKELETON_URL/s);
+  site.env.SKELETON_URL = skeleton;
+  let run = bootstrap(site, { ...behindHttp(site), skeleton: undefined });
+  await eventually('the plan of the network', () => run.exit !== undefined || run.out.includes('running     plan network'));
+  run.child.kill('SIGKILL');
+  await run.ended;
+  const key = join(site.ours, 'secrets/nix-secret-key-file');
+  const before = readFileSync(key, 'utf8');
+  const nameless = await site.run('BITTE_CLUSTER= make secrets/nix-public-key-file', site.ours);
+  assert.match(nameless.err, /unknown flag '-0'/); // older ones of nix take it for a name
+  await site.must('make secrets/nix-public-key-file', site.ours);
+  assert.notEqual(readFileSync(key, 'utf8'), before);
+
+  run = session(site, 'resume', '@last', '--rerun', 'make the key pair of the nix cache, once', '--until', 'plan network');
+  await run.ended;
+  assert.equal(readFileSync(key, 'utf8'), before, run.out);
+  assert.doesNotMatch(run.out, / FAIL /);
+  assert.equal((await site.run('grep -rlE "battery.{1,3}staple" .runbook', site.folder)).out, '');
+});

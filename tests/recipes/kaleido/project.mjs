@@ -1,0 +1,119 @@
+// A project for the recipe kaleido: its `minikube` leads to a real control plane, and its nodes are played.
+import { spawn, spawnSync } from 'node:child_process';
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+import { eventually, freePort } from '../../fakes/coophive/programs.mjs';
+
+const top = join(dirname(fileURLToPath(import.meta.url)), '../../..');
+const cache = process.env.RUNBOOK_REAL_CACHE ?? join(homedir(), '.cache/runbook-real');
+
+export const numbers = [1, 2, 3, 4, 5];
+
+export class Project {
+  async begin(t) {
+    this.folder = mkdtempSync(join(tmpdir(), 'kaleido-'));
+    this.children = [];
+    t.after(async () => {
+      this.isOver = true;
+      this.run('runbook', 'cancel', '--no-input');
+      for (const child of this.children) {
+        child.kill();
+        if (child.exitCode === null) await new Promise((resolve) => child.on('close', resolve));
+      }
+      rmSync(this.folder, { recursive: true, force: true });
+    });
+    this.ports = [];
+    for (const _ of numbers) this.ports.push(await freePort());
+    this.web = await freePort();
+    mkdirSync(join(this.folder, 'bin'));
+    copyFileSync(join(top, 'tests/fakes/minikube/minikube'), join(this.folder, 'bin/minikube'));
+    writeFileSync(join(this.folder, 'bin/ip'), `127.0.0.1:${this.web}\n`);
+    symlinkSync(join(top, 'build/runbook'), join(this.folder, 'bin/runbook'));
+    symlinkSync(join(top, 'recipes'), join(this.folder, 'recipes'));
+    const env = { ...process.env, HOME: this.folder, RUNBOOK_REAL_CACHE: cache };
+    env.PATH = `${this.folder}/bin:${cache}/bin:${env.PATH}`;
+    delete env.KUBECONFIG;
+    this.options = { cwd: this.folder, env, encoding: 'utf8', maxBuffer: 1 << 26 };
+    await this.startPlane();
+    return this;
+  }
+
+  start(...words) {
+    this.children.unshift(spawn(words[0], words.slice(1), { ...this.options, stdio: ['ignore', 'ignore', 'inherit'] }));
+  }
+
+  run(program, ...words) {
+    return spawnSync(program, words, this.options);
+  }
+
+  /// Port 8545 of each pod leads to the node of its number.
+  async startPlane() {
+    const plane = join(this.folder, 'plane');
+    mkdirSync(plane);
+    const forward = (name, number) => ({
+      apiVersion: 'kwok.x-k8s.io/v1alpha1',
+      kind: 'PortForward',
+      metadata: { name: `${name}-${number}-0`, namespace: 'default' },
+      spec: { forwards: [{ ports: [8545], target: { address: '127.0.0.1', port: this.ports[number - 1] } }] },
+    });
+    const forwards = numbers.flatMap((number) => [forward('node', number), forward('node-set', number)]);
+    writeFileSync(join(plane, 'forwards.yaml'), forwards.map((one) => JSON.stringify(one)).join('\n---\n'));
+    const ports = [await freePort(), await freePort()].map(String);
+    this.start('sh', join(top, 'tests/real/control_plane.sh'), plane, ...ports);
+    await eventually('the control plane', () => existsSync(join(plane, 'ready')));
+    // As minikube names the context.
+    const config = readFileSync(join(plane, 'kubeconfig'), 'utf8');
+    writeFileSync(join(this.folder, 'bin/kubeconfig'), config.replace(/admin(?=\n|, context)/g, 'minikube'));
+  }
+
+  kubectl(...words) {
+    return this.run('kubectl', `--kubeconfig=${this.folder}/plane/kubeconfig`, ...words);
+  }
+
+  /// Nothing if the cluster does not have it.
+  object(name) {
+    return JSON.parse(this.kubectl('get', name, '--ignore-not-found', '--output=json').stdout || 'null');
+  }
+
+  /// False if the test is over before the cluster has it.
+  async has(name) {
+    while (!this.isOver && !this.object(name)) await new Promise((resolve) => setTimeout(resolve, 200));
+    return !this.isOver;
+  }
+
+  /// Plays the nodes from the folders qdata_1 …, where they reach each other by their Services.
+  play(folder) {
+    const reached_at = numbers.map((number) => this.object(`service/node-${number}`).spec.clusterIP);
+    writeFileSync(join(folder, 'quorum.json'), JSON.stringify({ ports: this.ports, web: this.web, reached_at }));
+    this.start('node', join(top, 'tests/fakes/quorum/quorum.mjs'), folder);
+  }
+
+  /// Begins a run of the recipe, or goes on with it, and kills it when it has said so many lines. Its exit code, null if
+  /// it was killed, what it has said, and its outputs.
+  bringUp(parameters = [], lines = Infinity) {
+    const words = ['run', '--continue', 'recipes/kaleido/cluster', ...parameters.flatMap((one) => ['-p', one])];
+    const child = spawn('runbook', words, this.options);
+    let out = '';
+    let said = '';
+    child.stdout.on('data', (text) => {
+      out += text;
+    });
+    child.stderr.on('data', (text) => {
+      said += text;
+      if (said.split('\n').length > lines) child.kill('SIGKILL');
+    });
+    return new Promise((resolve) => {
+      child.on('close', (code) => {
+        resolve({ code, said, outputs: Object.fromEntries(out.split('\n').map((line) => line.split(': '))) });
+      });
+    });
+  }
+
+  async ask(number, method, ...params) {
+    const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params });
+    return (await (await fetch(`http://127.0.0.1:${this.ports[number - 1]}`, { method: 'POST', body })).json()).result;
+  }
+}

@@ -1,0 +1,139 @@
+// An environment on a real nomad, from the pull request to its last day. As root, in a network and with mounts of its own:
+// sh tests/real/run.sh plutus. PLUTUS_KILLS=12 kills the recipe so often, PLUTUS_SEED=7 always at the same places.
+import { strict as assert } from 'node:assert';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { here } from '../../fakes/bitte/site.mjs';
+import { Site } from './site.mjs';
+
+const kills = Number(process.env.PLUTUS_KILLS ?? 2);
+const seed = Number(process.env.PLUTUS_SEED ?? Math.floor(Math.random() * 1e6));
+const jobs = ['marlowe-playground', 'marlowe-run', 'marlowe-website', 'web-ghc-server'];
+
+/// Numbers below 1, always the same for a seed.
+function numbers(state) {
+  return () => (state = (state * 16807 + 11) % 2147483647) / 2147483647;
+}
+
+/// Kills a run again and again, and resumes it each time, until it has ended: { exit, out }.
+async function killed(site, run) {
+  const next = numbers(seed);
+  console.log(`PLUTUS_KILLS=${kills} PLUTUS_SEED=${seed}`);
+  let out = '';
+  for (let left = kills; left > 0; left--) {
+    const events = 1 + Math.floor(next() * 6); // each session comes further than the one before
+    const isThere = () => run.exitCode !== null || run.out.match(/^\S+ (running|ok) /gm)?.length >= events;
+    while (!isThere()) await sleep(50);
+    await Promise.race([run.ended, sleep(next() * 1000)]);
+    if (run.exitCode !== null) break;
+    console.log(`killed in: ${run.out.match(/(?<=^\S+ running +)\S.*$/gm)?.at(-1)}`);
+    run.kill('SIGKILL');
+    await run.ended;
+    out += `${run.out}\n--- killed\n`;
+    run = site.runbook('resume', '@last', '--approve', 'publish it');
+  }
+  return { exit: await run.ended, out: out + run.out };
+}
+
+const ports = async (site, space) => {
+  const found = [];
+  for (const { ID } of await site.nomad(`/v1/jobs?namespace=${space}`)) {
+    const { TaskGroups } = await site.nomad(`/v1/job/${ID}?namespace=${space}`);
+    for (const { Networks } of TaskGroups) found.push(...Networks[0].ReservedPorts.map(({ Value }) => Value));
+  }
+  return found.sort();
+};
+
+test('an environment is merged, deployed and taken away, whatever kills the recipes', async (t) => {
+  const settings = { environments: 'staging,hernan' }; // cue takes a while for each
+  const site = await Site.begin(t, { settings, told: { merged_at_look: 1, merge: 'squash', delete_branch: true } });
+  await site.startNomad();
+  const core = `root@${await site.startCore()}`;
+  const parts = ['web-ghc', 'marlowe-playground', 'marlowe-website', 'marlowe-run'];
+  const names = ['erin', 'ada'].flatMap((environment) => parts.map((part) => `${part}-${environment}.plutus.test`));
+  await site.startProxy(t, names);
+
+  const words = ['-p', 'ops=plutus-ops', '-p', 'environment=erin', '--approve', 'publish it'];
+  const first = await killed(site, site.runbook('run', 'recipes/adhoc_environment.lua', ...words));
+  assert.equal(first.exit, 0, first.out);
+  assert.match(first.out, /marlowe-run: "?https:\/\/marlowe-run-erin\.plutus\.test/);
+  assert.equal(site.github.count('POST pulls'), 1);
+  const its = await site.nomad('/v1/jobs?namespace=erin');
+  assert.deepEqual(its.map(({ ID, Version, Status }) => [ID, Version ?? 0, Status]).sort(), jobs.map((job) => [job, 0, 'running']));
+  assert.deepEqual(await ports(site, 'erin'), [1831, 1834, 1835, 1836, 1837, 1838, 1839, 1840, 1841]);
+
+  const clone = site.clone('plutus-ops');
+  site.must(['cue', 'vet', '-c', './...'], clone);
+  const again = await site.run('adhoc_environment', { environment: 'erin' });
+  assert.equal(again.exit, 0, again.out);
+  assert.equal(site.github.count('POST pulls'), 1);
+
+  // core-1 knows none of the namespaces that were made without it, and brings the list to what was merged.
+  await site.nomad('/v1/namespace/forgotten', { method: 'PUT', body: '{"Name": "forgotten"}' }).catch(() => {});
+  const yes = ['--approve', 'publish it', '--approve', 'deploy core-1'];
+  const second = await site.run('adhoc_environment', { environment: 'ada', core }, ...yes);
+  assert.equal(second.exit, 0, second.out);
+  const asked = site.must([join(here, '../../../build/runbook'), 'show', '@last', 'deploy core-1']);
+  assert.match(asked, /would restart the following units: nomad-namespaces\.service/);
+  assert.match(asked, /deletes_namespaces: \["forgotten"\]/);
+  assert.equal((await ports(site, 'ada'))[0], 1842);
+  const spaces = (await site.nomad('/v1/namespaces')).map(({ Name }) => Name);
+  assert.deepEqual([spaces.includes('ada'), spaces.includes('erin'), spaces.includes('forgotten')], [true, true, false]);
+  const system = site.must(['ssh', core, 'readlink', '/run/current-system']);
+  assert.match(system, /\/store\/\w+-nixos-system-core-1-/);
+
+  const removed = await site.run('remove_environment', { environment: 'erin' }, '--approve', 'publish it');
+  assert.equal(removed.exit, 0, removed.out);
+  assert.ok(!(await site.nomad('/v1/namespaces')).some(({ Name }) => Name === 'erin'));
+  assert.doesNotMatch(site.show('plutus-ops', 'deploy.cue'), /erin/);
+  site.must(['cue', 'vet', '-c', './...'], site.clone('plutus-ops'));
+});
+
+test('a job that fails says why, and what somebody else has changed is not overwritten', async (t) => {
+  const site = await Site.begin(t, { settings: { environments: 'staging' } });
+  await site.startNomad();
+  const space = JSON.stringify({ Name: 'staging' });
+  await site.nomad('/v1/namespace/staging', { method: 'PUT', body: space }).catch(() => {});
+  const params = { environment: 'staging', job: 'marlowe-website' };
+  const done = await site.run('deploy_job', params, '--approve', 'approve');
+  assert.equal(done.exit, 0, done.out);
+
+  site.write('broken', '#!/bin/sh\necho "no such database: marlowe" >&2\nexit 3\n');
+  site.must(['chmod', '+x', 'broken']);
+  const program = site.read('plutus-ops/jobs/program.cue');
+  site.write('plutus-ops/jobs/program.cue', program.replace(/#program: .*/, `#program: "${site.folder}/broken"`));
+  const planned = await site.run('deploy_job', params);
+  assert.equal(planned.exit, 10, planned.out);
+  const job = await site.nomad('/v1/job/marlowe-website?namespace=staging');
+  job.Meta = { theirs: 'yes' };
+  await site.nomad('/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job: job }) });
+  const refused = site.runbook('resume', '@last', '--approve', 'approve');
+  assert.notEqual(await refused.ended, 0);
+  assert.match(refused.out, /job marlowe-website was modified after the plan/);
+
+  assert.match(refused.out, /--rerun 'plan\/marlowe-website' --rerun approve/);
+  const asked = site.runbook('resume', '@last', '--rerun', 'plan/marlowe-website', '--rerun', 'approve');
+  assert.equal(await asked.ended, 10, asked.out); // nobody has seen the new plan
+
+  const failed = site.runbook('resume', '@last', '--approve', 'approve');
+  assert.notEqual(await failed.ended, 0);
+  assert.match(failed.out, /no such database: marlowe/);
+});
+
+test("the playground's login is in vault before the merge, and what nomad refuses is named", async (t) => {
+  const site = await Site.begin(t, { settings: { environments: 'staging', program: '' }, told: { merged_at_look: 1 } });
+  await site.startNomad();
+  site.env.VAULT_ADDR = await site.serve('vault_server');
+  site.env.VAULT_TOKEN = site.read('vault_server/token').trim();
+  site.must(['vault', 'secrets', 'enable', '-path=kv', '-version=2', 'kv']);
+  const title = 'make the secret marlowe github';
+  const answers = ['CLIENT_ID=id-of-erin', 'CLIENT_SECRET=correct-horse'].flatMap((one) => ['--answer', `${title}.GITHUB_${one}`]);
+  const { exit, out } = await site.run('adhoc_environment', { environment: 'erin' }, '--approve', 'publish it', ...answers);
+  assert.notEqual(exit, 0);
+  assert.match(out, /the job is invalid: Vault not enabled/);
+  assert.doesNotMatch(out, /correct-horse/);
+  const kept = JSON.parse(site.must(['vault', 'kv', 'get', '-format=json', 'kv/nomad-cluster/erin/marlowe/github']));
+  assert.deepEqual(kept.data.data, { GITHUB_CLIENT_ID: 'id-of-erin', GITHUB_CLIENT_SECRET: 'correct-horse' });
+});

@@ -1,0 +1,73 @@
+// A project whose kubeconfig leads to a cluster with Teranode's operator (cluster.mjs).
+import { spawn, spawnSync } from 'node:child_process';
+import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+
+import { eventually } from '../../fakes/coophive/programs.mjs';
+import { Machine, top } from './machine.mjs';
+
+const cache = process.env.RUNBOOK_REAL_CACHE ?? join(homedir(), '.cache/runbook-real');
+
+const shared = {
+  ...{ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', provisioner: 'example.com/nfs' },
+  metadata: { name: 'shared', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } },
+};
+
+export class Kubernetes extends Machine {
+  /// Has the real tools, and no cluster.
+  constructor(t) {
+    super(t);
+    this.environment.PATH = `${this.folder}:${cache}/bin:${process.env.PATH}`;
+    Object.assign(this.environment, { RUNBOOK_REAL_CACHE: cache, CHECKPOINT_DISABLE: '1' });
+  }
+
+  /// `namespaces` are those of the miners that are played. Ends with the test `t`.
+  static async begin(t, ...namespaces) {
+    const its = new Kubernetes(t);
+    const folder = join(its.folder, 'cluster');
+    const words = ['--pdeathsig', 'TERM', process.execPath, join(top, 'tests/fakes/teranode/cluster.mjs'), folder, ...namespaces];
+    const child = spawn('setpriv', words, { env: its.environment, stdio: ['ignore', 'ignore', 'ignore'] });
+    const ended = new Promise((resolve) => child.on('close', resolve));
+    t.after(() => child.kill() && ended);
+    await eventually('the cluster', () => child.exitCode !== null || existsSync(join(folder, 'ready')));
+    its.environment.KUBECONFIG = readFileSync(join(folder, 'ready'), 'utf8').trim().replace('KUBECONFIG=', '');
+    cpSync(join(top, 'tests/fakes/teranode/operator'), join(its.folder, 'operator'), { recursive: true });
+    its.kubectl(['apply', '--filename=-'], JSON.stringify(shared));
+    return its;
+  }
+
+  /// Returns what a program says. Throws its error.
+  does(program, words, input) {
+    const options = { cwd: this.folder, env: this.environment, input, encoding: 'utf8', maxBuffer: 1 << 26 };
+    const { status, stdout, stderr } = spawnSync(program, words, options);
+    if (status !== 0) throw new Error(stderr);
+    return stdout;
+  }
+
+  kubectl(words, input) {
+    return this.does('kubectl', words, input);
+  }
+
+  list(kind, namespace) {
+    return JSON.parse(this.kubectl(['get', kind, `--namespace=${namespace}`, '--output=json'])).items;
+  }
+
+  /// Runs a recipe to its end: { code, out }. Up to `kills` times it is killed on the way, at instants that follow from a
+  /// seed: when it has said 4 to `most` lines.
+  async run(t, name, words = [], kills = 0, most = 15) {
+    const seed = Number(process.env.RUNBOOK_SEED ?? 1 + (Date.now() % 1000000));
+    for (let state = seed, killed = 0; ; killed++) {
+      state = (state * 48271) % 2147483647;
+      const lines = killed < kills ? 4 + (state % (most - 3)) : Infinity;
+      const its = this.start(['runbook', 'run', '--continue', '--no-input', `${top}recipes/teranode/${name}.lua`, ...words]);
+      for (const stream of [its.child.stdout, its.child.stderr])
+        stream.on('data', () => its.out.split('\n').length > lines && its.child.kill('SIGKILL'));
+      const code = await its.ended;
+      if (code === null && !/ end +ok/.test(its.out)) continue;
+      if (kills > 0) t.diagnostic(`killed ${killed} times; RUNBOOK_SEED=${seed} repeats the instants`);
+      // Killed after its end, it may not have said what came out.
+      return { code: code ?? 0, out: code === null ? this.does('runbook', ['show', '@last']) : its.out };
+    }
+  }
+}

@@ -1,0 +1,68 @@
+// A folder in which somebody runs recipes of Teranode, with the stand-in for its program in `program`. What runs there
+// ends with the test.
+import { spawn } from 'node:child_process';
+import { mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+import { eventually } from '../../fakes/coophive/programs.mjs';
+import { install } from '../../fakes/teranode/node.mjs';
+
+export const top = fileURLToPath(new URL('../../..', import.meta.url));
+
+export class Machine {
+  /// `values` stay with the program: its version, or faults.
+  constructor(t, ...values) {
+    this.folder = mkdtempSync(join(tmpdir(), 'teranode-'));
+    install(join(this.folder, 'program'), ...values);
+    symlinkSync(join(top, 'build/runbook'), join(this.folder, 'runbook'));
+    this.environment = { PATH: `${this.folder}:${process.env.PATH}`, HOME: this.folder };
+    // Three nodes take 20000 to 31999: below the ports that the kernel gives away by itself.
+    this.ports = 12000 + 10 * Math.floor(Math.random() * 580);
+    t.after(() => {
+      for (const pid of this.processes()) process.kill(pid, 'SIGKILL');
+      rmSync(this.folder, { recursive: true, maxRetries: 5 });
+    });
+  }
+
+  /// The processes that have this folder as their HOME, and these words in their command line.
+  processes(words = '') {
+    return readdirSync('/proc').filter((pid) => {
+      try {
+        const read = (name) => ` ${readFileSync(`/proc/${pid}/${name}`, 'utf8')}`.replaceAll('\0', ' ');
+        return read('environ').includes(` HOME=${this.folder} `) && read('cmdline').includes(words);
+      } catch {
+        return false; // it has ended
+      }
+    });
+  }
+
+  /// Starts a command, a line or a list of words, and returns { child, out, ended }.
+  start(words) {
+    const [program, ...rest] = Array.isArray(words) ? words : words.split(' ');
+    const child = spawn(program, rest, { cwd: this.folder, env: this.environment });
+    const its = { child, out: '', ended: new Promise((resolve) => child.on('close', resolve)) };
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (its.out += text));
+    return its;
+  }
+
+  recipe(name, words = '') {
+    return this.start(`runbook run ${top}recipes/teranode/${name}.lua ${words}`.trim());
+  }
+
+  /// Waits for the end of what was started, and returns what it has said.
+  async ends(its, exit = 0) {
+    const code = await its.ended;
+    if (code !== exit) throw new Error(`it ended with ${code}, not ${exit}: ${its.out}`);
+    return its.out;
+  }
+
+  /// Waits until what was started has said something, and kills it.
+  async killed(its, text) {
+    await eventually(text, () => its.out.includes(text) || its.child.exitCode !== null);
+    its.child.kill('SIGKILL');
+    await its.ended;
+    if (!its.out.includes(text)) throw new Error(`it has not said "${text}": ${its.out}`);
+  }
+}
