@@ -31,6 +31,8 @@ local types = {
 --- Declares typed parameters. Each function takes options and returns a declaration for `recipe { params = … }` or
 --- for the fields of `ask`. Secrets are masked in program output, including their base64 and hex encodings. A hex dump
 --- with offsets, as printed by `xxd` or `hexdump -C`, is not masked.
+--- `param.picker(shared)` lets several recipes share declarations. It returns a function `(names, own)` that builds
+--- `params` from the named entries of `shared` and the recipe's own declarations.
 --- Errors: RB0103 · RB0203
 --- ```lua
 --- local p = recipe {
@@ -56,6 +58,7 @@ local types = {
 --- @field address fun(options?: param.Options): string
 --- @field secret fun(options?: param.Options): string
 --- @field json fun(options?: param.Options): any
+--- @field picker fun(shared: table): fun(names: string[], own?: table): table<string, any>
 local M = {}
 
 for _, kind in ipairs(types) do
@@ -74,6 +77,25 @@ for _, kind in ipairs(types) do
       end
     end
     return declaration
+  end
+end
+
+function M.picker(shared)
+  if type(shared) ~= 'table' then
+    error('param.picker takes a table of declarations, not a ' .. type(shared), 2)
+  end
+  return function(names, own)
+    local params = {}
+    for _, name in ipairs(names) do
+      if shared[name] == nil then
+        error('there is no shared parameter named ' .. tostring(name), 2)
+      end
+      params[name] = shared[name]
+    end
+    for name, declaration in pairs(own or {}) do
+      params[name] = declaration
+    end
+    return params
   end
 end
 

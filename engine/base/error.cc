@@ -15,15 +15,10 @@ Json text_or_null(const std::string& text) {
   return text.empty() ? Json(nullptr) : Json(text);
 }
 
-std::string text_at(const Json& value, const char* key) {
-  const auto found = value.find(key);
-  return found != value.end() && found->is_string() ? found->get<std::string>() : std::string();
-}
-
 /// The text for people. In the journal, one that is a secret and nothing else is a reference.
 std::string words_at(const Json& value, const char* key) {
   const auto found = value.find(key);
-  return found != value.end() && found->is_object() ? value_text(*found) : text_at(value, key);
+  return found != value.end() && found->is_object() ? value_text(*found) : string_field(value, key);
 }
 
 }  // namespace
@@ -58,11 +53,11 @@ Error Error::from_json(const Json& value) {
     return {Code::lua_error, value.is_string() ? value.get<std::string>() : value.dump()};
   }
   // A number this version does not know (a newer journal) keeps its text; only the number is lost.
-  const Code code = parse_code(text_at(value, "code")).value_or(Code::lua_error);
+  const Code code = parse_code(string_field(value, "code")).value_or(Code::lua_error);
   const auto detail = value.find("detail");
   Error error(code, words_at(value, "message"), words_at(value, "hint"),
               detail != value.end() ? *detail : Json(nullptr));
-  error.path = text_at(value, "path");
+  error.path = string_field(value, "path");
   const auto transient = value.find("transient");
   error.transient = transient != value.end() && transient->is_boolean() && transient->get<bool>();
   return error;

@@ -308,6 +308,15 @@ void append_json_string(std::string& out, std::string_view text) {
   }
 }
 
+const std::string& string_field(const Json& object, const char* name) {
+  static const std::string kEmpty;
+  const auto field = object.find(name);
+  if (field == object.end() || !field->is_string()) {
+    return kEmpty;
+  }
+  return field->get_ref<const std::string&>();
+}
+
 Json rename_keys(Json object, const std::function<std::string(std::string_view key)>& rename) {
   auto& fields = object.get_ref<Json::object_t&>();
   std::vector<std::pair<std::string, std::string>> renamed;

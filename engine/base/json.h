@@ -42,6 +42,9 @@ Json parse_json(std::string_view text, std::string_view what);
 std::string dump_json(const Json& value);
 /// Appends what dump_json() returns for a string of this text, and throws as that does.
 void append_json_string(std::string& out, std::string_view text);
+/// Returns the string in a field. Returns an empty string if `object` is not an object, or if the
+/// field is missing or has another type. The reference is valid as long as `object` is.
+const std::string& string_field(const Json& object, const char* name);
 /// Returns the object with its own keys passed through `rename`. If two become one, one is lost.
 Json rename_keys(Json object, const std::function<std::string(std::string_view key)>& rename);
 /// Returns the value with each string in it passed through `change`, keys included.

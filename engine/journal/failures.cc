@@ -90,18 +90,11 @@ void unhandle_request(RunState& state, std::string_view scope, std::string_view 
   }
 }
 
-std::string_view text_of(const Json& error, const char* field) {
-  const auto found = error.find(field);
-  return found != error.end() && found->is_string()
-             ? std::string_view(found->get_ref<const std::string&>())
-             : std::string_view();
-}
-
 /// Whether `error` is the one `step` failed with, or belongs to a prefix it closed (`each` with
 /// keep_going raises one error of its own for all its failures).
 bool left_again(RunState& state, const std::string& path, const RunState::Failure& failure,
                 const Json& error) {
-  const std::string_view where = text_of(error, "path");
+  const std::string_view where = string_field(error, "path");
   bool of_prefix = false;
   for_prefixes_between(failure.scope, path,
                        [&](std::string_view prefix) { of_prefix |= prefix == where; });
@@ -109,9 +102,9 @@ bool left_again(RunState& state, const std::string& path, const RunState::Failur
     return true;
   }
   const Json recorded = step_at(state, path).value.parse();
-  return recorded.is_object() && text_of(recorded, "path") == where &&
-         text_of(recorded, "code") == text_of(error, "code") &&
-         text_of(recorded, "message") == text_of(error, "message");
+  return recorded.is_object() && string_field(recorded, "path") == where &&
+         string_field(recorded, "code") == string_field(error, "code") &&
+         string_field(recorded, "message") == string_field(error, "message");
 }
 
 void unhandle_if_left(RunState& state, std::string_view under, const Json& error) {

@@ -75,7 +75,7 @@ Surroundings surroundings_of(const RunState& state, const StepState& caught) {
 /// What helps after this failure, before all else.
 NextStep first_after_failure(const RunState& state, const std::string& run,
                              const StepState* failed) {
-  const std::string_view code = text_in(state.error, "code");
+  const std::string_view code = string_field(state.error, "code");
   if (code == code_text(Code::step_marked_failed) && failed != nullptr) {
     const std::vector<const CallState*> calls = state.calls_of(*failed);
     if (std::ranges::count(calls, CallState::End::ok, &CallState::end) > 0) {
@@ -138,7 +138,7 @@ std::vector<NextStep> steps_after_caught(const RunState& state, const std::strin
 /// The same, if that is what has happened; else nothing.
 std::vector<NextStep> steps_if_caught(const RunState& state, const std::string& run,
                                       const StepState* failed) {
-  const std::string_view code = text_in(state.error, "code");
+  const std::string_view code = string_field(state.error, "code");
   const bool is_mistake = failed == nullptr && code == code_text(Code::lua_error);
   const bool gave_up = failed != nullptr || is_mistake || code == code_text(Code::recipe_failed);
   const StepState* caught = failed != nullptr ? failed : first_caught(state);
@@ -159,15 +159,8 @@ std::vector<NextStep> steps_if_caught(const RunState& state, const std::string& 
 
 }  // namespace
 
-std::string_view text_in(const Json& object, const char* key) {
-  const auto field = object.is_object() ? object.find(key) : object.end();
-  return object.is_object() && field != object.end() && field->is_string()
-             ? std::string_view(field->get_ref<const std::string&>())
-             : std::string_view();
-}
-
 const StepState* failed_step(const RunState& state) {
-  const StepState* named = state.find_step(text_in(state.error, "path"));
+  const StepState* named = state.find_step(string_field(state.error, "path"));
   if (named != nullptr) {
     return named;
   }

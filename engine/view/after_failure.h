@@ -12,8 +12,6 @@ namespace runbook {
 /// Stands where only the reader knows what to write.
 inline constexpr std::string_view kReason = "--reason '...'";
 
-/// Returns the text of this field, which `object` owns; empty if there is none.
-std::string_view text_in(const Json& object, const char* key);
 
 /// Returns the step that the last session's error names. Else the first one that is still open and
 /// failed in the last session that had a failure; null if there is none.

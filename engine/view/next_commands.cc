@@ -44,7 +44,7 @@ Json detail_of(const RunState& state) {
 std::string options_for(const RunState& state, Code code, const char* list,
                         std::string_view option) {
   std::string options;
-  if (text_in(state.error, "code") != code_text(code)) {
+  if (string_field(state.error, "code") != code_text(code)) {
     return options;
   }
   const Json names = detail_of(state).value(list, Json::array());
@@ -181,8 +181,8 @@ std::vector<NextStep> steps_for_changed_secret(const RunState& state, const std:
 /// A new step that looks like a former one.
 std::vector<NextStep> steps_for_renamed(const RunState& state, const std::string& run) {
   const Json detail = detail_of(state);
-  const std::string step = shell_word(text_in(detail, "step"));
-  const std::string_view old = text_in(detail, "renamed_from");
+  const std::string step = shell_word(string_field(detail, "step"));
+  const std::string_view old = string_field(detail, "renamed_from");
   if (detail.contains("moved_call")) {
     return {
         {command_text("resume", {run}, "--same " + step),
@@ -197,13 +197,13 @@ std::vector<NextStep> steps_for_renamed(const RunState& state, const std::string
 /// Another run has the lock that this one needs. Until it is over, a resume is refused.
 std::vector<NextStep> steps_for_rival(const RunState& state) {
   const Json detail = detail_of(state);
-  const std::string other(text_in(detail, "run"));
-  if (text_in(state.error, "code") == code_text(Code::lock_held)) {
+  const std::string other(string_field(detail, "run"));
+  if (string_field(state.error, "code") == code_text(Code::lock_held)) {
     return {
         {command_text("logs", {other}, "-f"),
          "shows the output of the run that holds the lock; resume this run after that run ends"}};
   }
-  const std::string_view way_on = text_in(detail, "way_on");
+  const std::string_view way_on = string_field(detail, "way_on");
   return {{command_text(way_on.empty() ? "resume" : way_on, {other}),
            "finishes the run that holds the lock; then resume this run"},
           {command_text("cancel", {other}),
@@ -211,9 +211,9 @@ std::vector<NextStep> steps_for_rival(const RunState& state) {
 }
 
 bool has_rival(const RunState& state) {
-  const std::string_view code = text_in(state.error, "code");
+  const std::string_view code = string_field(state.error, "code");
   return (code == code_text(Code::unfinished_run) || code == code_text(Code::lock_held)) &&
-         !text_in(detail_of(state), "run").empty();
+         !string_field(detail_of(state), "run").empty();
 }
 
 std::string busy_steps(const RunState& state, Timestamp now) {
@@ -255,7 +255,7 @@ std::string why_interrupted(const RunState& state) {
 
 std::string why_failed(const RunState& state) {
   const StepState* step = failed_step(state);
-  const std::string_view code = text_in(state.error, "code");
+  const std::string_view code = string_field(state.error, "code");
   return fmt::format("{}{}{}{}", step == nullptr ? "" : step->path + ": ", code,
                      code.empty() ? "" : " ", message_of(state));
 }
@@ -291,15 +291,15 @@ std::vector<NextStep> next_steps(const RunState& state, const std::string& run, 
   if (phase == RunPhase::waiting) {
     return steps_for_waiting(state, run, now);
   }
-  if (text_in(state.error, "code") == code_text(Code::step_renamed) &&
-      !text_in(detail_of(state), "step").empty()) {
+  if (string_field(state.error, "code") == code_text(Code::step_renamed) &&
+      !string_field(detail_of(state), "step").empty()) {
     return steps_for_renamed(state, run);
   }
   if (has_rival(state)) {
     return steps_for_rival(state);
   }
-  if (text_in(state.error, "code") == code_text(Code::service_gone)) {
-    const std::string_view step = text_in(state.error, "path");
+  if (string_field(state.error, "code") == code_text(Code::service_gone)) {
+    const std::string_view step = string_field(state.error, "path");
     return {{continue_command(state, run, "--rerun " + shell_word(step)),
              fmt::format("reruns {} to restart the service, then continues", step)}};
   }
@@ -315,7 +315,7 @@ std::vector<NextStep> next_steps(const RunState& state, const std::string& run, 
 bool is_ended_next(const RunState& state, const Json& error) {
   const Json& options = state.session.options;
   const bool is_of_cancel = options.is_object() && options.value("cancel", false);
-  return state.cancel && !is_of_cancel && !is_under(text_in(error, "path"), "finally");
+  return state.cancel && !is_of_cancel && !is_under(string_field(error, "path"), "finally");
 }
 
 std::vector<std::string> look_commands(const RunState& state, const std::string& run,

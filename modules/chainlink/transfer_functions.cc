@@ -71,8 +71,7 @@ struct SentTransaction {
 };
 
 std::string lower_text(const Json& attributes, const char* name) {
-  const Json text = attributes.value(name, Json());
-  return text.is_string() ? boost::to_lower_copy(text.get<std::string>()) : "";
+  return boost::to_lower_copy(string_field(attributes, name));
 }
 
 /// Amounts are in ether there, hashes of what has none are zeros.

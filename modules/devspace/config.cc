@@ -11,10 +11,8 @@ Json part_of(const Json& object, const char* name) {
 }
 
 std::string text_of(const Json& object, const char* name, const std::string& otherwise) {
-  const Json value = part_of(object, name);
-  return value.is_string() && !value.get_ref<const std::string&>().empty()
-             ? value.get<std::string>()
-             : otherwise;
+  const std::string& text = string_field(object, name);
+  return text.empty() ? otherwise : text;
 }
 
 /// The lines that are neither empty nor comments, without their indentation.

@@ -158,7 +158,7 @@ Task<Error> Agent::who_may_not(std::string method, std::string path, Error error
     co_return Error(Code::nomad_login, message).with_effect(EffectDone::none);
   }
   const Json token = parse_json(answer.body, "Nomad's response to the token lookup");
-  const std::string expires = text_in(token, "ExpirationTime");  // in UTC, as our own
+  const std::string expires = string_field(token, "ExpirationTime");  // in UTC, as our own
   if (!expires.empty() && expires < format_timestamp(call_.host().loop.clock().now())) {
     co_return Error(Code::nomad_login, "the token expired at " + one_line(expires))
         .with_effect(EffectDone::none);
@@ -170,7 +170,7 @@ Task<Error> Agent::who_may_not(std::string method, std::string path, Error error
   error.message = fmt::format(
       "permission denied for token \"{}\" in namespace {}: the request requires {}; the token's "
       "policies: {}",
-      one_line(text_in(token, "Name")), space_, capability_for(method, path),
+      one_line(string_field(token, "Name")), space_, capability_for(method, path),
       policies.empty() ? "none" : one_line(fmt::format("{}", fmt::join(policies, ", "))));
   co_return error;
 }

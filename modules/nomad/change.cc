@@ -17,14 +17,14 @@ constexpr Timestamp kKeepsBatch = 3'600'000;
 /// Of a job that is not there: whether ours never was.
 Outcome judge_missing(const Json& intent, Timestamp age) {
   const bool may_have_ended =
-      text_in(intent, "type") == "batch" || text_in(intent, "type") == "sysbatch";
+      string_field(intent, "type") == "batch" || string_field(intent, "type") == "sysbatch";
   if (number_in(intent, "before") == 0 && (!may_have_ended || age < kKeepsBatch)) {
     return Outcome::not_done();
   }
   return Outcome::cannot_tell(
       fmt::format("job {} does not exist: it may have been purged or garbage collected. Whether "
                   "the call took effect is unknown",
-                  text_in(intent, "id")));
+                  string_field(intent, "id")));
 }
 
 std::string history_of(const Json& versions) {
@@ -40,19 +40,20 @@ std::string history_of(const Json& versions) {
 /// Whether the submission beside a version has the mark of the call. nullopt: this Nomad keeps
 /// none.
 Task<std::optional<bool>> has_mark(Agent& agent, Json intent) {
-  std::string path = fmt::format("{}?version={}", job_path(text_in(intent, "id"), "/submission"),
-                                 number_in(intent, "version"));
+  std::string path =
+      fmt::format("{}?version={}", job_path(string_field(intent, "id"), "/submission"),
+                  number_in(intent, "version"));
   std::optional<bool> has;
   try {
     const Json submission = co_await agent.get(std::move(path));
-    const std::string mark = text_in(intent, "mark");
-    has = text_in(submission, "Variables").find(mark) != std::string::npos;
+    const std::string mark = string_field(intent, "mark");
+    has = string_field(submission, "Variables").find(mark) != std::string::npos;
   } catch (const Error& error) {
     if (error.detail.value("status", 0) != 404) {
       throw;
     }
     // Before 1.6 the path is that of a job called "web/submission", which is not found.
-    if (text_in(error.detail, "said") == "job source not found") {
+    if (string_field(error.detail, "said") == "job source not found") {
       has = false;
     }
   }
@@ -61,7 +62,7 @@ Task<std::optional<bool>> has_mark(Agent& agent, Json intent) {
 
 /// Of a change without an answer: done, with `index` in the intent, where the version is ours.
 Task<Outcome> find_made(Call& call, Agent& agent, Json intent) {
-  const Json versions = co_await versions_of(agent, text_in(intent, "id"));
+  const Json versions = co_await versions_of(agent, string_field(intent, "id"));
   const Timestamp age = call.host().loop.clock().now() - number_in(intent, "begun");
   const std::int64_t before = number_in(intent, "before"), number = number_in(intent, "version");
   Outcome outcome = versions.empty() ? judge_missing(intent, age) : Outcome::not_done();
@@ -76,7 +77,7 @@ Task<Outcome> find_made(Call& call, Agent& agent, Json intent) {
     if (number_in(job, "Version") != number) {
       continue;
     }
-    std::optional<bool> is_ours = digest_of(job) == text_in(intent, "digest");
+    std::optional<bool> is_ours = digest_of(job) == string_field(intent, "digest");
     if (!intent.contains("digest")) {
       is_ours = co_await has_mark(agent, intent);
     }
@@ -90,7 +91,7 @@ Task<Outcome> find_made(Call& call, Agent& agent, Json intent) {
   }
   co_return Outcome::cannot_tell(
       fmt::format("job {} has changed, and Nomad does not record who changed it: {}",
-                  text_in(intent, "id"), history_of(versions)));
+                  string_field(intent, "id"), history_of(versions)));
 }
 
 /// After a failure that leaves it open: the intent with its `index`, or throws what is known now.
@@ -145,7 +146,7 @@ Json intent_for(Call& call, const Agent& agent, const std::string& id, const Jso
   const Json newest = versions.empty() ? Json() : versions.front();
   return {{"id", id},
           {"namespace", agent.space()},
-          {"type", text_in(newest, "Type")},
+          {"type", string_field(newest, "Type")},
           {"before", number_in(newest, "JobModifyIndex")},
           {"version", versions.empty() ? 0 : number_in(newest, "Version") + 1},
           {"mark", mark_of(call)},
@@ -156,7 +157,7 @@ Json intent_for(Call& call, const Agent& agent, const std::string& id, const Jso
 std::optional<Intent> cut_off_intent(const Call& call) {
   const std::vector<Json> failed = call.failed_intents();
   if (failed.empty() || !flag_in(failed.back(), "cut_off") ||
-      text_in(failed.back(), "mark") != mark_of(call)) {
+      string_field(failed.back(), "mark") != mark_of(call)) {
     return std::nullopt;
   }
   Json intent = failed.back();
@@ -173,7 +174,7 @@ Task<Json> carry_out(Call& call, Agent& agent, ChangeRequest request) {
     try {
       const Json answer = co_await agent.send(request.method, request.path, request.body);
       intent["index"] = number_in(answer, "JobModifyIndex");
-      warnings = one_line(text_in(answer, "Warnings"), 1'000);
+      warnings = one_line(string_field(answer, "Warnings"), 1'000);
     } catch (const Error& error) {
       if (error.effect != EffectDone::unknown) {
         throw;
@@ -186,7 +187,7 @@ Task<Json> carry_out(Call& call, Agent& agent, ChangeRequest request) {
     co_await call.amend(intent);
   }
   const bool changed = intent.contains("index") && intent.at("index") != before;
-  JobVersion version{.id = text_in(intent, "id"),
+  JobVersion version{.id = string_field(intent, "id"),
                      .index = changed ? number_in(intent, "index") : before,
                      .number = number_in(intent, "version") - (changed ? 0 : 1)};
   Json result = co_await follow(call, agent, std::move(version));
@@ -200,8 +201,8 @@ Task<Json> carry_out(Call& call, Agent& agent, ChangeRequest request) {
 
 Task<Outcome> leave_to_next_attempt(Call& call, Json intent) {
   const Error ended =
-      Error(Code::nomad_timed_out,
-            fmt::format("runbook was interrupted while waiting for job {}", text_in(intent, "id")))
+      Error(Code::nomad_timed_out, fmt::format("runbook was interrupted while waiting for job {}",
+                                               string_field(intent, "id")))
           .with_effect(EffectDone::done);
   intent["cut_off"] = true;
   co_await call.amend(std::move(intent));
@@ -215,7 +216,7 @@ Task<Outcome> probe_change(Call& call) {
       co_return Outcome::not_done();
     }
     Agent agent(call);
-    agent.enter(text_in(intent, "namespace"));
+    agent.enter(string_field(intent, "namespace"));
     Outcome found = co_await find_made(call, agent, intent);
     if (found.kind != Outcome::Kind::done) {
       co_return found;

@@ -8,11 +8,6 @@ const Json& field(const Json& object, const char* name) {
   return found == object.end() ? kNone : *found;
 }
 
-std::string text_in(const Json& object, const char* name) {
-  const Json& value = field(object, name);
-  return value.is_string() ? value.get<std::string>() : std::string();
-}
-
 std::int64_t number_in(const Json& object, const char* name) {
   const Json& value = field(object, name);
   return value.is_number_integer() ? value.get<std::int64_t>() : 0;

@@ -10,8 +10,6 @@ namespace runbook::nomad {
 
 /// Returns the field, or null if there is none. Valid as long as `object`.
 const Json& field(const Json& object, const char* name);
-/// Returns the text in a field, or an empty string if there is none.
-std::string text_in(const Json& object, const char* name);
 /// Returns the whole number in a field, or 0 if there is none.
 std::int64_t number_in(const Json& object, const char* name);
 /// Returns whether the field is true.

@@ -3,16 +3,11 @@
 #include <algorithm>
 #include <string>
 
+#include "engine/base/utf8.h"
+
 namespace runbook::nomad {
 
 namespace {
-
-constexpr std::string_view kHclSpace = " \t\r\n";
-
-std::string_view trim_hcl_space(std::string_view text) {
-  text.remove_prefix(std::min(text.size(), text.find_first_not_of(kHclSpace)));
-  return text.substr(0, text.find_last_not_of(kHclSpace) + 1);
-}
 
 /// Returns the length of the comment that `text` starts with, without a final newline; 0 if none.
 std::size_t comment_length(std::string_view text) {
@@ -33,11 +28,11 @@ std::size_t heredoc_length(std::string_view text) {
   }
   const std::size_t begin = text.starts_with("<<-") ? 3 : 2;
   std::size_t end = text.find('\n');
-  const std::string_view marker = trim_hcl_space(text.substr(begin, end - begin));
+  const std::string_view marker = trimmed(text.substr(begin, end - begin));
   while (end != std::string_view::npos) {
     const std::size_t line = end + 1;
     end = text.find('\n', line);
-    if (trim_hcl_space(text.substr(line, end - line)) == marker) {
+    if (trimmed(text.substr(line, end - line)) == marker) {
       break;
     }
   }
@@ -92,7 +87,7 @@ HclItem first_item(std::string_view source) {
   HclItem item;
   item.text = source.substr(0, at);
   item.name = item.text.substr(0, item.text.find_first_of(" \t\"={"));
-  std::string_view rest = trim_hcl_space(item.text.substr(item.name.size()));
+  std::string_view rest = trimmed(item.text.substr(item.name.size()));
   item.is_attribute = rest.starts_with('=');
   if (!item.is_attribute) {
     rest.remove_prefix(rest.starts_with('"') ? 1 : 0);
@@ -106,7 +101,7 @@ HclItem first_item(std::string_view source) {
 
 std::vector<HclItem> hcl_items(std::string_view source) {
   std::vector<HclItem> items;
-  for (source = trim_hcl_space(source); !source.empty(); source = trim_hcl_space(source)) {
+  for (source = trimmed(source); !source.empty(); source = trimmed(source)) {
     std::size_t length = comment_length(source);
     if (length == 0) {
       items.push_back(first_item(source));

@@ -43,7 +43,7 @@ Json job_of_json(const Call& call, const std::string& source) {
   if (job.size() == 1 && field(job, "Job").is_object()) {
     job = Json(field(job, "Job"));
   }
-  if (text_in(job, "ID").empty() || !field(job, "TaskGroups").is_array()) {
+  if (string_field(job, "ID").empty() || !field(job, "TaskGroups").is_array()) {
     refuse(Code::nomad_job_invalid,
            fmt::format("{} is not a job in Nomad's API format: it lacks an ID or a TaskGroups list",
                        source_name(call)),
@@ -66,7 +66,7 @@ Task<bool> takes_variables(Call& call, Agent& agent) {
         {"JobHCL", "variable \"name\" { default = \"no\" }\njob \"no\" { name = var.name }\n"},
         {"Variables", "name = \"yes\"\n"}};
     const Json job = co_await agent.send("POST", "/v1/jobs/parse", std::move(request));
-    known[address] = text_in(job, "Name") == "yes";
+    known[address] = string_field(job, "Name") == "yes";
   }
   co_return known.at(address);
 }
@@ -162,7 +162,7 @@ Task<void> keep_counts(Agent& agent, JobFile& file) {
   const Json current = found.value_or(Json());
   for (Json& group : file.job["TaskGroups"]) {
     for (const Json& now : field(current, "TaskGroups")) {
-      if (text_in(now, "Name") == text_in(group, "Name")) {
+      if (string_field(now, "Name") == string_field(group, "Name")) {
         group["Count"] = number_in(now, "Count");
       }
     }
@@ -171,7 +171,7 @@ Task<void> keep_counts(Agent& agent, JobFile& file) {
 
 /// Nomad would silently take that of the request.
 void choose_namespace(const Call& call, Agent& agent, Json& job) {
-  const std::string own = text_in(job, "Namespace");
+  const std::string own = string_field(job, "Namespace");
   if (!own.empty() && call.has("namespace") && own != call.text("namespace")) {
     refuse(Code::nomad_job_invalid,
            fmt::format("the job specifies namespace {}, but the recipe specifies {}", own,
@@ -220,8 +220,8 @@ Task<JobFile> read_job(Call& call, Agent& agent) {
     file.job = co_await named_job_of_hcl(call, agent, source, variable_file(variables));
   }
   choose_namespace(call, agent, file.job);
-  co_await check_region(call, agent, text_in(file.job, "Region"));
-  file.id = text_in(file.job, "ID");
+  co_await check_region(call, agent, string_field(file.job, "Region"));
+  file.id = string_field(file.job, "ID");
   if (file.id.empty()) {
     refuse(Code::nomad_job_invalid, fmt::format("{} does not define a job", source_name(call)));
   }

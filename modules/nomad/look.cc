@@ -53,7 +53,7 @@ Json chosen_version(const Call& call, const Json& versions) {
 Json groups_of_job(const Json& job, const Json& summary) {
   Json groups = Json::object();
   for (const Json& group : field(job, "TaskGroups")) {
-    const std::string name = text_in(group, "Name");
+    const std::string name = string_field(group, "Name");
     const Json& counts = field(field(summary, "Summary"), name.c_str());
     groups[name] = {{"count", number_in(group, "Count")},
                     {"running", number_in(counts, "Running")},
@@ -64,10 +64,10 @@ Json groups_of_job(const Json& job, const Json& summary) {
 }
 
 Json shown_allocation(const Json& allocation) {
-  Json shown = {{"id", text_in(allocation, "ID")},
-                {"name", text_in(allocation, "Name")},
-                {"node", text_in(allocation, "NodeName")},
-                {"status", text_in(allocation, "ClientStatus")},
+  Json shown = {{"id", string_field(allocation, "ID")},
+                {"name", string_field(allocation, "Name")},
+                {"node", string_field(allocation, "NodeName")},
+                {"status", string_field(allocation, "ClientStatus")},
                 {"version", number_in(allocation, "JobVersion")}};
   const std::vector<TaskProblem> problems = problems_of({allocation});
   if (!problems.empty()) {
@@ -108,8 +108,8 @@ Task<Json> job(Call& call) {
     shown.push_back(shown_allocation(allocation));
   }
   co_return Json{{"id", id},
-                 {"type", text_in(found, "Type")},
-                 {"status", text_in(found, "Status")},
+                 {"type", string_field(found, "Type")},
+                 {"status", string_field(found, "Status")},
                  {"stopped", flag_in(found, "Stop")},
                  {"version", number_in(found, "Version")},
                  {"index", number_in(found, "JobModifyIndex")},
@@ -133,7 +133,7 @@ Task<Json> allocation_to_read(Call& call, Agent& agent) {
   Json chosen;
   const auto weight = [](const Json& allocation) {
     return std::tuple(number_in(allocation, "JobVersion"),
-                      text_in(allocation, "ClientStatus") == "failed",
+                      string_field(allocation, "ClientStatus") == "failed",
                       number_in(allocation, "CreateIndex"));
   };
   for (const Json& allocation : allocations) {
@@ -174,7 +174,7 @@ Task<Json> logs(Call& call) {
   }
   Agent agent(call);
   const Json allocation = co_await allocation_to_read(call, agent);
-  const std::string id = text_in(allocation, "ID"), task = task_to_read(call, allocation);
+  const std::string id = string_field(allocation, "ID"), task = task_to_read(call, allocation);
   const auto count = static_cast<std::size_t>(lines);
   const std::string out = co_await log_of(agent, id, task, "stdout", count);
   const std::string err = co_await log_of(agent, id, task, "stderr", count);
@@ -182,7 +182,7 @@ Task<Json> logs(Call& call) {
                  {"stderr", tool::plain_output(err)},
                  {"allocation", id},
                  {"task", task},
-                 {"node", text_in(allocation, "NodeName")}};
+                 {"node", string_field(allocation, "NodeName")}};
 }
 
 }  // namespace

@@ -56,10 +56,10 @@ Task<std::vector<std::string>> unlisted_differences(Agent& agent, const JobFile&
     }
   }
   for (const Json& group : field(listed, "TaskGroups")) {
-    if (text_in(group, "Type") == "Edited" && differences(group).empty()) {
+    if (string_field(group, "Type") == "Edited" && differences(group).empty()) {
       lines.push_back(
           fmt::format("~ group {}: changed; the details require the read-job capability",
-                      one_line(text_in(group, "Name"))));
+                      one_line(string_field(group, "Name"))));
     }
   }
   co_return lines;
@@ -77,7 +77,7 @@ Task<Json> plan(Call& call) {
   if (!plan.unplaced.empty()) {
     result["unplaceable"] = plan.unplaced;
   }
-  const std::string warnings = one_line(text_in(plan.answer, "Warnings"), 1'000);
+  const std::string warnings = one_line(string_field(plan.answer, "Warnings"), 1'000);
   if (!warnings.empty()) {
     result["warnings"] = warnings;
   }
@@ -91,7 +91,7 @@ Task<Json> plan(Call& call) {
 }  // namespace
 
 Json next_launch_of(const Plan& plan) {
-  const std::string next = text_in(plan.answer, "NextPeriodicLaunch");
+  const std::string next = string_field(plan.answer, "NextPeriodicLaunch");
   return next.empty() || next.starts_with("0001-") ? Json() : Json(next);
 }
 
@@ -104,7 +104,7 @@ Task<Plan> plan_of(Agent& agent, const JobFile& file) {
     error.effect = EffectDone::none;
     throw;
   }
-  const std::string type = text_in(file.job, "Type");
+  const std::string type = string_field(file.job, "Type");
   plan.index = number_in(plan.answer, "JobModifyIndex");
   plan.differences = differences(field(plan.answer, "Diff"));
   if (plan.index != 0) {

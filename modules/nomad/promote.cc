@@ -73,15 +73,15 @@ Task<Json> begin_promote(Call& call, Agent& agent) {
   const Json groups = canary_groups(call, deployment);
   require_healthy(call, groups);
   Json intent = intent_for(call, agent, call.text("id"), Json::array(), "promote");
-  intent["deployment"] = text_in(deployment, "ID");
+  intent["deployment"] = string_field(deployment, "ID");
   intent["version"] = number_in(deployment, "JobVersion");
   intent["of"] = number_in(deployment, "JobSpecModifyIndex");
   intent["sends"] = !are_promoted(groups);
-  if (flag_in(intent, "sends") && text_in(deployment, "Status") != "running") {
+  if (flag_in(intent, "sends") && string_field(deployment, "Status") != "running") {
     refuse(Code::nomad_refused,
            fmt::format("the deployment of job {} is {} and can no longer be promoted",
-                       call.text("id"), text_in(deployment, "Status")),
-           agent.command("deployment status", text_in(deployment, "ID")));
+                       call.text("id"), string_field(deployment, "Status")),
+           agent.command("deployment status", string_field(deployment, "ID")));
   }
   co_return intent;
 }
@@ -90,7 +90,7 @@ Task<Json> promote(Call& call) {
   Agent agent(call);
   Json intent = call.intent();
   if (flag_in(intent, "sends") && !intent.contains("index")) {
-    const std::string id = text_in(intent, "deployment");
+    const std::string id = string_field(intent, "deployment");
     Json body = {{"DeploymentID", id}, {"All", !call.has("groups")}};
     if (call.has("groups")) {
       body["Groups"] = call.options().at("groups");
@@ -99,7 +99,8 @@ Task<Json> promote(Call& call) {
     intent["index"] = intent.at("of");
     co_await call.amend(intent);
   }
-  JobVersion version{text_in(intent, "id"), number_in(intent, "of"), number_in(intent, "version")};
+  JobVersion version{string_field(intent, "id"), number_in(intent, "of"),
+                     number_in(intent, "version")};
   Json result = co_await follow(call, agent, std::move(version));
   result["changed"] = flag_in(intent, "sends");
   co_return result;
@@ -110,7 +111,7 @@ Task<Outcome> probe_promote(Call& call) {
   if (!intent.contains("index")) {
     Agent agent(call);
     const std::optional<Json> deployment =
-        co_await agent.find("/v1/deployment/" + text_in(intent, "deployment"));
+        co_await agent.find("/v1/deployment/" + string_field(intent, "deployment"));
     // Of one that Nomad has forgotten, an hour after its end, the version is still known.
     if (deployment &&
         !(flag_in(intent, "sends") && are_promoted(canary_groups(call, *deployment)))) {

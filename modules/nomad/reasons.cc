@@ -78,20 +78,20 @@ std::string told_by(const Json& state) {
   std::string told;
   auto best = kTelling.end();
   for (const Json& event : field(state, "Events")) {  // the newest is the last
-    const auto rank = std::ranges::find(kTelling, text_in(event, "Type"));
+    const auto rank = std::ranges::find(kTelling, string_field(event, "Type"));
     if (rank == kTelling.end() || rank > best) {
       continue;
     }
     best = rank;
-    told = text_in(field(event, "Details"), "oom_killed") == "true"
+    told = string_field(field(event, "Details"), "oom_killed") == "true"
                ? "killed: out of memory"
-               : text_in(event, "DisplayMessage");
+               : string_field(event, "DisplayMessage");
   }
   return one_line(told, kBytesOfLine);
 }
 
 bool is_troubled(const Json& allocation, const Json& state) {
-  const std::string status = text_in(allocation, "ClientStatus");
+  const std::string status = string_field(allocation, "ClientStatus");
   const bool is_unhealthy = field(field(allocation, "DeploymentStatus"), "Healthy") == false;
   return flag_in(state, "Failed") || number_in(state, "Restarts") > 0 || status == "failed" ||
          status == "lost" || is_unhealthy;
@@ -114,7 +114,7 @@ std::string unplaced_text(const Json& failed_groups, bool is_system) {
 std::vector<TaskProblem> problems_of(const std::vector<Json>& allocations) {
   std::vector<std::pair<std::int64_t, TaskProblem>> found;
   for (const Json& allocation : allocations) {
-    const std::string name = one_line(text_in(allocation, "Name"));
+    const std::string name = one_line(string_field(allocation, "Name"));
     for (const auto& [task, state] : field(allocation, "TaskStates").items()) {
       if (!is_troubled(allocation, state)) {
         continue;
@@ -122,12 +122,12 @@ std::vector<TaskProblem> problems_of(const std::vector<Json>& allocations) {
       const std::int64_t restarts = number_in(state, "Restarts");
       const std::string told = told_by(state);
       std::string sentence = fmt::format(
-          "{} on {}, task {}{}{}{}", name, one_line(text_in(allocation, "NodeName")),
+          "{} on {}, task {}{}{}{}", name, one_line(string_field(allocation, "NodeName")),
           one_line(task), restarts == 0 ? "" : fmt::format(", restarted {} times", restarts),
           told.empty() ? "" : ": ", told);
       const std::int64_t weight = (flag_in(state, "Failed") ? 1'000'000 : 0) + restarts;
-      found.emplace_back(weight,
-                         TaskProblem{text_in(allocation, "ID"), name, task, std::move(sentence)});
+      found.emplace_back(
+          weight, TaskProblem{string_field(allocation, "ID"), name, task, std::move(sentence)});
     }
   }
   std::ranges::stable_sort(found, std::greater(), &std::pair<std::int64_t, TaskProblem>::first);
@@ -172,9 +172,9 @@ Task<std::string> failing_check(Agent& agent, std::string allocation) {
   try {
     const Json checks = co_await agent.get(path);
     for (const Json& check : checks) {
-      if (text_in(check, "Status") == "failure") {
-        said = fmt::format("{}: {}", one_line(text_in(check, "Check")),
-                           one_line(text_in(check, "Output"), kBytesOfLine));
+      if (string_field(check, "Status") == "failure") {
+        said = fmt::format("{}: {}", one_line(string_field(check, "Check")),
+                           one_line(string_field(check, "Output"), kBytesOfLine));
       }
     }
   } catch (const Error&) {  // before 1.4, or of a node that is gone: the rest says enough

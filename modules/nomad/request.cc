@@ -13,7 +13,7 @@ namespace runbook::nomad {
 namespace {
 
 std::string method_in(const Json& options) {
-  std::string method = text_in(options, "method");
+  std::string method = string_field(options, "method");
   for (char& letter : method) {
     letter = letter >= 'a' && letter <= 'z' ? static_cast<char>(letter - 'a' + 'A') : letter;
   }

@@ -56,7 +56,7 @@ Task<Json> revert(Call& call) {
   ChangeRequest request;
   if (flag_in(intent, "sends") && !intent.contains("index")) {
     request = {"PUT",
-               job_path(text_in(intent, "id"), "/revert"),
+               job_path(string_field(intent, "id"), "/revert"),
                {{"JobID", intent.at("id")},
                 {"JobVersion", intent.at("to")},
                 {"EnforcePriorVersion", number_in(intent, "version") - 1}}};

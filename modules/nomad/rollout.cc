@@ -24,9 +24,10 @@ constexpr milliseconds kUnplaced{60'000};
 /// The one before it on its node may still be ending.
 std::string unstarted_text(const std::vector<Json>& allocations) {
   for (const Json& allocation : allocations) {
-    if (text_in(allocation, "ClientStatus") == "pending") {
-      return fmt::format("; {} on {} has not started yet", one_line(text_in(allocation, "Name")),
-                         one_line(text_in(allocation, "NodeName")));
+    if (string_field(allocation, "ClientStatus") == "pending") {
+      return fmt::format("; {} on {} has not started yet",
+                         one_line(string_field(allocation, "Name")),
+                         one_line(string_field(allocation, "NodeName")));
     }
   }
   return {};
@@ -103,7 +104,7 @@ class Rollout {
                  verdict.must_last ? kMustLast : milliseconds{0});
     std::string running = verdict.why;
     for (const Json& allocation : allocations_of(version_, now_)) {
-      running += text_in(allocation, "ID");
+      running += string_field(allocation, "ID");
       for (const Json& state : field(allocation, "TaskStates")) {
         running += fmt::format(" {}", number_in(state, "Restarts"));
       }

@@ -62,12 +62,12 @@ bool is_rescheduled(const Json& group) {
 /// to the count that it has makes a new version of the same job.
 ChangeRequest another_try(const Json& job, Json& intent) {
   const Json& groups = field(job, "TaskGroups");
-  const std::string type = text_in(job, "Type");
+  const std::string type = string_field(job, "Type");
   if (type != "batch" && (type != "service" || !std::ranges::all_of(groups, is_rescheduled))) {
     refuse(
         Code::nomad_failed,
         fmt::format("job {} has failed, and Nomad does not restart an unchanged job{}",
-                    text_in(job, "ID"),
+                    string_field(job, "ID"),
                     type == "service" ? ": one of its groups has reschedule { attempts = 0 }" : ""),
         "change a task in the job file, for example with meta { try = \"2\" }, then runbook "
         "resume");
@@ -75,9 +75,9 @@ ChangeRequest another_try(const Json& job, Json& intent) {
   intent["sends"] = true;
   intent["digest"] = digest_of(job);
   return {"PUT",
-          job_path(text_in(job, "ID"), "/scale"),
+          job_path(string_field(job, "ID"), "/scale"),
           {{"Count", number_in(groups.front(), "Count")},
-           {"Target", {{"Group", text_in(groups.front(), "Name")}}},
+           {"Target", {{"Group", string_field(groups.front(), "Name")}}},
            {"Message", "the same again, by runbook"}}};
 }
 
@@ -127,15 +127,16 @@ Task<Json> begin_run_job(Call& call, Agent& agent) {
   if (!next.is_null()) {
     intent["next_launch"] = next;
   }
-  call.host().of_session<ReadyRequests>().by_mark[text_in(intent, "mark")] = std::move(request);
+  call.host().of_session<ReadyRequests>().by_mark[string_field(intent, "mark")] =
+      std::move(request);
   co_return intent;
 }
 
 Task<Json> run_job(Call& call) {
   Agent agent(call);
-  agent.enter(text_in(call.intent(), "namespace"));
+  agent.enter(string_field(call.intent(), "namespace"));
   auto ready =
-      call.host().of_session<ReadyRequests>().by_mark.extract(text_in(call.intent(), "mark"));
+      call.host().of_session<ReadyRequests>().by_mark.extract(string_field(call.intent(), "mark"));
   ChangeRequest request = ready.empty() ? ChangeRequest{} : std::move(ready.mapped());
   const Json next = field(call.intent(), "next_launch");
   Json result = co_await carry_out(call, agent, std::move(request));
@@ -145,7 +146,7 @@ Task<Json> run_job(Call& call) {
   if (result.at("status") == "complete" && result.at("changed") == false) {
     call.log(Stream::err, fmt::format("job {} is unchanged and has already completed, so it was "
                                       "not run again; call stop_job first to rerun it",
-                                      text_in(result, "id")));
+                                      string_field(result, "id")));
   }
   co_return result;
 }

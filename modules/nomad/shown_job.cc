@@ -58,9 +58,9 @@ std::string shown_value(std::string_view name, const std::string& value) {
 void add_differences(const Json& node, const std::string& where, bool is_new,
                      std::vector<std::string>& lines) {
   for (const Json& changed : field(node, "Fields")) {
-    const std::string name = text_in(changed, "Name"), type = text_in(changed, "Type");
-    const std::string old = shown_value(name, text_in(changed, "Old"));
-    const std::string now = shown_value(name, text_in(changed, "New"));
+    const std::string name = string_field(changed, "Name"), type = string_field(changed, "Type");
+    const std::string old = shown_value(name, string_field(changed, "Old"));
+    const std::string now = shown_value(name, string_field(changed, "New"));
     const bool is_default = is_new && !name.ends_with(']') && has_name(kDefaults, now);
     if (type == "None" || type.empty() || has_name(kTokens, name) || is_default) {
       continue;
@@ -76,7 +76,7 @@ void add_differences(const Json& node, const std::string& where, bool is_new,
        {std::pair("Objects", ""), std::pair("TaskGroups", "group "), std::pair("Tasks", "task ")}) {
     for (const Json& child : field(node, kind)) {
       add_differences(child,
-                      fmt::format("{}{}{}, ", where, label, one_line(text_in(child, "Name"))),
+                      fmt::format("{}{}{}, ", where, label, one_line(string_field(child, "Name"))),
                       is_new, lines);
     }
   }
@@ -115,7 +115,7 @@ Json shown_job(const Json& job, const Json& keep) {
 
 std::vector<std::string> differences(const Json& diff) {
   std::vector<std::string> lines;
-  add_differences(diff, "", text_in(diff, "Type") == "Added", lines);
+  add_differences(diff, "", string_field(diff, "Type") == "Added", lines);
   return lines;
 }
 

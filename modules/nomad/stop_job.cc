@@ -35,8 +35,8 @@ Task<std::vector<std::string>> running_children(Agent& agent, std::string id) {
   const Json jobs = co_await agent.get("/v1/jobs?prefix=" + percent_encode(id + "/"));
   std::vector<std::string> children;
   for (const Json& job : jobs) {
-    if (text_in(job, "ParentID") == id && text_in(job, "Status") != "dead") {
-      children.push_back(text_in(job, "ID"));
+    if (string_field(job, "ParentID") == id && string_field(job, "Status") != "dead") {
+      children.push_back(string_field(job, "ID"));
     }
   }
   co_return children;
@@ -52,11 +52,12 @@ Task<void> until_ended(Call& call, Agent& agent, std::string id, std::int64_t in
     const Json allocations = co_await agent.get(job_path(id, "/allocations"));
     std::string running;
     for (const Json& allocation : allocations) {
-      const std::string status = text_in(allocation, "ClientStatus");
+      const std::string status = string_field(allocation, "ClientStatus");
       if (number_in(allocation, "CreateIndex") < index &&
           (status == "running" || status == "pending")) {
-        running = fmt::format("{} on {} is still running", one_line(text_in(allocation, "Name")),
-                              one_line(text_in(allocation, "NodeName")));
+        running =
+            fmt::format("{} on {} is still running", one_line(string_field(allocation, "Name")),
+                        one_line(string_field(allocation, "NodeName")));
       }
     }
     if (running.empty()) {
@@ -77,7 +78,7 @@ Task<void> until_ended(Call& call, Agent& agent, std::string id, std::int64_t in
 Task<Json> stop(Call& call) {
   Agent agent(call);
   Json intent = call.intent();
-  const std::string id = text_in(intent, "id");
+  const std::string id = string_field(intent, "id");
   if (flag_in(intent, "sends") && !intent.contains("index")) {
     co_await send_stop(agent, id, call.flag("purge"));
     intent["index"] = std::numeric_limits<std::int64_t>::max();
@@ -109,7 +110,7 @@ Task<Outcome> probe_stop(Call& call) {
     co_return Outcome::not_done();
   }
   Agent agent(call);
-  const Json versions = co_await versions_of(agent, text_in(intent, "id"));
+  const Json versions = co_await versions_of(agent, string_field(intent, "id"));
   std::int64_t stopped = std::numeric_limits<std::int64_t>::max();
   if (!versions.empty()) {
     const std::int64_t made = number_in(versions.front(), "CreateIndex");

@@ -216,7 +216,7 @@ Json settings_diff(const Json& old, const Json& now, const Json& listed) {
 
 /// Nomad marks a group or task as edited if it differs in any field, listed or not.
 bool is_marked_edited(const Json& listed) {
-  return text_in(listed, "Type") == "Edited";
+  return string_field(listed, "Type") == "Edited";
 }
 
 Json task_diffs(const Json& submitted, const Json& stored, const Json& listed_group) {

@@ -33,12 +33,12 @@ std::int64_t count_missing_on_nodes(const Json& deployment, const std::vector<Js
     std::int64_t running = 0;
     std::int64_t broken = 0;
     for (const Json& allocation : allocations) {
-      if (text_in(allocation, "TaskGroup") != group) {
+      if (string_field(allocation, "TaskGroup") != group) {
         continue;
       }
-      if (text_in(allocation, "ClientStatus") == "running") {
+      if (string_field(allocation, "ClientStatus") == "running") {
         ++running;
-      } else if (text_in(allocation, "DesiredStatus") == "run") {
+      } else if (string_field(allocation, "DesiredStatus") == "run") {
         ++broken;
       }
     }
@@ -54,7 +54,7 @@ std::int64_t count_missing(const JobVersion& version, const JobSnapshot& now) {
   if (now.versions.empty() || number_in(now.versions.front(), "JobModifyIndex") != version.index) {
     return 0;
   }
-  if (text_in(now.versions.front(), "Type") == "system") {
+  if (string_field(now.versions.front(), "Type") == "system") {
     return count_missing_on_nodes(one_at(now.deployments, "JobSpecModifyIndex", version.index),
                                   allocations_of(version, now));
   }
@@ -63,7 +63,7 @@ std::int64_t count_missing(const JobVersion& version, const JobSnapshot& now) {
     missing += number_in(group, "Count");
   }
   for (const Json& allocation : allocations_of(version, now)) {
-    missing -= text_in(allocation, "ClientStatus") == "running" ? 1 : 0;
+    missing -= string_field(allocation, "ClientStatus") == "running" ? 1 : 0;
   }
   return missing;
 }
@@ -94,7 +94,7 @@ std::string progress_of(const Json& deployment) {
     healthy += number_in(group, "HealthyAllocs");
     wanted += number_in(group, "DesiredTotal");
   }
-  const std::string status = text_in(deployment, "Status");
+  const std::string status = string_field(deployment, "Status");
   return fmt::format("{} of {} healthy{}", healthy, wanted,
                      status == "running" ? "" : ", the deployment is " + one_line(status));
 }
@@ -103,8 +103,8 @@ std::string progress_of(const Json& deployment) {
 Verdict judge_running(const std::vector<Json>& allocations) {
   std::size_t running = 0;
   for (const Json& allocation : allocations) {
-    const std::string status = text_in(allocation, "ClientStatus");
-    if (status == "failed" && text_in(allocation, "FollowupEvalID").empty()) {
+    const std::string status = string_field(allocation, "ClientStatus");
+    if (status == "failed" && string_field(allocation, "FollowupEvalID").empty()) {
       return {.kind = Verdict::Kind::failed, .why = "an allocation has failed"};
     }
     running += status == "running" ? 1U : 0U;
@@ -125,12 +125,12 @@ Verdict judge_evaluations(const JobSnapshot& now) {
   }
   Verdict verdict;
   for (const Json& evaluation : now.evaluations) {
-    const std::string status = text_in(evaluation, "Status");
+    const std::string status = string_field(evaluation, "Status");
     const bool is_last_word = status == "failed" && number_in(evaluation, "CreateIndex") == newest;
     if (status != "pending" && status != "blocked" && !is_last_word) {
       continue;
     }
-    const std::string said = one_line(text_in(evaluation, "StatusDescription"));
+    const std::string said = one_line(string_field(evaluation, "StatusDescription"));
     verdict.unplaced = unplaced_text(field(evaluation, "FailedTGAllocs"));
     verdict.why = !verdict.unplaced.empty() ? verdict.unplaced
                                             : fmt::format("its evaluation is {}{}{}", status,
@@ -144,7 +144,7 @@ Verdict judge_restored_system_job(const JobVersion& version, const JobSnapshot& 
                                   Verdict verdict) {
   const Json& job = one_at(now.versions, "Version", version.number + 1);
   const JobVersion restored{version.id, number_in(job, "JobModifyIndex"), version.number + 1};
-  if (text_in(job, "Type") != "system" ||
+  if (string_field(job, "Type") != "system" ||
       !one_at(now.deployments, "JobSpecModifyIndex", restored.index).is_null()) {
     return verdict;
   }
@@ -169,7 +169,7 @@ Verdict judge_failed(const JobVersion& version, const JobSnapshot& now, Verdict 
   }
   for (const Json& deployment : now.deployments) {
     const std::int64_t index = number_in(deployment, "JobSpecModifyIndex");
-    const std::string status = text_in(deployment, "Status");
+    const std::string status = string_field(deployment, "Status");
     const bool waits = waits_for_promotion(deployment);
     if (index > version.index && (waits || has_ended(status))) {
       verdict.kind = Verdict::Kind::failed;
@@ -186,8 +186,8 @@ Verdict judge_failed(const JobVersion& version, const JobSnapshot& now, Verdict 
 
 Verdict judge_deployment(const JobVersion& version, const Json& deployment,
                          const JobSnapshot& now) {
-  const std::string status = text_in(deployment, "Status");
-  Verdict verdict{.deployment = text_in(deployment, "ID")};
+  const std::string status = string_field(deployment, "Status");
+  Verdict verdict{.deployment = string_field(deployment, "ID")};
   const std::int64_t missing = status == "successful" ? count_missing(version, now) : 0;
   if (missing > 0) {  // what had failed before it counts as placed
     verdict.kind = Verdict::Kind::failed;
@@ -201,7 +201,7 @@ Verdict judge_deployment(const JobVersion& version, const Json& deployment,
     verdict.status = status == "successful" ? "healthy" : "needs_promotion";
     return verdict;
   }
-  verdict.why = has_ended(status) ? one_line(text_in(deployment, "StatusDescription"))
+  verdict.why = has_ended(status) ? one_line(string_field(deployment, "StatusDescription"))
                                   : progress_of(deployment);
   if (status == "failed") {
     return judge_failed(version, now, std::move(verdict));
@@ -217,12 +217,12 @@ Verdict judge_deployment(const JobVersion& version, const Json& deployment,
 Verdict judge_batch(const std::vector<Json>& allocations) {
   std::size_t complete = 0;
   for (const Json& allocation : allocations) {
-    const std::string status = text_in(allocation, "ClientStatus");
+    const std::string status = string_field(allocation, "ClientStatus");
     const bool is_over = status == "failed" || status == "lost";
-    if (is_over && text_in(allocation, "FollowupEvalID").empty()) {
+    if (is_over && string_field(allocation, "FollowupEvalID").empty()) {
       return {.kind = Verdict::Kind::failed, .why = "an allocation is " + status};
     }
-    if (status == "complete" && text_in(allocation, "DesiredStatus") == "stop") {
+    if (status == "complete" && string_field(allocation, "DesiredStatus") == "stop") {
       return {.kind = Verdict::Kind::failed,
               .code = Code::nomad_changed,
               .why = "it was stopped before it completed"};
@@ -236,7 +236,7 @@ Verdict judge_batch(const std::vector<Json>& allocations) {
 }
 
 Verdict judge_alone(const JobVersion& version, const Json& job, const JobSnapshot& now) {
-  const std::string type = text_in(job, "Type");
+  const std::string type = string_field(job, "Type");
   const bool is_batch = type == "batch" || type == "sysbatch";
   const bool starts_others =
       field(job, "Periodic").is_object() || field(job, "ParameterizedJob").is_object();
@@ -287,13 +287,13 @@ std::vector<Json> all_allocations_of(const JobVersion& version, const JobSnapsho
 
 std::vector<Json> allocations_of(const JobVersion& version, const JobSnapshot& now) {
   std::vector<Json> own = all_allocations_of(version, now);
-  std::erase_if(own, [](const Json& one) { return !text_in(one, "NextAllocation").empty(); });
+  std::erase_if(own, [](const Json& one) { return !string_field(one, "NextAllocation").empty(); });
   return own;
 }
 
 Verdict judge(const JobVersion& version, const JobSnapshot& now) {
   const Json& deployment = one_at(now.deployments, "JobSpecModifyIndex", version.index);
-  if (has_ended(text_in(deployment, "Status"))) {
+  if (has_ended(string_field(deployment, "Status"))) {
     return judge_deployment(version, deployment, now);
   }
   Verdict undecided = judge_evaluations(now);

@@ -260,7 +260,7 @@ class RunStart {
     if (!report.error || report.error->code != Code::unfinished_run) {
       return std::nullopt;
     }
-    std::optional<RunRow> row = store_.find_run(text_in(report.error->detail, "run"));
+    std::optional<RunRow> row = store_.find_run(string_field(report.error->detail, "run"));
     const bool is_driven = row && store_.driver_of(row->id).pid != 0;
     const bool may_end =
         row && !is_driven &&

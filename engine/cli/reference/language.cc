@@ -162,7 +162,7 @@ std::string facts_of(const LanguageEntry& word) {
 std::string tables_of(const LanguageEntry& word) {
   std::string text = table_of("Arguments", word.parameters);
   if (word.parameters.empty()) {
-    text += table_of(word.name == "param" ? "Types" : "Fields", all_fields(word));
+    text += table_of(word.name == "param" ? "Functions" : "Fields", all_fields(word));
   }
   std::vector<Annotation> users = word.parameters;
   users.insert(users.end(), word.fields.begin(), word.fields.end());

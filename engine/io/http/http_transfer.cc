@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "engine/base/duration.h"
+#include "engine/base/utf8.h"
 #include "engine/io/http/http_sockets.h"
 #include "engine/io/http/http_text.h"
 
@@ -37,16 +38,6 @@ void check_header(std::string_view name, std::string_view value) {
 }
 
 using SlistPtr = std::unique_ptr<curl_slist, decltype(&::curl_slist_free_all)>;
-
-std::string_view trimmed(std::string_view text) {
-  while (!text.empty() && std::string_view(" \t\r\n").find(text.back()) != std::string_view::npos) {
-    text.remove_suffix(1);
-  }
-  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) {
-    text.remove_prefix(1);
-  }
-  return text;
-}
 
 bool equals_ignoring_case(std::string_view text, std::string_view lower_case) {
   return std::equal(

@@ -11,6 +11,7 @@
 #include "engine/base/file.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/text_file.h"
+#include "engine/base/utf8.h"
 #include "modules/eth/abi/json.h"
 #include "modules/eth/values/address.h"
 
@@ -19,7 +20,6 @@ namespace runbook::eth {
 namespace {
 
 constexpr std::size_t kPlaceholderDigits = 2 * kAddressBytes;
-constexpr std::string_view kSpace = " \t\r\n";
 
 using LibraryNames = std::map<std::size_t, std::string>;  ///< by where the address goes
 
@@ -29,12 +29,6 @@ using LibraryNames = std::map<std::size_t, std::string>;  ///< by where the addr
       Code::artifact_invalid,
       fmt::format("{}: {}{}{}", one_line(file), field, field.empty() ? "" : ": ", one_line(what)),
       std::move(hint));
-}
-
-std::string_view trimmed(std::string_view text) {
-  const std::size_t begin = std::min(text.find_first_not_of(kSpace), text.size());
-  text.remove_prefix(begin);
-  return text.substr(0, text.find_last_not_of(kSpace) + 1);
 }
 
 /// "__$5b3c…$__" is said by its digits; older compilers wrote "__file.sol:Math____".

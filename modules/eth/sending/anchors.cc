@@ -15,11 +15,6 @@ namespace {
 constexpr std::chrono::milliseconds kWaitsForNode{60'000};
 constexpr std::chrono::milliseconds kLooksAgain{200};
 
-std::string text_under(const Json& call, const char* key) {
-  const Json text = call.value(key, Json());
-  return text.is_string() ? text.get<std::string>() : std::string();
-}
-
 ChainRead is_block(const SettledCall& call) {
   ChainRead read;
   read.request = {"eth_getBlockByNumber", Json::array({hex_number(call.block), false})};
@@ -187,14 +182,14 @@ std::vector<SettledCall> settled_calls(const Json& calls, const ChainIdentity& c
   for (const Json& call : calls) {
     const std::optional<std::uint64_t> block = count_option(call, "block");
     const ChainIdentity its_chain{.chain_id = count_option(call, "chain_id").value_or(0),
-                                  .genesis = text_under(call, "genesis")};
+                                  .genesis = string_field(call, "genesis")};
     if (block && may_be_same(its_chain, chain) &&
         count_option(call, "resets").value_or(0) >= resets) {
-      settled.push_back({.step = text_under(call, "step"),
-                         .hash = text_under(call, "hash"),
+      settled.push_back({.step = string_field(call, "step"),
+                         .hash = string_field(call, "hash"),
                          .block = *block,
-                         .block_hash = text_under(call, "block_hash"),
-                         .address = text_under(call, "address"),
+                         .block_hash = string_field(call, "block_hash"),
+                         .address = string_field(call, "address"),
                          .sender = address_option(call, "sender"),
                          .nonce = count_option(call, "nonce")});
     }

@@ -18,19 +18,7 @@ local known = {
   admins = param.list { help = 'IAM users with full access, such as ada,grace' },
 }
 
---- Parameters by name from those above, and those that a recipe alone has.
---- @param names string[]
---- @param own? table parameters by name
-function parameters.of(names, own)
-  local chosen = {}
-  for _, name in ipairs(names) do
-    chosen[name] = known[name]
-  end
-  for name, declaration in pairs(own or {}) do
-    chosen[name] = declaration
-  end
-  return chosen
-end
+parameters.of = param.picker(known)
 
 --- Ends the run where a parameter that the journal has as it is holds a password or a token. `lock` of a recipe calls
 --- it: that is asked before anything is written down.

@@ -8,18 +8,6 @@ local known = {
   chain_id = param.integer { default = 1337, help = 'expected chain ID of rpc_url' },
 }
 
---- Parameters by name from those above, and those that a recipe alone has.
---- @param names string[]
---- @param own? table parameters by name
-function parameters.of(names, own)
-  local chosen = {}
-  for _, name in ipairs(names) do
-    chosen[name] = known[name]
-  end
-  for name, declaration in pairs(own or {}) do
-    chosen[name] = declaration
-  end
-  return chosen
-end
+parameters.of = param.picker(known)
 
 return parameters

@@ -28,18 +28,6 @@ local ALL = {
 
 local parameters = {}
 
---- @param names string[] of those that the recipe takes
---- @param own? table of its own
---- @return table for `recipe { params = … }`
-function parameters.of(names, own)
-  local params = {}
-  for name, declaration in pairs(own or {}) do
-    params[name] = declaration
-  end
-  for _, name in ipairs(names) do
-    params[name] = ALL[name]
-  end
-  return params
-end
+parameters.of = param.picker(ALL)
 
 return parameters

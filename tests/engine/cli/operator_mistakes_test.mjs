@@ -202,3 +202,14 @@ test('a nil among the arguments of a command is rejected, wherever it is', async
   await exits(project, 0, 'runbook run r.lua');
   assert.ok(project.exists('ran'));
 });
+
+test('param.picker selects shared parameters, and rejects an unknown name', async (t) => {
+  const project = new Project(t);
+  const recipe = (name) => `local pick = param.picker { a = param.integer { default = 1 }, b = param.string {} }
+    local p = recipe { params = pick({ '${name}' }, { c = param.integer { default = 2 } }) }
+    output { sum = p.a + p.c }`;
+  project.write('r.lua', recipe('a'));
+  assert.match(await exits(project, 0, 'runbook check r.lua && runbook run r.lua'), /sum: 3/);
+  project.write('r.lua', recipe('z'));
+  assert.match(await exits(project, 3, 'runbook run r.lua'), /r\.lua:2.*there is no shared parameter named z/s);
+});
