@@ -3,17 +3,15 @@
 #include <algorithm>
 #include <vector>
 
-#include "engine/base/secrets/redactor.h"
-
 namespace runbook {
 
 namespace {
 
-thread_local std::vector<const Redactor*> t_session_redactors;
+thread_local std::vector<const SecretMask*> t_session_redactors;
 
 }  // namespace
 
-SessionMasking::SessionMasking(const Redactor& redactor) : redactor_(&redactor) {
+SessionMasking::SessionMasking(const SecretMask& redactor) : redactor_(&redactor) {
   t_session_redactors.push_back(redactor_);
 }
 
@@ -21,8 +19,12 @@ SessionMasking::~SessionMasking() {
   t_session_redactors.erase(std::ranges::find(t_session_redactors, redactor_));
 }
 
+bool is_masking_session_secrets() {
+  return !t_session_redactors.empty();
+}
+
 std::string mask_session_secrets(std::string_view text) {
-  if (t_session_redactors.empty()) {
+  if (!is_masking_session_secrets()) {
     return std::string(text);
   }
   return t_session_redactors.back()->redact(text);

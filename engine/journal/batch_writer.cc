@@ -216,7 +216,8 @@ void BatchWriter::write_pending(std::unique_lock<std::mutex>& lock) {
     batch.append.run = run_;
     link_events(batch.append, head_, head_hash_);
     store_.append(batch.append);
-    is_quick_ = std::chrono::steady_clock::now() - begun < kQuickCommit;
+    batch.duration = std::chrono::steady_clock::now() - begun;
+    is_quick_ = batch.duration < kQuickCommit;
     head_ += batch.events.size();
     head_hash_ = batch.append.head_hash;
     for (std::size_t i = 0; after_commit_ && i < batch.events.size(); ++i) {

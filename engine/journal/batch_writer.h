@@ -32,7 +32,8 @@ class BatchWriter {
   /// to free memory on another thread is slow.
   struct Batch {
     Append append;
-    std::vector<Event> events;  ///< those of `append`, as observers get them
+    std::vector<Event> events;                       ///< those of `append`, as observers get them
+    std::chrono::steady_clock::duration duration{};  ///< of the commit
   };
   /// What happened since the last call of take_progress().
   struct Progress {

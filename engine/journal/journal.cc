@@ -10,6 +10,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 
+#include "engine/base/log.h"
 #include "engine/journal/batch_writer.h"
 #include "engine/journal/effects.h"
 #include "engine/journal/fold.h"
@@ -38,6 +39,25 @@ void resume_while(Loop& loop, std::deque<Waiting>& all, IsOver is_over) {
     asio::post(loop.context(), std::move(all.front().resume));
     all.pop_front();
   }
+}
+
+/// Logs the types and steps of the events, but not their payloads.
+void log_commit(const BatchWriter::Batch& batch) {
+  if (!is_debug_logging() || batch.events.empty()) {
+    return;
+  }
+  const std::chrono::duration<double, std::milli> duration = batch.duration;
+  std::string line =
+      fmt::format("commit of events {} to {} ({:.1f} ms)", batch.events.front().sequence,
+                  batch.events.back().sequence, duration.count());
+  std::string_view separator = ":";
+  for (const Event& event : batch.events) {
+    line += fmt::format("{} {}", std::exchange(separator, ","), event_name(event.payload));
+    if (!event.step.empty()) {
+      line += fmt::format(" \"{}\"", event.step);
+    }
+  }
+  log_debug(line);
 }
 
 }  // namespace
@@ -143,6 +163,7 @@ void Journal::Impl::flush() {
 void Journal::Impl::deliver() {
   BatchWriter::Progress progress = writer.take_progress();
   for (BatchWriter::Batch& batch : progress.batches) {
+    log_commit(batch);
     for (const Event& event : batch.events) {
       for (std::size_t i = 0; i < observers.size(); ++i) {
         observers[i](event);

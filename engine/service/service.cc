@@ -16,6 +16,7 @@
 
 #include "engine/base/file.h"
 #include "engine/base/file_lock.h"
+#include "engine/io/process/process_log.h"
 #include "engine/io/process/process_table.h"
 #include "engine/io/process/program.h"
 #include "engine/service/service_files.h"
@@ -195,7 +196,8 @@ Task<ServiceStatus> Services::start(ServiceSpec spec) {
   }
   const FileDescriptor read_end(ends[0]);
   FileDescriptor write_end(ends[1]);
-  impl_->launch_supervisor(files.spec, write_end.get());
+  const LaunchResult supervisor = impl_->launch_supervisor(files.spec, write_end.get());
+  log_command(supervisor.pid, "supervises", spec.argv);
   write_end.reset();
   std::string answer;
   co_await impl_->loop.blocking([&] { answer = read_answer(read_end.get()); });

@@ -16,4 +16,20 @@ std::string_view effect_name(Effect effect) {
   return "once";
 }
 
+std::string_view verdict_of(const Outcome& outcome) {
+  switch (outcome.kind) {
+    case Outcome::Kind::done:
+      return "done";
+    case Outcome::Kind::failed:
+      return "failed";
+    case Outcome::Kind::not_done:
+      return "not done";
+    case Outcome::Kind::in_progress:
+      return "in progress";
+    case Outcome::Kind::cannot_tell:
+      break;
+  }
+  return "unknown";
+}
+
 }  // namespace runbook

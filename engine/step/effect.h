@@ -50,4 +50,7 @@ struct Outcome {
   }
 };
 
+/// Returns the kind of the outcome in words, such as "not done".
+std::string_view verdict_of(const Outcome& outcome);
+
 }  // namespace runbook

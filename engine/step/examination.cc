@@ -7,6 +7,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
+#include "engine/base/log.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/valid_text.h"
@@ -95,7 +96,10 @@ Task<Outcome> ask_until_settled(Session& session, Probe probe, std::string path,
   const auto deadline = session.loop.clock().steady() + limit;
   std::chrono::milliseconds wait = kFirstWait;
   for (;;) {
+    log_debug(fmt::format("probe of step \"{}\" started", path));
     Outcome outcome = co_await ask_once(probe);
+    log_debug(fmt::format("probe of step \"{}\": {}{}{}", path, verdict_of(outcome),
+                          outcome.text.empty() ? "" : ": ", outcome.text));
     if (outcome.kind != Outcome::Kind::in_progress) {
       co_return outcome;
     }

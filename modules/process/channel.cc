@@ -20,6 +20,7 @@
 #include "engine/base/id.h"
 #include "engine/io/process/child_streams.h"
 #include "engine/io/process/launcher.h"
+#include "engine/io/process/process_log.h"
 #include "engine/io/process/program.h"
 #include "modules/process/channel_reply.h"
 
@@ -140,6 +141,7 @@ Channel::Channel(Loop& loop, const ProcessSpec& spec, const std::string& server)
     throw_launch_failed(program, plan, launched);
   }
   pid_ = launched.pid;
+  log_command(pid_, "started as a channel", argv);
   process_ = FileDescriptor(launched.pidfd);
   out_ = std::move(out.read_end);
   err_ = std::move(err.read_end);
@@ -158,6 +160,7 @@ Task<ProcessResult> Channel::run(const ProcessSpec& spec, CancelPtr cancel) {
   const std::string token = new_uuid();
   ProcessResult result;
   result.pid = pid_;
+  log_command(pid_, "runs through its channel", spec.argv);
   ChannelReply out(Stream::out, token, spec, result);
   ChannelReply err(Stream::err, token, spec, result);
   InputWatch watch(loop_, {out_.get(), err_.get(), process_.get()});
@@ -196,6 +199,7 @@ Task<ProcessResult> Channel::run(const ProcessSpec& spec, CancelPtr cancel) {
   }
   result.duration =
       std::chrono::duration_cast<std::chrono::milliseconds>(loop_.clock().steady() - started);
+  log_command_result(result);
   co_return result;
 }
 

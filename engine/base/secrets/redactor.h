@@ -8,15 +8,16 @@
 #include <vector>
 
 #include "engine/base/json.h"
+#include "engine/base/session_masking.h"
 
 namespace runbook {
 
 /// Replaces the values that it knows by "[secret NAME]", in every form in which a tool may print
 /// them (secret_forms.h). For one thread.
-class Redactor {
+class Redactor final : public SecretMask {
  public:
   Redactor();
-  ~Redactor();
+  ~Redactor() override;
   /// Masks a value from now on. Throws Error(secret_too_short) if it has fewer than 6 bytes.
   void add(std::string_view name, std::string_view value);
   /// Returns whether there is no secret to mask.
@@ -24,7 +25,7 @@ class Redactor {
   /// Calls `told`, in place of the one before, with each value that is added from now on.
   void tell(std::function<void(std::string_view value)> told) { told_ = std::move(told); }
   /// Returns the text with "[secret NAME]" in place of each secret.
-  std::string redact(std::string_view text) const;
+  std::string redact(std::string_view text) const override;
   std::string redact(const std::string& text) const { return redact(std::string_view(text)); }
   std::string redact(const char* text) const { return redact(std::string_view(text)); }
   /// Returns the value with all its strings masked, keys included.

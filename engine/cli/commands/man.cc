@@ -43,6 +43,12 @@ constexpr std::string_view kTail = R"(.SH ENVIRONMENT
 The state directory; \fB\-\-state\fR overrides it.
 Projects can share a state directory: each run resumes in its own project.
 .TP
+.B RUNBOOK_LOG
+If set to \fBdebug\fR, runbook logs commands, HTTP requests, probes and journal commits to stderr, with secrets masked.
+.TP
+.B RUNBOOK_LOG_FILE
+A file to append the debug log to, instead of stderr.
+.TP
 .B CI
 If set, runbook never prompts for input.
 .TP

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "engine/base/error.h"
+#include "engine/base/log.h"
 
 namespace runbook {
 
@@ -31,9 +32,11 @@ constexpr std::array<std::pair<std::string_view, OutputFormat>, 5> kFormats = {
      {"json", OutputFormat::json},
      {"quiet", OutputFormat::quiet}}};
 
-/// A terminal that can move its cursor up.
+/// Returns whether stderr is a terminal that can be redrawn, and the debug log does not write to
+/// it.
 bool is_screen() {
-  return isatty(STDERR_FILENO) == 1 && !variable("TERM").empty() && variable("TERM") != "dumb";
+  return !is_debug_logging_to_stderr() && isatty(STDERR_FILENO) == 1 && !variable("TERM").empty() &&
+         variable("TERM") != "dumb";
 }
 
 OutputFormat format_of_session() {

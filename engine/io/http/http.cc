@@ -8,6 +8,7 @@
 #include "engine/io/http/http_multi.h"
 #include "engine/io/http/http_transfer.h"
 #include "engine/io/http/http_url.h"
+#include "engine/io/http/request_log.h"
 
 namespace runbook {
 
@@ -159,14 +160,23 @@ Task<HttpResponse> HttpClient::send(HttpRequest request, CancelPtr cancel) {
     if (ends_requests(*cancel)) {
       throw Cancelled(cancel->reason());
     }
+    const RequestLog log(request);
     Abortable abortable{lease, *cancel};
     const Cancel::Registration registration = cancel->on_change([&abortable] { abortable.look(); });
     co_await lease.multi().perform(lease.transfer());
     if (abortable.is_aborted) {
+      log.write("cancelled");
       throw Cancelled(cancel->reason());
     }
-    HttpResponse response = lease.transfer().finish(request);
+    HttpResponse response;
+    try {
+      response = lease.transfer().finish(request);
+    } catch (const Error& error) {
+      log.write("failed: " + error.message);
+      throw;
+    }
     response.duration = since(clock, started);
+    log.write(response);
     std::optional<std::string> target = redirect_target(request, response);
     if (!target || redirects == kMaxRedirects) {
       co_return response;

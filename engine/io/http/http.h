@@ -34,6 +34,7 @@ struct HttpRequest {
   bool may_resend = false;
   std::string ca_file;                         ///< PEM, instead of the system's
   std::string client_certificate, client_key;  ///< PEM, to say who asks; one file may have both
+  std::string label;  ///< identifies the request in the debug log, such as a JSON-RPC method
 };
 
 struct HttpResponse {

@@ -16,6 +16,7 @@
 
 #include "engine/base/error.h"
 #include "engine/io/process/child_streams.h"
+#include "engine/io/process/process_log.h"
 #include "engine/io/process/process_table.h"
 #include "engine/io/process/program.h"
 #include "engine/io/process/reaper.h"
@@ -31,29 +32,8 @@ namespace {
 constexpr std::chrono::milliseconds kSweepInterval{20};
 constexpr std::chrono::milliseconds kAfterKill{1'000};  // for what sleeps uninterruptibly
 constexpr std::chrono::milliseconds kLook{500};         // whether a script's terraform still saves
-constexpr std::size_t kSpareBuffers = 128;
 
 }  // namespace
-
-ChildHost::ChildHost(Loop& the_loop, Reaper* the_reaper)
-    : loop(the_loop), reaper(the_reaper), null(open("/dev/null", O_RDWR | O_CLOEXEC)) {
-  signal(SIGCHLD, SIG_DFL);  // a parent may have left it ignored, which loses every exit status
-}
-
-std::unique_ptr<char[]> ChildHost::take_buffer() {
-  if (free_buffers.empty()) {
-    return std::make_unique_for_overwrite<char[]>(Child::kBufferBytes);
-  }
-  std::unique_ptr<char[]> buffer = std::move(free_buffers.back());
-  free_buffers.pop_back();
-  return buffer;
-}
-
-void ChildHost::give_back(std::unique_ptr<char[]> buffer) {
-  if (free_buffers.size() < kSpareBuffers) {
-    free_buffers.push_back(std::move(buffer));
-  }
-}
 
 Child::Child(ChildHost& host, ProcessSpec spec, CancelPtr cancel)
     : host_(host),
@@ -118,8 +98,10 @@ void Child::launch(LaunchPlan plan, std::string command, const std::function<voi
     if (terminal_) {
       terminal_->take_back();
     }
+    log_command(launched.pid, "failed to start", spec_.argv);
     throw_launch_failed(program, plan, launched);
   }
+  log_command(launched.pid, "started", spec_.argv);
   result_.pid = launched.pid;
   process_.assign(launched.pidfd);
   if (!spec_.interactive) {
@@ -159,7 +141,7 @@ void Child::start_reading(Output& output, FileDescriptor read_end, FileDescripto
 
 void Child::read(Output& output) {
   output.pipe.async_read_some(
-      asio::buffer(output.buffer.get(), kBufferBytes),
+      asio::buffer(output.buffer.get(), ChildHost::kBufferBytes),
       [self = shared_from_this(), &output](const error_code& failure, std::size_t count) {
         if (!output.open) {
           return;
@@ -394,6 +376,7 @@ void Child::complete() {
   drain_.cancel();
   result_.duration =
       std::chrono::duration_cast<std::chrono::milliseconds>(host_.loop.clock().steady() - started_);
+  log_command_result(result_);
   done_.open();
 }
 

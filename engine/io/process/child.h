@@ -14,6 +14,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "engine/base/file.h"
+#include "engine/io/process/child_host.h"
 #include "engine/io/process/launcher.h"
 #include "engine/io/process/line_splitter.h"
 #include "engine/io/process/process.h"
@@ -21,23 +22,8 @@
 
 namespace runbook {
 
-/// What all children of an engine share, and outlives them. Gives SIGCHLD its default action.
-struct ChildHost {
-  ChildHost(Loop& the_loop, Reaper* the_reaper);
-  /// Returns a buffer of Child::kBufferBytes, to be given back when it is no longer used.
-  std::unique_ptr<char[]> take_buffer();
-  void give_back(std::unique_ptr<char[]> buffer);  ///< frees it if enough are spare
-
-  Loop& loop;
-  Reaper* reaper;       ///< may be null
-  FileDescriptor null;  ///< /dev/null, the stdin of most children
-  std::vector<std::unique_ptr<char[]>> free_buffers;
-};
-
 class Child : public std::enable_shared_from_this<Child> {
  public:
-  static constexpr std::size_t kBufferBytes = std::size_t{64} << 10;
-
   Child(ChildHost& host, ProcessSpec spec, CancelPtr cancel);  ///< `cancel` may be null
   ~Child();  ///< kills it if it still runs: its loop was given up
   Child(const Child&) = delete;

@@ -3,17 +3,18 @@
 #include <errno.h>
 #include <fmt/core.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <fstream>
 #include <iterator>
 
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/utf8.h"
+#include "engine/io/process/boost_process.h"
 #include "engine/io/process/process.h"
 #include "engine/io/process/process_table.h"
 
@@ -23,12 +24,6 @@ namespace {
 
 bool has_name(const std::string& entry, std::string_view name) {
   return entry.size() > name.size() && entry.starts_with(name) && entry[name.size()] == '=';
-}
-
-bool is_executable_file(const std::filesystem::path& path) {
-  struct stat status = {};
-  return access(path.c_str(), X_OK) == 0 && stat(path.c_str(), &status) == 0 &&
-         S_ISREG(status.st_mode);
 }
 
 /// A cause that we can name better than the system does.
@@ -107,9 +102,11 @@ bool runs_another(std::string_view name) {
 
 Environment Environment::inherited() {
   Environment environment;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    environment.entries_.emplace_back(*entry);
+  for (const bp::environment::key_value_pair_view entry : bp::environment::current()) {
+    environment.entries_.emplace_back(entry.c_str());
   }
+  // The debug log of a nested runbook would displace the error in its step's output.
+  environment.unset("RUNBOOK_LOG");
   return environment;
 }
 
@@ -132,7 +129,7 @@ std::string_view Environment::value_or(std::string_view name, std::string_view f
 }
 
 const char* const* Environment::pointers() {
-  pointers_ = argument_pointers(entries_);
+  pointers_ = bp::process_environment(entries_).env;
   return pointers_.data();
 }
 
@@ -148,18 +145,24 @@ std::vector<const char*> argument_pointers(const std::vector<std::string>& argum
 
 std::optional<std::filesystem::path> find_program(std::string_view name,
                                                   std::string_view path_variable) {
-  while (!path_variable.empty()) {
-    const std::string_view folder = path_variable.substr(0, path_variable.find(':'));
-    path_variable.remove_prefix(std::min(path_variable.size(), folder.size() + 1));
-    if (!folder.starts_with('/')) {
-      continue;
-    }
-    std::filesystem::path path = std::filesystem::path(folder) / name;
-    if (is_executable_file(path)) {
-      return path;
+  // Boost would search relative and empty entries in the current directory.
+  const bp::environment::value directories{std::string(path_variable)};
+  std::string path = "PATH=";
+  for (const auto directory : directories) {
+    if (!directory.empty() && directory.front() == '/') {
+      path.append(directory.data(), directory.size()).push_back(':');
     }
   }
-  return std::nullopt;
+  if (!path.ends_with(':')) {
+    return std::nullopt;
+  }
+  path.pop_back();
+  const std::array<bp::environment::key_value_pair, 1> environment = {path};
+  const auto found = bp::environment::find_executable(std::string(name), environment);
+  if (found.empty()) {
+    return std::nullopt;
+  }
+  return found.string();
 }
 
 std::string locate_program(const std::string& program, std::string_view path_variable) {

@@ -16,7 +16,7 @@ namespace runbook {
 /// "NAME=value" texts, and the pointers exec wants.
 class Environment {
  public:
-  /// Returns a copy of this process's own environment.
+  /// Returns a copy of this process's own environment, without RUNBOOK_LOG.
   static Environment inherited();
   /// Sets a variable, or replaces it.
   void set(std::string_view name, std::string_view value);

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <optional>
 
+#include "engine/base/log.h"
 #include "engine/base/shown_text.h"
 #include "engine/io/http/http_text.h"
 #include "engine/io/rpc/jsonrpc_methods.h"
@@ -178,6 +179,7 @@ Json take_result(const Context& context, Json body, std::int64_t id) {
     throw invalid_answer(context, "belongs to another request (its id differs)");
   }
   if (const Json error = error_of(body); !error.is_null()) {
+    log_debug(fmt::format("JSON-RPC {} returned an error", context.method));
     throw refusal_error(context.method, with_status(context, error));
   }
   return std::move(body["result"]);
@@ -241,6 +243,9 @@ Task<Json> JsonRpcClient::call(const JsonRpcEndpoint& endpoint, JsonRpcCall call
   std::string body;
   append_call(body, call, id);
   HttpRequest request = to_request(endpoint, std::move(body), is_read_method(call.method));
+  if (is_debug_logging()) {
+    request.label = call.method;
+  }
   Context context{endpoint, std::move(call.method)};
   const HttpResponse response = co_await http_.send(std::move(request), std::move(cancel));
   context.note(response);
@@ -262,6 +267,9 @@ Task<std::vector<JsonRpcAnswer>> JsonRpcClient::batch(const JsonRpcEndpoint& end
     return is_read_method(call.method);
   });
   HttpRequest request = to_request(endpoint, std::move(body), only_looks);
+  if (is_debug_logging()) {
+    request.label = fmt::format("batch of {}: {}, ...", calls.size(), calls.front().method);
+  }
   Context context{endpoint, fmt::format("batch of {}", calls.size())};
   const HttpResponse response = co_await http_.send(std::move(request), std::move(cancel));
   context.note(response);
