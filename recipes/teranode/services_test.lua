@@ -82,14 +82,15 @@ test('one entry more is a service of processes, containers and pods', function()
   local its = service('faucet', { 'blockchain' }, { http = 8097 })
   its.says, its.addresses = 'gives coins away', { faucet_httpListenAddress = '127.0.0.1:{http}' }
   its.kubernetes = { spec = 'faucet', deployment = 'faucet' }
+  -- Other tests run whenever this one waits for a module, so no module is called while the list is changed.
   table.insert(services.all, its)
   local chosen = services.choose(nil, 'regtest')
   local node = folder.describe({ folder = 'teranode', network = 'regtest', nodes = 1 }, chosen, 'program')[1]
+  local spec = cluster.manifest('miner1', { image = 'i', storage_class = 'nfs', storage = '1Gi', secrets = {} }).spec
+  services.all[#services.all] = nil
   local text = compose_file.text({ project = 'p', network = 'regtest', image = 'i' }, { {
     name = 'n', folder = '', prefix = '', services = { its }, ports = { faucet = {} }, starts = {},
   } })
-  local spec = cluster.manifest('miner1', { image = 'i', storage_class = 'nfs', storage = '1Gi', secrets = {} }).spec
-  services.all[#services.all] = nil
   test.equal({ node.health.faucet, node.processes.teranode[12] }, { 'http://127.0.0.1:8000', 'faucet' })
   assert(text:find('\n  faucet:\n    <<: *n\n    command: [-all=0, -faucet=1]\n', 1, true), text)
   test.equal({ spec.faucet.enabled, cluster.enabling({ its }).spec.faucet }, { false, { enabled = true } })
