@@ -21,25 +21,49 @@ const std::map<std::string, Folders> kArrows = {
     {"step", {"journal", "io", "base"}},
     {"lua", {"step", "io", "base"}},
     {"service", {"io", "base"}},
-    {"recipe", {"lua", "service", "base"}},
+    {"recipe", {"lua", "base"}},
+    {"session", {"recipe", "service"}},
+    {"operator", {"session"}},
+    {"runner", {"operator"}},
     {"check", {"recipe", "lua", "base"}},
     {"view", {"journal", "base"}},
-    {"testing", {"recipe", "view"}},
-    {"cli", {"recipe", "check", "view", "service", "testing"}},
+    {"testing", {"runner", "view"}},
+    {"cli", {"runner", "check", "view", "service", "testing"}},
+};
+
+/// Includes between an engine folder and its subfolders. Each subfolder needs a row.
+const std::map<std::string, Folders> kInnerArrows = {
+    {"engine/base/formats", {"engine/base"}},
+    {"engine/base/secrets", {"engine/base/formats"}},
+    {"engine/io/terminal", {"engine/io"}},
+    {"engine/io/process", {"engine/io/terminal"}},
+    {"engine/io/http", {"engine/io"}},
+    {"engine/io/rpc", {"engine/io/http"}},
+    {"engine/lua/calls", {"engine/lua"}},
+    {"engine/lua/globals", {"engine/lua/calls"}},
+    {"engine/cli/shared", {}},
+    {"engine/cli/reference", {"engine/cli/shared"}},
+    {"engine/cli/commands", {"engine/cli/reference"}},
+    {"engine/cli/doctor", {"engine/cli/shared"}},
+    {"engine/cli/completion", {"engine/cli/commands"}},
+    {"engine/cli", {"engine/cli/completion", "engine/cli/doctor"}},
 };
 
 /// Third-party libraries whose headers are heavy or whose use is one folder's business.
 const std::map<std::string, Folders> kLibraries = {
     {"<CLI/", {"engine/cli"}},
-    {"<yaml-cpp/", {"engine/base"}},
-    {"<toml++/", {"engine/base", "modules/chainlink"}},
+    {"<yaml-cpp/", {"engine/base/formats"}},
+    {"<toml++/", {"engine/base/formats", "modules/chainlink"}},
     {"<kainjow/", {"modules/template"}},
     {"<spdlog/", {"engine/base"}},
     {"<sqlite3", {"engine/store"}},
-    {"<curl/", {"engine/io"}},
-    {"<openssl/", {"engine/base", "engine/io", "modules/crypto", "modules/eth/keys"}},
+    {"<curl/", {"engine/io/http"}},
+    {"<boost/process", {"engine/io/process"}},
+    {"<openssl/", {"engine/base", "modules/crypto", "modules/eth/keys"}},
     {"<secp256k1", {"modules/eth/keys"}},
-    {"<lua.hpp", {"engine/lua", "engine/recipe", "engine/check"}},
+    {"<lua.hpp",
+     {"engine/lua", "engine/lua/calls", "engine/lua/globals", "engine/recipe", "engine/session",
+      "engine/check"}},
     {"<luajit", {"engine/lua"}},
     {"<boost/multiprecision", {"engine/base"}},
 };
@@ -113,7 +137,45 @@ bool may_module_include(const std::string& module, const std::string& included) 
           reach(kModuleArrows, module).contains(second_level(included)));
 }
 
+/// Returns a line for each include that points the wrong way inside an engine folder.
+std::vector<std::string> backward_includes(const std::vector<File>& files) {
+  std::vector<std::string> complaints;
+  for (const File& file : files) {
+    const std::string part = "engine/" + second_level(file.path);
+    if (!file.path.starts_with(part + "/") || !is_cpp(file)) {
+      continue;
+    }
+    const std::string folder = folder_of(file.path);
+    if (folder != part && !kInnerArrows.contains(folder)) {
+      complaints.push_back(file.path + ": " + folder + " has no row in kInnerArrows");
+      continue;
+    }
+    const Folders allowed = reach(kInnerArrows, folder);
+    for (const std::string& included : includes_of(file)) {
+      if (included.starts_with(part + "/") && !allowed.contains(folder_of(included))) {
+        complaints.push_back(file.path + " includes " + included);
+      }
+    }
+  }
+  return complaints;
+}
+
 }  // namespace
+
+TEST_CASE("Includes between the subfolders of an engine folder point one way", "[lint]") {
+  expect_none(backward_includes(all_files()));
+}
+
+TEST_CASE("A backward include and an unlisted subfolder are found", "[lint]") {
+  const std::string text = "#include \"engine/io/http/http.h\"\n";
+  CHECK(backward_includes({{"engine/io/rpc/a.cc", text}, {"engine/step/a.cc", text}}).empty());
+  CHECK(backward_includes({{"engine/io/a.cc", text},
+                           {"engine/io/process/a.cc", text},
+                           {"engine/io/new/a.cc", ""}}) ==
+        std::vector<std::string>{"engine/io/a.cc includes engine/io/http/http.h",
+                                 "engine/io/process/a.cc includes engine/io/http/http.h",
+                                 "engine/io/new/a.cc: engine/io/new has no row in kInnerArrows"});
+}
 
 TEST_CASE("Every engine folder has its arrows, and follows them", "[lint]") {
   std::vector<std::string> complaints;
@@ -150,6 +212,9 @@ TEST_CASE("Every row is of a folder that there is", "[lint]") {
   };
   for (const auto& [folder, reached] : kArrows) {
     check("engine/" + folder);
+  }
+  for (const auto& [folder, reached] : kInnerArrows) {
+    check(folder);
   }
   for (const auto& [library, wrapping] : kLibraries) {
     std::ranges::for_each(wrapping, check);

@@ -92,6 +92,35 @@ TEST_CASE("The top of the tree is fixed", "[lint]") {
   expect_none({complaints.begin(), complaints.end()});
 }
 
+TEST_CASE("The tests directory has at most 15 entries", "[lint]") {
+  std::set<std::string> entries;
+  for (const File& file : all_files()) {
+    if (file.path.starts_with("tests/")) {
+      entries.insert(split(file.path, '/')[1]);
+    }
+  }
+  CHECK(entries.size() <= 15);
+}
+
+TEST_CASE("Each file that is exempt from the linters exists", "[lint]") {
+  std::set<std::string> paths;
+  std::string list;
+  for (const File& file : all_files()) {
+    paths.insert(file.path);
+    if (file.path == "tests/real/lint-exempt.txt") {
+      list = file.text;
+    }
+  }
+  REQUIRE_FALSE(list.empty());
+  std::vector<std::string> complaints;
+  for (const std::string& line : split(list, '\n')) {
+    if (!line.empty() && !line.starts_with('#') && !paths.contains(line)) {
+      complaints.push_back("lint-exempt.txt lists " + line + ": update or remove the line");
+    }
+  }
+  expect_none(complaints);
+}
+
 TEST_CASE("Each folder says what it is for", "[lint]") {
   std::set<std::string> wanted = {"engine", "modules", "stdlib", "examples", "recipes", "tests"};
   std::set<std::string> present;

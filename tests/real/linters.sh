@@ -1,32 +1,39 @@
 #!/bin/sh
 # Runs clang-tidy on new C++ files, and the type checks of lua-language-server on new Lua libraries.
 #   sh tests/real/linters.sh
-# A file is new if it was added after BASE, the last commit before these checks; a moved file is not.
+# A file is new unless lint-exempt.txt lists it. With RUNBOOK_LINT_BASE=COMMIT, only files that differ from that commit
+# are checked. clang_tidy.mjs also skips files that have not changed since they passed on this machine.
 # luacheck runs on all Lua files in tests/run.sh.
 set -eu
 
-BASE=b798ade3
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 cd "$top"
 
-if ! git cat-file -e "$BASE^{commit}" 2>/dev/null; then
-  printf 'linters: commit %s is needed to tell which files are new. In a shallow clone: git fetch --unshallow\n' "$BASE" >&2
-  exit 1
-fi
-
 # new_files PATHSPEC…
-new_files() { git diff --name-only --find-renames --diff-filter=A -l0 "$BASE" -- "$@"; }
+new_files() {
+  if [ -n "${RUNBOOK_LINT_BASE:-}" ]; then
+    tracked=$(git diff --name-only --diff-filter=d "$RUNBOOK_LINT_BASE" -- "$@") || return
+  else
+    tracked=$(git ls-files -- "$@") || return
+  fi
+  untracked=$(git ls-files --others --exclude-standard -- "$@") || return
+  # grep exits with 1 if no file is left.
+  printf '%s\n' "$tracked" "$untracked" | grep -vxF -e '' -f tests/real/lint-exempt.txt || [ $? = 1 ]
+}
 
 check_cpp() {
-  cmake -S . -B build/clang -G Ninja -DCMAKE_CXX_COMPILER=clang++-14 -DCMAKE_C_COMPILER=clang-14 >/dev/null
+  files=$(new_files '*.cc' '*.h') || return
+  [ -n "$files" ] || return 0
+  cmake -S . -B build/clang -G Ninja -DCMAKE_CXX_COMPILER=clang++-14 -DCMAKE_C_COMPILER=clang-14 >/dev/null || return
   # shellcheck disable=SC2046  # one word per file
-  node tests/real/clang_tidy.mjs build/clang "$cache/tidy" $(new_files '*.cc' '*.h')
+  node tests/real/clang_tidy.mjs build/clang "$cache/tidy" $files
 }
 
 # The workspace has the directories of the new files, and the definitions of `runbook meta`. The whole tree takes minutes.
 check_lua() {
-  files=$(new_files 'modules/*.lua' 'stdlib/*.lua' 'engine/*.lua' 'recipes/*/lib/*.lua' ':!*/examples/*' ':!*_test.lua')
+  files=$(new_files 'modules/*.lua' 'stdlib/*.lua' 'engine/*.lua' 'recipes/*/lib/*.lua' ':!*/examples/*' ':!*_test.lua') ||
+    return
   [ -n "$files" ] || return 0
   workspace=$top/build/lua-types
   report=$workspace/report.json
