@@ -52,11 +52,14 @@ class Chains {
     RB_CHECK(count == fmt::format("0x{:x}", transactions));
     return taken;
   }
+  /// Throws if the command fails, or still runs after two minutes (exit code 124).
   void run(const std::vector<std::string>& command, const Environment& environment) const {
-    const Ran ran = test::run_program(command, path(), environment);
+    std::vector<std::string> limited = {"timeout", "--kill-after=5", "120"};
+    limited.insert(limited.end(), command.begin(), command.end());
+    const Ran ran = test::run_program(limited, path(), environment);
     if (ran.exit != 0) {
-      throw std::runtime_error(
-          fmt::format("{} ended with {}: {}{}", command.at(0), ran.exit, ran.out, ran.err));
+      throw std::runtime_error(fmt::format("{} {} ended with {}: {}{}", command.at(0),
+                                           command.at(1), ran.exit, ran.out, ran.err));
     }
   }
 

@@ -1,13 +1,11 @@
 // Which parts of the second tier run after a change: tests/real/run.sh --plan, in a small
 // repository of its own whose folder has an awkward name.
-#include <sys/wait.h>
-
-#include <cstdio>
 #include <filesystem>
 #include <string>
 
 #include "engine/base/file.h"
 #include "tests/support/catch.h"
+#include "tests/support/program.h"
 #include "tests/support/temporary_folder.h"
 
 using namespace runbook;
@@ -20,7 +18,7 @@ constexpr const char* kParts[] = {"campaign", "kubernetes", "threads", "fuzzing"
 class Repository {
  public:
   Repository() {
-    fs::create_directories(top() / "tests");
+    fs::create_directories(top() / "tests/support");
     fs::copy(SOURCE_FOLDER "/tests/real", top() / "tests/real", fs::copy_options::recursive);
     fs::copy(SOURCE_FOLDER "/tests/support/suite.sh", top() / "tests/support/suite.sh");
     for (const char* folder : {"engine", "modules/kubectl", "modules/eth"}) {
@@ -51,16 +49,10 @@ class Repository {
                           "cd \"$(dirname \"$0\")/it's a \\\"copy\\\"\"\n"
                           "export RUNBOOK_REAL_CACHE=\"$PWD/../cache\"\n" +
                               command + "\n");
-    FILE* output = popen(("sh " + (folder_.path() / "command").string() + " 2>&1").c_str(), "r");
-    REQUIRE(output != nullptr);
-    std::string printed;
-    for (int c = fgetc(output); c != EOF; c = fgetc(output)) {
-      printed += static_cast<char>(c);
-    }
-    const int status = pclose(output);
-    INFO(command << "\n" << printed);
-    REQUIRE(WEXITSTATUS(status) == 0);
-    return printed;
+    const test::Ran ran = test::run_program({"sh", "command"}, folder_.path());
+    INFO(command << "\n" << ran.out << ran.err);
+    REQUIRE(ran.exit == 0);
+    return ran.out + ran.err;
   }
 
  private:
@@ -104,6 +96,19 @@ TEST_CASE("what a change touches runs first, the longest unseen in what time is 
   CHECK(fate(plan, "fuzzing") == "late");
   CHECK(plan.find(" kubernetes ") < plan.find(" campaign "));
   CHECK_THAT(plan, ContainsSubstring("passed last at "));
+}
+
+TEST_CASE("a part that hangs is stopped and reported, and does not count as passed", "[lint]") {
+  const Repository repository;
+  const std::string printed = repository.type(R"sh(
+mkdir examples bin && : >examples/setup.sh
+printf '#!/bin/sh\n' >bin/cmake && chmod +x bin/cmake
+echo 'prove_campaign() { echo waiting; sleep 600; }' >>tests/real/parts.sh
+sed -i 's/3 \* $1 + 120/1/' tests/real/run.sh
+PATH="$PWD/bin:$PATH" RUNBOOK_SECOND_TIER_END=1 sh tests/real/run.sh campaign
+test ! -e "$RUNBOOK_REAL_CACHE/passed/campaign")sh");
+  CHECK_THAT(printed, ContainsSubstring("RESULT UNKNOWN: campaign\n    waiting\n") &&
+                          ContainsSubstring("0 passed, 0 failed, 1 skipped"));
 }
 
 TEST_CASE("a change in engine/ touches every part, committed or not", "[lint]") {

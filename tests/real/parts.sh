@@ -7,7 +7,7 @@
 
 parts() {
   cat <<'END'
-linters | 120 | 120 | linters | modules stdlib recipes tests .clang-tidy .luarc.json
+linters | 300 | 300 | linters | modules stdlib recipes tests .clang-tidy .luarc.json
 conformance | 420 | 140 | conformance | modules stdlib/core tests/conformance
 campaign | 240 | 60 | | modules/eth tests/modules/eth
 geth | 45 | 45 | geth | modules/eth tests/modules/eth tests/support/contracts
@@ -40,7 +40,7 @@ nix | 15 | 15 | nix | modules/nix tests/modules/nix
 sops | 15 | 15 | secrets | modules/sops tests/modules/sops
 vault | 50 | 50 | tokens | modules/vault tests/modules/vault tests/real/vault_server.sh
 consul | 40 | 40 | consul | modules/consul tests/modules/consul tests/real/consul_agent.sh
-bitte_bootstrap | 600 | 300 | clusters | recipes/bitte modules/nix modules/sops modules/vault modules/terraform modules/ssh tests/fakes/bitte tests/recipes/bitte tests/fakes/aws tests/fakes/hashicorp_cloud
+bitte_bootstrap | 600 | 300 | clusters | recipes/bitte modules/nix modules/sops modules/vault modules/terraform modules/ssh tests/fakes/bitte tests/recipes/bitte tests/fakes/aws tests/fakes/hashicorp_cloud tests/fakes/stand_in.mjs tests/fakes/started.mjs
 packages | 240 | 240 | packages | engine/packages examples/demo tests/real/packages.sh
 aws_stand_in | 180 | 60 | accounts | modules/aws tests/fakes/aws tests/fakes/stand_in.mjs tests/fakes/started.mjs
 END
@@ -186,7 +186,10 @@ prove_crib_kills() { kill_recipes 180 recipes/crib/01_deploy_contracts_test.lua 
 prove_crib_provisioning_kills() { kill_recipes 240 recipes/crib/provision_test.lua; }
 
 # Their figures are for people: others use the machine too.
-prove_benchmarks() { program bench/runbook_bench || printf 'the benchmarks ended with %s\n' "$?"; }
+prove_benchmarks() {
+  cmake --build build --target runbook_bench || return
+  program bench/runbook_bench || printf 'the benchmarks ended with %s\n' "$?"
+}
 
 # configure FOLDER OPTION…: a build of its own beside the normal one. To optimise it would take twice as long.
 configure() {

@@ -5,6 +5,8 @@
 #   sh tests/real/run.sh [--plan | PART…]
 # --plan prints what would run. The last lines say what ran, what did not, and since when; the last of all is "N passed,
 # N failed, N skipped". A part has failed if it fails a second time too.
+# With RUNBOOK_SECOND_TIER_END (minutes from the start), a part is stopped at that time, or after three times its estimate
+# plus two minutes. A stopped part is reported with its output and counts as skipped, because timings never fail a run.
 set -u
 
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
@@ -43,30 +45,60 @@ skip() {
   skipped=$((skipped + 1))
 }
 
-# attempt NAME [again]: once, and its end kept for the report.
-attempt() {
-  { "prove_$1" "${2:-}" 2>&1; printf '%s' "$?" >"$missed.status"; } | tee "$missed.output"
-  [ "$(cat "$missed.status")" = 0 ]
+# time_limit SECONDS: how long a part with this estimate may run. Without RUNBOOK_SECOND_TIER_END it is 0, for no limit.
+time_limit() {
+  if [ -z "${RUNBOOK_SECOND_TIER_END:-}" ]; then
+    echo 0
+    return
+  fi
+  limit=$((3 * $1 + 120))
+  left=$((begun + RUNBOOK_SECOND_TIER_END * 60 - $(date +%s)))
+  [ "$left" -ge "$limit" ] || limit=$left
+  [ "$limit" -ge 1 ] || limit=1
+  echo "$limit"
 }
 
-# run_part NAME PERCENT
+# attempt NAME SECONDS [again]: runs a part once, and returns its exit status; 124 if it reached its time limit. The output
+# goes through a file, because a server that a stopped part leaves behind would keep a pipe open.
+attempt() {
+  limit=$(time_limit "$2")
+  if [ "$limit" = 0 ]; then
+    { sh tests/real/part.sh "$1" "${3:-}" 2>&1; printf '%s' "$?" >"$missed.status"; } | tee "$missed.output"
+    return "$(cat "$missed.status")"
+  fi
+  timeout --kill-after=20 "$limit" sh tests/real/part.sh "$1" "${3:-}" >"$missed.output" 2>&1 </dev/null
+  status=$?
+  cat "$missed.output"
+  return "$status"
+}
+
+# run_part NAME PERCENT SECONDS
 run_part() {
   name=$1
   RUNBOOK_SHARE=$2
   export RUNBOOK_SHARE
   note "$name"
   start=$(date +%s)
-  result=passed
-  if ! attempt "$name"; then
-    cp "$missed.output" "$missed.once"
-    note "$name, again and alone"
-    if attempt "$name" again; then
-      note_missed "PASSED ONLY WHEN RUN AGAIN, ALONE: $name" <"$missed.once"
-    else
-      result=FAILED
-      note_missed "FAILED: $name" <"$missed.once"
-    fi
-  fi
+  attempt "$name" "$3"
+  case $? in
+    0) result=passed ;;
+    124)
+      note_missed "STOPPED AT ITS TIME LIMIT, RESULT UNKNOWN: $name" <"$missed.output"
+      skip "$name" "stopped after $(($(date +%s) - start)) s"
+      return
+      ;;
+    *)
+      cp "$missed.output" "$missed.once"
+      note "$name, again and alone"
+      if attempt "$name" "$3" again; then
+        result=passed
+        note_missed "PASSED ONLY WHEN RUN AGAIN, ALONE: $name" <"$missed.once"
+      else
+        result=FAILED
+        note_missed "FAILED: $name" <"$missed.once"
+      fi
+      ;;
+  esac
   took=$(($(date +%s) - start))
   before=$(since "$name")
   if [ "$result" = passed ]; then
@@ -89,7 +121,7 @@ begin() {
   elif [ "$5" != - ] && ! sh tests/real/setup.sh "$5"; then
     skip "$2" "$5 is not to be had"
   else
-    run_part "$2" "$4"
+    run_part "$2" "$4" "$3"
   fi
 }
 

@@ -1,0 +1,15 @@
+#!/bin/sh
+# Runs one integration part for run.sh, as a process of its own so that it can be given a time limit:
+#   sh tests/real/part.sh NAME [again]
+set -u
+
+top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
+cd "$top" || exit 1
+cache=${RUNBOOK_REAL_CACHE:-${HOME:-}/.cache/runbook-real}
+. tests/support/suite.sh
+. tests/real/parts.sh
+
+"prove_$1" "${2:-}"
+status=$?
+say_missed
+exit "$status"
