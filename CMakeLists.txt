@@ -13,16 +13,17 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 option(RUNBOOK_WERROR "treat warnings in our own code as errors (packagers may turn it off)" ON)
-option(RUNBOOK_UNITY "compile many files at a time: a build from nothing in a quarter of the time" OFF)
+option(RUNBOOK_UNITY "compile the files of a library together, with precompiled headers: faster from scratch" OFF)
 if(RUNBOOK_UNITY)
   set(CMAKE_UNITY_BUILD ON)
-  set(CMAKE_UNITY_BUILD_BATCH_SIZE 24)
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 100)
 endif()
 set(RUNBOOK_SANITIZE "" CACHE STRING "sanitizers for every target, e.g. address,undefined or thread")
 
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
+  # Without these settings ccache does not cache sources that use a precompiled header.
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_DEPEND=1 ${CCACHE})
 endif()
 
 if(RUNBOOK_SANITIZE)
@@ -38,33 +39,7 @@ if(RUNBOOK_SANITIZE)
 endif()
 
 include(engine/dependencies.cmake)
-
-# runbook_library(<name> SOURCES … LINK …): a static library of ours, with our warnings.
-function(runbook_warnings target)
-  target_compile_options(${target} PRIVATE
-    -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast
-    -Wnon-virtual-dtor -Woverloaded-virtual -Wformat=2 -Wimplicit-fallthrough -Wextra-semi -Wcast-qual
-    $<$<CXX_COMPILER_ID:GNU>:-Wduplicated-cond -Wduplicated-branches -Wlogical-op -Wno-missing-field-initializers>
-    # Of files that are compiled together g++ takes all but one for headers; what one file names inside a function may
-    # be another's name of a file.
-    $<$<AND:$<CXX_COMPILER_ID:GNU>,$<BOOL:${RUNBOOK_UNITY}>>:-Wno-subobject-linkage>
-    $<$<BOOL:${RUNBOOK_UNITY}>:-Wno-shadow>
-    # Once g++ 12 optimises, it mistakes the inlined frame allocator of Asio's coroutines for a mismatch, and
-    # appending to a std::string for an overlapping copy.
-    $<$<AND:$<CXX_COMPILER_ID:GNU>,$<NOT:$<CONFIG:Debug>>>:-Wno-mismatched-new-delete -Wno-restrict>
-    $<$<CXX_COMPILER_ID:Clang>:-Wno-missing-field-initializers>)
-  if(RUNBOOK_WERROR)
-    target_compile_options(${target} PRIVATE -Werror)
-  endif()
-endfunction()
-
-function(runbook_library name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;LINK" ${ARGN})
-  add_library(${name} STATIC ${ARG_SOURCES})
-  target_include_directories(${name} PUBLIC ${CMAKE_SOURCE_DIR})
-  target_link_libraries(${name} PUBLIC ${ARG_LINK})
-  runbook_warnings(${name})
-endfunction()
+include(engine/targets.cmake)
 
 add_subdirectory(engine)
 add_subdirectory(stdlib)
@@ -72,7 +47,8 @@ add_subdirectory(modules)
 
 add_executable(runbook engine/main.cc)
 target_link_libraries(runbook PRIVATE runbook_cli runbook_modules)
-runbook_warnings(runbook)
+runbook_compile(runbook hot)
+runbook_link_hot_first(runbook)
 if(NOT RUNBOOK_SANITIZE)
   # It starts sooner, and on machines that have an older one.
   target_link_options(runbook PRIVATE -static-libstdc++ -static-libgcc)

@@ -23,7 +23,22 @@ runbook_dependency(boost boost/unordered/unordered_flat_set.hpp "")  # since 1.8
 # Asio keeps two frames of coroutines for reuse, and a step needs more. malloc's own cache keeps several of each size.
 target_compile_definitions(dependency_boost INTERFACE
   BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_SEPARATE_COMPILATION BOOST_ASIO_DISABLE_AWAITABLE_FRAME_RECYCLING)
-target_link_libraries(dependency_boost INTERFACE Threads::Threads)
+# Every source that includes Asio needs its compiled part, and the precompiled header includes Asio.
+add_library(asio_functions STATIC engine/io/asio.cc)
+target_include_directories(asio_functions SYSTEM PRIVATE ${boost_INCLUDE})
+target_compile_definitions(asio_functions PRIVATE $<TARGET_PROPERTY:dependency_boost,INTERFACE_COMPILE_DEFINITIONS>)
+target_link_libraries(dependency_boost INTERFACE asio_functions Threads::Threads)
+# Boost.Process v2 is header-only before Boost 1.86.
+add_library(dependency_boost_process INTERFACE)
+target_link_libraries(dependency_boost_process INTERFACE dependency_boost)
+if(EXISTS ${boost_INCLUDE}/boost/process/v2/src.hpp)
+  target_compile_definitions(dependency_boost_process INTERFACE BOOST_PROCESS_USE_STD_FS)
+else()
+  foreach(library boost_process boost_filesystem)
+    find_library(${library}_LIBRARY NAMES lib${library}.a ${library} REQUIRED)
+    target_link_libraries(dependency_boost_process INTERFACE ${${library}_LIBRARY})
+  endforeach()
+endif()
 runbook_dependency(yaml yaml-cpp/yaml.h yaml-cpp)
 runbook_dependency(toml toml++/toml.h "")
 runbook_dependency(mustache kainjow/mustache.hpp "")

@@ -1,32 +1,14 @@
 # One executable per folder of the tree, each case a ctest. tests/run.sh counts them.
-find_package(Catch2 REQUIRED)
-include(Catch)
-add_library(test_main STATIC support/main.cc)
-target_link_libraries(test_main PUBLIC Catch2::Catch2)
-target_include_directories(test_main PUBLIC ${CMAKE_SOURCE_DIR})
+include(support/targets.cmake)
 
-# More at a time and the names that tests give their own functions collide.
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 8)
-
-# runbook_test(<name> SOURCES … LINK …)
-function(runbook_test name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;LINK" ${ARGN})
-  add_executable(${name} ${ARG_SOURCES})
-  target_link_libraries(${name} PRIVATE test_main ${ARG_LINK})
-  target_compile_definitions(${name} PRIVATE
-    RUNBOOK_BINARY="$<TARGET_FILE:runbook>" SOURCE_FOLDER="${CMAKE_SOURCE_DIR}" TEST_FOLDER="${CMAKE_CURRENT_SOURCE_DIR}")
-  runbook_warnings(${name})
-  if(RUNBOOK_SANITIZE OR RUNBOOK_UNITY)
-    # What is under test is worth the time it takes to optimise; the tests are half of such a build.
-    target_compile_options(${name} PRIVATE -O0)
-  endif()
-  catch_discover_tests(${name} TEST_PREFIX "${name}: " PROPERTIES TIMEOUT 300)
-endfunction()
-
-foreach(folder base io io/http store journal step service lua recipe check stdlib view testing cli)
+# Until ctest has measured the tests it starts them in this order, so the directories with long tests come first.
+foreach(folder crash fakes/teranode modules recipes/crib)
+  add_subdirectory(${folder})
+endforeach()
+foreach(folder cli testing check io io/http stdlib service recipe view step journal store lua base)
   add_subdirectory(engine/${folder})
 endforeach()
-foreach(folder modules recipes/crib fakes/teranode lint bench fuzz crash)
+foreach(folder lint bench fuzz)
   add_subdirectory(${folder})
 endforeach()
 

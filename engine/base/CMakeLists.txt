@@ -11,7 +11,7 @@ foreach(row ${rows})
 endforeach()
 runbook_embed(error_page_source error_page_files ${CMAKE_CURRENT_SOURCE_DIR}/errors ${pages})
 
-runbook_library(runbook_base
+runbook_library(runbook_base HOT
   SOURCES bigint.cc clock.cc command_text.cc duration.cc eip55.cc error.cc error_pages.cc file.cc file_lock.cc
           file_owner.cc first_line.cc hash.cc id.cc identity.cc installed.cc json.cc keccak.cc library_error.cc log.cc
           network_filesystem.cc normal_form.cc path.cc session_masking.cc shown_text.cc suggestion.cc text_file.cc
@@ -22,5 +22,5 @@ runbook_library(runbook_base
           secrets/secret_file.cc secrets/secret_forms.cc secrets/secret_name.cc secrets/unescaped_text.cc
   LINK dependency_json dependency_fmt)
 target_link_libraries(runbook_base PRIVATE dependency_boost dependency_openssl dependency_spdlog dependency_utf8proc dependency_yaml dependency_toml)
-set_source_files_properties(keccak.cc PROPERTIES COMPILE_OPTIONS
+set_source_files_properties(keccak.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS
   "-O3;$<$<CXX_COMPILER_ID:GNU>:-funroll-all-loops>")

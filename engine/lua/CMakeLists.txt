@@ -1,5 +1,5 @@
 # Lua itself: what needs neither steps nor the loop, and is tested without them.
-runbook_library(runbook_sandbox
+runbook_library(runbook_sandbox HOT
   SOURCES base_functions.cc bigint.cc comments.cc declared_module.cc error_value.cc lazy.cc lexer.cc library_search.cc
           loader.cc markers.cc missing_function.cc module.cc module_list.cc nulls.cc order.cc output_text.cc ref.cc
           sandbox.cc source.cc state.cc syntax_hints.cc value_builder.cc values.cc watchdog.cc
@@ -8,7 +8,7 @@ runbook_library(runbook_sandbox
 add_executable(compile_lua compile_lua.cc)
 target_link_libraries(compile_lua PRIVATE dependency_luajit)
 runbook_warnings(compile_lua)
-runbook_library(runbook_lua
+runbook_library(runbook_lua HOT
   SOURCES scheduler.cc session_end.cc
           calls/adapter.cc calls/arguments.cc calls/effect_calls.cc calls/escaped_secrets.cc calls/kept_secrets.cc
           calls/leases.cc calls/live_call.cc calls/made_secrets.cc calls/module_probes.cc calls/outcome.cc

@@ -18,6 +18,7 @@
 #include "engine/lua/library_search.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/session_end.h"
+#include "engine/lua/source.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
 

@@ -23,7 +23,7 @@ constexpr std::size_t kOtherFailures = 20;
 constexpr std::size_t kOpenCalls = 8;
 
 /// The argv of a command as one would type it; of a script its first line.
-std::string command_text(const Json& command) {
+std::string failed_command_text(const Json& command) {
   if (command.is_string()) {
     return first_line(command.get<std::string>(), 2000);
   }
@@ -70,7 +70,7 @@ void add_command(Card& card, const Json& detail) {
   if (!detail.is_object() || !detail.contains("command")) {
     return;
   }
-  std::string text = command_text(detail["command"]);
+  std::string text = failed_command_text(detail["command"]);
   if (detail.contains("exit") && !detail["exit"].is_null()) {
     text += "    exit " + value_text(detail["exit"]);
   } else if (detail.contains("signal") && !detail["signal"].is_null()) {

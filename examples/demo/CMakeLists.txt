@@ -8,7 +8,7 @@ target_link_libraries(chainlink_stand_in PRIVATE dependency_toml)
 
 add_executable(mock-chainlink-node chainlink/stand_in_main.cc)
 target_link_libraries(mock-chainlink-node PRIVATE chainlink_stand_in)
-runbook_warnings(mock-chainlink-node)
+runbook_compile(mock-chainlink-node cold)
 if(NOT RUNBOOK_SANITIZE)
   target_link_options(mock-chainlink-node PRIVATE -static-libstdc++ -static-libgcc LINKER:--gc-sections)
 endif()

@@ -139,8 +139,8 @@ RunReport Rehearsal::drive_with(Store& store, const Cut& cut) {
     options.parameters = recipe_.parameters;
   }
   Observer observer(*this);
-  const std::vector<Module> modules = modules_of_tests();
-  return drive(clock_, store, modules, std::move(options), observer, hooks_of(cut, power_),
+  static const std::vector<Module> kModules = modules_of_tests();
+  return drive(clock_, store, kModules, std::move(options), observer, hooks_of(cut, power_),
                Journal::Writer::on_loop);
 }
 

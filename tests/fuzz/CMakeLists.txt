@@ -12,6 +12,7 @@ foreach(library base io sqlite store journal step service sandbox lua stdlib rec
   endif()
 endforeach()
 target_compile_options(module_eth PRIVATE -fsanitize=fuzzer-no-link)
+target_compile_options(module_eth_encoding PRIVATE -fsanitize=fuzzer-no-link)
 
 # runbook_fuzz(<name> SOURCES … LINK …): an executable fuzz_<name> around LLVMFuzzerTestOneInput.
 function(runbook_fuzz name)

@@ -1,12 +1,10 @@
 // tests/support/suite.sh: nothing that failed goes unsaid, also when it passes a second time.
-#include <sys/wait.h>
-
-#include <cstdio>
 #include <filesystem>
 #include <string>
 
 #include "engine/base/file.h"
 #include "tests/support/catch.h"
+#include "tests/support/program.h"
 #include "tests/support/temporary_folder.h"
 
 using namespace runbook;
@@ -27,14 +25,8 @@ Suite run_suite(const std::string& tests) {
                               folder.path().string() +
                               " -j2; code=$?; say_missed; echo $suite_passed passed, $suite_failed "
                               "failed, $suite_skipped skipped; exit $code' 2>&1";
-  Suite suite;
-  FILE* output = popen(command.c_str(), "r");
-  REQUIRE(output != nullptr);
-  for (int c = fgetc(output); c != EOF; c = fgetc(output)) {
-    suite.printed += static_cast<char>(c);
-  }
-  suite.exit = WEXITSTATUS(pclose(output));
-  return suite;
+  const test::Ran ran = test::run_program({"sh", "-c", command}, ".");
+  return {ran.out, ran.exit};
 }
 
 std::string report_of(const Suite& suite) {

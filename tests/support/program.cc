@@ -1,18 +1,29 @@
 #include "tests/support/program.h"
 
-#include <fcntl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <chrono>
+#include <cstdio>
 #include <cstdlib>
 #include <fstream>
+#include <memory>
 #include <sstream>
 #include <stdexcept>
+#include <system_error>
 #include <thread>
 
-extern char** environ;
+// clang-format off
+#include "engine/io/process/boost_process.h"
+#include <boost/asio/io_context.hpp>
+#include <boost/process/v2/process.hpp>
+#include <boost/process/v2/start_dir.hpp>
+#include <boost/process/v2/stdio.hpp>
+#if __has_include(<boost/process/v2/impl/environment.ipp>)
+#include <boost/process/v2/impl/environment.ipp>  // header-only Boost 1.81 omits it
+#endif
+// clang-format on
 
 namespace runbook::test {
 
@@ -30,8 +41,8 @@ std::string read_whole(const fs::path& path) {
 /// The environment without what would change behaviour, plus what the test wants.
 std::vector<std::string> environment_list(const Environment& wanted) {
   std::vector<std::string> list;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string text = *entry;
+  for (const bp::environment::key_value_pair_view entry : bp::environment::current()) {
+    const std::string text = entry.string();
     const std::string name = text.substr(0, text.find('='));
     if (name != "CI" && name != "TZ" && !name.starts_with("RUNBOOK_") && !wanted.contains(name)) {
       list.push_back(text);
@@ -44,42 +55,45 @@ std::vector<std::string> environment_list(const Environment& wanted) {
   return list;
 }
 
-std::vector<char*> pointers(std::vector<std::string>& texts) {
-  std::vector<char*> list;
-  for (std::string& text : texts) {
-    list.push_back(text.data());
-  }
-  list.push_back(nullptr);
-  return list;
-}
-
 std::vector<std::string> with_binary(const std::vector<std::string>& arguments) {
   std::vector<std::string> argv = {RUNBOOK_BINARY};
   argv.insert(argv.end(), arguments.begin(), arguments.end());
   return argv;
 }
 
-void redirect(const fs::path& path, int to) {
-  const int file = open(path.c_str(), O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0600);
-  dup2(file, to);
+using File = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
+
+File open_file(const fs::path& path, const char* mode) {
+  File file(std::fopen(path.c_str(), mode), std::fclose);
+  if (!file) {
+    throw std::system_error(errno, std::generic_category(), path.string());
+  }
+  return file;
 }
 
+/// Returns the pid, and leaves the process to the caller: Boost's exit_code() does not distinguish
+/// a signal from an exit status. Throws if the program cannot be started.
 int start(std::vector<std::string> argv, const fs::path& folder, const Environment& environment,
           const fs::path& out, const fs::path& err) {
-  std::vector<std::string> variables = environment_list(environment);
-  const std::vector<char*> argument_list = pointers(argv);
-  const std::vector<char*> variable_list = pointers(variables);
-  const int pid = fork();
-  if (pid != 0) {
-    return pid;
+  bp::filesystem::path program = argv.front();
+  if (!program.has_parent_path()) {
+    program = bp::environment::find_executable(program);
   }
-  dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
-  redirect(out, STDOUT_FILENO);
-  redirect(err, STDERR_FILENO);
-  if (chdir(folder.c_str()) == 0) {
-    execvpe(argument_list[0], argument_list.data(), variable_list.data());
+  if (program.empty()) {
+    throw std::runtime_error(argv.front() + " is not on PATH");
   }
-  _exit(127);
+  argv.erase(argv.begin());
+  const std::vector<std::string> variables = environment_list(environment);
+  const File in_file = open_file("/dev/null", "re");
+  const File out_file = open_file(out, "ae");
+  const File err_file = open_file(err, "ae");
+  boost::asio::io_context context;
+  bp::process child(context.get_executor(), program, argv, bp::process_start_dir(folder.string()),
+                    bp::process_stdio{in_file.get(), out_file.get(), err_file.get()},
+                    bp::process_environment(variables));
+  const int pid = child.id();
+  child.detach();
+  return pid;
 }
 
 }  // namespace

@@ -8,22 +8,16 @@
 #include <stdexcept>
 #include <thread>
 
+#include "tests/support/program.h"
+
 namespace {
 
 std::string output_of(const std::string& command) {
-  std::FILE* pipe = popen(command.c_str(), "r");
-  if (pipe == nullptr) {
-    throw std::runtime_error("no shell");
+  const runbook::test::Ran ran = runbook::test::run_program({"sh", "-c", command}, ".");
+  if (ran.exit != 0) {
+    throw std::runtime_error("failed: " + command + ": " + ran.err);
   }
-  std::string text;
-  char buffer[4096];
-  for (std::size_t count = 0; (count = fread(buffer, 1, sizeof buffer, pipe)) > 0;) {
-    text.append(buffer, count);
-  }
-  if (pclose(pipe) != 0) {
-    throw std::runtime_error("failed: " + command);
-  }
-  return text;
+  return ran.out;
 }
 
 std::string in_shell_quotes(const std::string& text) {

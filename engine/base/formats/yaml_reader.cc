@@ -25,7 +25,7 @@ namespace runbook {
 
 namespace {
 
-constexpr std::size_t kDeepest = 128;
+constexpr std::size_t kDeepestYaml = 128;
 constexpr std::size_t kMostDocuments = 100'000;
 constexpr std::size_t kMostExpandedNodes = 1'000'000;
 constexpr std::size_t kMostExpandedBytes = std::size_t{64} << 20;
@@ -227,8 +227,8 @@ class Reader final : public YAML::EventHandler {
     if (wants_key()) {
       refuse(mark, "a list or map cannot be used as a key");
     }
-    if (open_.size() == kDeepest) {
-      refuse(mark, fmt::format("nested deeper than {} levels", kDeepest));
+    if (open_.size() == kDeepestYaml) {
+      refuse(mark, fmt::format("nested deeper than {} levels", kDeepestYaml));
     }
     open_.push_back({std::move(value), mark, anchor, {1, 0}, std::nullopt});
   }

@@ -13,7 +13,7 @@ namespace runbook {
 
 namespace {
 
-bool is_digit(char c) {
+bool is_decimal_digit(char c) {
   return c >= '0' && c <= '9';
 }
 
@@ -22,7 +22,7 @@ bool is_one_of(std::string_view text, std::initializer_list<std::string_view> wo
 }
 
 std::size_t skip_digits(std::string_view text, std::size_t i) {
-  while (i < text.size() && is_digit(text[i])) {
+  while (i < text.size() && is_decimal_digit(text[i])) {
     ++i;
   }
   return i;

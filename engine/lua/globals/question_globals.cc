@@ -49,7 +49,7 @@ std::vector<std::string> read_by(const StepSpec& spec, const Json& by) {
   return names;
 }
 
-QuestionSpec read_options(const StepSpec& spec, const Json& options) {
+QuestionSpec read_question_options(const StepSpec& spec, const Json& options) {
   QuestionSpec question;
   if (!options.is_object()) {
     return question;
@@ -84,7 +84,7 @@ int global_question(Globals& globals, lua_State* L) {
   StepSpec spec = read_step(globals, L, 2, 4, 0, {"by", "expires", "show", "text"}, options);
   spec.kind = kind_called(lua_tostring(L, 1));
   spec.site = where(L);
-  QuestionSpec question = read_options(spec, options);
+  QuestionSpec question = read_question_options(spec, options);
   if (!lua_isnoneornil(L, 3)) {
     question.fields = to_json(L, 3, spec.segment);
     if (!question.fields.is_object() || question.fields.empty()) {

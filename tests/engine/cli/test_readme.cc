@@ -116,7 +116,8 @@ TEST_CASE("Every snippet of a README is of a kind that is tested", "[readme]") {
   const std::set<std::string> tested = {"sh", "console", "lua", "inline", "call"};
   for (const Snippet& snippet : readme_snippets()) {
     INFO(snippet.place << ": " << snippet.language << "\n" << snippet.text);
-    CHECK(tested.contains(snippet.language));
+    const bool is_diagram = snippet.language == "mermaid";
+    CHECK((is_diagram || tested.contains(snippet.language)));
   }
 }
 

@@ -1,6 +1,6 @@
 add_executable(service_program service_program.cc)
 target_link_libraries(service_program PRIVATE runbook_service)
-runbook_warnings(service_program)
+runbook_test_program(service_program)
 
 runbook_test(test_service SOURCES test_services.cc test_supervisor.cc LINK runbook_service)
 add_dependencies(test_service service_program)

@@ -1,4 +1,4 @@
-// `docker compose … up` on a host of production_test.mjs: the real compose reads the files, which /app/services.json then
+// `docker compose … up` on a host of tests/recipes/coophive: the real compose reads the files, which /app/services.json then
 // says, and of the services the api with its router and the faucet run, as stand-ins.
 import { execFileSync, spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

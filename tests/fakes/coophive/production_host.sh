@@ -1,5 +1,5 @@
 #!/bin/sh
-# A host for production_test.mjs, until it is killed:  sh tests/fakes/coophive/production_host.sh FOLDER
+# A host for tests/recipes/coophive, until it is killed:  sh tests/fakes/coophive/production_host.sh FOLDER
 # It is this machine with a file system and processes of its own: what it writes is kept in memory. Root logs in by
 # ssh -F FOLDER/config server. Units are verified by the real systemd-analyze, and run by the systemctl of
 # tests/modules/systemd. nginx is installed. Needs root, and what `tests/real/setup.sh hosts` installs.

@@ -5,10 +5,10 @@ add_executable(teranode program/main.cc program/assembly.cc program/asset.cc pro
   program/postgres.cc program/questions.cc program/queue.cc program/rpc.cc program/settings.cc program/socket.cc
   program/store.cc program/text.cc program/validation.cc program/world.cc)
 set_target_properties(teranode PROPERTIES OUTPUT_NAME teranode.run)
-target_include_directories(teranode PRIVATE ${CMAKE_SOURCE_DIR})
+set_target_properties(teranode PROPERTIES UNITY_BUILD_BATCH_SIZE 100)
 target_link_libraries(teranode PRIVATE dependency_json dependency_openssl)
 target_link_options(teranode PRIVATE -static-libstdc++ -static-libgcc)
-runbook_warnings(teranode)
+runbook_compile(teranode cold)
 add_custom_command(TARGET teranode POST_BUILD
   COMMAND ${CMAKE_COMMAND} -E create_symlink teranode.run $<TARGET_FILE_DIR:teranode>/teranode-cli)
 

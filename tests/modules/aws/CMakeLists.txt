@@ -1,2 +1,2 @@
-runbook_test(test_modules_aws SOURCES aws_test.cc ../../support/program.cc errors_test.cc secrets_test.cc LINK runbook_base)
+runbook_test(test_modules_aws SOURCES aws_test.cc errors_test.cc secrets_test.cc LINK runbook_base)
 add_dependencies(test_modules_aws runbook)

@@ -2,7 +2,6 @@
 # tests/real/setup.sh builds: the second tier.
 runbook_test(test_modules_devspace
   SOURCES deploy_test.cc diagnosis_test.cc kill_test.cc output_test.cc primitives_test.cc real_releases_test.cc purge_test.cc
-          ../eth/node.cc ../kubectl/control_plane.cc ../../support/program.cc ../../fakes/tool/fake_tool.cc ../../support/http_server.cc
   LINK module_devspace runbook_service dependency_boost)
 add_dependencies(test_modules_devspace crash_program runbook)
 target_compile_definitions(test_modules_devspace PRIVATE CRASH_PROGRAM="$<TARGET_FILE:crash_program>")

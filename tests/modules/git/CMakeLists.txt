@@ -1,4 +1,4 @@
-runbook_test(test_modules_git SOURCES git_test.cc ../../support/program.cc ../../support/http_server.cc
+runbook_test(test_modules_git SOURCES git_test.cc
   clone_test.cc remote_test.cc
   LINK runbook_io dependency_boost)
 add_dependencies(test_modules_git runbook)

@@ -1,3 +1,3 @@
 # The cases tagged [.nix] need the nix that tests/real/setup.sh unpacks: the second tier.
-runbook_test(test_modules_nix SOURCES nix_test.cc ../../support/program.cc ../../fakes/tool/fake_tool.cc LINK runbook_base)
+runbook_test(test_modules_nix SOURCES nix_test.cc LINK runbook_base)
 add_dependencies(test_modules_nix runbook)

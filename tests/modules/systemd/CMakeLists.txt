@@ -1,4 +1,4 @@
 # systemd-analyze is real; systemctl and journalctl are stand-ins, since no systemd runs here.
-runbook_test(test_modules_systemd SOURCES systemd_test.cc ../ssh/hosts.cc ../../support/program.cc evidence_test.cc
+runbook_test(test_modules_systemd SOURCES systemd_test.cc ../ssh/hosts.cc evidence_test.cc
           LINK runbook_base)
 add_dependencies(test_modules_systemd runbook)

@@ -1,5 +1,5 @@
 # With RUNBOOK_TEST_VAULT=real the same cases act on what tests/real/setup.sh builds: the second tier.
 runbook_test(test_modules_vault
-  SOURCES vault_test.cc stand_in.cc ../../support/program.cc ../../support/http_server.cc
+  SOURCES vault_test.cc stand_in.cc
   LINK runbook_io dependency_boost)
 add_dependencies(test_modules_vault runbook)
