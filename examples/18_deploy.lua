@@ -13,7 +13,7 @@ local p = recipe {
   summary = 'Deploy a coin and pay the team',
   params = {
     key = param.secret { env = 'DEPLOYER_KEY', help = 'private key of the deploying account' },
-    artifact = param.path { default = 'tests/support/contracts/artifacts/Coin.json', help = 'compiled contract artifact' },
+    artifact = param.path { default = 'tests/support/contracts/artifacts/Coin.json', help = 'compiled contract' },
     team = param.list { of = 'address', default = {
       '0x70997970C51812dc3A010C7d01b50e0d17dc79C8', '0x3C44CdDdB6a900fa2b585dd299e03d12FA4293BC',
     } },

@@ -80,13 +80,22 @@ for _, kind in ipairs(types) do
   end
 end
 
+local PICKER_USAGE = "pass a list of shared names, then a table of the recipe's own parameters: "
+  .. "({ 'host' }, { user = param.string {} })"
+
 function M.picker(shared)
   if type(shared) ~= 'table' then
     error('param.picker takes a table of declarations, not a ' .. type(shared), 2)
   end
   return function(names, own)
+    if type(names) ~= 'table' or type(own or {}) ~= 'table' then
+      error(PICKER_USAGE, 2)
+    end
     local params = {}
-    for _, name in ipairs(names) do
+    for index, name in pairs(names) do
+      if type(index) ~= 'number' then
+        error(PICKER_USAGE, 2)
+      end
       if shared[name] == nil then
         error('there is no shared parameter named ' .. tostring(name), 2)
       end

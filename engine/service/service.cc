@@ -197,7 +197,7 @@ Task<ServiceStatus> Services::start(ServiceSpec spec) {
   const FileDescriptor read_end(ends[0]);
   FileDescriptor write_end(ends[1]);
   const LaunchResult supervisor = impl_->launch_supervisor(files.spec, write_end.get());
-  log_command(supervisor.pid, "supervises", spec.argv);
+  log_command(supervisor.pid, "started as the supervisor of", spec.argv);
   write_end.reset();
   std::string answer;
   co_await impl_->loop.blocking([&] { answer = read_answer(read_end.get()); });

@@ -12,7 +12,6 @@ namespace runbook {
 /// Stands where only the reader knows what to write.
 inline constexpr std::string_view kReason = "--reason '...'";
 
-
 /// Returns the step that the last session's error names. Else the first one that is still open and
 /// failed in the last session that had a failure; null if there is none.
 const StepState* failed_step(const RunState& state);

@@ -160,7 +160,7 @@ Task<ProcessResult> Channel::run(const ProcessSpec& spec, CancelPtr cancel) {
   const std::string token = new_uuid();
   ProcessResult result;
   result.pid = pid_;
-  log_command(pid_, "runs through its channel", spec.argv);
+  log_command(pid_, "runs a command", spec);
   ChannelReply out(Stream::out, token, spec, result);
   ChannelReply err(Stream::err, token, spec, result);
   InputWatch watch(loop_, {out_.get(), err_.get(), process_.get()});

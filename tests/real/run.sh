@@ -58,18 +58,30 @@ time_limit() {
   echo "$limit"
 }
 
-# attempt NAME SECONDS [again]: runs a part once, and returns its exit status; 124 if it reached its time limit. The output
+# attempt NAME SECONDS [again]: runs a part once, and sets outcome to passed, failed or stopped. With a time limit the output
 # goes through a file, because a server that a stopped part leaves behind would keep a pipe open.
 attempt() {
   limit=$(time_limit "$2")
+  deadline=$(($(date +%s) + limit))
   if [ "$limit" = 0 ]; then
     { sh tests/real/part.sh "$1" "${3:-}" 2>&1; printf '%s' "$?" >"$missed.status"; } | tee "$missed.output"
-    return "$(cat "$missed.status")"
+    status=$(cat "$missed.status")
+  else
+    timeout --kill-after=20 "$limit" sh tests/real/part.sh "$1" "${3:-}" >"$missed.output" 2>&1 </dev/null &
+    # timeout has its own process group, which a signal to ours does not reach.
+    trap 'kill "$!"; exit 1' INT TERM
+    wait "$!"
+    status=$?
+    trap - INT TERM
+    cat "$missed.output"
   fi
-  timeout --kill-after=20 "$limit" sh tests/real/part.sh "$1" "${3:-}" >"$missed.output" 2>&1 </dev/null
-  status=$?
-  cat "$missed.output"
-  return "$status"
+  if [ "$status" = 0 ]; then
+    outcome=passed
+  elif [ "$limit" != 0 ] && [ "$(date +%s)" -ge "$deadline" ]; then
+    outcome=stopped
+  else
+    outcome=failed
+  fi
 }
 
 # run_part NAME PERCENT SECONDS
@@ -80,17 +92,18 @@ run_part() {
   note "$name"
   start=$(date +%s)
   attempt "$name" "$3"
-  case $? in
-    0) result=passed ;;
-    124)
+  case $outcome in
+    passed) result=passed ;;
+    stopped)
       note_missed "STOPPED AT ITS TIME LIMIT, RESULT UNKNOWN: $name" <"$missed.output"
       skip "$name" "stopped after $(($(date +%s) - start)) s"
       return
       ;;
-    *)
+    failed)
       cp "$missed.output" "$missed.once"
       note "$name, again and alone"
-      if attempt "$name" "$3" again; then
+      attempt "$name" "$3" again
+      if [ "$outcome" = passed ]; then
         result=passed
         note_missed "PASSED ONLY WHEN RUN AGAIN, ALONE: $name" <"$missed.once"
       else

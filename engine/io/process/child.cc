@@ -98,10 +98,10 @@ void Child::launch(LaunchPlan plan, std::string command, const std::function<voi
     if (terminal_) {
       terminal_->take_back();
     }
-    log_command(launched.pid, "failed to start", spec_.argv);
+    log_command(launched.pid, "failed to start", spec_);
     throw_launch_failed(program, plan, launched);
   }
-  log_command(launched.pid, "started", spec_.argv);
+  log_command(launched.pid, "started", spec_);
   result_.pid = launched.pid;
   process_.assign(launched.pidfd);
   if (!spec_.interactive) {

@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include <boost/algorithm/string/replace.hpp>
+
 #include "engine/base/log.h"
 #include "engine/base/session_masking.h"
 #include "engine/base/shown_text.h"
@@ -15,12 +17,23 @@ void log_command(int pid, std::string_view action, const std::vector<std::string
   }
   std::string line = fmt::format("process {} {}:", pid, action);
   for (const std::string& argument : argv) {
-    line += ' ' + shell_word(mask_session_secrets(argument));  // quoting could disguise a secret
+    // Masked first, because quoting could disguise a secret.
+    line += ' ' + boost::replace_all_copy(shell_word(mask_session_secrets(argument)), "\n", "\\n");
     if (!is_masking_session_secrets()) {
       break;
     }
   }
   log_debug(line);
+}
+
+void log_command(int pid, std::string_view action, const ProcessSpec& spec) {
+  const std::size_t space = spec.origin.call.find(' ');
+  if (!is_debug_logging() || space == std::string::npos) {
+    log_command(pid, action, spec.argv);
+    return;
+  }
+  log_command(pid, fmt::format("{} for step \"{}\"", action, spec.origin.call.substr(space + 1)),
+              spec.argv);
 }
 
 void log_command_result(const ProcessResult& result) {

@@ -179,7 +179,6 @@ Json take_result(const Context& context, Json body, std::int64_t id) {
     throw invalid_answer(context, "belongs to another request (its id differs)");
   }
   if (const Json error = error_of(body); !error.is_null()) {
-    log_debug(fmt::format("JSON-RPC {} returned an error", context.method));
     throw refusal_error(context.method, with_status(context, error));
   }
   return std::move(body["result"]);

@@ -22,7 +22,7 @@ test('commands and commits are logged to stderr, and commands do not inherit the
   project.write('r.lua', COMMAND);
   const { code, output, stdout } = await project.runbook('run', 'r.lua', '--output', 'json');
   assert.equal(code, 0, output);
-  assert.match(output, /^\d{4}-\S+Z \[debug\] process (\d+) started: sh -c 'echo .*process \1 finished: exit status 0 \(\d+ ms\)/ms);
+  assert.match(output, /^\d{4}-\S+Z \[debug\] process (\d+) started for step "say": sh -c 'echo .*process \1 finished: exit status 0 \(\d+ ms\)/ms);
   assert.match(output, /\[debug\] commit of events \d+ to \d+ \([\d.]+ ms\):.* step\.finished "say"/);
   assert.doesNotMatch(stdout, /\[debug\]/);
   assert.equal(project.read('seen'), 'unset\n');
@@ -39,8 +39,8 @@ test('requests are logged without secrets, headers or bodies', async (t) => {
     end)`);
   const { code, output } = await project.runbook('run', 'r.lua');
   assert.equal(code, 0, output);
-  assert.match(output, /request (\d+): POST http:\/\/127\.0\.0\.1:\d+\/v3\/\[secret token\] \(eth_chainId\)\n.*request \1: status 200, 39 bytes/s);
-  assert.match(output, /request \d+: GET http:\S+\/\[secret word\]\?key=/);
+  assert.match(output, /request (\d+): POST http:\/\/127\.0\.0\.1:\d+\/v3\/… \(eth_chainId\)\n.*request \1: status 200, 39 bytes/s);
+  assert.match(output, /request \d+: GET http:\S+\/…\?key=/);
   assert.doesNotMatch(output, new RegExp(`${TOKEN}|onlyletters|private|0x1`));
 });
 

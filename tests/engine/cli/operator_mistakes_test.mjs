@@ -212,4 +212,8 @@ test('param.picker selects shared parameters, and rejects an unknown name', asyn
   assert.match(await exits(project, 0, 'runbook check r.lua && runbook run r.lua'), /sum: 3/);
   project.write('r.lua', recipe('z'));
   assert.match(await exits(project, 3, 'runbook run r.lua'), /r\.lua:2.*there is no shared parameter named z/s);
+  project.write('r.lua', "recipe { params = param.picker({})({ user = param.string {} }) }");
+  assert.match(await exits(project, 3, 'runbook run r.lua'), /pass a list of shared names, then a table/);
+  project.write('r.lua', recipe('a').replace('p.c', 'p.cc'));
+  assert.match(await exits(project, 3, 'runbook check r.lua'), /no parameter "cc"/);
 });

@@ -1,4 +1,5 @@
 #include "engine/base/error.h"
+#include "engine/base/secrets/redactor.h"
 #include "engine/io/http/http_text.h"
 #include "engine/io/http/http_url.h"
 #include "tests/support/catch.h"
@@ -63,4 +64,16 @@ TEST_CASE("Loopback addresses are recognised", "[url]") {
 TEST_CASE("Percent encoding leaves only unreserved characters", "[url]") {
   CHECK(runbook::percent_encode("aZ09-._~") == "aZ09-._~");
   CHECK(runbook::percent_encode("a b/&=ä") == "a%20b%2F%26%3D%C3%A4");
+}
+
+TEST_CASE("A shortened URL shows no part of a secret", "[url]") {
+  using runbook::shown_url;
+  runbook::Redactor redactor;
+  redactor.add("rpc", "https://node.example/v3/pathKey?key=other");
+  redactor.add("hook", "Hunter2+Zq/9=x");
+  const runbook::SessionMasking masking(redactor);
+  CHECK(shown_url("https://node.example/v3/pathKey?key=other") == "[secret rpc]");
+  CHECK(shown_url("https://node.example/v3/pathKey?key=other&page=2") == "[secret rpc]/…");
+  CHECK(shown_url("https://chat.example/hook/Hunter2+Zq/9=x/send") ==
+        "https://chat.example/hook/…/…/send");
 }
