@@ -21,8 +21,9 @@ endfunction()
 # In the default build type only HOT libraries get -O2. Other build types, and custom flags, apply to all code.
 set(RUNBOOK_COLD_OPTIONS "")
 if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND CMAKE_CXX_FLAGS_RELWITHDEBINFO MATCHES "-O2")
-  # At -Og, g++ reports initialised values in std::optional and std::variant as uninitialised.
-  set(RUNBOOK_COLD_OPTIONS -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+  # At -Og, g++ reports initialised values in std::optional and std::variant as uninitialised. The other two options
+  # keep static initialisers together, as -O2 does, so that a start reads fewer pages.
+  set(RUNBOOK_COLD_OPTIONS -Og "$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized;-fipa-profile;-freorder-functions>")
 endif()
 
 # runbook_profile(<profile> <header> <options>…): a set of compiler options, and a header precompiled with them.
