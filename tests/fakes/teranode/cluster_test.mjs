@@ -12,8 +12,14 @@ import { freePort } from './node.mjs';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'teranode-'));
-const bin = join(process.env.RUNBOOK_REAL_CACHE ?? join(homedir(), '.cache/runbook-real'), 'bin');
-const env = { ...process.env, HOME: folder, PATH: `${bin}:${process.env.PATH}`, KUBECONFIG: join(folder, 'plane/kubeconfig') };
+const cache = process.env.RUNBOOK_REAL_CACHE ?? join(homedir(), '.cache/runbook-real');
+const env = {
+  ...process.env,
+  HOME: folder,
+  RUNBOOK_REAL_CACHE: cache,
+  PATH: `${cache}/bin:${process.env.PATH}`,
+  KUBECONFIG: join(folder, 'plane/kubeconfig'),
+};
 let server;
 
 /// Returns what it says. Throws its error.
