@@ -6,13 +6,9 @@ if(NOT RUNBOOK_FUZZ)
   return()
 endif()
 
-foreach(library base io sqlite store journal step service sandbox lua stdlib recipe session operator runner view)
-  if(TARGET runbook_${library})
-    target_compile_options(runbook_${library} PRIVATE -fsanitize=fuzzer-no-link)
-  endif()
+foreach(profile hot cold)
+  target_compile_options(profile_${profile} INTERFACE -fsanitize=fuzzer-no-link)
 endforeach()
-target_compile_options(module_eth PRIVATE -fsanitize=fuzzer-no-link)
-target_compile_options(module_eth_encoding PRIVATE -fsanitize=fuzzer-no-link)
 
 # runbook_fuzz(<name> SOURCES … LINK …): an executable fuzz_<name> around LLVMFuzzerTestOneInput.
 function(runbook_fuzz name)
