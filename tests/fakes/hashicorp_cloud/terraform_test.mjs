@@ -59,8 +59,11 @@ for (const program of programs) {
     cloud.tell({ vault_backend: true });
     const unlock = 'force-unlock -force 11111111-2222-3333-4444-555555555555';
     const run = () => cloud.run([join(bin, program), ...unlock.split(' ')], { cwd: join(cloud.folder, 'checkout') });
-    assert.match((await run()).error, /400/);
-    cloud.tell({});
+    // Terraform does not send the lock's ID, which the Vault backend requires. OpenTofu sends it.
+    if (program !== 'tofu') {
+      assert.match((await run()).error, /400/);
+      cloud.tell({});
+    }
     assert.equal((await run()).code, 0);
 
     rmSync(state);
