@@ -132,7 +132,7 @@ test("the playground's login is in vault before the merge, and what nomad refuse
   const answers = ['CLIENT_ID=id-of-erin', 'CLIENT_SECRET=correct-horse'].flatMap((one) => ['--answer', `${title}.GITHUB_${one}`]);
   const { exit, out } = await site.run('adhoc_environment', { environment: 'erin' }, '--approve', 'publish it', ...answers);
   assert.notEqual(exit, 0);
-  assert.match(out, /the job is invalid: Vault not enabled/);
+  assert.match(out, /the job is invalid: Vault ("default" )?not enabled/);
   assert.doesNotMatch(out, /correct-horse/);
   const kept = JSON.parse(site.must(['vault', 'kv', 'get', '-format=json', 'kv/nomad-cluster/erin/marlowe/github']));
   assert.deepEqual(kept.data.data, { GITHUB_CLIENT_ID: 'id-of-erin', GITHUB_CLIENT_SECRET: 'correct-horse' });
