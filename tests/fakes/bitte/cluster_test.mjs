@@ -186,7 +186,8 @@ test('a cluster is bootstrapped: secrets, machines, certificates', async (t) => 
   await site.must('nomad namespace apply forgotten');
   await site.choose('network');
   await site.apply('network');
-  site.tell({ machines: { all: { ready_after: 1, joins_after: 0.5 } } });
+  // A unit that is being restarted is not listed as failed, so the first restart must come after the switch has ended.
+  site.tell({ machines: { all: { ready_after: 1, joins_after: 0.5, restarts_after: 3 } } });
   site.start(process.execPath, join(here, 'machines.mjs'), site.cloud);
   await site.choose('core');
   site.skipProvisioners();

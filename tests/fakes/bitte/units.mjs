@@ -101,6 +101,7 @@ export class Units {
     const missing = its.needs?.find((need) => this.find(need) && this.find(need).state !== 'active');
     if (missing) return says.refused(missing);
     if (its.cluster && !isSettled && !this.consul.hasLeader()) return says.leaderless;
+    if (its.unit === 'nomad-bootstrap' && this.told().awaits_nomad_token) return says.leaderless;
     const fails = this.told().fails?.[its.unit];
     if (!fails || its.failed >= (fails.times ?? Infinity)) return undefined;
     its.failed++;

@@ -143,6 +143,9 @@ async function killedOften(site, run) {
 
 /// The servers begin with the secrets that the recipe has made.
 async function startServers(t, site) {
+  // Otherwise a fast run would find a made-up token on core-1.
+  site.told = { ...site.told, machines: { all: { awaits_nomad_token: true } } };
+  site.tell(site.told);
   const servers = new Servers(t, { folder: join(site.folder, 'servers'), repository: site.ours, environment: site.env });
   const last = join(site.ours, 'encrypted/nomad.json');
   await eventually('there are secrets', () => site.isOver || statSync(last, { throwIfNoEntry: false })?.size > 0);

@@ -77,7 +77,7 @@ test('an environment is merged, deployed and taken away, whatever kills the reci
   assert.equal(second.exit, 0, second.out);
   const asked = site.must([join(here, '../../../build/runbook'), 'show', '@last', 'deploy core-1']);
   assert.match(asked, /would restart the following units: nomad-namespaces\.service/);
-  assert.match(asked, /deletes_namespaces: \["forgotten"\]/);
+  assert.match(asked, /deletes_namespaces \(1 item\):\n.* - forgotten\n/);
   assert.equal((await ports(site, 'ada'))[0], 1842);
   const spaces = (await site.nomad('/v1/namespaces')).map(({ Name }) => Name);
   assert.deepEqual([spaces.includes('ada'), spaces.includes('erin'), spaces.includes('forgotten')], [true, true, false]);
