@@ -7,7 +7,7 @@
 
 parts() {
   cat <<'END'
-linters | 300 | 300 | linters | modules stdlib recipes tests .clang-tidy .luarc.json
+linters | 480 | 480 | linters | modules stdlib recipes tests .clang-tidy .luarc.json
 conformance | 420 | 140 | conformance | modules stdlib/core tests/conformance
 campaign | 240 | 60 | | modules/eth tests/modules/eth
 geth | 45 | 45 | geth | modules/eth tests/modules/eth tests/support/contracts
