@@ -28,7 +28,7 @@ threads | 200 | 200 | clang | tests/engine/journal
 crib_kills | 180 | 45 | | recipes/crib modules/eth modules/chainlink tests/recipes/crib
 crib_provisioning_kills | 240 | 60 | | recipes/crib modules/eth modules/chainlink tests/recipes/crib
 benchmarks | 320 | 320 | peers | tests/bench modules/eth modules/ssh
-sanitizers | 700 | 240 | clang | stdlib tests
+sanitizers | 700 | 420 | clang | stdlib tests
 fuzzing | 700 | 200 | clang | modules/eth tests/fuzz
 docker | 200 | 200 | containers | modules/docker modules/compose tests/modules/docker tests/real/docker_daemon.sh
 docker_current | 60 | 60 | containers | modules/docker modules/compose tests/modules/docker
