@@ -13,7 +13,7 @@ top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
 all='age arm64 aws aws1 aws_provider cfssl clang compose consul crane cue debian docker docker_cli geth git hardhat helm helm3 kubernetes
-lua_language_server nginx nix nomad nomad16 provider pyinfra registry sops ssh terraform terraform012 terraform15
+lua_language_server nginx nix nomad nomad16 provider pyinfra registry released sops ssh terraform terraform012 terraform15
 terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
@@ -268,6 +268,24 @@ EOF
   chmod +x "$cache/bin/aarch64-linux-gnu-gcc"
 }
 
+# The last released version with its recipes, built from the repository's history. Unoptimised, because it builds sooner.
+released_commit=b798ade
+have_released() { [ "$(cat "$cache/released/complete" 2>/dev/null)" = "$released_commit" ]; }
+fetch_released() {
+  there=$cache/released
+  git -C "$top" cat-file -e "$released_commit^{commit}" 2>/dev/null || lack released "this clone lacks commit $released_commit"
+  rm -rf "$there"
+  mkdir -p "$there/source"
+  git -C "$top" archive "$released_commit" | tar -x -C "$there/source"
+  {
+    cmake -S "$there/source" -B "$there/build" -G Ninja -DRUNBOOK_UNITY=ON -DCMAKE_CXX_FLAGS_RELWITHDEBINFO='-O0 -DNDEBUG' &&
+      cmake --build "$there/build" --target runbook && strip -o "$there/runbook" "$there/build/runbook"
+  } >&2 || lack released 'the build failed'
+  mv "$there/source/recipes" "$there"
+  rm -r "$there/source" "$there/build"
+  printf '%s\n' "$released_commit" >"$there/complete"
+}
+
 seconds_for() {
   case $1 in
     age | cfssl | nginx | nix | registry | ssh) echo 5 ;;
@@ -277,6 +295,7 @@ seconds_for() {
     aws_provider | provider | terraform012_providers) echo 70 ;;
     aws1 | geth | kwok) echo 100 ;;
     consul) echo 220 ;;
+    released) echo 400 ;;
     *) conda_row "$1" >/dev/null && echo 10 ;;
   esac
 }

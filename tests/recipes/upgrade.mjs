@@ -1,0 +1,111 @@
+// Starts a run with the released version (`sh tests/real/setup.sh released`), kills it, upgrades the installation in place
+// and resumes the run. UPGRADE_SEED repeats a sample of kill points, and UPGRADE_KILLS sets the size of the sample.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { createHash, randomInt } from 'node:crypto';
+import { copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+
+const top = fileURLToPath(new URL('../..', import.meta.url));
+const released = join(process.env.RUNBOOK_REAL_CACHE ?? join(homedir(), '.cache/runbook-real'), 'released');
+const seed = process.env.UPGRADE_SEED ?? String(randomInt(1_000_000));
+
+/// Returns a seeded sample of the sequence numbers of `events`, at which to kill later runs. `name` varies the sample.
+export function killPoints(t, name, events, count = Number(process.env.UPGRADE_KILLS ?? 3)) {
+  const rank = (sequence) => createHash('sha256').update(`${seed} ${name} ${sequence}`).digest('hex');
+  const first = events.findIndex((event) => event.type === 'step.started');
+  const last = events.findLastIndex((event) => event.type === 'step.finished');
+  const points = events.slice(first, last).map((event) => event.seq);
+  const sample = points.sort((a, b) => rank(a).localeCompare(rank(b))).slice(0, count).sort((a, b) => a - b);
+  t.diagnostic(`${name}: UPGRADE_SEED=${seed}, kills at events ${sample.join(', ')} of ${events.length}`);
+  return sample;
+}
+
+/// The sorted paths of the steps that `events` start.
+export function stepPaths(events) {
+  return [...new Set(events.filter((event) => event.type === 'step.started').map((event) => event.step))].sort();
+}
+
+/// An installation prefix that holds either the released version or the current build, each with its own recipes.
+export class Installation {
+  constructor(t) {
+    this.prefix = mkdtempSync(join(tmpdir(), 'installation-'));
+    this.bin = join(this.prefix, 'bin');
+    this.program = join(this.bin, 'runbook');
+    mkdirSync(this.bin);
+    t.after(() => rmSync(this.prefix, { recursive: true, force: true }));
+    this.installReleased();
+  }
+
+  installReleased() {
+    this.#install(join(released, 'runbook'), join(released, 'recipes'));
+  }
+
+  installCurrent() {
+    this.#install(join(top, 'build/runbook'), join(top, 'recipes'));
+  }
+
+  #install(program, recipes) {
+    const shipped = join(this.prefix, 'share/runbook/recipes');
+    rmSync(this.program, { force: true }); // supervisors of services may still be executing the old file
+    copyFileSync(program, this.program);
+    rmSync(shipped, { recursive: true, force: true });
+    cpSync(recipes, shipped, { recursive: true });
+  }
+
+  /// Runs `runbook ARGS --output json` with the installed version, which is first on PATH.
+  /// `options` has `cwd` and `env`, and may have `killAt`, an event's sequence number, and `wrap`, a command prefix that
+  /// ends by executing its arguments. Returns { exit, killed, events, stderr }.
+  async runbook(args, { cwd, env = process.env, killAt = Infinity, wrap = [] }) {
+    const [program, ...rest] = [...wrap, this.program, ...args, '--output', 'json'];
+    const child = spawn(program, rest, { cwd, env: { ...env, PATH: `${this.bin}:${env.PATH}` }, stdio: ['ignore', 'pipe', 'pipe'] });
+    const result = { events: [], stderr: '' };
+    child.stderr.on('data', (text) => (result.stderr += text));
+    const closed = new Promise((resolve) => child.on('close', (exit, signal) => resolve({ exit, killed: signal === 'SIGKILL' })));
+    for await (const line of createInterface({ input: child.stdout })) {
+      if (!line.endsWith('}')) continue; // the kill cut the line short
+      result.events.push(JSON.parse(line));
+      if (result.events.at(-1).seq >= killAt) child.kill('SIGKILL');
+    }
+    return { ...result, ...(await closed) };
+  }
+
+  /// Runs a command that must succeed, and returns its events.
+  async succeeds(args, options) {
+    const result = await this.runbook(args, options);
+    assert.equal(result.exit, 0, `runbook ${args.join(' ')}: ${result.stderr}`);
+    return result.events;
+  }
+
+  /// Starts `runbook run ARGS` with the released version, kills it at event `killAt`, and resumes it with the current
+  /// build and `resumeArgs`. Asserts that the resume succeeds without input, and repeats no finished step and no
+  /// successful once call. Returns the events of both sessions. The caller checks the side effects.
+  async resumesAfterUpgrade(args, { killAt, resumeArgs = [], ...options }) {
+    this.installReleased();
+    const before = await this.runbook(['run', ...args], { ...options, killAt });
+    assert.ok(before.killed || before.exit === 0, `the released version failed: ${before.stderr}`);
+    this.installCurrent();
+    const [status] = await this.succeeds(['status', before.events[0].run], options);
+    if (status.state === 'ok') return before.events; // the run ended before the signal arrived
+
+    const after = await this.runbook(['resume', status.run, ...resumeArgs], options);
+    const where = `run ${args[0]}, killed at event ${killAt}, UPGRADE_SEED=${seed}`;
+    assert.equal(after.exit, 0, `${where}: ${after.stderr}`);
+    const finished = new Set(status.steps.filter((step) => step.state === 'ok').map((step) => step.path));
+    assert.deepEqual(stepPaths(after.events).filter((path) => finished.has(path)), [], `${where}: finished steps ran again`);
+    const events = [...before.events, ...after.events];
+    assert.deepEqual(repeatedCalls(events), [], `${where}: once calls were repeated`);
+    return events;
+  }
+}
+
+function repeatedCalls(events) {
+  const succeeded = new Set(events.filter((event) => event.type === 'call.ended' && !event.error).map((event) => event.call));
+  const keys = events
+    .filter((event) => event.type === 'call.begun' && succeeded.has(event.seq))
+    .map((event) => `${event.step}: ${event.primitive} ${event.fingerprint} ${event.occurrence}`);
+  return keys.filter((key, index) => keys.indexOf(key) !== index);
+}
