@@ -21,8 +21,8 @@ TransactionRequest send_request(Call& call) {
   TransactionRequest request;
   request.to = address_option(call.options(), "to");
   request.value = quantity_option(call.options(), "value").value_or(Bigint());
-  request.data = std::move(called.data);
   request.subject = fmt::format("{} on {}", called.subject(), checksum_address(request.to));
+  request.data = std::move(called.data);
   request.abi = std::move(called.abi);
   return request;
 }

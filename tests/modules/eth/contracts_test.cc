@@ -108,3 +108,17 @@ step('fail', function() fail 'not yet' end)
   CHECK(resumed.exit == 1);
   CHECK(count_of(node, sender.address) == 3);
 }
+
+TEST_CASE("A revert of raw calldata states the size of the data", "[chain]") {
+  Node node = anvil();
+  const std::string contract = new_address();
+  node.call("anvil_setCode", {contract, "0x60006000fd"});  // reverts without a reason
+  ChainProject project(
+      node.url(), funded_account(node).key,
+      fmt::format(
+          "step('send', function() chain:send {{ to = '{}', data = '0x0102030405' }} end)\n",
+          contract));
+  const Ran ran = project.type({"run", "r.lua"});
+  CHECK(ran.exit == 1);
+  CHECK_THAT(ran.err, ContainsSubstring("a call with 5 bytes of data"));
+}
