@@ -8,6 +8,7 @@
 #include "engine/base/embedded.h"
 #include "modules/declaration.h"
 #include "modules/modules.h"
+#include "modules/service/owner.h"
 #include "modules/service/port.h"
 #include "modules/service/ready.h"
 
@@ -183,26 +184,31 @@ ServiceStatus known_status(Call& call) {
 }
 
 Task<Json> status(Call& call) {
-  const ServiceStatus found = known_status(call);
+  const ServiceStatus found =
+      call.has("run") ? service::owner_of(call).status(call.text("name")) : known_status(call);
   Json result = ending(found);
   result["running"] = found.running;
+  result["supervised"] = found.supervised;
   result["pid"] = found.pid;
   result["since"] = format_timestamp(found.since);
   co_return result;
 }
 
 Task<Json> logs(Call& call) {
-  known_status(call);
-  co_return services_of(call).last_lines(
+  if (!call.has("run")) {
+    known_status(call);
+  }
+  co_return service::owner_of(call).last_lines(
       call.text("name"),
       static_cast<std::size_t>(std::max<std::int64_t>(call.integer_or("lines", 100), 0)));
 }
 
 Task<Json> stop(Call& call) {
   const std::string name = call.text("name");
-  const bool runs = services_of(call).status(name).supervised;
-  co_await services_of(call).stop(name, call.duration_or("grace", milliseconds{10'000}));
-  Json result = ending(services_of(call).status(name));
+  Services& owner = service::owner_of(call);
+  const bool runs = owner.status(name).supervised;
+  co_await owner.stop(name, call.duration_or("grace", milliseconds{10'000}));
+  Json result = ending(owner.status(name));
   result["stopped"] = runs;
   co_return result;
 }
@@ -226,6 +232,11 @@ Task<Json> wait(Call& call) {
 const Option kName =
     positional({"name", Type::string, Required::yes,
                 "the service name, unique within the run: letters, digits and - _ ."});
+
+const Option kOwnerRun{
+    "run", Type::string, Required::no,
+    "full ID of the run that started the service (default: this run). With this option, an unknown "
+    "run or service counts as not running"};
 
 std::vector<Option> start_options() {
   Option name = kName;
@@ -283,9 +294,11 @@ Function stop_function() {
           .summary =
               "Stops a service and all processes it started. Stopping a service that is not "
               "running is not an error.",
-          .options = {kName, with_fallback({"grace", Type::duration, Required::no,
-                                            "delay between SIGINT, SIGTERM and SIGKILL"},
-                                           "10s")},
+          .options = {kName,
+                      with_fallback({"grace", Type::duration, Required::no,
+                                     "delay between SIGINT, SIGTERM and SIGKILL"},
+                                    "10s"),
+                      kOwnerRun},
           .returns =
               table_with({{"stopped", "boolean", "false if the service was not running"},
                           {"exit", "integer?", "the exit status, if the service exited"},
@@ -298,21 +311,23 @@ std::vector<Function> looking_functions() {
   return {
       {.name = "status",
        .effect = Effect::read,
-       .summary = "Reports whether a service of this run is running.",
-       .options = {kName},
-       .returns =
-           table_with({{"running", "boolean"},
-                       {"pid", "integer"},
-                       {"since", "string", "when the service started or stopped"},
-                       {"exit", "integer?", "the exit status, if the service exited"},
-                       {"signal", "integer?", "the signal number, if the service was killed"}}),
+       .summary = "Reports whether a service is running.",
+       .options = {kName, kOwnerRun},
+       .returns = table_with(
+           {{"running", "boolean"},
+            {"supervised", "boolean", "true if the service is running or is about to be restarted"},
+            {"pid", "integer"},
+            {"since", "string", "when the service started or stopped"},
+            {"exit", "integer?", "the exit status, if the service exited"},
+            {"signal", "integer?", "the signal number, if the service was killed"}}),
        .errors = {Code::service_not_found, Code::option_invalid},
        .run = status},
       {.name = "logs",
        .effect = Effect::read,
        .summary = "Returns the last lines of a service's output, with secrets masked.",
        .options = {kName,
-                   with_fallback({"lines", Type::integer, Required::no, "number of lines"}, 100)},
+                   with_fallback({"lines", Type::integer, Required::no, "number of lines"}, 100),
+                   kOwnerRun},
        .returns = {"string[]", ""},
        .errors = {Code::service_not_found, Code::option_invalid},
        .run = logs},
