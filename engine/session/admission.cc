@@ -93,6 +93,12 @@ Error Rival::refusal(const std::string& start) const {
           fmt::format("{}\nor {}", ways, another), detail};
 }
 
+Error Rival::refusal_with_lock(const std::string& start) const {
+  Error error = refusal(start);
+  error.hint = Rival{run, driver, run.lock, payments, way_on}.refusal(start).hint;
+  return error;
+}
+
 std::optional<Rival> admit(Store& store, const Project& project, const Admission& asked) {
   Comparison comparison(store, project, asked);
   store.admit_run(asked.run,

@@ -24,6 +24,9 @@ struct Rival {
   /// Returns the error for whoever was kept out: lock_held if a live process has the lock, else
   /// unfinished_run. `start` is fresh_start_command(); empty if no new run was to begin.
   Error refusal(const std::string& start) const;
+  /// Returns refusal() for a run of the same recipe whose lock rules out --fresh. `start` is
+  /// start_command(), to be typed after that run has ended.
+  Error refusal_with_lock(const std::string& start) const;
 };
 
 /// What a run wants to have for itself.

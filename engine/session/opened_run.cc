@@ -9,6 +9,7 @@
 #include "engine/base/file.h"
 #include "engine/base/id.h"
 #include "engine/base/identity.h"
+#include "engine/base/normal_form.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/journal/load.h"
 #include "engine/lua/module.h"
@@ -74,17 +75,24 @@ std::map<std::string, std::string> recorded_sources(Store& store, const std::str
   return sources;
 }
 
+/// Returns the name of the recipe's lock; empty if it has none. REQUIRES: `run` has its inputs.
+std::string lock_name(const RunContext& context, const RunOptions& options, OpenedRun& run) {
+  if (!run.file.header) {
+    return {};
+  }
+  return run.file.header->has_lock ? ask_recipe_lock(context, options, run)
+                                   : run.file.header->lock.value_or("");
+}
+
 /// Creates the run in the store, unless another one keeps it out. REQUIRES: its lock is held.
 void let_in(const RunContext& context, const RunOptions& options, OpenedRun& run) {
   Admission asked{.run = new_row(context.clock, run, options),
                   .alone_of_recipe = !options.beside_others};
   std::vector<Parameter> declared;
   if (run.file.header) {
-    const Header& header = *run.file.header;
-    declared = header.parameters;
-    asked.run.lock =
-        header.has_lock ? ask_recipe_lock(context, options, run) : header.lock.value_or("");
+    declared = run.file.header->parameters;
   }
+  asked.run.lock = lock_name(context, options, run);
   if (const std::optional<Rival> rival = admit(context.store, options.project(), asked)) {
     throw rival->refusal(fresh_start_command(options, declared));
   }
@@ -107,6 +115,36 @@ OpenedRun opened(const RunContext& context, std::string id, RecipeFile file) {
   return run;
 }
 
+/// Returns whether a new run would need the lock `held`, or may need it because its parameters
+/// are not valid yet.
+bool may_need_lock(const RunContext& context, const RunOptions& options, const std::string& held) {
+  if (held.empty()) {
+    return false;
+  }
+  try {
+    OpenedRun run = opened(context, new_run_id(),
+                           read_recipe_file(options.root, options.recipe, context.modules));
+    if (run.file.header && run.file.header->has_lock) {
+      run.inputs = first_inputs(*run.file.header, options, *run.vault);
+    }
+    return shared_spelling(lock_name(context, options, run)) == shared_spelling(held);
+  } catch (const Error&) {
+    return true;
+  } catch (const LockNotFound&) {
+    return true;
+  }
+}
+
+/// Returns the error for a start beside an unfinished run of the recipe. It offers --fresh only
+/// where that run's lock would not block the new run anyway.
+Error refusal_of_start(const RunContext& context, const RunOptions& options, const Rival& rival) {
+  const std::vector<Parameter> declared = declared_parameters(context.modules, options);
+  if (may_need_lock(context, options, rival.run.lock)) {
+    return rival.refusal_with_lock(start_command(options, declared));
+  }
+  return rival.refusal(fresh_start_command(options, declared));
+}
+
 bool has_events(Store& store, const std::string& run) {
   const std::optional<RunRow> row = store.find_run(run);
   return row && row->head > 0;
@@ -118,8 +156,7 @@ OpenedRun begin_run(const RunContext& context, const RunOptions& options) {
   if (!options.beside_others) {  // said first: it may make the parameters needless
     if (const auto rival =
             find_rival(context.store, options.project(), options.recorded_recipe())) {
-      throw rival->refusal(
-          fresh_start_command(options, declared_parameters(context.modules, options)));
+      throw refusal_of_start(context, options, *rival);
     }
   }
   RecipeFile file = read_recipe_file(options.root, options.recipe, context.modules);
