@@ -12,6 +12,11 @@
 
 namespace runbook {
 
+/// Returns whether the entry records the removal of its key.
+inline bool is_removed(const StateEntry& entry) {
+  return entry.value == "null";
+}
+
 /// Compares values of the project's state with the events that wrote them. It remembers the events
 /// of each run that it has read.
 class StateCheck {

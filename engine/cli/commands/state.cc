@@ -1,12 +1,19 @@
-// runbook state [KEY]: what the project keeps across runs.
+// runbook state [KEY] prints the values that the project keeps across runs.
+// runbook state remove KEY removes one.
 
 #include <fmt/format.h>
 
+#include <set>
+
+#include "engine/base/command_text.h"
 #include "engine/base/error.h"
+#include "engine/base/normal_form.h"
 #include "engine/base/suggestion.h"
+#include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/shared_rows.h"
+#include "engine/operator/state_removal.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -23,22 +30,43 @@ OrderedJson entry_json(const StateEntry& entry) {
   return json;
 }
 
-std::string entry_line(const StateEntry& entry, std::string_view head) {
-  return fmt::format("{}  {}  {} {} {}\n", head,
-                     one_line(value_text(parse_json(entry.value, entry.key)), 400),
-                     date_and_time(entry.time), entry.run, entry.step);
+std::string entry_text(const StateEntry& entry) {
+  if (is_removed(entry)) {
+    return "(removed)";
+  }
+  return one_line(value_text(parse_json(entry.value, entry.key)), 400);
 }
 
-StateEntry get_entry(Store& store, const std::string& key) {
+std::string entry_line(const StateEntry& entry, std::string_view head) {
+  return fmt::format("{}  {}  {} {} {}\n", head, entry_text(entry), date_and_time(entry.time),
+                     entry.run, entry.step);
+}
+
+/// Returns the key's newest entry, which may record its removal.
+StateEntry newest_entry(Store& store, const std::string& key) {
   if (std::optional<StateEntry> entry = store.read_state(key)) {
     return *entry;
   }
   std::vector<std::string> keys;
   for (const StateEntry& entry : store.list_state("")) {
-    keys.push_back(entry.key);
+    if (shared_spelling(entry.key) == shared_spelling(key)) {
+      return entry;
+    }
+    if (!is_removed(entry)) {
+      keys.push_back(entry.key);
+    }
   }
   throw Error(Code::state_key_not_found,
               fmt::format("the project state has no key \"{}\"{}", key, did_you_mean(key, keys)));
+}
+
+void refuse_removed(const StateEntry& entry) {
+  if (is_removed(entry)) {
+    refuse(Code::state_key_not_found,
+           fmt::format("the key \"{}\" was removed from the project state ({})", entry.key,
+                       date_and_time(entry.time)),
+           "to see its earlier values, run: " + command_text("state", {entry.key}, "--history"));
+  }
 }
 
 void print_list(Context& context, const std::vector<StateEntry>& entries, bool json) {
@@ -54,26 +82,69 @@ void print_list(Context& context, const std::vector<StateEntry>& entries, bool j
   context.out.write(json ? list.dump() + "\n" : plain_text(lines));
 }
 
+/// An unfinished run reads the values that it wrote from its own journal.
+void warn_of_writers(Context& context, Store& store, const std::string& key) {
+  std::set<std::string> writers;
+  for (const StateEntry& entry : store.state_history(key)) {
+    const std::optional<RunRow> row = store.find_run(entry.run);
+    if (row && is_unfinished(*row) && writers.insert(row->id).second) {
+      context.err.write(fmt::format(
+          "Unfinished run {} wrote this key, and still reads its own value if it is resumed. To "
+          "end that run: {}\n",
+          row->id, context.state_option.put_into(command_text("cancel", {row->id}))));
+    }
+  }
+}
+
+// Does not verify the old value, so that a damaged one can be removed.
+int remove_key(Context& context, bool json) {
+  const Arguments& arguments = context.arguments;
+  if (arguments.text("key") != "remove" || arguments.has("history")) {
+    refuse(Code::usage, "state accepts only one key", "to remove a key: runbook state remove KEY");
+  }
+  const Project project = existing_project(arguments);
+  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_write);
+  const StateEntry entry = newest_entry(*store, arguments.text("removed"));
+  refuse_removed(entry);
+  remove_state_key(*store, project, context.clock, entry.key);
+  if (json) {
+    context.out.write(entry_json(entry).dump() + "\n");
+  }
+  context.err.write(plain_text(fmt::format(
+      "Removed {} from the project state. Its value was {}\nNothing else was stopped or deleted.\n",
+      entry.key, entry_text(entry))));
+  warn_of_writers(context, *store, entry.key);
+  return 0;
+}
+
 int state(Context& context) {
   const Arguments& arguments = context.arguments;
   const bool json = output_format(arguments, false) == OutputFormat::json;
+  if (arguments.has("removed")) {
+    return remove_key(context, json);
+  }
   const Project project = existing_project(arguments);
   const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
   StateCheck check;
   if (!arguments.has("key")) {
-    const std::vector<StateEntry> entries = store->list_state("");
+    std::vector<StateEntry> entries = store->list_state("");
     for (const StateEntry& entry : entries) {
       check.check(*store, entry);
     }
+    std::erase_if(entries, is_removed);
     print_list(context, entries, json);
     return 0;
   }
-  const StateEntry entry = get_entry(*store, arguments.text("key"));
+  if (arguments.text("key") == "remove" && !store->read_state("remove")) {
+    refuse(Code::usage, "state remove: a key is required", "runbook state remove KEY");
+  }
+  const StateEntry entry = newest_entry(*store, arguments.text("key"));
   if (arguments.has("history")) {
     print_list(context, store->state_history(entry.key), json);
     return 0;
   }
   check.check(*store, entry);
+  refuse_removed(entry);
   if (json) {
     context.out.write(entry_json(entry).dump() + "\n");
   } else {
@@ -89,8 +160,12 @@ Command state_command() {
   using enum CommandParameter::Count;
   return {"Inspect",
           "state",
-          "show the key-value state that the project keeps across runs",
-          {{"key", "", "print the value of this key (default: list all keys)", optional},
+          "show the key-value state that the project keeps across runs, or remove a key",
+          {{"key", "",
+            "print the value of this key (default: list all keys). To remove a key, use: runbook "
+            "state remove KEY",
+            optional},
+           {"removed", "KEY", "the key to remove (only for `state remove`)", optional},
            {"--history", "", "show every recorded value with its run, step and time", optional},
            kOutputParameter,
            kStateParameter},

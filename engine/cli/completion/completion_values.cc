@@ -13,6 +13,7 @@
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/journal/load.h"
+#include "engine/journal/shared_rows.h"
 #include "engine/lua/module.h"
 #include "engine/operator/typed_answer.h"
 #include "engine/recipe/catalogue.h"
@@ -181,7 +182,9 @@ Candidates keys(Context& context, const std::string& /*word*/) {
   Candidates found;
   if (const auto store = store_of(project_of(context.arguments))) {
     for (const StateEntry& entry : store->list_state("")) {
-      found.list.push_back({entry.key, one_line(entry.value, 60)});
+      if (!is_removed(entry)) {
+        found.list.push_back({entry.key, one_line(entry.value, 60)});
+      }
     }
   }
   return found;
@@ -194,7 +197,7 @@ Candidates files(Context& /*context*/, const std::string& /*word*/) {
 using Source = Candidates (*)(Context& context, const std::string& word);
 
 /// By what a parameter is called where it is declared: kinds of values have one name everywhere.
-constexpr std::array<std::pair<std::string_view, Source>, 20> kSources = {
+constexpr std::array<std::pair<std::string_view, Source>, 21> kSources = {
     {{"run", runs},
      {"RUN|RECIPE", runs_and_recipes},
      {"RUN|STEP", runs_and_steps},
@@ -207,6 +210,7 @@ constexpr std::array<std::pair<std::string_view, Source>, 20> kSources = {
      {"prefix", prefixes},
      {"family", families},
      {"key", keys},
+     {"removed", keys},
      {"field", fields},
      {"RUN", runs},
      {"STEP", steps},

@@ -8,6 +8,7 @@
 #include "engine/base/error.h"
 #include "engine/base/suggestion.h"
 #include "engine/lua/module.h"
+#include "engine/operator/state_removal.h"
 #include "engine/session/opened_run.h"
 
 namespace runbook {
@@ -69,7 +70,8 @@ RunRow choose_run(Store& store, const std::string& text) {
     throw Error(Code::run_not_found, "there are no runs yet", "start one: runbook run RECIPE");
   }
   if (text.empty() || text == "@last") {
-    return runs.front();
+    const auto newest = std::ranges::find_if_not(runs, is_state_removal);
+    return newest == runs.end() ? runs.front() : *newest;
   }
   if (text == "@failed") {
     return newest_failed(runs);

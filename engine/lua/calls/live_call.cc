@@ -178,7 +178,7 @@ Task<std::optional<Json>> LiveCall::state_get(std::string key) {
     }
   };
   co_await session_.journal.on_store(std::move(read));
-  if (!entry) {
+  if (!entry || is_removed(*entry)) {
     co_return std::nullopt;
   }
   Json value = parse_json(entry->value, "project state");
@@ -197,6 +197,7 @@ Task<std::vector<StateEntry>> LiveCall::state_list(std::string prefix) {
     }
   };
   co_await session_.journal.on_store(std::move(read));
+  std::erase_if(entries, is_removed);
   for (const StateEntry& entry : entries) {
     refuse_reference(session_.vault, entry.key, parse_json(entry.value, "project state"));
   }

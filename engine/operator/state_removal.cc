@@ -1,0 +1,61 @@
+#include "engine/operator/state_removal.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/base/id.h"
+#include "engine/base/identity.h"
+#include "engine/journal/journal.h"
+
+namespace runbook {
+namespace {
+
+/// Takes the place of the recipe's path, which always ends in ".lua".
+constexpr const char* kRemovalRecipe = "(state remove)";
+
+void refuse_while_executing(Store& store) {
+  for (const RunRow& row : store.list_runs()) {
+    const bool may_execute = row.state == static_cast<int>(RunPhase::running);
+    if (may_execute && store.driver_of(row.id).pid != 0) {
+      refuse(Code::run_locked,
+             fmt::format("cannot change the project state while run {} is executing", row.id),
+             fmt::format("wait for the run to end: {}", command_text("logs", {row.id}, "-f")));
+    }
+  }
+}
+
+}  // namespace
+
+void remove_state_key(Store& store, const Project& project, Clock& clock, const std::string& key) {
+  refuse_while_executing(store);
+  RunRow row;
+  row.id = new_run_id();
+  row.recipe = row.name = kRemovalRecipe;
+  row.created = row.updated = clock.now();
+  row.state = static_cast<int>(RunPhase::running);
+  const std::unique_ptr<RunLock> lock = store.lock_run(row.id, actor_name());
+  store.create_run(row);
+
+  Loop loop(clock);
+  Journal journal(loop, store, row.id, Journal::Writer::on_loop);
+  journal.append(event::RunCreated{.recipe = row.recipe,
+                                   .name = row.name,
+                                   .root = project.root.string(),
+                                   .parameters = Json{{"key", key}},
+                                   .user = user_name(),
+                                   .host = host_name()});
+  journal.append(
+      event::SessionStarted{.pid = ::getpid(), .user = user_name(), .host = host_name()});
+  journal.append(event::StatePut{.key = key, .value = nullptr});
+  journal.append(event::SessionEnded{.state = RunPhase::ok, .exit = 0});
+  journal.append(event::RunFinished{.state = RunPhase::ok});
+  journal.close();
+}
+
+bool is_state_removal(const RunRow& row) {
+  return row.recipe == kRemovalRecipe;
+}
+
+}  // namespace runbook
