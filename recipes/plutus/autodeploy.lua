@@ -10,6 +10,7 @@ local git = require 'git'
 local github = require 'github'
 local parameters = require 'parameters'
 local revisions = require 'revisions'
+local sharing = require 'sharing'
 local source = require 'source'
 local upstream = require 'upstream'
 
@@ -29,8 +30,23 @@ local ops = step('read plutus-ops', function()
   local repository = github.repository(git.run({ 'remote', 'get-url', 'origin', folder = p.ops, reads = true }).text)
   local base = github.base(p, repository)
   local deploy = source.of('deploy.cue', github.read(p, repository, 'deploy.cue', base), 'cue')
-  return { repository = repository, base = base, folder = environments.find(deploy, p.environment).revisions }
+  return {
+    repository = repository, base = base, folder = environments.find(deploy, p.environment).revisions,
+    shared_with = sharing.others(deploy, p.environment),
+  }
 end)
+sharing.approve(ops.folder, ops.shared_with)
+
+--- Fails unless the environment has a revision of the repository: the deploy script cannot create that file.
+local function require_revision(repository, key)
+  local path = ('revisions/%s/%s.cue'):format(ops.folder, key)
+  if not github.read(p, ops.repository, path, ops.base) then
+    fail {
+      ('%s does not run %s: %s has no %s on %s'):format(p.environment, repository, ops.repository, path, ops.base),
+      hint = 'start a new run with another environment, or without this repository in -p upstream', final = true,
+    }
+  end
+end
 
 --- The workflow and the script, with the branch in them.
 --- @param read fun(path: string): string
@@ -49,6 +65,7 @@ local function connect(path)
     local files, key = edited(function(file)
       return fs.read(branch.folder .. '/' .. file)
     end)
+    require_revision(branch.repository, key)
     checkout.write(branch.folder, files)
     return { diff = branches.diff(branch), key = key }
   end)
@@ -84,10 +101,15 @@ for _, path in ipairs(p.upstream) do
         return github.commit(p, one.repository, p.branch)
       end)
     end
-    left[name] = one.left[1] and one.left
+    if one.left[1] then
+      left[name] = one.left
+    end
   end)
 end
--- Earlier pushes have deployed nothing.
-local updated = next(commits) and revisions.update(p, ops.repository, ops.base, ops.folder, commits, false) or {}
+-- Commits that were pushed before the workflow knew the branch have not been deployed.
+local updated = {}
+if next(commits) then
+  updated = revisions.update(p, ops.repository, ops.base, ops.folder, commits, false)
+end
 
 output { left_to_do = left, deployed = updated.changed, pull_request = updated.pull_request }

@@ -67,6 +67,7 @@ test('tags that are a date are connected where the script has one name for them'
   local run = test.run('autodeploy.lua', (world('vYYYY-MM-DD', '')))
   assert(run.error.message:find '^scripts/deploy%-bitte:6: one ref_env_mapping entry cannot match all',
     run.error.message)
+  test.equal({ run.status, run.error.hint:match '[^;]+$' }, { 'cancelled', ' then start a new run' })
 end)
 
 test('a branch whose name means another one to the script is refused', function()
@@ -74,4 +75,30 @@ test('a branch whose name means another one to the script is refused', function(
   assert(run.error.message:find('lookup key, sprint-, is already mapped to sprint', 1, true), run.error.message)
   run = test.run('autodeploy.lua', (world '2022'))
   assert(run.error.message:find('the lookup key for "2022" is empty', 1, true), run.error.message)
+end)
+
+test('a branch is connected to a shared directory only after approval', function()
+  local options, github = world 'deploy-pioneers'
+  local remotes = github.state().remotes
+  local files = remotes['plutus-ops'].main
+  files['deploy.cue'] = files['deploy.cue']:gsub('revisions%["pioneers"%]', 'revisions["staging"]')
+  local run = test.run('autodeploy.lua', options)
+  test.equal(run.steps['change the shared revisions'].state, 'waiting')
+  test.equal(remotes['marlowe-cardano'], { main = plutus.upstream() })
+  options.answers['change the shared revisions'] = true
+  test.equal(run:resume({ answers = options.answers }).status, 'ok')
+  local _, script = edited(github)
+  assert(script:find('[deploy-pioneers]=staging', 1, true), script)
+end)
+
+test('a repository of which the environment has no revision is rejected before anything is pushed', function()
+  local options, github = world 'deploy-pioneers'
+  local remotes = github.state().remotes
+  remotes['plutus-ops'].main['revisions/pioneers/marlowe.cue'] = nil
+  local run = test.run('autodeploy.lua', options)
+  test.equal({ run.status, run.error.message }, {
+    'cancelled',
+    'pioneers does not run example/marlowe-cardano: example/plutus-ops has no revisions/pioneers/marlowe.cue on main',
+  })
+  test.equal(remotes['marlowe-cardano'], { main = plutus.upstream() })
 end)

@@ -11,6 +11,7 @@ local fs = require 'fs'
 local jobs = require 'jobs'
 local parameters = require 'parameters'
 local secrets = require 'secrets'
+local sharing = require 'sharing'
 local source = require 'source'
 
 local p = recipe {
@@ -35,34 +36,49 @@ local branch = branches.open(p, p.ops, 'remove/' .. p.environment)
 local tools = jobs.tools(branch.folder)
 
 local before = step('read what it has', { timeout = '10m' }, function()
-  local all = environments.of(checkout.read(branch.folder, 'deploy.cue'))
-  local entry = all[p.environment]
-  if not entry then
-    return { jobs = {} }
+  local deploy = checkout.read(branch.folder, 'deploy.cue')
+  local all = environments.of(deploy)
+  if not all[p.environment] then
+    local names = {}
+    for index, entry in ipairs(all) do
+      names[index] = entry.name
+    end
+    return { jobs = {}, available = names }
   end
-  local folder = entry.revisions
-  for _, other in ipairs(all) do
-    folder = (other.name == p.environment or other.revisions ~= entry.revisions) and folder or nil
+  local folder -- the revisions directory to delete; a shared one stays
+  if not sharing.others(deploy, p.environment)[1] then
+    folder = all[p.environment].revisions
   end
   local all_jobs = jobs.rendered(branch.folder, tools, {
     hint = 'fix the reported problem and push the fix; then start a new run', final = true,
   })
   local others = {}
-  for name, jobs_of_it in pairs(all_jobs) do
-    for path in pairs(name ~= p.environment and secrets.of(jobs_of_it) or {}) do
-      others[path] = true
+  for name, its_jobs in pairs(all_jobs) do
+    if name ~= p.environment then
+      for path in pairs(secrets.of(its_jobs)) do
+        others[path] = true
+      end
     end
   end
   return { jobs = all_jobs[p.environment], revisions = folder, secrets_of_others = others }
 end)
+-- Not an error: an earlier run may have removed the entry, and left jobs or the namespace behind.
+if before.available then
+  local warning = ('deploy.cue has no environment %s; available: %s'):format(
+    p.environment, table.concat(before.available, ', '))
+  log(warning)
+  output { warning = warning }
+end
 
 local edit = step('edit the files', function()
-  local tree, folder = branch.folder, before.revisions -- nil where another environment has the same
+  local tree, folder = branch.folder, before.revisions
   local files = {
     environments.remove(checkout.read(tree, 'deploy.cue'), p.environment),
     environments.unlist(checkout.cluster(tree), p.environment),
-    folder and environments.separate(checkout.read(tree, 'revisions/combined.cue'), folder),
   }
+  if folder then
+    files[#files + 1] = environments.separate(checkout.read(tree, 'revisions/combined.cue'), folder)
+  end
   checkout.write(tree, files)
   if folder then
     fs.remove(('%s/revisions/%s'):format(tree, folder), { recursive = true })

@@ -89,3 +89,12 @@ test('what nomad takes for other namespaces is no environment', function()
       { 'cancelled', ('"%s" is not an environment'):format(name) })
   end
 end)
+
+test('a mistyped name removes nothing, and the run lists the environments', function()
+  local options, _, nomad = world()
+  options.params.environment = 'pioners'
+  local run = test.run('remove_environment.lua', options)
+  local warning = 'deploy.cue has no environment pioners; available: production, staging, pioneers'
+  test.equal({ run.exit, run.outputs, run.log }, { 0, { warning = warning }, { warning } })
+  test.equal(nomad.state().running, { pioneers = { play = true } })
+end)

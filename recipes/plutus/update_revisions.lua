@@ -7,6 +7,7 @@ local git = require 'git'
 local github = require 'github'
 local parameters = require 'parameters'
 local revisions = require 'revisions'
+local sharing = require 'sharing'
 local source = require 'source'
 
 local p = recipe {
@@ -26,11 +27,14 @@ local at = step('read deploy.cue', function()
   for key in pairs(p.revisions) do
     repositories[key] = environments.repository(deploy, key)
   end
-  return { repository = repository, base = base, folder = folder, repositories = repositories }
+  return {
+    repository = repository, base = base, folder = folder, repositories = repositories,
+    shared_with = sharing.others(deploy, p.environment),
+  }
 end)
 
 local found = each('find', p.revisions, function(ref, key)
   return github.commit(p, at.repositories[key], ref)
 end)
 
-output(revisions.update(p, at.repository, at.base, at.folder, found, true))
+output(revisions.update(p, at.repository, at.base, at.folder, found, true, at.shared_with))

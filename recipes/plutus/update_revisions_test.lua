@@ -69,3 +69,17 @@ test('a commit that is not built is asked about, and one that is not there refus
       shown .. ' is not a branch, tag or commit of example/marlowe-cardano')
   end
 end)
+
+test('a directory that another environment uses changes only after approval', function()
+  local options, github = world()
+  local files = github.state().remotes['plutus-ops'].main
+  files['deploy.cue'] = files['deploy.cue']:gsub('revisions%["pioneers"%]', 'revisions["staging"]')
+  local before = revision(github)
+  options.params.environment = 'pioneers'
+  local run = test.run('update_revisions.lua', options)
+  test.equal({ run.steps['change the shared revisions'].state, revision(github) }, { 'waiting', before })
+  run = run:resume { answers = { ['change the shared revisions'] = true } }
+  test.equal({ run.status, revision(github) }, { 'ok', EXPECTED })
+  local again = test.run('update_revisions.lua', { after = run, params = options.params })
+  test.equal({ again.status, again.steps['change the shared revisions'] }, { 'ok' })
+end)

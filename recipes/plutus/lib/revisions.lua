@@ -2,6 +2,7 @@
 
 local environments = require 'environments'
 local github = require 'github'
+local sharing = require 'sharing'
 local source = require 'source'
 
 local revisions = {}
@@ -14,8 +15,9 @@ local revisions = {}
 --- @param folder string of the environment in revisions/
 --- @param found table<string, table> of github.commit by key
 --- @param are_chosen boolean a person has named them, and is asked only where they are not built
+--- @param shared_with? string[] other environments that use the directory; changing it then needs approval
 --- @return table { changed, pull_request }: the keys that have another commit now
-function revisions.update(p, ops, base, folder, found, are_chosen)
+function revisions.update(p, ops, base, folder, found, are_chosen, shared_with)
   local function path_of(key)
     return ('revisions/%s/%s.cue'):format(folder, key)
   end
@@ -34,10 +36,15 @@ function revisions.update(p, ops, base, folder, found, are_chosen)
       if not text then
         fail { ('%s has no %s on %s'):format(ops, path, base), final = true }
       end
-      keys[#keys + 1] = environments.revision(source.of(path, text, 'cue'), key) ~= one.commit and key or nil
+      if environments.revision(source.of(path, text, 'cue'), key) ~= one.commit then
+        keys[#keys + 1] = key
+      end
     end
     return keys
   end)
+  if changed[1] then
+    sharing.approve(folder, shared_with)
+  end
   local shown, are_built = {}, true
   for _, key in ipairs(changed) do
     shown[key], are_built = found[key], are_built and found[key].built

@@ -33,8 +33,8 @@ function source.refuse(file, position, why, hint)
   local words = file.text:match('^[^\r\n]*', file.text:sub(1, position - 1):match '()[^\n]*$')
   fail {
     ('%s:%d: %s: %s'):format(file.path, line, why, words:match '^%s*(.-)%s*$'),
-    hint = hint or 'format this line like the other entries, then commit and push the change; then runbook '
-      .. 'resume', final = true,
+    hint = hint or 'format this line like the other entries, then commit and push the change; then start a new '
+      .. 'run', final = true,
   }
 end
 

@@ -105,7 +105,7 @@ function upstream.run_for(file, ref)
   if not now or not has(now[kind], pattern) then
     source.refuse(file, at or 1, ('cannot add an entry to "on: push: %s:" because its value is not a plain '
       .. 'list'):format(kind),
-      ('add %s there manually, commit and push it; then runbook resume'):format(quoted))
+      ('add %s there manually, commit and push it; then start a new run'):format(quoted))
   end
   return changed
 end
@@ -128,8 +128,8 @@ function upstream.key(file, ref)
       if ref == upstream.DATES and key:find '2021' then
         source.refuse(file, from, 'one ref_env_mapping entry cannot match all date tags, because the script uses a '
           .. 'different lookup key for each tag',
-          ('insert ref="${ref/%s/%s}" above this line, commit and push the change; then runbook '
-            .. 'resume'):format(DATE, ref))
+          ('insert ref="${ref/%s/%s}" above this line, commit and push the change; then start a new '
+            .. 'run'):format(DATE, ref))
       elseif key == '' then -- bash would end at such an entry, for all other branches, too
         source.refuse(file, from, ('the lookup key for "%s" is empty'):format(ref), 'choose a different branch name')
       end
