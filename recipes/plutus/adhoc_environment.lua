@@ -10,8 +10,11 @@ local environments = require 'environments'
 local github = require 'github'
 local http = require 'http'
 local jobs = require 'jobs'
+local json = require 'json'
 local parameters = require 'parameters'
+local process = require 'process'
 local secrets = require 'secrets'
+local sharing = require 'sharing'
 local source = require 'source'
 
 local p = recipe {
@@ -49,21 +52,53 @@ local branch = branches.open(p, p.ops, 'environment/' .. p.environment)
 local tree = branch.folder
 local tools = jobs.tools(tree)
 
+--- Fails if the environment exists, and revisions/FOLDER is not the directory that it alone uses.
+local function require_own_revisions(deploy)
+  local entry = environments.of(deploy)[p.environment]
+  if not entry or not entry.revisions then
+    return
+  end
+  local others = sharing.others(deploy, p.environment)
+  local problem
+  if others[1] then
+    problem = ('%s shares revisions/%s with %s'):format(p.environment, entry.revisions, table.concat(others, ', '))
+  elseif entry.revisions ~= folder then
+    problem = ('%s uses revisions/%s instead of revisions/%s'):format(p.environment, entry.revisions, folder)
+  end
+  if problem then
+    fail {
+      problem .. ', so this recipe cannot change its revisions', final = true,
+      hint = ('runbook run plutus/update_revisions -p ops=%s -p environment=%s -p revisions=%s'):format(
+        process.quote(p.ops), p.environment, process.quote(json.encode(p.revisions))),
+    }
+  end
+end
+
 local commits = step('find the revisions', function()
   local deploy = checkout.read(tree, 'deploy.cue')
   local model = environments.find(deploy, like)
   local own, theirs = checkout.revisions(tree, folder), checkout.revisions(tree, model.revisions)
+  if next(p.revisions) then
+    require_own_revisions(deploy)
+  end
   local found = {}
   for key in pairs(p.revisions) do
     if not theirs[key] then
-      fail { ('%s has no revision %s'):format(like, key), hint = 'to list the available revisions, run: ls '
-        .. 'revisions/' .. model.revisions, final = true }
+      local keys = {}
+      for available in pairs(theirs) do
+        keys[#keys + 1] = available
+      end
+      fail {
+        ('%s has no revision %s'):format(like, key), hint = 'available: ' .. table.concat(keys, ', '), final = true,
+      }
     end
   end
   for key, file in pairs(theirs) do
-    local ref = p.revisions[key]
-    found[key] = ref and github.commit(p, environments.repository(deploy, key), ref)
-      or { commit = environments.revision(own[key] or file, key), built = true }
+    if p.revisions[key] then
+      found[key] = github.commit(p, environments.repository(deploy, key), p.revisions[key])
+    else
+      found[key] = { commit = environments.revision(own[key] or file, key), built = true }
+    end
   end
   return found
 end)
@@ -77,9 +112,12 @@ local edit = step('edit the files', function()
     environments.list(cluster, p.environment, description),
   }
   for key, found in pairs(commits) do
-    local path = ('revisions/%s/%s.cue'):format(folder, key)
-    files[#files + 1] = own[key] and environments.revise(own[key], key, found.commit)
-      or source.of(path, ('package %s\n\n%s: "%s"\n'):format(folder, key, found.commit), 'cue')
+    if own[key] then
+      files[#files + 1] = environments.revise(own[key], key, found.commit)
+    else
+      local path = ('revisions/%s/%s.cue'):format(folder, key)
+      files[#files + 1] = source.of(path, ('package %s\n\n%s: "%s"\n'):format(folder, key, found.commit), 'cue')
+    end
   end
   checkout.write(tree, files)
   return branches.diff(branch)
@@ -132,7 +170,9 @@ local pull
 if edit ~= '' then
   local unbuilt = {}
   for key, found in pairs(commits) do
-    unbuilt[key] = not found.built and found.checks or nil
+    if not found.built then
+      unbuilt[key] = found.checks
+    end
   end
   branches.approve(edit, next(unbuilt)
     and 'Push these edits? Some revisions are not built yet: the first deployment takes an hour, and may fail.'
@@ -164,14 +204,23 @@ end
 core.deploy(p, cluster, branch, not has_namespace, 'make the namespace ' .. p.environment)
 core.wait(cluster, p.environment)
 
+-- A resume keeps the rendered jobs. Until the first one is deployed, it is enough to render the merged files again.
+local start_over = 'cancel this run with `runbook cancel RUN_ID`, and start a new run, which will include the later '
+  .. 'merges'
+local render_again = start_over
+if edit ~= '' then
+  render_again = "runbook resume --rerun 'check what was merged'"
+end
 local indexes = each('look at', rendered, function(job)
-  return jobs.plan(cluster, job).index
+  return jobs.plan(cluster, job, 'push the fix; then ' .. render_again).index
 end)
 each('deploy', rendered, { jobs = 4, keep_going = true }, function(job, name)
-  -- The merge has others deploy the same; what they deploy later is newer, and stays.
-  local index = jobs.plan(cluster, job).changed and indexes[name] or nil
-  return jobs.run(cluster, job, index, 'cancel this run with `runbook cancel`, and start a new run, which will include '
-    .. 'the later merges')
+  -- The merge also triggers a workflow that deploys the same jobs. The index keeps this run from replacing a newer one.
+  local index
+  if jobs.plan(cluster, job).changed then
+    index = indexes[name]
+  end
+  return jobs.run(cluster, job, index, start_over, 'push the fix; then ' .. start_over)
 end)
 local addresses = {}
 for name, job in pairs(rendered) do

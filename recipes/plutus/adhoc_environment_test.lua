@@ -129,8 +129,8 @@ test('a job that somebody has deployed since is not taken back, unless it is the
   told.fails, told.changed = nil, true
   run = run:resume()
   test.equal(run.steps['deploy/play'].error.hint,
-    'review the other change; then cancel this run with `runbook cancel`, and start a new run, which will include '
-      .. 'the later merges')
+    'review the other change; then cancel this run with `runbook cancel RUN_ID`, and start a new run, which will '
+      .. 'include the later merges')
   local other, _, nomad
   other, _, nomad = world {
     nomad = { changed = true },
@@ -333,4 +333,26 @@ test('a name that can be no host is refused', function()
   options.params.environment = 'Erin_2'
   test.equal(test.run('adhoc_environment.lua', options).error.message,
     'Erin_2 is not a valid environment name: the name becomes part of host names')
+end)
+
+test('revisions are not changed for an environment that uses the directory of another, or shares its own', function()
+  for name, problem in pairs {
+    pioneers = 'pioneers shares revisions/staging with staging',
+    staging = 'staging shares revisions/staging with pioneers',
+    production = 'production uses revisions/live instead of revisions/production',
+  } do
+    local files = plutus.ops()
+    files['deploy.cue'] = files['deploy.cue']:gsub('%["pioneers"%]', '["staging"]'):gsub('%["production"%]', '["live"]')
+    local options = world(nil, { ['plutus-ops'] = files })
+    options.params.environment, options.params.revisions = name, { marlowe = 'main' }
+    local run = test.run('adhoc_environment.lua', options)
+    test.equal(run.error.message, problem .. ', so this recipe cannot change its revisions')
+  end
+end)
+
+test('a line that cannot be edited ends the run, so the hint does not suggest a resume', function()
+  local options, github = world()
+  main(github)['deploy.cue'] = main(github)['deploy.cue']:gsub('1787', '1776 + 11')
+  local run = test.run('adhoc_environment.lua', options)
+  test.equal({ run.status, run.error.hint:match '[^;]+$' }, { 'cancelled', ' then start a new run' })
 end)

@@ -13,27 +13,35 @@ local p = recipe {
   }),
 }
 
+--- A resume keeps the rendered jobs and their plans, so a corrected job needs a new run.
+local START_OVER = 'then cancel this run with `runbook cancel RUN_ID`, and start a new run'
+
 local cluster = jobs.cluster(p)
 local tools = jobs.tools(p.ops)
 local rendered = step('render', { timeout = '10m' }, function()
   return jobs.of(p.ops, tools, p.environment, p.job)
 end)
 local plans = each('plan', rendered, function(job)
-  return jobs.plan(cluster, job)
+  return jobs.plan(cluster, job, START_OVER)
 end)
 
 local changes = {}
 for name, plan in pairs(plans) do
-  changes[#changes + 1] = plan.changed and ('%s\n%s\n'):format(name, plan.text) or nil
+  if plan.changed then
+    changes[#changes + 1] = ('%s\n%s\n'):format(name, plan.text)
+  end
 end
 if changes[1] then
   gate('approve', { text = ('Bring this to %s?\n\n%s'):format(p.environment, table.concat(changes, '\n')) })
 end
--- Also what has not changed: a job that has failed is tried again, and one that runs stays as it is.
+-- Unchanged jobs are included: a failed one is retried, and a running one is left alone.
 local done = each('deploy', rendered, { jobs = 4, keep_going = true }, function(job, name)
-  -- An answer stands, whatever it is about by then, once something was deployed: so it is asked for again.
-  return jobs.run(cluster, job, plans[name].index,
-    ("runbook resume --rerun 'plan/%s'%s"):format(name, changes[1] and ' --rerun approve' or ''))
+  local plan_again = ("runbook resume --rerun 'plan/%s'"):format(name)
+  if changes[1] then
+    -- Once a deployment has started, the recorded approval is reused even if the plan changes, so rerun the gate too.
+    plan_again = plan_again .. ' --rerun approve'
+  end
+  return jobs.run(cluster, job, plans[name].index, plan_again, START_OVER)
 end)
 
 local versions = {}

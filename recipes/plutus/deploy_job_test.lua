@@ -65,3 +65,49 @@ test('one job that fails keeps no other from its deployment, and the run says wh
   test.equal(run.outputs.for_a_person, 'nix eval: no such attribute')
   assert(run.error.message:find('play of production', 1, true), run.error.message)
 end)
+
+test('every failed job is listed, also if there are more than ten', function()
+  local options, nomad = world()
+  for index = 1, 13 do
+    options.files['ops/deploy.cue'] = options.files['ops/deploy.cue'] .. ('#namespaces: {e%d: {}}\n'):format(index)
+  end
+  nomad['nomad.run_job'] = test.failure('RB3608', 'job play is not running')
+  local message = test.run('redeploy_changed.lua', options).error.message
+  test.equal(message:match '[^\n]+', '16 of the jobs failed:')
+  test.equal(select(2, message:gsub('\n  deploy/play of %w+: RB3608 job play is not running', '')), 16)
+end)
+
+test('the hint for an invalid job does not suggest a resume, which would submit the same job', function()
+  local options, nomad = world()
+  options.params.environment = 'staging'
+  nomad['nomad.plan'] = test.failure('RB3605', 'the job is invalid')
+  test.equal(test.run('deploy_job.lua', options).error.hint,
+    'fix the job in plutus-ops; then cancel this run with `runbook cancel RUN_ID`, and start a new run')
+end)
+
+--- Runs deploy_job with a current cue on PATH. `complaint` is its error from `cue vet`, and `shell` is the dev shell.
+local function with_current_cue(complaint, shell)
+  local options = world()
+  local cue = plutus.cue()['process.run']
+  options.params.environment = 'staging'
+  options.calls['nix.shell'] = shell or test.failure('RB0611', 'nix is not installed')
+  options.calls['process.run'] = function(call)
+    if call.argv[1] == 'sh' then
+      return { stdout = 'cue version v0.16.1\n\ndep example.com/library v0.4.2\n' }
+    elseif complaint and not (call.env or {}).PATH then
+      return { code = 1, stderr = complaint }
+    end
+    return cue(call)
+  end
+  return test.run('deploy_job.lua', options)
+end
+
+test('a current cue is used if it accepts the checkout, and the dev shell if it does not', function()
+  local old_module = "no language version declared in module.cue; run 'cue mod fix'"
+  test.equal(with_current_cue().status, 'ok')
+  test.equal(with_current_cue(old_module, { PATH = '/shell/bin' }).status, 'ok')
+  local run = with_current_cue(old_module)
+  test.equal({ run.exit, run.error.message:match '%((.*)%)' }, { 40, old_module })
+  run = with_current_cue 'conflicting values'
+  test.equal({ run.error.path, run.error.message }, { 'render', 'cue vet: conflicting values' })
+end)

@@ -19,6 +19,23 @@ local p = recipe {
   lock = 'plutus/redeploy_changed',
 }
 
+--- Lists every failed job, with its last log line if it has one. The message of `each` names only the first ten.
+local function describe(problem)
+  local failures = (problem.detail or {}).failures
+  if not failures then
+    return problem.message
+  end
+  local lines = { ('%d of the jobs failed:'):format(#failures) }
+  for _, failure in ipairs(failures) do
+    lines[#lines + 1] = ('  %s: %s %s'):format(failure.path, failure.code, failure.message:match '[^\n]*')
+    local logged = (failure.detail or {}).lines or {}
+    if logged[1] then
+      lines[#lines + 1] = '    ' .. logged[#logged]
+    end
+  end
+  return table.concat(lines, '\n')
+end
+
 local cluster = jobs.cluster(p)
 local tools = jobs.tools(p.ops)
 local rendered = step('render', { timeout = '10m' }, function()
@@ -39,5 +56,5 @@ local is_known, report = pcall(infrastructure.report, p)
 output { for_a_person = is_known and report or report.message }
 
 if not all_run then
-  fail { problem.message, hint = 'the failed jobs are retried when the next commit is deployed', final = true }
+  fail { describe(problem), hint = 'the failed jobs are retried when the next commit is deployed', final = true }
 end

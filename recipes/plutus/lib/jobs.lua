@@ -1,29 +1,50 @@
 -- Jobs of environments: what cue makes of the checkout, what they need, and how they get to nomad.
 
+local fs = require 'fs'
 local nix = require 'nix'
 local nomad = require 'nomad'
 local process = require 'process'
 
 local jobs = {}
 
---- The variables with which cue runs in a checkout: those of its dev shell, unless this machine has cue 0.4. Newer ones
---- refuse the checkout's module.cue.
+--- Validates a checkout with cue, and returns the result of the command.
+local function vet(folder, env)
+  return process.run { 'cue', 'vet', '-c', './...', cwd = folder, env = env, reads = true, check = false }
+end
+
+--- Returns the environment variables for running cue in a checkout. The cue on PATH is used if it accepts the
+--- checkout, and otherwise the one in the checkout's nix dev shell.
 --- @param folder string
 --- @return table env
 function jobs.tools(folder)
   return setup(function()
-    local found = process.run { 'sh', '-c', 'command -v cue >/dev/null && cue version', reads = true, check = false }
-    if found.text:find 'v?0%.4%.' then
+    local version = process.run { 'sh', '-c', 'command -v cue >/dev/null && cue version', reads = true, check = false }
+    -- The dev shell has cue 0.4 too. The worktree is gone if the run was interrupted while it cleaned up.
+    if version.text:find '^cue version v?0%.4%.' or not fs.exists(folder) then
       return {}
     end
-    local is_found, shell = pcall(nix.shell, { folder = folder })
-    if not is_found then
+    local vetted = version.code == 0 and vet(folder)
+    if vetted and vetted.code == 0 then
+      return {}
+    end
+    local has_shell, shell = pcall(nix.shell, { folder = folder })
+    if has_shell then
+      return { PATH = shell.PATH }
+    elseif not vetted then
       fail {
-        'cue 0.4 was not found, and the nix dev shell that provides cue is unavailable: ' .. shell.message,
-        hint = 'go install cuelang.org/go/cmd/cue@v0.4.0; then runbook resume', exit = 40,
+        'cue is not on PATH, and the nix dev shell that provides it is unavailable: ' .. shell.message,
+        hint = 'install cue (https://cuelang.org); then runbook resume', exit = 40,
+      }
+    elseif vetted.stderr:find('cue mod fix', 1, true) then
+      fail {
+        ('the cue on PATH rejects the checkout (%s), and the nix dev shell is unavailable: %s'):format(
+          vetted.stderr:match '[^\n]*', shell.message),
+        hint = 'run `cue mod fix` in plutus-ops and push the change; then start a new run with --fresh. Or put cue 0.4 '
+          .. 'on PATH (go install cuelang.org/go/cmd/cue@v0.4.0); then runbook resume',
+        exit = 40,
       }
     end
-    return { PATH = shell.PATH }
+    return {} -- the checkout is invalid, which the step that renders it reports
   end)
 end
 
@@ -34,10 +55,10 @@ end
 --- @param remedy? { hint: string, final: boolean } where it is not the folder that a person corrects
 --- @return table<string, table<string, table>>
 function jobs.rendered(folder, env, remedy)
-  local vet = process.run { 'cue', 'vet', '-c', './...', cwd = folder, env = env, reads = true, check = false }
-  if vet.code ~= 0 then
+  local vetted = vet(folder, env)
+  if vetted.code ~= 0 then
     remedy = remedy or { hint = 'fix the reported problem; then runbook resume' }
-    fail { 'cue vet: ' .. vet.stderr:gsub('%s+$', ''), hint = remedy.hint, final = remedy.final }
+    fail { 'cue vet: ' .. vetted.stderr:gsub('%s+$', ''), hint = remedy.hint, final = remedy.final }
   end
   return process.run({
     'cue', 'export', '-e', 'rendered', cwd = folder, env = env, reads = true, decode = 'json', quiet = true,
@@ -143,16 +164,18 @@ function jobs.cluster(p)
   return nomad.cluster { address = p.nomad, token = p.nomad_token }
 end
 
---- Raises what nomad has said, with what helps here; `again` where somebody else has changed the job.
-local function explain(problem, job, again)
+--- Raises an error from Nomad with a hint for these recipes. See jobs.run for `again` and `after_fix`.
+local function explain(problem, job, again, after_fix)
   local help
   if problem.code == 'RB3603' then
     help = ('the token has no write permission in the namespace %s. Developer tokens can write only to plutus-* '
       .. '(services.nomad.policies.developer). Set NOMAD_TOKEN to an admin token, then runbook '
       .. 'resume'):format(job.Job.Namespace)
   elseif problem.code == 'RB3604' then
-    help = 'core-1 creates the namespaces listed in its configuration. To add this namespace, run: runbook run '
-      .. 'recipes/plutus/adhoc_environment'
+    help = ('core-1 creates the namespaces listed in its configuration. To add this namespace, run: runbook run '
+      .. 'plutus/adhoc_environment -p environment=%s'):format(job.Job.Namespace)
+  elseif problem.code == 'RB3605' and after_fix and not (problem.hint or ''):find 'nomad job stop' then
+    help = 'fix the job in plutus-ops; ' .. after_fix -- Nomad's own hint stays if the remedy is to stop the old job
   elseif problem.code == 'RB3606' and again then
     help = 'review the other change; then ' .. again
   end
@@ -165,10 +188,11 @@ end
 --- What nomad would do with a job, for the body of a step.
 --- @param cluster nomad.Cluster
 --- @param job table
+--- @param after_fix? string how to continue after an invalid job is fixed
 --- @return table of nomad.plan
-function jobs.plan(cluster, job)
+function jobs.plan(cluster, job, after_fix)
   local is_planned, plan = pcall(cluster.plan, cluster, { job = job })
-  return is_planned and plan or explain(plan, job)
+  return is_planned and plan or explain(plan, job, nil, after_fix)
 end
 
 --- Runs a job and waits until it is healthy, for the body of a step.
@@ -176,10 +200,11 @@ end
 --- @param job table
 --- @param index? integer of the plan that was approved
 --- @param again? string what to type if somebody else has changed the job since
+--- @param after_fix? string how to continue after an invalid job is fixed
 --- @return table of nomad.run_job
-function jobs.run(cluster, job, index, again)
+function jobs.run(cluster, job, index, again, after_fix)
   local is_run, result = pcall(cluster.run_job, cluster, { job = job, check_index = index })
-  return is_run and result or explain(result, job, again)
+  return is_run and result or explain(result, job, again, after_fix)
 end
 
 return jobs
