@@ -34,8 +34,10 @@ end
 --- What a file holds in a commit; nil if there is none. It is not shown in the step's log.
 local function read_in(folder, commit, path)
   local entry = git.run { 'ls-tree', '--full-tree', commit, '--', path, reads = true, folder = folder }
-  return entry.text ~= ''
-    and process.run({ 'git', 'show', commit .. ':' .. path, cwd = folder, reads = true, quiet = true }).stdout or nil
+  if entry.text == '' then
+    return nil
+  end
+  return process.run({ 'git', 'show', commit .. ':' .. path, cwd = folder, reads = true, quiet = true }).stdout
 end
 
 --- A git that was killed leaves its lock. Nobody else works in this tree, and what an earlier session ran has ended.

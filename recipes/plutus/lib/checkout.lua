@@ -31,7 +31,9 @@ function checkout.cluster(folder)
   local found = {}
   for _, path in ipairs(fs.glob('clusters/**/*.nix', { root = folder })) do
     local file = checkout.read(folder, path)
-    found[#found + 1] = environments.namespaces(file) and file or nil
+    if environments.namespaces(file) then
+      found[#found + 1] = file
+    end
   end
   if #found ~= 1 then
     fail {

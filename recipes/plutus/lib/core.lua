@@ -28,8 +28,8 @@ local function namespaces(cluster)
 end
 
 --- Sends a request about a namespace, for the body of a step.
---- @return boolean false: the token may not
-local function may(cluster, method, name, json)
+--- @return boolean false if the token lacks the permission
+local function try_request(cluster, method, name, json)
   local is_done, problem = pcall(cluster.run, cluster, {
     method, '/v1/namespace/' .. name, json = json, idempotent = true,
   })
@@ -45,7 +45,7 @@ end
 --- @param description string
 --- @return boolean whether it is there
 function core.make_namespace(cluster, name, description)
-  return namespaces(cluster)[name] or may(cluster, 'PUT', name, { Name = name, Description = description })
+  return namespaces(cluster)[name] or try_request(cluster, 'PUT', name, { Name = name, Description = description })
 end
 
 --- Deletes a namespace without jobs, if the token may, for the body of a step.
@@ -53,7 +53,7 @@ end
 --- @param name string
 --- @return boolean whether it is gone
 function core.delete_namespace(cluster, name)
-  return not namespaces(cluster)[name] or may(cluster, 'DELETE', name)
+  return not namespaces(cluster)[name] or try_request(cluster, 'DELETE', name)
 end
 
 --- The system that a machine runs; '' before its first one.
@@ -100,7 +100,10 @@ end
 --- @param what string what core-1 alone can do: "make the namespace erin"
 function core.deploy(p, cluster, branch, is_needed, what)
   if not p.core then
-    return is_needed and manual('have core-1 deployed', { text = BY_HAND:format(what) }) or nil
+    if is_needed then
+      manual('have core-1 deployed', { text = BY_HAND:format(what) })
+    end
+    return
   end
   local next_one = prepare(p, cluster, branch)
   if next_one.runs then

@@ -140,19 +140,52 @@ function environments.remove(file, name)
   return entry and source.cut(file, entry.from, entry.to) or file
 end
 
---- Lines of combined.cue: the imports of folders of revisions, and the fields that have them.
-local function lines_of(file)
-  local imports, fields = {}, {}
-  for from, line in file.bare:gmatch '()([^\r\n]+)' do
-    local imported = line:match '"[^"]*/revisions/([%w_]+):?[%w_]*"'
-    local field, value = line:match '^%s*"?([%w_]+)"?%s*:%s*([%w_]+)%s*,?%s*$'
-    local list = imported and imports or field and field == value and fields
-    if list then
-      list[#list + 1] = { from = from, to = from + #line - 1, text = line:match '^(.-)%s*$' }
-      list[imported or field] = list[#list]
+--- Returns the directory that a line of combined.cue imports, if it is an import.
+local function imported_by(line)
+  return line:match '"[^"]*/revisions/([%w_]+):?[%w_]*"'
+end
+
+--- Returns the directory that a line of combined.cue exposes, if it is a field such as `"staging": staging`.
+local function exposed_by(line)
+  local field, value = line:match '^%s*"?([%w_]+)"?%s*:%s*([%w_]+)%s*,?%s*$'
+  if field == value then
+    return field
+  end
+end
+
+--- Returns the lines for which `folder_of` returns a directory, in order and by directory.
+local function lines_of(file, folder_of)
+  local lines = {}
+  for from, text in file.bare:gmatch '()([^\r\n]+)' do
+    local folder = folder_of(text)
+    if folder then
+      local line = { from = from, to = from + #text - 1, text = text:match '^(.-)%s*$' }
+      lines[#lines + 1], lines[folder] = line, line
     end
   end
-  return imports, fields
+  return lines
+end
+
+--- Adds an import or a field for `folder` after the last one, modelled on the line for `like`.
+local function add_line(file, kind, folder_of, like, folder)
+  local lines = lines_of(file, folder_of)
+  if not lines[like] then
+    source.refuse(file, 1, ('expected the %s for the revision %s to be on a separate line'):format(kind, like))
+  end
+  if lines[folder] then
+    return file
+  end
+  local text = lines[like].text:gsub('%f[%w_]' .. like .. '%f[^%w_]', folder)
+  return source.add_below(file, lines[#lines].to, text)
+end
+
+--- Removes the import or the field for `folder`, if there is one.
+local function remove_line(file, folder_of, folder)
+  local line = lines_of(file, folder_of)[folder]
+  if not line then
+    return file
+  end
+  return source.cut(file, line.from, line.to)
 end
 
 --- revisions/combined.cue with a new folder.
@@ -162,18 +195,8 @@ end
 --- @param folder string
 --- @return plutus.Source
 function environments.combine(file, like, folder)
-  for kind = 2, 1, -1 do -- from below: positions above stay
-    local list = select(kind, lines_of(file))
-    if not list[like] then
-      local what = kind == 1 and 'import' or 'field'
-      source.refuse(file, 1, ('expected the %s for the revision %s to be on a separate line'):format(what, like))
-    end
-    if not list[folder] then
-      local line = list[like].text:gsub('%f[%w_]' .. like .. '%f[^%w_]', folder)
-      file = source.add_below(file, list[#list].to, line)
-    end
-  end
-  return file
+  file = add_line(file, 'field', exposed_by, like, folder)
+  return add_line(file, 'import', imported_by, like, folder)
 end
 
 --- revisions/combined.cue without a folder.
@@ -181,11 +204,8 @@ end
 --- @param folder string
 --- @return plutus.Source
 function environments.separate(file, folder)
-  for kind = 2, 1, -1 do
-    local line = select(kind, lines_of(file))[folder]
-    file = line and source.cut(file, line.from, line.to) or file
-  end
-  return file
+  file = remove_line(file, exposed_by, folder)
+  return remove_line(file, imported_by, folder)
 end
 
 --- The statements in `services.nomad.namespaces = { … }` of a nix file, by name; nil if it has none.

@@ -175,7 +175,9 @@ function github.commit(p, repository, ref)
   local commit, open = answer.value.sha, {}
   local combined = ask(p, 'GET', repository, ('commits/%s/status'):format(commit)).value
   for _, status in ipairs(combined.statuses) do
-    open[#open + 1] = status.state ~= 'success' and ('%s: %s'):format(status.context, status.state) or nil
+    if status.state ~= 'success' then
+      open[#open + 1] = ('%s: %s'):format(status.context, status.state)
+    end
   end
   if combined.statuses[1] and not open[1] and combined.state ~= 'success' then -- these are the first 30
     open[1] = 'one of the others: ' .. combined.state
@@ -183,7 +185,9 @@ function github.commit(p, repository, ref)
   local runs = assert(list_all(p, repository, ('commits/%s/check-runs'):format(commit), 'check_runs'))
   for _, run in ipairs(runs) do
     local is_fine = run.conclusion == 'success' or run.conclusion == 'skipped' or run.conclusion == 'neutral'
-    open[#open + 1] = not is_fine and ('%s: %s'):format(run.name, run.conclusion or run.status) or nil
+    if not is_fine then
+      open[#open + 1] = ('%s: %s'):format(run.name, run.conclusion or run.status)
+    end
   end
   local count = #combined.statuses + #runs
   return { commit = commit, built = count > 0 and not open[1], checks = count > 0 and open or { 'it has no checks' } }

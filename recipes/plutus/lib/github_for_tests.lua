@@ -32,10 +32,14 @@ return function(repositories, options)
   local function diff(before, after)
     local lines = {}
     for path, text in pairs(after) do
-      lines[#lines + 1] = text ~= before[path] and ('+ %s\n%s'):format(path, text) or nil
+      if text ~= before[path] then
+        lines[#lines + 1] = ('+ %s\n%s'):format(path, text)
+      end
     end
     for path in pairs(before) do
-      lines[#lines + 1] = not after[path] and '- ' .. path or nil
+      if not after[path] then
+        lines[#lines + 1] = '- ' .. path
+      end
     end
     table.sort(lines)
     return table.concat(lines, '\n')

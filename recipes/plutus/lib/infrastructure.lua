@@ -8,8 +8,8 @@ local terraform = require 'terraform'
 
 local infrastructure = {}
 
---- What cue reads, and people: neither machines nor terraform have to do with it.
-local OTHERS = { ':!*.cue', ':!*.md', ':!.github' }
+--- Files that affect neither NixOS nor terraform.
+local IGNORED_PATHS = { ':!*.cue', ':!*.md', ':!.github' }
 
 local SYSTEMS = 'builtins.mapAttrs (_: one: one.config.system.build.toplevel.drvPath)'
 local WORKSPACES = 'builtins.mapAttrs (_: one: builtins.mapAttrs (_: its: its.output.drvPath) one.tf)'
@@ -18,7 +18,9 @@ local WORKSPACES = 'builtins.mapAttrs (_: one: builtins.mapAttrs (_: its: its.ou
 local function differing(now, before)
   local names = {}
   for name, value in pairs(now) do
-    names[#names + 1] = value ~= before[name] and name or nil
+    if value ~= before[name] then
+      names[#names + 1] = name
+    end
   end
   return names
 end
@@ -31,7 +33,7 @@ local function compare(p)
     skip(('the commit %s is not in this checkout: use actions/checkout with fetch-depth: 0'):format(p.before))
   end
   local words = { 'diff', '--name-only', p.before, 'HEAD', '--', '.', reads = true, folder = p.ops }
-  for _, pattern in ipairs(OTHERS) do
+  for _, pattern in ipairs(IGNORED_PATHS) do
     words[#words + 1] = pattern
   end
   if git.run(words).text == '' then

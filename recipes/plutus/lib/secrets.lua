@@ -56,7 +56,9 @@ function secrets.provide(p, rendered)
     local missing = step('look for the secret ' .. title_of(path), function()
       local there, names = (server:get(path) or { data = {} }).data, {}
       for field in pairs(one.fields) do
-        names[#names + 1] = not there[field] and field or nil
+        if not there[field] then
+          names[#names + 1] = field
+        end
       end
       return names
     end)
