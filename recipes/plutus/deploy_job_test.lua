@@ -108,6 +108,7 @@ test('a current cue is used if it accepts the checkout, and the dev shell if it 
   test.equal(with_current_cue(old_module, { PATH = '/shell/bin' }).status, 'ok')
   local run = with_current_cue(old_module)
   test.equal({ run.exit, run.error.message:match '%((.*)%)' }, { 40, old_module })
+  test.equal(run:cancel().status, 'cancelled')
   run = with_current_cue 'conflicting values'
   test.equal({ run.error.path, run.error.message }, { 'render', 'cue vet: conflicting values' })
 end)

@@ -12,40 +12,50 @@ local function vet(folder, env)
   return process.run { 'cue', 'vet', '-c', './...', cwd = folder, env = env, reads = true, check = false }
 end
 
---- Returns the environment variables for running cue in a checkout. The cue on PATH is used if it accepts the
---- checkout, and otherwise the one in the checkout's nix dev shell.
+--- Looks for a cue that accepts the checkout: first on PATH, then in the checkout's nix dev shell.
+--- @return { env: table?, problem: table? } the environment variables for cue, or the arguments for `fail`
+local function find_cue(folder)
+  local version = process.run { 'sh', '-c', 'command -v cue >/dev/null && cue version', reads = true, check = false }
+  -- The dev shell has cue 0.4 too. The worktree is gone if the run was interrupted while it cleaned up.
+  if version.text:find '^cue version v?0%.4%.' or not fs.exists(folder) then
+    return {}
+  end
+  local vetted = version.code == 0 and vet(folder)
+  if vetted and vetted.code == 0 then
+    return {}
+  end
+  local has_shell, shell = pcall(nix.shell, { folder = folder })
+  if has_shell then
+    return { env = { PATH = shell.PATH } }
+  end
+  local problem = { exit = 40 }
+  if not vetted then
+    problem.message = 'cue is not on PATH, and the nix dev shell that provides it is unavailable: ' .. shell.message
+    problem.hint = 'install cue (https://cuelang.org); then runbook resume'
+  elseif vetted.stderr:find('cue mod fix', 1, true) then
+    problem.message = ('the cue on PATH rejects the checkout (%s), and the nix dev shell is unavailable: %s'):format(
+      vetted.stderr:match '[^\n]*', shell.message)
+    problem.hint = 'run `cue mod fix` in plutus-ops and push the change; then cancel this run with `runbook cancel '
+      .. 'RUN_ID`, and start a new run. Or put cue 0.4 on PATH (go install cuelang.org/go/cmd/cue@v0.4.0); then '
+      .. 'runbook resume'
+  else
+    return {} -- the checkout is invalid, which jobs.rendered reports
+  end
+  return { problem = problem }
+end
+
+--- Why no cue is usable, by checkout. jobs.rendered raises it: a failure in `setup` would also block `runbook cancel`.
+local cue_problems = {}
+
+--- Returns the environment variables for running cue in a checkout. Each session looks for cue again.
 --- @param folder string
 --- @return table env
 function jobs.tools(folder)
-  return setup(function()
-    local version = process.run { 'sh', '-c', 'command -v cue >/dev/null && cue version', reads = true, check = false }
-    -- The dev shell has cue 0.4 too. The worktree is gone if the run was interrupted while it cleaned up.
-    if version.text:find '^cue version v?0%.4%.' or not fs.exists(folder) then
-      return {}
-    end
-    local vetted = version.code == 0 and vet(folder)
-    if vetted and vetted.code == 0 then
-      return {}
-    end
-    local has_shell, shell = pcall(nix.shell, { folder = folder })
-    if has_shell then
-      return { PATH = shell.PATH }
-    elseif not vetted then
-      fail {
-        'cue is not on PATH, and the nix dev shell that provides it is unavailable: ' .. shell.message,
-        hint = 'install cue (https://cuelang.org); then runbook resume', exit = 40,
-      }
-    elseif vetted.stderr:find('cue mod fix', 1, true) then
-      fail {
-        ('the cue on PATH rejects the checkout (%s), and the nix dev shell is unavailable: %s'):format(
-          vetted.stderr:match '[^\n]*', shell.message),
-        hint = 'run `cue mod fix` in plutus-ops and push the change; then start a new run with --fresh. Or put cue 0.4 '
-          .. 'on PATH (go install cuelang.org/go/cmd/cue@v0.4.0); then runbook resume',
-        exit = 40,
-      }
-    end
-    return {} -- the checkout is invalid, which the step that renders it reports
+  local found = setup(function()
+    return find_cue(folder)
   end)
+  cue_problems[folder] = found.problem
+  return found.env or {}
 end
 
 --- All jobs by environment and name, as nomad's API takes them, for the body of a step.
@@ -55,6 +65,9 @@ end
 --- @param remedy? { hint: string, final: boolean } where it is not the folder that a person corrects
 --- @return table<string, table<string, table>>
 function jobs.rendered(folder, env, remedy)
+  if cue_problems[folder] then
+    fail(cue_problems[folder])
+  end
   local vetted = vet(folder, env)
   if vetted.code ~= 0 then
     remedy = remedy or { hint = 'fix the reported problem; then runbook resume' }
