@@ -53,3 +53,18 @@ test('a revision is written again when the file has changed, and by a pull reque
   }
   assert.equal(site.github.count('POST pulls'), 1);
 });
+
+test('the gates name the environments that share the revisions, and every check that has not passed', async (t) => {
+  const checks = Array.from({ length: 40 }, (_, index) => ({ name: `hydra-build-${index + 1}`, status: 'queued' }));
+  const site = await Site.begin(t, { projects: { 'marlowe-cardano': 'marlowe' }, told: { check_runs: checks } });
+  site.push('plutus-ops', 'deploy.cue', (text) => text.replace('revisions["hernan"]', 'revisions["staging"]'));
+  const head = site.must(['git', '-C', 'marlowe-cardano', 'rev-parse', 'HEAD']).trim();
+  const shared = await site.run('update_revisions', { environment: 'hernan', revisions: `{"marlowe": "${head}"}` });
+  assert.equal(shared.exit, 10, shared.out);
+  assert.match(shared.out, /revisions\/staging is also used by staging/);
+
+  const unbuilt = site.runbook('resume', '--approve', 'change the shared revisions');
+  assert.equal(await unbuilt.ended, 10, unbuilt.out);
+  for (const { name } of checks) assert.match(unbuilt.out, new RegExp(`${name}: queued`));
+  assert.equal(site.github.count('PUT contents'), 0);
+});

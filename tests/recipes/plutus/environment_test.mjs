@@ -1,11 +1,12 @@
 // An environment on a real nomad, from the pull request to its last day. As root, in a network and with mounts of its own:
 // sh tests/real/run.sh plutus. PLUTUS_KILLS=12 kills the recipe so often, PLUTUS_SEED=7 always at the same places.
 import { strict as assert } from 'node:assert';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { here } from '../../fakes/bitte/site.mjs';
+import { cache, here } from '../../fakes/bitte/site.mjs';
 import { Site } from './site.mjs';
 
 const kills = Number(process.env.PLUTUS_KILLS ?? 2);
@@ -136,4 +137,33 @@ test("the playground's login is in vault before the merge, and what nomad refuse
   assert.doesNotMatch(out, /correct-horse/);
   const kept = JSON.parse(site.must(['vault', 'kv', 'get', '-format=json', 'kv/nomad-cluster/erin/marlowe/github']));
   assert.deepEqual(kept.data.data, { GITHUB_CLIENT_ID: 'id-of-erin', GITHUB_CLIENT_SECRET: 'correct-horse' });
+
+  assert.match(out, /push the fix; then runbook resume --rerun 'check what was merged'/);
+  site.push('plutus-ops', 'jobs/program.cue', (text) => text.replace('null', JSON.stringify(join(here, 'task.mjs'))));
+  const parts = ['web-ghc', 'marlowe-playground', 'marlowe-website', 'marlowe-run'];
+  await site.startProxy(t, parts.map((part) => `${part}-erin.plutus.test`));
+  const fixed = site.runbook('resume', '--rerun', 'check what was merged');
+  assert.equal(await fixed.ended, 0, fixed.out);
+  assert.deepEqual((await site.nomad('/v1/jobs?namespace=erin')).map(({ ID }) => ID).sort(), jobs);
+});
+
+test('a current cue deploys a job after cue mod fix', async (t) => {
+  const site = await Site.begin(t, { settings: { environments: 'staging' } });
+  await site.startNomad();
+  await site.nomad('/v1/namespace/staging', { method: 'PUT', body: '{"Name": "staging"}' }).catch(() => {});
+  mkdirSync(join(site.folder, 'bin'));
+  symlinkSync(process.env.RUNBOOK_TEST_CUE ?? join(cache, 'bin/cue-0.16'), join(site.folder, 'bin/cue'));
+  site.env.PATH = `${site.folder}/bin:${site.env.PATH}`;
+  site.must(['git', '-C', 'plutus-ops', 'rm', '--quiet', 'flake.nix']); // no dev shell to fall back on
+  const params = { environment: 'staging', job: 'marlowe-website' };
+  const rejected = await site.run('deploy_job', params);
+  assert.equal(rejected.exit, 40, rejected.out);
+  assert.match(rejected.out, /run `cue mod fix` in plutus-ops .* `runbook cancel RUN_ID`/);
+
+  site.must(['cue', 'mod', 'fix'], join(site.folder, 'plutus-ops'));
+  const cancelled = site.runbook('cancel', /run=(\S+)/.exec(rejected.out)[1]);
+  assert.equal(await cancelled.ended, 0, cancelled.out);
+  const deployed = await site.run('deploy_job', params, '--approve', 'approve');
+  assert.equal(deployed.exit, 0, deployed.out);
+  assert.equal((await site.nomad('/v1/job/marlowe-website?namespace=staging')).Status, 'running');
 });

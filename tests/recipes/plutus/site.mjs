@@ -51,14 +51,26 @@ export class Site {
   publish(name, program, settings) {
     const words = Object.entries(settings).map((pair) => pair.join('='));
     this.must([process.execPath, join(top, 'tests/fakes/bitte', program), join(this.folder, name), ...words]);
-    const bare = join(this.github.folder, 'repositories', owner, `${name}.git`);
-    this.must(['git', 'clone', '--quiet', '--bare', name, bare]);
+    this.must(['git', 'clone', '--quiet', '--bare', name, this.bare(name)]);
     this.must(['git', '-C', name, 'remote', 'add', 'origin', `git@github.com:${owner}/${name}.git`]);
+  }
+
+  /// The directory in which the fake GitHub keeps a repository.
+  bare(name) {
+    return join(this.github.folder, 'repositories', owner, `${name}.git`);
+  }
+
+  /// Updates a checkout, replaces the text of a file by `change(text)`, and pushes the commit.
+  push(name, path, change) {
+    this.must(['git', '-C', name, 'pull', '--quiet', '--ff-only', 'origin', 'HEAD']);
+    this.write(join(name, path), change(this.read(join(name, path))));
+    this.must(['git', '-C', name, 'commit', '--quiet', '--all', `--message=Change ${path}`]);
+    this.must(['git', '-C', name, 'push', '--quiet', 'origin', 'HEAD']);
   }
 
   /// A file on a branch of GitHub.
   show(name, path, branch = 'HEAD') {
-    return this.must(['git', '-C', join(this.github.folder, 'repositories', owner, `${name}.git`), 'show', `${branch}:${path}`]);
+    return this.must(['git', '-C', this.bare(name), 'show', `${branch}:${path}`]);
   }
 
   /// What GitHub has now, in a folder of its own.

@@ -46,7 +46,7 @@ package jobs
 					DynamicPorts: [{Label: name}]
 				}
 				if its.port != null {
-					ReservedPorts: [{Label: name, Value: its.port}] + its.more
+					ReservedPorts: [{Label: name, Value: its.port}, for port in its.more {port}]
 				}
 			}]
 			Services: [{

@@ -1,0 +1,167 @@
+// Runs that the released version started are resumed by the current build, and a project's own copies of released files
+// keep working. Needs git, cue and nomad, as root in its own network and mount namespaces (README.md).
+import { strict as assert } from 'node:assert';
+import { cpSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+
+import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
+import { Site } from './site.mjs';
+
+const SHARED_GATE = 'change the shared revisions';
+const kills = Number(process.env.UPGRADE_KILLS ?? 2);
+const built = { check_runs: [{ name: 'hydra', status: 'completed', conclusion: 'success' }] };
+
+/// Runs the installed recipes in a site.
+class Upgrades {
+  constructor(t, site) {
+    this.t = t;
+    this.installation = new Installation(t);
+    this.options = { cwd: site.folder, env: site.env };
+  }
+
+  static arguments(recipe, params, gates) {
+    const given = Object.entries({ ops: 'plutus-ops', ...params }).flatMap((pair) => ['-p', pair.join('=')]);
+    const approvals = gates.flatMap((gate) => ['--approve', gate]);
+    return { args: [`plutus/${recipe}`, ...given, ...approvals], approvals };
+  }
+
+  /// Runs a recipe to its end with the released version, and returns the events.
+  released(recipe, params, gates = []) {
+    this.installation.installReleased();
+    return this.installation.succeeds(['run', ...Upgrades.arguments(recipe, params, gates).args], this.options);
+  }
+
+  /// Kills the released version at an event, resumes with the current build, and returns the events of both.
+  resumed(killAt, recipe, params, gates = []) {
+    const { args, approvals } = Upgrades.arguments(recipe, params, gates);
+    return this.installation.resumesAfterUpgrade(args, { ...this.options, killAt, resumeArgs: approvals });
+  }
+
+  /// Calls `round(run, number)` once with the released version alone, and then once for each kill point. `round`
+  /// prepares a change, calls `run(params, gates)`, and checks the side effects.
+  async check(recipe, round) {
+    let whole;
+    await round(async (...rest) => (whole = await this.released(recipe, ...rest)), 0);
+    for (const [index, killAt] of killPoints(this.t, recipe, whole, kills).entries()) {
+      await round((...rest) => this.resumed(killAt, recipe, ...rest), index + 1);
+    }
+  }
+}
+
+/// Pushes a new commit of marlowe-cardano to a branch, and returns its hash.
+function pushCommit(site, branch) {
+  site.must(['git', '-C', 'marlowe-cardano', 'commit', '--quiet', '--allow-empty', '-m', `For ${branch}`]);
+  site.must(['git', '-C', 'marlowe-cardano', 'push', '--quiet', 'origin', `HEAD:refs/heads/${branch}`]);
+  return site.must(['git', '-C', 'marlowe-cardano', 'rev-parse', 'HEAD']).trim();
+}
+
+const commitCount = (site, name, range = 'HEAD') => Number(site.must(['git', '-C', site.bare(name), 'rev-list', '--count', range]));
+
+async function versions(site, namespace) {
+  const jobs = await site.nomad(`/v1/jobs?namespace=${namespace}`);
+  const full = await Promise.all(jobs.map(({ ID }) => site.nomad(`/v1/job/${ID}?namespace=${namespace}`)));
+  return Object.fromEntries(full.map(({ ID, Version }) => [ID, Version]));
+}
+
+test('update_revisions and autodeploy resume, and commit once', async (t) => {
+  const site = await Site.begin(t, { projects: { 'marlowe-cardano': 'marlowe' }, told: built });
+  const upgrades = new Upgrades(t, site);
+  await upgrades.check('update_revisions', async (run) => {
+    const [commit, before] = [pushCommit(site, 'next'), commitCount(site, 'plutus-ops')];
+    await run({ environment: 'hernan', revisions: '{"marlowe": "next"}' });
+    assert.match(site.show('plutus-ops', 'revisions/hernan/marlowe.cue'), new RegExp(commit));
+    assert.equal(commitCount(site, 'plutus-ops'), before + 1);
+  });
+  await upgrades.check('autodeploy', async (run, number) => {
+    const branch = `deploy-${'x'.repeat(number + 1)}`; // the deploy script ignores digits
+    const [commit, before] = [pushCommit(site, branch), commitCount(site, 'plutus-ops')];
+    const gates = ['marlowe-cardano/publish it', 'deploy these commits'];
+    await run({ environment: 'hernan', branch, upstream: 'marlowe-cardano' }, gates);
+    assert.match(site.show('plutus-ops', 'revisions/hernan/marlowe.cue'), new RegExp(commit));
+    assert.equal(commitCount(site, 'plutus-ops'), before + 1);
+    assert.equal(commitCount(site, 'marlowe-cardano', 'HEAD..autodeploy/hernan'), number + 1);
+    assert.equal(site.github.count('POST pulls'), 1);
+  });
+});
+
+test('a released run that has read deploy.cue is not asked about shared revisions', async (t) => {
+  const site = await Site.begin(t, { projects: { 'marlowe-cardano': 'marlowe' }, told: built });
+  site.push('plutus-ops', 'deploy.cue', (text) => text.replace('revisions["hernan"]', 'revisions["staging"]'));
+  const { installation, options } = new Upgrades(t, site);
+  for (const [recipe, params, gates, until] of [
+    ['update_revisions', { revisions: '{"marlowe": "next"}' }, [], 'compare'],
+    ['autodeploy', { branch: 'next', upstream: 'marlowe-cardano' }, ['marlowe-cardano/publish it', 'deploy these commits'], 'read plutus-ops'],
+  ]) {
+    const commit = pushCommit(site, 'next');
+    const { args, approvals } = Upgrades.arguments(recipe, { environment: 'hernan', ...params }, gates);
+    installation.installReleased();
+    const stopped = await installation.runbook(['run', ...args, '--until', until], options);
+    assert.ok(stepPaths(stopped.events).includes(until), stopped.stderr);
+    assert.doesNotMatch(site.show('plutus-ops', 'revisions/staging/marlowe.cue'), new RegExp(commit));
+    installation.installCurrent();
+    const events = await installation.succeeds(['resume', '@last', ...approvals], options);
+    assert.ok(!stepPaths(events).includes(SHARED_GATE));
+    assert.match(site.show('plutus-ops', 'revisions/staging/marlowe.cue'), new RegExp(commit));
+  }
+});
+
+test('adhoc_environment and remove_environment resume, and open one pull request each', async (t) => {
+  const told = { merged_at_look: 1, merge: 'squash', delete_branch: true };
+  const site = await Site.begin(t, { settings: { environments: 'plutus-staging' }, told });
+  await site.startNomad();
+  const environments = Array.from({ length: kills + 1 }, (_, number) => `erin${number}`);
+  await site.startProxy(t, environments.flatMap((name) => [`web-ghc-${name}.plutus.test`, `plutus-playground-${name}.plutus.test`]));
+  const upgrades = new Upgrades(t, site);
+  const initial = site.show('plutus-ops', 'deploy.cue');
+  await upgrades.check('adhoc_environment', async (run, number) => {
+    const [environment, before] = [environments[number], commitCount(site, 'plutus-ops')];
+    await run({ environment, variant: 'plutus' }, ['publish it']);
+    assert.deepEqual(await versions(site, environment), { 'plutus-playground': 0, 'web-ghc-server': 0 });
+    assert.deepEqual([commitCount(site, 'plutus-ops'), site.github.count('POST pulls')], [before + 1, number + 1]);
+  });
+  await upgrades.check('remove_environment', async (run, number) => {
+    const [environment, before] = [environments[number], commitCount(site, 'plutus-ops')];
+    await run({ environment }, ['publish it']);
+    assert.ok(!(await site.nomad('/v1/namespaces')).some(({ Name }) => Name === environment));
+    assert.deepEqual([commitCount(site, 'plutus-ops'), site.github.count('POST pulls')], [before + 1, kills + number + 2]);
+  });
+  assert.equal(site.show('plutus-ops', 'deploy.cue'), initial);
+});
+
+test('deploy_job and redeploy_changed resume, and register each job once', async (t) => {
+  const site = await Site.begin(t, { settings: { environments: 'plutus-staging' } });
+  await site.startNomad();
+  await site.nomad('/v1/namespace/plutus-staging', { method: 'PUT', body: '{"Name": "plutus-staging"}' }).catch(() => {});
+  const upgrades = new Upgrades(t, site);
+  let version = 0;
+  const redeploys = (params, gates) => async (run) => {
+    const revision = String(version).padStart(40, '0');
+    site.push('plutus-ops', 'revisions/plutusStaging/plutus.cue', (text) => text.replace(/"\w+"/, `"${revision}"`));
+    await run(params, gates);
+    assert.deepEqual(await versions(site, 'plutus-staging'), { 'plutus-playground': version, 'web-ghc-server': version });
+    version++;
+  };
+  await upgrades.check('deploy_job', redeploys({ environment: 'plutus-staging' }, ['approve']));
+  await upgrades.check('redeploy_changed', redeploys({}, []));
+});
+
+test('a released copy of any one recipe or library works with the current other files', async (t) => {
+  const installation = new Installation(t);
+  const shipped = join(installation.prefix, 'share/runbook/recipes/plutus');
+  const [released, project] = ['released', 'project'].map((name) => join(installation.prefix, name));
+  cpSync(shipped, released, { recursive: true });
+  installation.installCurrent();
+  const files = readdirSync(released, { recursive: true }).filter((file) => /(?<!_tests?)\.lua$/.test(file));
+  assert.ok(files.includes('lib/jobs.lua'));
+  for (const file of files) {
+    cpSync(shipped, project, { recursive: true });
+    cpSync(join(released, file), join(project, file));
+    // autodeploy's outputs are worded differently in the released version, so it is checked by its own test.
+    if (file === 'autodeploy.lua') cpSync(join(released, 'autodeploy_test.lua'), join(project, 'autodeploy_test.lua'));
+    const filter = file === 'redeploy_changed.lua' ? 'one job that fails' : 'through crashes';
+    const { exit, events, stderr } = await installation.runbook(['test', '--filter', filter], { cwd: project });
+    assert.equal(exit, 0, `${file}: ${stderr}${JSON.stringify(events)}`);
+    assert.ok(JSON.stringify(events).includes(filter), `${file}: no test ran`);
+  }
+});
