@@ -13,10 +13,11 @@ local nomad = require 'nomad'
 local process = require 'process'
 local template = require 'template'
 
--- How names of secrets look, which nobody may read in the journal.
+-- Patterns of variable names that suggest a secret.
 local SECRETS = { 'secret', 'token', 'password', 'passwd', 'private', 'credential', 'mnemonic', 'api_key', '_key$' }
 
---- The name of the first value that is a secret, as its name or a password in a URL says; what is shorter is none.
+--- The name of the first variable that looks like a secret: a URL with a password, or a string of six or more
+--- characters under a name in SECRETS.
 local function secret_in(values, is_within)
   for name, value in pairs(values) do
     local is_secret = is_within
@@ -27,6 +28,19 @@ local function secret_in(values, is_within)
       or type(value) == 'string' and (is_secret and #value >= 6 or value:find '://[^/?#@]*:[^/?#@]+@') then
       return name
     end
+  end
+end
+
+--- Rejects a secret in the variables parameter, which the journal records as it is.
+local function reject_secret_variables(variables)
+  local name = secret_in(variables)
+  if name then
+    fail {
+      ('the value of %s in the variables parameter looks like a secret, and would be readable in the journal')
+        :format(name),
+      hint = ([[remove it from that parameter, and run: export SECRET_VARIABLES='{"%s": "…"}']]):format(name),
+      exit = 2, final = true,
+    }
   end
 end
 
@@ -56,17 +70,9 @@ local p = recipe {
       env = 'NOMAD_NAMESPACE', required = false, help = 'Nomad namespace (default: from the job file)',
     },
   },
-  lock = function(p) -- it is asked before anything is written down
-    local name = secret_in(p.variables)
-    if name then
-      fail {
-        ('the value of %s in the variables parameter looks like a secret, and would be readable in the '
-          .. 'journal'):format(name),
-        hint = ([[remove it from that parameter, and run: export SECRET_VARIABLES='{"%s": "…"}']]):format(name),
-        exit = 2, final = true,
-      }
-    end
-    return uuid() -- several may run at a time
+  lock = function(p)
+    reject_secret_variables(p.variables) -- `lock` is the only code that sees the parameters before they are recorded
+    return uuid() -- `lock` must return a name. A unique one locks nothing, so --fresh can start a second run
   end,
 }
 
@@ -89,21 +95,43 @@ local function job_files()
   return found
 end
 
---- The jobs that cue renders, by environment and name.
-local function rendered()
+local function cue_export(env)
   return process.run {
-    'cue', 'export', '-e', 'rendered', cwd = p.folder, reads = true, decode = 'json', quiet = true,
+    'cue', 'export', '-e', 'rendered', cwd = p.folder, env = env, reads = true, decode = 'json', quiet = true,
   }.value
 end
 
---- Where each job of the repository stands: in a file, in what cue renders, or in the flake.
+--- The jobs that cue renders, by environment and name. Tries the cue on PATH, and then the one in the dev shell, which
+--- may have to be built first.
+local function rendered()
+  local is_rendered, result = pcall(cue_export)
+  if is_rendered then
+    return result
+  end
+  if fs.exists(p.folder .. '/flake.nix') then
+    local has_shell, shell = pcall(nix.shell, { folder = p.folder })
+    if has_shell then
+      return cue_export { PATH = shell.PATH }
+    end
+    log('the dev shell is unavailable, so its cue was not tried: ' .. shell.message)
+  end
+  error(result, 0)
+end
+
+--- Where each job is defined: in a file, in cue, or in the flake. A failure of cue is an error only if the requested
+--- job could be one of cue's, because a repository made from a skeleton has cue files that import the omitted jobs/.
 local function find()
-  local found = job_files()
+  local found, cue_error = job_files(), nil
   if fs.exists(p.folder .. '/cue.mod') then
-    for environment, jobs in pairs(rendered()) do
-      for name in pairs(jobs) do -- all of their texts together are too large for the journal
-        found[environment .. '/' .. name] = { environment = environment, name = name }
+    local is_rendered, result = pcall(rendered)
+    if is_rendered then
+      for environment, jobs in pairs(result) do
+        for name in pairs(jobs) do -- the definitions together are too large for the journal
+          found[environment .. '/' .. name] = { environment = environment, name = name }
+        end
       end
+    else
+      cue_error = result
     end
   end
   if fs.exists(p.folder .. '/flake.nix') then
@@ -114,6 +142,15 @@ local function find()
     for _, name in ipairs(has_jobs and jobs or {}) do
       found[name] = { attribute = 'nomadJobs.' .. name }
     end
+  end
+  if cue_error and p.job and not found[p.job] and not p.template then
+    local others = next(found) and table.concat(names.of(found), ', ') or 'none'
+    cue_error.message = ('%s has no job %s outside cue, and cue failed: %s'):format(p.folder, p.job, cue_error.message)
+    cue_error.hint = ('if cue defines the job, fix that error, then runbook resume. Other jobs: %s. To create a new '
+      .. 'job, run: runbook cancel @last; then start a new run with -p template=FILE'):format(others)
+    error(cue_error, 0)
+  elseif cue_error then
+    log('warning: jobs defined in cue are left out, because cue failed: ' .. cue_error.message)
   end
   return found
 end
@@ -182,13 +219,30 @@ job.variables = step('read the variables', function()
 end)
 
 local cluster = nomad.cluster { address = p.nomad, token = p.nomad_token, namespace = p.namespace }
---- What the job's file says, in short; false where it is in no file.
+--- The hash of the job's file, or false if it has none.
 local function content()
   return job.file ~= nil and fs.exists(job.file) and crypto.sha256(fs.read(job.file))
 end
+
+--- A resume reuses the recorded output of cue or nix. Extends an error's hint with the command that renders it again.
+--- @param problem table
+--- @param later_steps string --rerun flags for the finished steps after "render"
+local function with_render_hint(problem, later_steps)
+  local source = found[p.job]
+  if source and not source.file then
+    local after_edit = 'after an edit of the job, run: runbook resume --rerun render' .. later_steps
+    problem.hint = problem.hint and ('%s; %s'):format(problem.hint, after_edit) or after_edit
+  end
+  return problem
+end
+
 local planned = step('plan', function()
   local before = content()
-  return { content = before, its = cluster:plan(job) }
+  local is_planned, result = pcall(cluster.plan, cluster, job)
+  if not is_planned then
+    error(with_render_hint(result, ''), 0)
+  end
+  return { content = before, its = result }
 end)
 local plan = planned.its
 if plan.changed then
@@ -198,16 +252,19 @@ if plan.changed then
 end
 job.check_index = plan.index
 local done = step('deploy', { timeout = '2h' }, function()
-  local again = 'review the change; then runbook resume --rerun plan' .. (plan.changed and ' --rerun approve' or '')
+  local plan_steps = plan.changed and ' --rerun plan --rerun approve' or ' --rerun plan'
+  local again = 'review the change; then runbook resume' .. plan_steps
   if content() ~= planned.content then
     fail { job.file .. ' has changed since it was planned', hint = again }
   end
   local is_run, result = pcall(cluster.run_job, cluster, job)
-  if not is_run then
-    result.hint = result.code == 'RB3606' and again or result.hint
+  if is_run then
+    return result
+  elseif result.code == 'RB3606' then -- the job was modified on the cluster after the plan
+    result.hint = again
     error(result, 0)
   end
-  return result
+  error(with_render_hint(result, plan_steps), 0)
 end)
 
 output { version = done.version, status = done.status }

@@ -138,3 +138,64 @@ test('a secret has no place among the variables that the journal has as they are
         :format(name) })
   end
 end)
+
+--- Makes cue fail, except with the given PATH.
+local function break_cue(options, working_path)
+  local run_here = options.calls['process.run']
+  options.calls['process.run'] = function(call)
+    if call.argv[1] == 'cue' and not (working_path and (call.env or {}).PATH == working_path) then
+      return { code = 1, stderr = 'import failed: cannot find package "example.com/ops/jobs"' }
+    end
+    return run_here(call)
+  end
+  options.calls['nix.shell'] = { PATH = '/dev-shell/bin' }
+  return options
+end
+
+test('a failure of cue is a warning if jobs are listed, or the job is in a file, in the flake or new', function()
+  local listed = test.run('jobs.lua', break_cue(world {}))
+  test.equal(listed.outputs, { jobs = { 'api', 'web' } })
+  assert(table.concat(listed.log, '\n'):find 'warning: jobs defined in cue are left out, because cue failed: cue')
+  local new = world {
+    job = 'shop', template = 'templates/service.nomad.hcl',
+    values = { region = 'eu-central-1', port = 80, host = 'shop.test', image = 'shop:1' },
+  }
+  new.files[1] = new.params.template
+  for _, options in ipairs { world { job = 'web' }, world { job = 'api' }, new } do
+    test.equal(test.run('jobs.lua', break_cue(options)).outputs, { version = 3, status = 'healthy' })
+  end
+end)
+
+test('a failure of cue stops the run if the job is found nowhere else, and a resume tries again', function()
+  local run = test.run('jobs.lua', break_cue(world { job = 'staging/play' }))
+  test.equal({ run.status, run.error.path }, { 'failed', 'look for jobs' })
+  assert(run.error.message:find 'has no job staging/play outside cue, and cue failed', run.error.message)
+  assert(run.error.hint:find 'Other jobs: api, web%.', run.error.hint)
+  test.equal(run:resume({ calls = world({}).calls }).status, 'ok')
+end)
+
+test('the cue of the dev shell is used if the one on PATH fails', function()
+  local run = test.run('jobs.lua', break_cue(world { job = 'staging/play' }, '/dev-shell/bin'))
+  test.equal(last(run, 'nomad.run_job').job, { Job = { ID = 'play' } })
+end)
+
+test('an unavailable dev shell does not hide the failure of cue', function()
+  local options = break_cue(world { job = 'staging/play' })
+  options.calls['nix.shell'] = test.failure('RB0612', 'the flake has no dev shell')
+  local run = test.run('jobs.lua', options)
+  assert(run.error.message:find 'cue failed: cue', run.error.message)
+  assert(table.concat(run.log, '\n'):find 'the dev shell is unavailable.*the flake has no dev shell')
+end)
+
+test('the hint for a rejected job of cue or nix renders it again', function()
+  for call, flags in pairs {
+    ['nomad.plan'] = '--rerun render', ['nomad.run_job'] = '--rerun render --rerun plan --rerun approve',
+  } do
+    for job, is_rendered in pairs { ['staging/play'] = true, api = true, web = false } do
+      local options = world { job = job }
+      options.calls[call] = test.failure('RB0612', 'the job is invalid')
+      local command = (test.run('jobs.lua', options).error.hint or ''):match 'after an edit of the job, run: (.*)'
+      test.equal({ job, command }, { job, is_rendered and 'runbook resume ' .. flags or nil })
+    end
+  end
+end)

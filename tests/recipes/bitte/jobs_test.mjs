@@ -57,3 +57,36 @@ test('a job is made from a template, fails with its reason, and overwrites nobod
   assert.match(says(refused), /job api was modified after the plan/);
   assert.match(says(refused), /--rerun plan --rerun approve/);
 });
+
+test('a failure of cue does not hide other jobs, and a corrected job of cue is rendered again', async (t) => {
+  const site = await Site.make(t, { keys: 'yes' });
+  await site.startNomad();
+  const runbook = (line) => site.run(`${top}/build/runbook ${line} --output plain 2>&1`, site.folder);
+  const jobs = (line = '') => runbook(`run ${top}/recipes/bitte/jobs.lua ${line}`);
+  await site.must('mkdir cue.mod');
+  site.write('cue.mod/module.cue', 'module: "example.com/ops"\n');
+  site.write('deploy.cue', 'package ops\nimport "example.com/ops/missing"\nrendered: missing.all\n');
+  const listed = await jobs();
+  assert.equal(listed.exit, 0, listed.out);
+  assert.match(listed.out, /warning: jobs defined in cue are left out.*\bweb\b/s);
+
+  const define = (script) => {
+    const task = { Name: 'play', Driver: 'raw_exec', Config: { command: '/bin/sh', args: ['-c', script] } };
+    const group = {
+      Name: 'play',
+      Tasks: [{ ...task, Resources: { CPU: 50, MemoryMB: 16 } }],
+      RestartPolicy: { Attempts: 0, Mode: 'fail' },
+      ReschedulePolicy: { Attempts: 0, Unlimited: false },
+      Update: { MinHealthyTime: 1e9, HealthyDeadline: 20e9, ProgressDeadline: 30e9 },
+    };
+    const Job = { ID: 'play', Name: 'play', Type: 'service', Datacenters: ['dc1'], TaskGroups: [group] };
+    site.write('deploy.cue', `package ops\nrendered: staging: play: ${JSON.stringify({ Job })}\n`);
+  };
+  define('exit 3');
+  const failed = await jobs('-p job=staging/play --approve approve');
+  const [, rerun] = /after an edit of the job, run: runbook (resume .*)/.exec(failed.out) ?? assert.fail(failed.out);
+  define('sleep 1000');
+  const corrected = await runbook(`${rerun} --approve approve`);
+  assert.equal(corrected.exit, 0, corrected.out);
+  assert.match(await site.must('nomad job inspect play'), /sleep 1000/);
+});
