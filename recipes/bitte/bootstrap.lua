@@ -2,12 +2,16 @@
 -- second run does only the work that is missing. Machines are repaired, never replaced.
 --
 --   runbook run recipes/bitte/bootstrap -p cluster=infra-production -p domain=infra.aws.example.com \
---     -p profile=infra -p admins=ada,grace -p skeleton=https://github.com/example/other-ops
+--     -p profile=infra -p admins=ada,grace -p skeleton=plutus-ops -p backend=local
+--
+-- Library calls inside step() do the work of that step. A call outside step() declares steps only if a "Steps:" comment
+-- names them. Step names are keys in the journal, so they must not change.
 
 local administrators = require 'administrators'
 local aws = require 'aws'
 local certificates = require 'certificates'
 local clusters = require 'clusters'
+local compatibility = require 'compatibility'
 local encrypted = require 'encrypted'
 local git = require 'git'
 local machines = require 'machines'
@@ -83,11 +87,15 @@ local p = recipe {
   end,
 }
 
--- Who, and with what: nothing is made before both are known.
+compatibility.check_overrides()
 parameters.check(p)
+local domain = p.domain:lower():gsub('%.$', '')
+local organization = p.organization or p.cluster
+local repo = { name = p.cluster, folder = p.folder }
+
+-- 1. Check the IAM users, and read the results of the prepare recipe.
 local account = aws.account { profile = p.profile, region = p.region }
-local user = administrators.check(account, p.admins)
-local c = clusters.of(p, account)
+local user = administrators.check(account, p.admins) -- Steps: see that vault can know the admins
 local prepared = step('see what prepare has made', function()
   local found = state.get('bitte/' .. p.cluster) or {}
   if not p.kms and found.account and found.account ~= account.id then
@@ -101,82 +109,140 @@ local prepared = step('see what prepare has made', function()
   return found
 end)
 local wanted = {
-  name = p.cluster, domain = c.domain, region = p.region, profile = p.profile, adminNames = p.admins,
-  kms = p.kms or prepared.kms, s3Bucket = p.bucket or prepared.bucket, terraformOrganization = c.organization,
+  name = p.cluster, domain = domain, region = p.region, profile = p.profile, adminNames = p.admins,
+  kms = p.kms or prepared.kms, s3Bucket = p.bucket or prepared.bucket, terraformOrganization = organization,
   core_image = p.core_image or prepared.core_image, client_image = p.client_image or prepared.client_image,
   client_images = next(p.client_images) and p.client_images or prepared.client_images or {},
   core_nodes = tonumber(p.core_nodes), ssh_keys = p.ssh_keys, more = p.settings,
 }
 clusters.check_region(wanted.kms, p.region)
-local source = repository.find(c, p.skeleton or p.skeleton_url, wanted) -- nil: the repository is there
-local bitte = source or repository.generation_of(c)
-c.backend = workspaces.backend(c, p, bitte.backend)
-workspaces.find_state(c)
 
-if c.backend.kind == 'remote' then
-  c.cloud = { token = cloud.token(p.terraform_token) }
-  cloud.organization(c.organization, p.email, c.cloud)
-  cloud.invite(c.organization, p.invite, c.cloud)
+-- 2. Find the repository or its skeleton, and reject an unsupported version of bitte before anything is created.
+local place = step('see whether there is a repository', function()
+  return repository.locate(repo, p.skeleton or p.skeleton_url, wanted)
+end)
+local is_new_repository = place ~= repository.EXISTS
+local flake
+if is_new_repository then
+  flake = step('see which bitte the skeleton has', function() return repository.inspect_skeleton(repo, place) end)
+else
+  flake = step('see which bitte the repository has', function() return repository.inspect(repo) end)
 end
 
--- The repository, which git and nix have to know in full before each look at it.
-local copied = source and repository.copy(c, source)
-c.use_tools()
-encrypted.cache_key(c)
-if copied then
-  repository.edit(c, copied, wanted)
+-- 3. Choose the backend for terraform's state, and create the Terraform Cloud organisation if it is used.
+local backend = workspaces.choose_backend(repo, p, flake.backend)
+-- Steps: see where terraform has kept its state; look for the state in another place
+workspaces.confirm_backend(repo, backend, flake.gates)
+local cloud_credentials
+if backend.kind == 'remote' then
+  cloud_credentials = { token = cloud.token(p.terraform_token) }
+  cloud.organization(organization, p.email, cloud_credentials) -- Steps: make the organisation NAME
+  cloud.invite(organization, p.invite, cloud_credentials) -- Steps: invite/EMAIL
 end
-local seen = repository.check(c, wanted)
-c.kms = seen.kms
-clusters.check_region(c.kms, p.region) -- another admin's clone is the first to say which key it is
-encrypted.pages_login(c)
-encrypted.make(c, seen.machines)
+
+-- 4. Copy the skeleton, `make secrets/nix-public-key-file`, and edit default.nix.
+local copied
+if is_new_repository then
+  copied = step('copy the skeleton', function() return repository.copy_skeleton(repo, flake) end)
+end
+local env = clusters.dev_shell(repo, domain, account, backend)
+step('make the key pair of the nix cache, once', function() encrypted.make_cache_key(repo, env) end)
+if is_new_repository then
+  local diff = step('write the new cluster into it', function()
+    return repository.write_cluster(repo, copied, wanted)
+  end)
+  gate('approve the repository', repository.review(repo, flake, diff))
+  step('see that nothing of its former owners is left', function() repository.check_leftovers(repo, copied, wanted) end)
+end
+local evaluated = step('see what nix makes of it', function() return repository.evaluate(repo, wanted) end)
+clusters.check_region(evaluated.kms, p.region) -- in another admin's clone, only the repository names the KMS key
+
+--- @type bitte.Cluster
+local cluster = {
+  name = p.cluster, folder = p.folder, domain = domain, account = account, kms = evaluated.kms, env = env,
+  backend = backend, organization = organization, cloud = cloud_credentials,
+}
+
+-- 5. Create the Google OAuth client of the monitoring pages.
+local needs_oauth_client = step('see whether the pages of the cluster have a login', function()
+  return encrypted.needs_oauth_client(cluster)
+end)
+if needs_oauth_client then
+  local oauth_client = manual('make the login of the pages at Google', encrypted.oauth_question(cluster))
+  step('encrypt the login of the pages', function() encrypted.save_oauth_client(cluster, oauth_client) end)
+end
+
+-- 6. Generate the root CA and the other secrets, and commit.
+step('bring back the secrets that are kept', function() encrypted.restore(cluster) end)
+each('make the secrets of', evaluated.machines, function(name) encrypted.generate(cluster, name) end)
+step('see that the secrets fit together', function() encrypted.verify(cluster) end)
 step('commit the repository', function()
-  return git.commit(('Make the cluster %s'):format(c.name), { folder = c.folder })
+  return git.commit(('Make the cluster %s'):format(p.cluster), { folder = p.folder })
 end)
 
-workspaces.bring(c, 'network')
-workspaces.remember_state(c)
-local made = workspaces.bring(c, 'core')
+-- 7. `bitte terraform network`
+workspaces.bitte_terraform(cluster, 'network') -- Steps: configure network; plan network; approve network; apply network
+step('remember where terraform keeps its state', function() workspaces.save_backend(cluster) end)
+
+-- 8. `bitte terraform core`
+local core = workspaces.bitte_terraform(cluster, 'core') -- Steps: configure core; plan core; approve core; apply core
 local addresses = {}
-for name, machine in pairs(made.instances) do
+for name, machine in pairs(core.instances) do
   addresses[name] = machine['public-ip'] or machine.public_ip
 end
-step('remember the machines', function()
-  state.put(('bitte/%s/machines'):format(c.name), addresses)
-end)
-local all = machines.at(c, addresses)
-local servers = machines.servers(all)
+step('remember the machines', function() state.put(('bitte/%s/machines'):format(p.cluster), addresses) end)
+local all_machines = machines.at(cluster, addresses)
+local servers = machines.servers(all_machines)
 
--- Once the servers run, their first tokens live for an hour: from here to the certificates nobody is asked anything.
-machines.meet(c, all)
-local new = machines.new(all)
-services.first_start(machines.servers(new), servers, bitte.backend, function()
-  machines.set_up(c, new)
-  services.wait(servers)
+-- 9. Provision the new machines. Consul's initial tokens expire after an hour, so there is no gate before section 12.
+-- Steps: say how ssh gets into the machines; NAME shows its key; remember the key of NAME; NAME is ready
+machines.wait_for_ssh(cluster, all_machines)
+local new_machines = machines.find_new(all_machines) -- Steps: see which machines are new
+local is_generation_c = repository.generation(flake) == 'C'
+if is_generation_c then
+  step('let consul and vault start without each other', function()
+    services.disable_token_wait(machines.servers(new_machines))
+  end)
+end
+machines.bitte_rebuild(cluster, new_machines) -- Steps: build/NAME; set up/NAME
+services.wait(servers) -- Steps: the servers work
+if is_generation_c then
+  step('have them wait for each other again', function() services.restore_token_wait(servers) end)
+end
+step('keep the root token of vault', function() encrypted.save_root_token(cluster, servers[1]) end)
+
+-- 10. `bitte certs --domain DOMAIN`: sign vault's intermediate CA.
+local tunnels = machines.open_tunnels(cluster, servers[1]) -- Steps: reach core-1
+step('sign the authority of vault', { timeout = '10m', idempotent = true }, function()
+  certificates.bitte_certs(cluster, tunnels.vault, user)
 end)
-encrypted.keep_root(c, servers[1])
-local at = machines.tunnels(c, servers[1])
-certificates.sign(c, at.vault, user)
 step('commit the certificates', function()
-  return git.commit(('Sign the certificates of %s'):format(c.name), { folder = c.folder })
+  return git.commit(('Sign the certificates of %s'):format(p.cluster), { folder = p.folder })
 end)
-for _, machine in ipairs(all) do -- one after another: of three servers two must always be there
+
+-- 11. `bitte rebuild`: install the certificate chain, on one machine at a time to preserve the quorum.
+for _, machine in ipairs(all_machines) do
   group('certificates on ' .. machine.name, function()
-    machines.set_up(c, { machine })
-    certificates.check(c, machine)
-    services.wait(servers)
+    machines.bitte_rebuild(cluster, { machine }) -- Steps: build/NAME; set up/NAME
+    step('see that it shows them', function() certificates.check_installed(cluster, machine) end)
+    services.wait(servers) -- Steps: the servers work
   end)
 end
 
-local management = proof.consul_token(c)
-if bitte.has.consul then
-  workspaces.bring(c, 'consul', { CONSUL_HTTP_TOKEN = management })
+-- 12. `bitte terraform consul`
+local consul_token = proof.read_consul_token(cluster) -- Steps: read the token of consul
+if flake.has.consul then
+  -- Steps: configure consul; plan consul; approve consul; apply consul
+  workspaces.bitte_terraform(cluster, 'consul', { CONSUL_HTTP_TOKEN = consul_token })
 end
-services.wait_for_upload(servers[1]) -- clients begin with the repository as this server has it
-workspaces.bring(c, 'clients')
-proof.wait(c, servers, at, seen.clients, management)
 
-output {
-  consul = 'https://consul.' .. c.domain, nomad = 'https://nomad.' .. c.domain, vault = 'https://vault.' .. c.domain,
-}
+-- 13. `bitte terraform clients`. Clients install themselves from the copy of the repository that core-1 uploads to S3.
+-- Steps: see whether core-1 uploads the repository; core-1 has uploaded the repository
+services.wait_for_upload(servers[1])
+workspaces.bitte_terraform(cluster, 'clients') -- Steps: configure clients; plan clients; approve clients; apply clients
+
+-- 14. Wait until the cluster is healthy.
+-- Steps: read the token of nomad; the cluster is whole
+proof.wait_until_healthy(cluster, servers, tunnels, evaluated.clients, consul_token)
+
+output { consul = 'https://consul.' .. domain, nomad = 'https://nomad.' .. domain, vault = 'https://vault.' .. domain }

@@ -69,7 +69,7 @@ local account = aws.account { profile = p.profile, region = p.region, id = p.acc
 local parent = p.parent_profile and aws.account { profile = p.parent_profile, region = p.region }
 local owner = p.image_profile and aws.account { profile = p.image_profile, region = p.image_region } or account
 
--- What can fail without having made anything comes first.
+-- Check the availability zones, quotas and images before anything is created.
 local USABLE = {
   { Name = 'state', Values = { 'available' } }, { Name = 'zone-type', Values = { 'availability-zone' } },
 }
@@ -92,10 +92,13 @@ end)
 quotas.check(account, tonumber(p.core_nodes))
 local located = images.locate(account, owner, p)
 
+-- IAM users and their access keys
 local arns, people = admins.make(account, p), {}
 for index, admin in ipairs(p.admins) do
   people[index] = arns[admin]
 end
+
+-- KMS key, S3 bucket, and the Route 53 hosted zone with its NS record
 local key = step('make the key', { retry = { attempts = 12, max = '15s' } }, function() -- IAM shows new users late
   return account:key('alias/bitte-' .. p.cluster, {
     description = 'bitte ' .. p.cluster, policy = key_policy.of(account, people, p.role),
@@ -108,6 +111,8 @@ local zone = step('make the zone', function()
   return account:zone(domain)
 end)
 delegation.write(parent, domain, zone)
+
+-- AMIs
 local got, others = images.get(account, owner, p, located, bucket.name)
 
 output(step('remember it for bootstrap', function()

@@ -49,8 +49,13 @@ test('a skeleton whose cluster is declared in another way is refused with a reas
   local options = bitte.bootstrap()
   local file = 'old/clusters/old/playground/default.nix'
   options.files[file] = options.files[file]:gsub('  cluster = {\n    name', '  cluster.name')
-  test.equal(test.run('bootstrap.lua', options).error.message,
-    'no default.nix file under clusters/ contains name = "old-playground"')
+  local run = test.run('bootstrap.lua', options)
+  test.equal({ run.error.message, run.error.hint }, {
+    'no default.nix file under clusters/ contains name = "old-playground"',
+    'set the name as a string literal in cluster = { … } in old',
+  })
+  fs.write(run.folder .. '/' .. file, bitte.skeleton('old')[file])
+  test.equal(run:resume({ answers = {} }).error.path, 'approve the repository')
 end)
 
 test('the password of a skeleton is no argument of git', function()
@@ -108,4 +113,19 @@ test('images of clients in other regions are named in the repository', function(
   local run = test.run('bootstrap.lua', options)
   local file = fs.read(run.folder .. '/infra-ops/clusters/infra/production/default.nix')
   test.equal(file:match 'amis = ([^\n]+)', '{ eu-central-1 = "ami-00000002"; us-west-2 = "ami-00000003"; };')
+end)
+
+test('only the given ssh keys are authorised for root, whether or not the skeleton lists any', function()
+  local file = 'old/clusters/old/playground/default.nix'
+  for _, lists_keys in ipairs { true, false } do
+    local options = bitte.bootstrap()
+    options.answers, options.params.ssh_keys = {}, 'ssh-ed25519 AAAAC3ours ada'
+    if not lists_keys then
+      options.files[file] = options.files[file]:gsub('  users%.extraUsers[^\n]*\n', '')
+    end
+    local run = test.run('bootstrap.lua', options)
+    local text = fs.read(run.folder .. '/infra-ops/clusters/infra/production/default.nix')
+    test.equal(text:match '\n  users%.extraUsers%.root%.openssh%.authorizedKeys%.keys = ([^\n]*)',
+      'lib.mkForce [ "ssh-ed25519 AAAAC3ours ada" ];')
+  end
 end)

@@ -15,7 +15,8 @@ function administrators.check(account, admins)
       fail {
         ('you are signed in to AWS as %s, but vault accepts only IAM users, not roles or single '
           .. 'sign-on'):format(caller),
-        hint = "enter an admin's access key with: aws configure --profile NAME; then runbook resume", exit = 12,
+        hint = "runbook cancel @last --force; enter an admin's access key with: aws configure --profile NAME; then "
+          .. 'start a new run with -p profile=NAME', exit = 12,
       }
     end
     for _, name in ipairs(admins) do
@@ -26,8 +27,8 @@ function administrators.check(account, admins)
     fail {
       ('you are signed in as the IAM user %s, who is not one of the admins '
         .. '(%s)'):format(user, table.concat(admins, ', ')),
-      hint = "start a new run, and either add your name to -p admins=… or set -p profile=… to an admin's "
-        .. 'profile', exit = 12,
+      hint = 'runbook cancel @last --force; then start a new run, and either add your name to -p admins=… or set '
+        .. "-p profile=… to an admin's profile", exit = 12,
     }
   end)
   step('see that vault can know the admins', function()

@@ -48,17 +48,19 @@ local function keys_of(account, users)
         found.unused[#found.unused + 1] = { user = user, id = key.AccessKeyId }
       end
     end
-    found.without[#found.without + 1] = #keys == 0 and user or nil
+    if #keys == 0 then
+      table.insert(found.without, user)
+    end
   end
   return found
 end
 
---- Where the login of a user is kept: as ~/.aws/credentials has it, under the cluster's name.
+--- The file with a user's access key, in the format of ~/.aws/credentials. The profile is named after the cluster.
 local function file_of(p, user)
   return ('%s/%s/%s.credentials'):format(p.keys, p.cluster, user)
 end
 
---- Makes sure that the admins are there, may do everything, and can log in by programs.
+--- Ensures that the admins exist as IAM users, with AdministratorAccess and an access key.
 --- @param account aws.Account
 --- @param p table parameters cluster, admins, group, keys
 --- @return table<string, string> their ARNs by name
@@ -81,7 +83,7 @@ function admins.make(account, p)
     return found.User.Arn
   end)
 
-  local keys = step('see who can log in', PATIENTLY, function()
+  local keys = step('see who can log in', PATIENTLY, function() -- who has an access key
     local found = keys_of(account, p.admins)
     for index = #found.unused, 1, -1 do
       local file = file_of(p, found.unused[index].user)
@@ -111,12 +113,12 @@ function admins.make(account, p)
       without[#without + 1] = key.user
     end
   end
-  each('make a login for', without, PATIENTLY, function(user)
+  each('make a login for', without, PATIENTLY, function(user) -- create an access key
     local key, file = account:access_key(user), file_of(p, user)
     git_ignore.add(p.keys, { '*.credentials' })
     local text = '[%s]\naws_access_key_id = %s\naws_secret_access_key = %s\n'
     fs.write(file, text:format(p.cluster, key.id, key.secret), { mode = '0600', parents = true })
-    log(("the credentials of %s are in %s: add that file's contents to ~/.aws/credentials"):format(user, file))
+    log(("the access key of %s is in %s: add that file's contents to ~/.aws/credentials"):format(user, file))
   end)
   return arns
 end

@@ -1,5 +1,6 @@
--- Vault's own authority, signed by that of the cluster, and the chain that the machines show.
+-- Vault's intermediate CA, and the certificate chain of the machines. Call these functions in a step.
 
+local compatibility = require 'compatibility'
 local crypto = require 'crypto'
 local encrypted = require 'encrypted'
 local fs = require 'fs'
@@ -28,78 +29,74 @@ local function trimmed(text)
   return text:match '^%s*(.-)%s*$'
 end
 
---- Signs vault's authority and writes the chain. Vault makes another key for each request, so request, signature and
---- answer belong together: cut off in between, all is done again. An authority that is signed already stays.
---- @param c table
+--- `bitte certs`: signs vault's intermediate CA with the root CA, and writes the chain. A signed CA is kept. Vault
+--- generates a new key for each CSR, so an interrupted attempt starts again with a new CSR.
+--- @param c bitte.Cluster
 --- @param address string of vault, "127.0.0.1:8200"
---- @param user string as whom vault lets us in
-function certificates.sign(c, address, user)
+--- @param user string IAM user name, which is also the vault role
+function certificates.bitte_certs(c, address, user)
   local folder = c.folder .. '/secrets/'
-  step('sign the authority of vault', { timeout = '10m', idempotent = true }, function()
-    local at = { address = 'https://' .. address, ca_file = folder .. 'ca.pem' }
-    at.token = vault.login('aws', {
-      address = at.address, ca_file = at.ca_file, json = { role = user }, env = c.env(),
-    })
-    local function ask(method, path, document)
-      return vault.run(method, path, {
-        address = at.address, ca_file = at.ca_file, token = at.token, json = document, public = true, idempotent = true,
-      }).value
-    end
+  local at = { address = 'https://' .. address, ca_file = folder .. 'ca.pem' }
+  at.token = vault.login('aws', {
+    address = at.address, ca_file = at.ca_file, json = { role = user }, env = c.env(),
+  })
+  local function ask(method, path, document)
+    return vault.run(method, path, {
+      address = at.address, ca_file = at.ca_file, token = at.token, json = document, public = true, idempotent = true,
+    }).value
+  end
 
-    local is_answer, there = pcall(ask, 'GET', 'pki/cert/ca')
-    if not is_answer and (there.detail or {}).status ~= 400 then -- 400: a newer vault has no authority yet
-      error(there, 0)
-    end
-    local issuing = trimmed(is_answer and there and there.data and there.data.certificate or '')
+  local is_answer, there = pcall(ask, 'GET', 'pki/cert/ca')
+  if not is_answer and (there.detail or {}).status ~= 400 then -- 400: a newer vault has no authority yet
+    error(there, 0)
+  end
+  local issuing = trimmed(is_answer and there and there.data and there.data.certificate or '')
+  fs.write(folder .. 'issuing.pem', issuing .. '\n')
+  if issuing == '' or not encrypted.is_signed(c, 'secrets/issuing.pem') then
+    local request = ask('POST', 'pki/intermediate/generate/internal', { common_name = 'vault.' .. c.domain }).data.csr
+    fs.write(folder .. 'issuing-ca.csr', request)
+    fs.write(folder .. 'ca-config.json', json.encode(SIGNING))
+    issuing = trimmed(process.run({
+      'cfssl', 'sign', '-ca', 'secrets/ca.pem', '-ca-key', 'secrets/ca-key.pem', '-hostname', 'vault.service.consul',
+      '-config', 'secrets/ca-config.json', '-profile', 'intermediate', 'secrets/issuing-ca.csr',
+      cwd = c.folder, env = c.env(), decode = 'json', idempotent = true,
+    }).value.cert)
     fs.write(folder .. 'issuing.pem', issuing .. '\n')
-    if issuing == '' or not encrypted.is_signed(c, 'secrets/issuing.pem') then
-      local request = ask('POST', 'pki/intermediate/generate/internal', { common_name = 'vault.' .. c.domain }).data.csr
-      fs.write(folder .. 'issuing-ca.csr', request)
-      fs.write(folder .. 'ca-config.json', json.encode(SIGNING))
-      issuing = trimmed(process.run({
-        'cfssl', 'sign', '-ca', 'secrets/ca.pem', '-ca-key', 'secrets/ca-key.pem', '-hostname', 'vault.service.consul',
-        '-config', 'secrets/ca-config.json', '-profile', 'intermediate', 'secrets/issuing-ca.csr',
-        cwd = c.folder, env = c.env(), decode = 'json', idempotent = true,
-      }).value.cert)
-      fs.write(folder .. 'issuing.pem', issuing .. '\n')
-      local chain = issuing .. '\n' .. trimmed(fs.read(folder .. 'ca.pem'))
-      ask('POST', 'pki/intermediate/set-signed', { certificate = chain })
-      if not encrypted.is_signed(c, 'secrets/issuing.pem') then
-        fail {
-          'openssl cannot verify the certificate that cfssl signed',
-          hint = 'inspect the certificates in secrets/issuing.pem and secrets/ca.pem',
-        }
-      end
-    end
-
-    local full = table.concat({ trimmed(fs.read(folder .. 'cert.pem')), issuing, trimmed(fs.read(folder .. 'ca.pem')) },
-      '\n')
-    -- Secrets are compared by their hashes: put together from parts, one is not written as the whole is.
-    if not fs.exists(folder .. 'full.pem') or crypto.sha256(fs.read(folder .. 'full.pem')) ~= crypto.sha256(full) then
-      local file = c.folder .. '/encrypted/cert.json'
-      local own = sops.decrypt(file, { env = c.env() })
-      own.full = full
-      sops.encrypt(file, own, { env = c.env(), kms = c.kms })
-      fs.write(folder .. 'full.pem', full, { mode = '0600' }) -- last: it says that the encrypted one is as new
-    end
-    repository.stage(c.folder)
-  end)
-end
-
---- Fails unless a machine shows the chain.
---- @param c table
---- @param machine table
-function certificates.check(c, machine)
-  step('see that it shows them', function()
-    local there = trimmed(machine.host:read '/etc/ssl/certs/full.pem')
-    if there ~= trimmed(fs.read(c.folder .. '/secrets/full.pem')) then
+    local chain = issuing .. '\n' .. trimmed(fs.read(folder .. 'ca.pem'))
+    ask('POST', 'pki/intermediate/set-signed', { certificate = chain })
+    if not encrypted.is_signed(c, 'secrets/issuing.pem') then
       fail {
-        machine.name .. ' still has the old certificates',
-        hint = ('ssh -F %s/secrets/ssh_config root@%s systemctl restart secret-certs; then runbook resume')
-          :format(c.folder, machine.ip), exit = 12,
+        'openssl cannot verify the certificate that cfssl signed',
+        hint = 'inspect the certificates in secrets/issuing.pem and secrets/ca.pem',
       }
     end
-  end)
+  end
+
+  local full = table.concat({ trimmed(fs.read(folder .. 'cert.pem')), issuing, trimmed(fs.read(folder .. 'ca.pem')) },
+    '\n')
+  -- Secrets are compared by their hashes: put together from parts, one is not written as the whole is.
+  if not fs.exists(folder .. 'full.pem') or crypto.sha256(fs.read(folder .. 'full.pem')) ~= crypto.sha256(full) then
+    local file = c.folder .. '/encrypted/cert.json'
+    local own = sops.decrypt(file, { env = c.env() })
+    own.full = full
+    sops.encrypt(file, own, { env = c.env(), kms = c.kms })
+    fs.write(folder .. 'full.pem', full, { mode = '0600' }) -- last: it says that the encrypted one is as new
+  end
+  repository.stage(c.folder)
 end
 
-return certificates
+--- Fails unless the current certificate chain is installed on a machine.
+--- @param c bitte.Cluster
+--- @param machine table
+function certificates.check_installed(c, machine)
+  local there = trimmed(machine.host:read '/etc/ssl/certs/full.pem')
+  if there ~= trimmed(fs.read(c.folder .. '/secrets/full.pem')) then
+    fail {
+      machine.name .. ' still has the old certificates',
+      hint = ('ssh -F %s/secrets/ssh_config root@%s systemctl restart secret-certs; then runbook resume')
+        :format(c.folder, machine.ip), exit = 12,
+    }
+  end
+end
+
+return compatibility.with_old_interface('certificates', certificates)

@@ -1,8 +1,21 @@
 -- The cluster that a recipe works on: what its libraries need to know, and the programs of its repository.
 
+local compatibility = require 'compatibility'
 local nix = require 'nix'
 
 local clusters = {}
+
+--- Returns the environment variables for a command, with `more` added. A value of false unsets a variable.
+--- @alias bitte.Environment fun(more?: table<string, string|false>): table<string, string|false>
+
+--- @class bitte.Cluster: bitte.Repository
+--- @field domain string
+--- @field account aws.Account
+--- @field kms string ARN of the KMS key
+--- @field env bitte.Environment
+--- @field backend bitte.Backend
+--- @field organization string Terraform Cloud organisation
+--- @field cloud? { token: string } Terraform Cloud credentials, for the remote backend
 
 --- Fails unless the key is in the region of the run: bitte puts a cluster where its key is.
 --- @param key? string ARN
@@ -17,46 +30,27 @@ function clusters.check_region(key, region)
   end
 end
 
---- A cluster. `env` returns variables for its programs; until use_tools was called they are those of this machine.
---- @param p table parameters cluster, folder, domain, organization
+--- The environment for terraform, sops, cfssl and the other tools, in the versions of the repository's dev shell. The
+--- dev shell is loaded again in each session.
+--- @param c bitte.Repository
+--- @param domain string
 --- @param account aws.Account
---- @return table
-function clusters.of(p, account)
-  local domain = p.domain:lower():gsub('%.$', '')
-  local c = {
-    name = p.cluster, folder = p.folder, domain = domain, organization = p.organization or p.cluster, account = account,
-  }
-  local own = {}
-
-  --- @param more? table<string, string|false> false: it has none
-  function c.env(more)
+--- @param backend bitte.Backend
+--- @return bitte.Environment
+function clusters.dev_shell(c, domain, account, backend)
+  local path = setup(function()
+    return nix.shell({ folder = c.folder }).PATH
+  end)
+  local shell = { BITTE_CLUSTER = c.name, BITTE_DOMAIN = domain, BITTE_PROVIDER = 'AWS', PATH = path }
+  return function(more)
     local all = {}
-    for _, variables in ipairs { own, more or {} } do
+    for _, variables in ipairs { account.env, shell, backend.env, more or {} } do
       for name, value in pairs(variables) do
         all[name] = value
       end
     end
     return all
   end
-
-  --- More variables for all of them.
-  --- @param variables table<string, string>
-  function c.log_in(variables)
-    for name, value in pairs(variables) do
-      own[name] = value
-    end
-  end
-
-  --- Takes terraform, sops, cfssl and all others in the versions that the repository has in its dev shell.
-  function c.use_tools()
-    own.PATH = setup(function()
-      return nix.shell({ folder = c.folder }).PATH
-    end)
-  end
-
-  c.log_in(account.env)
-  c.log_in { BITTE_CLUSTER = p.cluster, BITTE_DOMAIN = domain, BITTE_PROVIDER = 'AWS' }
-  return c
 end
 
-return clusters
+return compatibility.with_old_interface('clusters', clusters)

@@ -83,7 +83,9 @@ local function ask_above(domain)
       local servers = {}
       for _, line in ipairs(dig('@' .. server, '+norecurse', '+noall', '+answer', '+authority', 'NS', domain)) do
         local name, value = line:match '^(%S+)%.%s+%d+%s+IN%s+NS%s+(%S+)$'
-        servers[#servers + 1] = name == domain and value or nil
+        if name == domain then
+          table.insert(servers, value)
+        end
       end
       return servers
     end

@@ -1,7 +1,8 @@
 -- The secrets of a cluster: plain in secrets/, which git ignores, and for everybody else in encrypted/. Each is made
 -- once. The repository's own scripts make most of them, and look only at one of the two places: so what a fresh clone
--- lacks is brought back before they run.
+-- lacks is brought back before they run. Call these functions in a step.
 
+local compatibility = require 'compatibility'
 local crypto = require 'crypto'
 local fs = require 'fs'
 local nix = require 'nix'
@@ -43,53 +44,52 @@ local function is_kept(c, name)
   return fs.exists(path)
 end
 
---- The key pair by which the cluster's machines know what was built for them. `make secrets/nix-public-key-file` would
---- replace it each time, and name it "-0" where BITTE_CLUSTER is not set.
---- @param c table
-function encrypted.cache_key(c)
-  step('make the key pair of the nix cache, once', function()
-    local plain, public = c.folder .. '/secrets/', c.folder .. '/encrypted/nix-public-key-file'
-    fs.make_directory(c.folder .. '/encrypted')
-    for _, name in ipairs { 'secrets', '.terraform' } do -- there terraform leaves states, and its logins
-      fs.make_directory(('%s/%s'):format(c.folder, name))
-      process.run { 'chmod', '700', ('%s/%s'):format(c.folder, name), idempotent = true }
-    end
-    local is_used = is_kept(c, 'nix-public-key-file')
-    local function is_ours()
-      return has(plain .. 'nix-secret-key-file') and has(plain .. 'nix-public-key-file')
-        and (not is_used or fs.read(plain .. 'nix-public-key-file') == fs.read(public))
-    end
-    if not is_ours() and is_kept(c, 'nix-cache.json') then
-      local pair = sops.decrypt(c.folder .. '/encrypted/nix-cache.json', { env = c.env() })
-      fs.write(plain .. 'nix-secret-key-file', pair.private, { mode = '0600' })
-      fs.copy(public, plain .. 'nix-public-key-file')
-    elseif not is_ours() and is_used then
-      fail {
-        "secrets/nix-secret-key-file does not match the cluster's key pair: either the key was regenerated, or this "
-          .. 'checkout is a clone without the original key',
-        hint = ('restore %snix-secret-key-file and nix-public-key-file from the checkout that created the cluster, '
-          .. 'then runbook resume'):format(plain), exit = 12,
-      }
-    elseif not is_ours() and has(plain .. 'nix-secret-key-file') then
-      fail {
-        'secrets/nix-public-key-file, the public key for secrets/nix-secret-key-file, is missing',
-        hint = ('cd %s && nix key convert-secret-to-public <nix-secret-key-file >nix-public-key-file; then runbook '
-          .. 'resume'):format(plain), exit = 12,
-      }
-    elseif not is_ours() then
-      process.run { 'sh', '-c', NEW_KEY, c.name .. '-0', cwd = plain, env = c.env(), idempotent = true }
-    end
-    local name = fs.read(plain .. 'nix-public-key-file'):match '^(.-):'
-    if not is_used and name ~= c.name .. '-0' then -- one that is in use works by any name
-      fail {
-        ('the key pair of the nix cache is named %s, but %s-0 was expected: BITTE_CLUSTER was not set when the pair '
-          .. 'was generated')
-          :format(name, c.name),
-        hint = ('delete the key pair with: rm %snix-*-key-file; then runbook resume'):format(plain), exit = 12,
-      }
-    end
-    fs.copy(plain .. 'nix-public-key-file', public)
-  end)
+--- Creates the signing key pair of the nix cache, unless it exists. `make secrets/nix-public-key-file` would replace
+--- the pair each time, and name it "-0" if BITTE_CLUSTER is not set.
+--- @param c bitte.Repository
+--- @param env bitte.Environment
+function encrypted.make_cache_key(c, env)
+  local plain, public = c.folder .. '/secrets/', c.folder .. '/encrypted/nix-public-key-file'
+  fs.make_directory(c.folder .. '/encrypted')
+  for _, name in ipairs { 'secrets', '.terraform' } do -- there terraform leaves states, and its logins
+    fs.make_directory(('%s/%s'):format(c.folder, name))
+    process.run { 'chmod', '700', ('%s/%s'):format(c.folder, name), idempotent = true }
+  end
+  local is_used = is_kept(c, 'nix-public-key-file')
+  local function is_ours()
+    return has(plain .. 'nix-secret-key-file') and has(plain .. 'nix-public-key-file')
+      and (not is_used or fs.read(plain .. 'nix-public-key-file') == fs.read(public))
+  end
+  if not is_ours() and is_kept(c, 'nix-cache.json') then
+    local pair = sops.decrypt(c.folder .. '/encrypted/nix-cache.json', { env = env() })
+    fs.write(plain .. 'nix-secret-key-file', pair.private, { mode = '0600' })
+    fs.copy(public, plain .. 'nix-public-key-file')
+  elseif not is_ours() and is_used then
+    fail {
+      "secrets/nix-secret-key-file does not match the cluster's key pair: either the key was regenerated, or this "
+        .. 'checkout is a clone without the original key',
+      hint = ('restore %snix-secret-key-file and nix-public-key-file from the checkout that created the cluster, '
+        .. 'then runbook resume'):format(plain), exit = 12,
+    }
+  elseif not is_ours() and has(plain .. 'nix-secret-key-file') then
+    fail {
+      'secrets/nix-public-key-file, the public key for secrets/nix-secret-key-file, is missing',
+      hint = ('nix --extra-experimental-features nix-command key convert-secret-to-public <%snix-secret-key-file '
+        .. '>%snix-public-key-file; then runbook resume'):format(plain, plain), exit = 12,
+    }
+  elseif not is_ours() then
+    process.run { 'sh', '-c', NEW_KEY, c.name .. '-0', cwd = plain, env = env(), idempotent = true }
+  end
+  local name = fs.read(plain .. 'nix-public-key-file'):match '^(.-):'
+  if not is_used and name ~= c.name .. '-0' then -- one that is in use works by any name
+    fail {
+      ('the key pair of the nix cache is named %s, but %s-0 was expected: BITTE_CLUSTER was not set when the pair '
+        .. 'was generated')
+        :format(name, c.name),
+      hint = ('delete the key pair with: rm %snix-*-key-file; then runbook resume'):format(plain), exit = 12,
+    }
+  end
+  fs.copy(plain .. 'nix-public-key-file', public)
 end
 
 --- What a clone of the repository lacks, or an attempt that was cut off has not made.
@@ -152,51 +152,55 @@ function encrypted.is_signed(c, path)
   }).code == 0
 end
 
---- Makes all secrets that are missing, and fails unless they fit together.
---- @param c table
---- @param machines string[] names
-function encrypted.make(c, machines)
-  step('bring back the secrets that are kept', function()
-    complete(c)
-    agree(c)
-  end)
-  each('make the secrets of', machines, function(name)
-    repository.stage(c.folder)
-    nix.run {
-      ('nixosConfigurations.%s-%s.config.secrets.generateScript'):format(c.name, name),
-      folder = c.folder, env = c.env { IP = '127.0.0.1' }, idempotent = true,
-    }
-  end)
-  step('see that the secrets fit together', function()
-    complete(c)
-    agree(c)
-    for _, name in ipairs(MADE) do
-      local file = ('%s/encrypted/%s.json'):format(c.folder, name)
-      local gap = fs.exists(file) and gap_in(sops.decrypt(file, { env = c.env() }))
-      if gap then
-        fail {
-          ('%s in encrypted/%s.json is empty: the program that generates it failed'):format(gap, name),
-          hint = ('rm %s; then runbook resume --rerun "make the secrets of"'):format(file),
-          exit = 12,
-        }
-      end
-    end
-    local kept = sops.decrypt(c.folder .. '/encrypted/ca.json', { env = c.env() }).cert
-    local here = fs.read(c.folder .. '/secrets/ca.pem')
-    if crypto.sha256(kept) ~= crypto.sha256(here) or not encrypted.is_signed(c, 'secrets/cert.pem') then
-      fail {
-        'encrypted/ca.json, secrets/ca.pem and the server certificate do not belong to the same CA',
-        hint = ('to see when the CA was replaced, run: git -C %s log encrypted/ca.json. Restore the older version of '
-          .. 'that file and remove secrets/ca*.pem, then runbook resume'):format(c.folder), exit = 12,
-      }
-    end
-    repository.stage(c.folder)
-  end)
+--- Restores secrets/ from encrypted/ and the reverse, so that the generators do not replace a secret that is in use.
+--- @param c bitte.Cluster
+function encrypted.restore(c)
+  complete(c)
+  agree(c)
 end
 
--- Whether a machine installs the login of the pages that watch the cluster.
-local HAS_PAGES = 'nodes: builtins.any (node: node.config.secrets.install ? oauth) (builtins.attrValues nodes)'
+--- Runs a machine's `generate-secrets` script, which creates the missing secrets.
+--- @param c bitte.Cluster
+--- @param machine string name
+function encrypted.generate(c, machine)
+  repository.stage(c.folder)
+  nix.run {
+    ('nixosConfigurations.%s-%s.config.secrets.generateScript'):format(c.name, machine),
+    folder = c.folder, env = c.env { IP = '127.0.0.1' }, idempotent = true,
+  }
+end
 
+--- Fails if a generated secret is empty, or if the certificates belong to different CAs.
+--- @param c bitte.Cluster
+function encrypted.verify(c)
+  encrypted.restore(c)
+  for _, name in ipairs(MADE) do
+    local file = ('%s/encrypted/%s.json'):format(c.folder, name)
+    local gap = fs.exists(file) and gap_in(sops.decrypt(file, { env = c.env() }))
+    if gap then
+      fail {
+        ('%s in encrypted/%s.json is empty: the program that generates it failed'):format(gap, name),
+        hint = ('rm %s; then runbook resume --rerun "make the secrets of"'):format(file),
+        exit = 12,
+      }
+    end
+  end
+  local kept = sops.decrypt(c.folder .. '/encrypted/ca.json', { env = c.env() }).cert
+  local here = fs.read(c.folder .. '/secrets/ca.pem')
+  if crypto.sha256(kept) ~= crypto.sha256(here) or not encrypted.is_signed(c, 'secrets/cert.pem') then
+    fail {
+      'encrypted/ca.json, secrets/ca.pem and the server certificate do not belong to the same CA',
+      hint = ('to see when the CA was replaced, run: git -C %s log encrypted/ca.json. Restore the older version of '
+        .. 'that file and remove secrets/ca*.pem, then runbook resume'):format(c.folder), exit = 12,
+    }
+  end
+  repository.stage(c.folder)
+end
+
+-- Whether any machine runs oauth2_proxy, which protects the monitoring pages.
+local USES_OAUTH = 'nodes: builtins.any (node: node.config.secrets.install ? oauth) (builtins.attrValues nodes)'
+
+-- An unfinished run asks again if this text or the fields in oauth_question change.
 local GOOGLE = [[
 The pages that watch the cluster let in whom Google knows. Only a person can make that login:
 
@@ -209,46 +213,49 @@ The pages that watch the cluster let in whom Google knows. Only a person can mak
 Bitte lets in addresses of `iohk.io` alone. For those of yours write into the cluster's `default.nix`:
 `services.oauth2_proxy.email.domains = lib.mkForce [ "example.com" ];`]]
 
---- Has a person make the login of the cluster's pages, if the repository wants one and does not have it.
---- @param c table
-function encrypted.pages_login(c)
-  local is_missing = step('see whether the pages of the cluster have a login', function()
-    return not is_kept(c, 'oauth-secrets') and repository.eval(c, 'nodes', HAS_PAGES)
-  end)
-  if not is_missing then
-    return
-  end
+--- Whether the cluster needs a Google OAuth client, and encrypted/oauth-secrets is missing.
+--- @param c bitte.Cluster
+--- @return boolean
+function encrypted.needs_oauth_client(c)
+  return not is_kept(c, 'oauth-secrets') and repository.eval(c, 'nodes', USES_OAUTH)
+end
+
+--- The options of the manual step in which the operator creates the OAuth client. Does no I/O.
+--- @param c bitte.Cluster
+--- @return { text: string, ask: table }
+function encrypted.oauth_question(c)
   local addresses = {}
   for index, name in ipairs { 'monitoring', 'consul', 'nomad', 'vault' } do
     addresses[index] = ('   - `https://%s.%s/oauth2/callback`'):format(name, c.domain)
   end
-  local made = manual('make the login of the pages at Google', {
+  return {
     text = GOOGLE:format(table.concat(addresses, '\n')),
     ask = {
       client_id = param.string { help = '….apps.googleusercontent.com' }, client_secret = param.secret {},
     },
-  })
-  step('encrypt the login of the pages', function()
-    local cookies = crypto.derive_key { made.client_secret, 'cookies of ' .. c.domain, bytes = 16 }
-    sops.encrypt(c.folder .. '/encrypted/oauth-secrets', table.concat({
-      'OAUTH2_PROXY_CLIENT_ID=' .. made.client_id, 'OAUTH2_PROXY_CLIENT_SECRET=' .. made.client_secret,
-      'OAUTH2_PROXY_COOKIE_SECRET=' .. cookies, '',
-    }, '\n'), { type = 'binary', env = c.env(), kms = c.kms })
-  end)
+  }
 end
 
---- Copies vault's root token and recovery key into the repository, encrypted as they are: else one machine alone has
---- them.
---- @param c table
---- @param server table the first one
-function encrypted.keep_root(c, server)
-  step('keep the root token of vault', function()
-    local found = server.host:run { 'cat', '/var/lib/vault/vault.enc.json', reads = true, check = false }
-    if found.code ~= 0 then
-      skip(server.name .. ' has no /var/lib/vault/vault.enc.json: vault was initialised in another way')
-    end
-    fs.write(c.folder .. '/encrypted/vault.enc.json', found.stdout)
-  end)
+--- Writes encrypted/oauth-secrets.
+--- @param c bitte.Cluster
+--- @param client { client_id: string, client_secret: string }
+function encrypted.save_oauth_client(c, client)
+  local cookies = crypto.derive_key { client.client_secret, 'cookies of ' .. c.domain, bytes = 16 }
+  sops.encrypt(c.folder .. '/encrypted/oauth-secrets', table.concat({
+    'OAUTH2_PROXY_CLIENT_ID=' .. client.client_id, 'OAUTH2_PROXY_CLIENT_SECRET=' .. client.client_secret,
+    'OAUTH2_PROXY_COOKIE_SECRET=' .. cookies, '',
+  }, '\n'), { type = 'binary', env = c.env(), kms = c.kms })
 end
 
-return encrypted
+--- Copies the encrypted file with vault's root token and recovery key from the first server, which has the only copy.
+--- @param c bitte.Cluster
+--- @param server table the first server
+function encrypted.save_root_token(c, server)
+  local found = server.host:run { 'cat', '/var/lib/vault/vault.enc.json', reads = true, check = false }
+  if found.code ~= 0 then
+    skip(server.name .. ' has no /var/lib/vault/vault.enc.json: vault was initialised in another way')
+  end
+  fs.write(c.folder .. '/encrypted/vault.enc.json', found.stdout)
+end
+
+return compatibility.with_old_interface('encrypted', encrypted)

@@ -1,5 +1,6 @@
 -- The machines of a cluster, which terraform only makes: what nix has built for each is copied there and switched to.
 
+local compatibility = require 'compatibility'
 local fs = require 'fs'
 local nix = require 'nix'
 local process = require 'process'
@@ -53,16 +54,17 @@ end
 function machines.servers(list)
   local servers = {}
   for _, machine in ipairs(list) do
-    servers[#servers + 1] = is_server(machine) and machine or nil
+    if is_server(machine) then
+      table.insert(servers, machine)
+    end
   end
   return servers
 end
 
---- Waits until the machines let us in. The key that each shows the first time is the one that it has to show from then
---- on; it is kept beside the cluster's other secrets, not in ~/.ssh.
---- @param c table
+--- Waits until each machine accepts ssh and has finished its first boot. Pins its host key in secrets/known_hosts.
+--- @param c bitte.Cluster
 --- @param list table[]
-function machines.meet(c, list)
+function machines.wait_for_ssh(c, list)
   local known = c.folder .. '/secrets/known_hosts'
   step('say how ssh gets into the machines', function()
     local path = process.run({ 'realpath', '--', c.folder .. '/secrets', reads = true }).text
@@ -101,10 +103,10 @@ local function is_new(machine)
     and machine.host:run({ 'test', '-e', SWITCHED, reads = true, check = false }).code ~= 0
 end
 
---- Those of the machines on which nothing of the cluster runs yet.
+--- The machines on which the cluster's services have never been started.
 --- @param list table[]
 --- @return table[]
-function machines.new(list)
+function machines.find_new(list)
   local are_new = step('see which machines are new', function()
     local found = {}
     for _, machine in ipairs(list) do
@@ -114,7 +116,9 @@ function machines.new(list)
   end)
   local new = {}
   for _, machine in ipairs(list) do
-    new[#new + 1] = are_new[machine.name] and machine or nil
+    if are_new[machine.name] then
+      table.insert(new, machine)
+    end
   end
   return new
 end
@@ -149,10 +153,10 @@ local function switch(c, machine, system)
   end
 end
 
---- Builds what machines are to be, as the repository says now, and has all of them switch to it at once.
---- @param c table
+--- `bitte rebuild`: builds the NixOS system of each machine, then switches all of them concurrently.
+--- @param c bitte.Cluster
 --- @param list table[]
-function machines.set_up(c, list)
+function machines.bitte_rebuild(c, list)
   local by_name, names = {}, {}
   for index, machine in ipairs(list) do
     by_name[machine.name], names[index] = machine, machine.name
@@ -168,11 +172,11 @@ function machines.set_up(c, list)
   end)
 end
 
---- Brings the ports of a server to this machine, for as long as the run lasts.
---- @param c table
+--- Forwards the ports of a server to this machine over ssh, until the run ends.
+--- @param c bitte.Cluster
 --- @param server table
 --- @return table<string, string> addresses of consul, nomad and vault
-function machines.tunnels(c, server)
+function machines.open_tunnels(c, server)
   local function name_of(program)
     return ('%s-%s'):format(c.name, program)
   end
@@ -190,4 +194,4 @@ function machines.tunnels(c, server)
   end)
 end
 
-return machines
+return compatibility.with_old_interface('machines', machines)

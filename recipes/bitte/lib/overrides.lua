@@ -11,10 +11,10 @@ local function all_of(block)
   return block and (block[1] and block or { block }) or {}
 end
 
---- A zone for each subnet of the servers, if the repository names none: AWS may put all of them into one, and when that
---- fails, two of three servers are gone.
+--- An availability zone for each subnet of the servers, unless the repository specifies them. AWS might otherwise put
+--- all subnets into one, and its failure would take down the quorum.
 --- @return table<string, string>
-local function choose_zones(account, resources)
+local function choose_availability_zones(account, resources)
   local subnets, types, zones, counted = names.of(resources.aws_subnet), {}, {}, {}
   for _, machine in pairs(resources.aws_instance or {}) do
     types[machine.instance_type] = true
@@ -38,7 +38,9 @@ local function choose_zones(account, resources)
   end
   for _, zone in ipairs(names.of(counted)) do
     local is_here = zone:sub(1, -2) == account.region -- us-west-2-lax-1a is in another city
-    zones[#zones + 1] = is_here and counted[zone] == #types and zone or nil
+    if is_here and counted[zone] == #types then
+      table.insert(zones, zone)
+    end
   end
   if #zones < math.min(#subnets, 3) then
     log(('AWS offers %s only in these availability zones: '
@@ -81,8 +83,8 @@ end
 --- Sees what AWS wants to be different in a configuration, for the body of a step.
 --- @param account aws.Account
 --- @param configuration table
---- @return table { zones, disks }: zones by subnet; and by launch configuration that AWS does not make, what the image
----   calls its disk
+--- @return table { zones, disks }: the availability zone of each subnet, and the root device name for each launch
+---   configuration that must become a launch template
 function overrides.needed(account, configuration)
   local resources, by_region, disks = configuration.resource or {}, {}, {}
   for name, one in pairs(resources.aws_launch_configuration or {}) do
@@ -95,7 +97,7 @@ function overrides.needed(account, configuration)
       'ec2', 'describe-images', region = region, input = { ImageIds = { one.image_id } }, reads = true,
     }).value.Images[1].RootDeviceName or nil
   end
-  return { zones = choose_zones(account, resources), disks = disks }
+  return { zones = choose_availability_zones(account, resources), disks = disks }
 end
 
 --- A launch template that says what a launch configuration does. `name` is that of both, `disk` that of the image.

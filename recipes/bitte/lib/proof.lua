@@ -1,5 +1,6 @@
--- Whether a cluster is one: each member is there, and the servers have agreed on a leader.
+-- The final health check: all members are present, and the servers have elected a leader.
 
+local compatibility = require 'compatibility'
 local consul = require 'consul'
 local nomad = require 'nomad'
 local sops = require 'sops'
@@ -9,22 +10,22 @@ local proof = {}
 
 local FAILED = 4 -- the status of a member of consul that does not answer
 
---- The token that may do everything in consul.
---- @param c table
+--- Reads consul's management token.
+--- @param c bitte.Cluster
 --- @return string secret
-function proof.consul_token(c)
+function proof.read_consul_token(c)
   return step('read the token of consul', function()
     return sops.decrypt(c.folder .. '/encrypted/consul-core.json', { env = c.env() }).acl.tokens.master
   end)
 end
 
---- Waits until consul, vault and nomad are whole.
---- @param c table
+--- Waits until consul, vault and nomad are healthy, and the clients are ready.
+--- @param c bitte.Cluster
 --- @param servers table[]
 --- @param at table<string, string> addresses of the first server's ports: consul, vault, nomad
 --- @param clients integer how many machines have to be ready for jobs
---- @param management string the token that consul_token has returned
-function proof.wait(c, servers, at, clients, management)
+--- @param management string consul's management token
+function proof.wait_until_healthy(c, servers, at, clients, management)
   local reason
   local function is(name, found, wanted)
     reason = found ~= wanted and ('%s: %s, expected %s'):format(name, tostring(found), tostring(wanted)) or nil
@@ -60,4 +61,4 @@ function proof.wait(c, servers, at, clients, management)
   end)
 end
 
-return proof
+return compatibility.with_old_interface('proof', proof)

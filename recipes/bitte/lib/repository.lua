@@ -1,5 +1,6 @@
--- The repository of a cluster: made from a skeleton, and looked at by nix, which sees what git tracks.
+-- The cluster's git repository: creating it from a skeleton, and evaluating its flake. Call these functions in a step.
 
+local compatibility = require 'compatibility'
 local fs = require 'fs'
 local git = require 'git'
 local git_ignore = require 'git_ignore'
@@ -11,7 +12,27 @@ local skeleton = require 'skeleton'
 
 local repository = {}
 
+--- @class bitte.Repository
+--- @field name string name of the cluster
+--- @field folder string
+
+--- @class bitte.Flake
+--- @field name string name of the cluster that the flake defines
+--- @field backend string type of its terraform backend
+--- @field has table<string, boolean> its terraform workspaces
+--- @field folder? string directory of a skeleton
+--- @field gates? integer version of the gates' content. A run that began without it keeps the old content, because
+---   any change would discard its recorded approvals
+
+--- @class bitte.Copy: bitte.Flake
+--- @field tree string git tree of the unedited copy
+--- @field old table<string, string> settings of the skeleton's cluster
+
+-- The result of `locate` if no repository has to be created.
+repository.EXISTS = 'there'
+
 local CLONE = '.runbook/bitte-skeleton'
+local GATES = 2
 
 -- What git must not track: secrets, and what each command writes anew.
 local IGNORED = {
@@ -46,11 +67,11 @@ local KINDS = [[builtins.mapAttrs (name: cluster: {
   backends = builtins.attrNames (cluster.tf.core.configuration.terraform.backend or { });
 })]]
 
---- Which bitte a cluster is made by. One that this recipe does not know is refused.
+--- Reads the workspaces and the backend of a cluster. Rejects versions of bitte after generation C.
 --- @param options table folder or flake, as nix.eval takes them
---- @param name? string of the cluster; the only one if absent
---- @return table { name, backend, has }: has is true by the names of its workspaces
-local function generation(options, name)
+--- @param name? string name of the cluster; default: the only one
+--- @return bitte.Flake
+local function inspect_flake(options, name)
   local clusters = nix.eval('clusters', { folder = options.folder, flake = options.flake, apply = KINDS })
   local all = names.of(clusters)
   local found = clusters[name or #all == 1 and all[1]]
@@ -73,7 +94,18 @@ local function generation(options, name)
       exit = 12, final = true,
     }
   end
-  return { name = name or all[1], backend = found.backends[1], has = has }
+  return { name = name or all[1], backend = found.backends[1], has = has, gates = GATES }
+end
+
+--- The generation of bitte that a flake uses. B (until March 2021) stores terraform's state in Terraform Cloud, and C
+--- (until October 2021) in an HTTP backend. Does no I/O.
+--- @param flake bitte.Flake
+--- @return 'B'|'C'
+function repository.generation(flake)
+  if flake.backend == 'http' then
+    return 'C'
+  end
+  return 'B'
 end
 
 --- The nix files of a folder, and others that name the cluster.
@@ -115,22 +147,22 @@ local function mark_of(folder)
   return folder .. '/.git/runbook-skeleton.json'
 end
 
---- Copies a skeleton, without what only its own cluster has.
---- @param c table
---- @param source table as find returns it
---- @return table it, with { tree, old }
-local function copy(c, source)
+--- Copies a skeleton without its secrets and jobs, or returns the record of an earlier copy that is not approved yet.
+--- @param c bitte.Repository
+--- @param source table the skeleton's bitte.Flake
+--- @return bitte.Copy
+function repository.copy_skeleton(c, source)
   if fs.exists(mark_of(c.folder)) then
     return json.decode(fs.read(mark_of(c.folder)))
   end
-  local part = c.folder .. '.runbook-part' -- the folder is whole or not there
+  local there, wanted = file_of(source.folder, source.name):match '^(.*)/', place_of(c.name)
+  local part = c.folder .. '.runbook-part' -- renamed at the end, so that no partial repository is left
   fs.remove(part, { recursive = true })
   fs.copy(source.folder, part, { parents = true })
   for _, name in ipairs(NOT_TAKEN) do
     fs.remove(('%s/%s'):format(part, name), { recursive = true })
   end
   fs.write(part .. '/jobs/.gitkeep', '', { parents = true }) -- the flake reads this folder, also if nothing is in it
-  local there, wanted = file_of(part, source.name):match '^(.*)/', place_of(c.name)
   if there ~= wanted then
     fs.make_directory(('%s/%s'):format(part, wanted:match '^(.*)/'))
     process.run { 'mv', '-T', there, wanted, cwd = part, idempotent = true }
@@ -160,118 +192,140 @@ local function clone(url)
   git.clone(url, CLONE, { password = password ~= '' and password or nil })
 end
 
---- Finds the skeleton for a repository that is to be made, before anything is.
---- @param c table
---- @param from? string folder or git URL
---- @param wanted table
---- @return table? { folder, name, backend, has }; nil if the repository is there, and approved
-function repository.find(c, from, wanted)
-  local place = step('see whether there is a repository', function()
-    local is_begun = fs.exists(mark_of(c.folder))
-    if not is_begun and fs.exists(c.folder .. '/flake.nix') then
-      return 'there'
+--- Finds the skeleton for a new repository, and clones it if it is a URL.
+--- @param c bitte.Repository
+--- @param from? string directory or git URL of the skeleton
+--- @param wanted table settings from the parameters
+--- @return string place the skeleton's directory, c.folder for a copy that is not approved yet, or repository.EXISTS
+function repository.locate(c, from, wanted)
+  local is_begun = fs.exists(mark_of(c.folder))
+  if not is_begun and fs.exists(c.folder .. '/flake.nix') then
+    return repository.EXISTS
+  end
+  local missing = {}
+  for option, value in pairs {
+    skeleton = is_begun or from or false, kms = wanted.kms or false, bucket = wanted.s3Bucket or false,
+    core_image = wanted.core_image or false, client_image = wanted.client_image or false,
+  } do
+    if not value then
+      table.insert(missing, '-p ' .. option .. '=…')
     end
-    local missing = {}
-    for option, value in pairs {
-      skeleton = is_begun or from or false, kms = wanted.kms or false, bucket = wanted.s3Bucket or false,
-      core_image = wanted.core_image or false, client_image = wanted.client_image or false,
-    } do
-      missing[#missing + 1] = not value and '-p ' .. option .. '=…' or nil
-    end
-    if missing[1] then
-      table.sort(missing)
-      fail {
-        ('the repository %s does not exist, and creating it requires %s'):format(c.folder, table.concat(missing, ' ')),
-        hint = 'set the missing parameters in a new run. To create the KMS key, bucket and images first, run: runbook '
-          .. 'run recipes/bitte/prepare',
-        exit = 12, final = true,
-      }
-    end
-    if is_begun or fs.exists(from .. '/flake.nix') then
-      return is_begun and c.folder or from
-    end
-    fs.remove(CLONE, { recursive = true }) -- of another skeleton
-    clone(from)
-    return CLONE
-  end)
-  return place ~= 'there' and step('see which bitte the skeleton has', function()
-    if place == c.folder then
-      return json.decode(fs.read(mark_of(place)))
-    end
-    local path = process.run({ 'realpath', '--', place, reads = true }).text
-    local found = generation { flake = 'path:' .. path }
-    found.folder = place
-    return found
-  end) or nil
+  end
+  if missing[1] then
+    table.sort(missing)
+    fail {
+      ('the repository %s does not exist, and creating it requires %s'):format(c.folder, table.concat(missing, ' ')),
+      hint = 'set the missing parameters in a new run. To create the KMS key, bucket and images first, run: runbook '
+        .. 'run recipes/bitte/prepare',
+      exit = 12, final = true,
+    }
+  end
+  if is_begun then
+    return c.folder
+  elseif fs.exists(from .. '/flake.nix') then
+    return from
+  end
+  fs.remove(CLONE, { recursive = true }) -- it may hold another skeleton
+  clone(from)
+  return CLONE
 end
 
---- The same of a repository that is there.
---- @param c table
-function repository.generation_of(c)
-  return step('see which bitte the repository has', function()
-    local tracked = git.run({ 'ls-files', 'secrets', folder = c.folder, reads = true }).text
-    if tracked ~= '' then
-      fail {
-        'git tracks secret files that must stay on this machine: ' .. tracked:gsub('\n', ', '),
-        hint = ('every clone of the repository also contains these files. To untrack them, run: git -C %s rm -r '
-          .. '--cached secrets; then runbook resume')
-          :format(c.folder), exit = 12,
-      }
-    end
-    git_ignore.add(c.folder, IGNORED)
-    repository.stage(c.folder)
-    return generation({ folder = c.folder }, c.name)
-  end)
+--- Inspects the flake of the skeleton.
+--- @param c bitte.Repository
+--- @param place string the result of `locate`
+--- @return bitte.Flake
+function repository.inspect_skeleton(c, place)
+  if place == c.folder then
+    local copied = json.decode(fs.read(mark_of(place)))
+    copied.gates = GATES
+    return copied
+  end
+  local path = process.run({ 'realpath', '--', place, reads = true }).text
+  local found = inspect_flake { flake = 'path:' .. path }
+  found.folder = place
+  return found
 end
 
---- Makes the repository, as the skeleton is.
---- @param c table
---- @param source table as find returns it
---- @return table it, with { tree, old }: what git has of it, and whose it was
-function repository.copy(c, source)
-  return step('copy the skeleton', function()
-    return copy(c, source)
-  end)
+--- Inspects the flake of an existing repository. Fails if git tracks files in secrets/.
+--- @param c bitte.Repository
+--- @return bitte.Flake
+function repository.inspect(c)
+  local tracked = git.run({ 'ls-files', 'secrets', folder = c.folder, reads = true }).text
+  if tracked ~= '' then
+    fail {
+      'git tracks secret files that must stay on this machine: ' .. tracked:gsub('\n', ', '),
+      hint = ('every clone of the repository also contains these files. To untrack them, run: git -C %s rm -r '
+        .. '--cached secrets; then runbook resume')
+        :format(c.folder), exit = 12,
+    }
+  end
+  git_ignore.add(c.folder, IGNORED)
+  repository.stage(c.folder)
+  return inspect_flake({ folder = c.folder }, c.name)
 end
 
---- Writes the new cluster into the copy of a skeleton. A person sees what is changed, and may change more.
---- @param c table
---- @param copied table as copy returns it
---- @param wanted table as skeleton.edited takes it, but for its public key
-function repository.edit(c, copied, wanted)
-  local file = place_of(c.name) .. '/default.nix'
-  local changes = step('write the new cluster into it', function()
-    local mark = fs.exists(mark_of(c.folder)) and json.decode(fs.read(mark_of(c.folder))) or copied
-    if not mark.is_edited then -- what a person has changed since stays
-      wanted.public_key = fs.read(c.folder .. '/encrypted/nix-public-key-file')
-      for path, text in pairs(skeleton.edited(texts_of(c.folder), file, copied.old, wanted)) do
-        fs.write(('%s/%s'):format(c.folder, path), text)
-      end
-      mark.is_edited = true
-      fs.write(mark_of(c.folder), json.encode(mark))
+--- Writes the new cluster's settings into the copy. Does so only once, to preserve the operator's later edits.
+--- @param c bitte.Repository
+--- @param copied bitte.Copy
+--- @param wanted table as for skeleton.edited, without public_key
+--- @return string[] diff lines of the diff from the skeleton
+function repository.write_cluster(c, copied, wanted)
+  local mark = fs.exists(mark_of(c.folder)) and json.decode(fs.read(mark_of(c.folder))) or copied
+  if not mark.is_edited then
+    local settings = { public_key = fs.read(c.folder .. '/encrypted/nix-public-key-file') }
+    for name, value in pairs(wanted) do
+      settings[name] = value
     end
-    repository.stage(c.folder)
-    local words = { 'diff', '--cached', '--no-color', '--unified=1', copied.tree, '--', ':!encrypted' }
-    words.folder, words.reads, words.decode = c.folder, true, 'lines'
-    return git.run(words).value
-  end)
-  gate('approve the repository', {
-    text = ('This is what is changed in the skeleton. Change more in `%s` if you like, such as the groups of clients '
-      .. 'and their sizes; then approve. For other parameters deny, remove `%s`, and begin a new run.')
-      :format(c.folder, c.folder),
-    show = { changes = changes },
-  })
-  step('see that nothing of its former owners is left', function()
-    local found = skeleton.leftovers(texts_of(c.folder), copied.old, wanted)
-    if found[1] then
-      fail {
-        "the repository still refers to resources that belong to the template repository's "
-          .. 'owners:\n' .. table.concat(found, '\n'),
-        hint = ('change these lines in %s, then runbook resume'):format(c.folder), exit = 12,
-      }
+    local file = place_of(c.name) .. '/default.nix'
+    for path, text in pairs(skeleton.edited(texts_of(c.folder), file, copied.old, settings)) do
+      fs.write(('%s/%s'):format(c.folder, path), text)
     end
-    fs.remove(mark_of(c.folder))
-  end)
+    mark.is_edited = true
+    fs.write(mark_of(c.folder), json.encode(mark))
+  end
+  repository.stage(c.folder)
+  return git.run({
+    'diff', '--cached', '--no-color', '--unified=1', copied.tree, '--', ':!encrypted',
+    folder = c.folder, reads = true, decode = 'lines',
+  }).value
+end
+
+--- The options of the gate that shows the diff. Does no I/O.
+--- @param c bitte.Repository
+--- @param flake bitte.Flake
+--- @param diff string[]
+--- @return { text: string, show: table }
+function repository.review(c, flake, diff)
+  if not flake.gates then
+    return {
+      text = ('This is what is changed in the skeleton. Change more in `%s` if you like, such as the groups of clients '
+        .. 'and their sizes; then approve. For other parameters deny, remove `%s`, and begin a new run.')
+        :format(c.folder, c.folder),
+      show = { changes = diff },
+    }
+  end
+  return {
+    text = ('Review the changes to the skeleton. Before you approve, you can edit the files in `%s`, for example to '
+      .. 'resize the auto scaling groups. To use other parameters, run `runbook cancel @last`, remove `%s`, and '
+      .. 'start a new run.'):format(c.folder, c.folder),
+    show = { changes = table.concat(diff, '\n') }, -- the bullets of a list would look like removed lines
+  }
+end
+
+--- Fails if the repository still names accounts, images or keys of the skeleton's owners. Otherwise marks it complete.
+--- @param c bitte.Repository
+--- @param copied bitte.Copy
+--- @param wanted table settings from the parameters
+function repository.check_leftovers(c, copied, wanted)
+  local found = skeleton.leftovers(texts_of(c.folder), copied.old, wanted)
+  if found[1] then
+    fail {
+      "the repository still refers to resources that belong to the template repository's owners:\n"
+        .. table.concat(found, '\n'),
+      hint = ('change these lines in %s, then runbook resume'):format(c.folder), exit = 12,
+    }
+  end
+  fs.remove(mark_of(c.folder))
 end
 
 -- What nix makes of the cluster.
@@ -301,39 +355,37 @@ local function facts_of(c)
   }
 end
 
---- Fails unless nix sees the cluster that is wanted.
---- @param c table
---- @param wanted table what is nil there may be anything
---- @return table { kms, clients, machines }: the key, how many clients there will be, and names
-function repository.check(c, wanted)
-  return step('see what nix makes of it', function()
-    local found, wrong = facts_of(c), {}
-    for _, name in ipairs { 'name', 'domain', 'kms', 's3Bucket', 'adminNames' } do
-      local is, should = skeleton.to_nix(found[name]), skeleton.to_nix(wanted[name])
-      if wanted[name] ~= nil and is ~= should then
-        wrong[#wrong + 1] = ('%s is %s, not %s'):format(name, is, should)
-      end
+--- Evaluates the cluster with nix, and fails unless it matches the parameters.
+--- @param c bitte.Repository
+--- @param wanted table settings from the parameters; one that is nil is not compared
+--- @return { kms: string, clients: integer, machines: string[] } evaluated KMS key, client count and machine names
+function repository.evaluate(c, wanted)
+  local found, wrong = facts_of(c), {}
+  for _, name in ipairs { 'name', 'domain', 'kms', 's3Bucket', 'adminNames' } do
+    local is, should = skeleton.to_nix(found[name]), skeleton.to_nix(wanted[name])
+    if wanted[name] ~= nil and is ~= should then
+      wrong[#wrong + 1] = ('%s is %s, not %s'):format(name, is, should)
     end
-    local servers, owners = 0, {}
-    for name, address in pairs(found.machines) do
-      servers = servers + (name:find '^core%-%d+$' and 1 or 0)
-      if owners[address] then
-        wrong[#wrong + 1] = ('%s and %s both have the address %s'):format(owners[address], name, address)
-      end
-      owners[address] = name
+  end
+  local servers, owners = 0, {}
+  for name, address in pairs(found.machines) do
+    servers = servers + (name:find '^core%-%d+$' and 1 or 0)
+    if owners[address] then
+      wrong[#wrong + 1] = ('%s and %s both have the address %s'):format(owners[address], name, address)
     end
-    if servers ~= wanted.core_nodes then
-      wrong[#wrong + 1] = ('it has %d core nodes, not %d'):format(servers, wanted.core_nodes)
-    end
-    if wrong[1] then
-      table.sort(wrong)
-      fail {
-        'the cluster configuration, as evaluated by nix, does not match the parameters: ' .. table.concat(wrong, '; '),
-        hint = ('correct %s/%s/default.nix, then runbook resume'):format(c.folder, place_of(c.name)), exit = 12,
-      }
-    end
-    return { kms = found.kms, clients = found.clients, machines = names.of(found.machines) }
-  end)
+    owners[address] = name
+  end
+  if servers ~= wanted.core_nodes then
+    wrong[#wrong + 1] = ('it has %d core nodes, not %d'):format(servers, wanted.core_nodes)
+  end
+  if wrong[1] then
+    table.sort(wrong)
+    fail {
+      'the cluster configuration, as evaluated by nix, does not match the parameters: ' .. table.concat(wrong, '; '),
+      hint = ('correct %s/%s/default.nix, then runbook resume'):format(c.folder, place_of(c.name)), exit = 12,
+    }
+  end
+  return { kms = found.kms, clients = found.clients, machines = names.of(found.machines) }
 end
 
-return repository
+return compatibility.with_old_interface('repository', repository)

@@ -1,5 +1,6 @@
 -- What runs on the servers of a cluster, in the order in which one needs the other.
 
+local compatibility = require 'compatibility'
 local systemd = require 'systemd'
 
 local services = {}
@@ -88,34 +89,30 @@ function services.wait_for_upload(server)
   end)
 end
 
---- Brings new servers up. In the second generation consul and vault begin by waiting for tokens that only a vault which
---- runs can make; so they begin without that wait.
---- @param new table[] those that have never run
+-- In generation C of bitte, the ExecStartPost of consul and vault waits for tokens that only a running vault can issue.
+-- This systemd drop-in removes that wait for the first start.
+local DROP_IN_FOLDERS = { '/run/systemd/system/consul.service.d', '/run/systemd/system/vault.service.d' }
+
+--- Lets consul and vault start without their tokens. Call it in a step.
 --- @param servers table[]
---- @param backend string that of the repository: 'http' is the second generation
---- @param bring function
-function services.first_start(new, servers, backend, bring)
-  local function write(name, list, change)
-    step(name, function()
-      for _, machine in ipairs(list) do
-        for _, unit in ipairs { 'consul', 'vault' } do
-          change(machine.host, ('/run/systemd/system/%s.service.d'):format(unit))
-        end
-        machine.host:run { 'systemctl', 'daemon-reload', idempotent = true }
-      end
-    end)
+function services.disable_token_wait(servers)
+  for _, machine in ipairs(servers) do
+    for _, folder in ipairs(DROP_IN_FOLDERS) do
+      machine.host:run { 'mkdir', '-p', folder, idempotent = true }
+      machine.host:write(folder .. '/first-start.conf', '[Service]\nExecStartPost=\n')
+    end
+    machine.host:run { 'systemctl', 'daemon-reload', idempotent = true }
   end
-  if backend == 'http' then
-    write('let consul and vault start without each other', new, function(host, folder)
-      host:run { 'mkdir', '-p', folder, idempotent = true }
-      host:write(folder .. '/first-start.conf', '[Service]\nExecStartPost=\n')
-    end)
-  end
-  bring()
-  if backend == 'http' then
-    write('have them wait for each other again', servers, function(host, folder)
-      host:run { 'rm', '-f', folder .. '/first-start.conf', idempotent = true }
-    end)
+end
+
+--- Undoes `disable_token_wait`. Call it in a step.
+--- @param servers table[]
+function services.restore_token_wait(servers)
+  for _, machine in ipairs(servers) do
+    for _, folder in ipairs(DROP_IN_FOLDERS) do
+      machine.host:run { 'rm', '-f', folder .. '/first-start.conf', idempotent = true }
+    end
+    machine.host:run { 'systemctl', 'daemon-reload', idempotent = true }
   end
 end
 
@@ -184,7 +181,9 @@ function services.restart(failed, servers)
   for _, name in ipairs(services.ORDER) do
     local its = {}
     for _, one in ipairs(failed) do
-      its[#its + 1] = one.service == name and one or nil
+      if one.service == name then
+        table.insert(its, one)
+      end
     end
     if its[1] then
       local jobs = name == 'consul' and not is_led and #its or 1
@@ -217,4 +216,4 @@ function services.told(failed, servers)
   end)
 end
 
-return services
+return compatibility.with_old_interface('services', services)

@@ -160,6 +160,19 @@ local function renamed(path, text, old, wanted)
   return names_shell and skeleton.assign(text, 'profile', skeleton.to_nix(wanted.profile), true) or text
 end
 
+--- Makes `keys` the only ssh keys that NixOS authorises for root. Without mkForce they would be added to those in
+--- bitte's profiles/ssh.nix, which belong to bitte's developers. The generated key is installed by EC2 instead.
+local function with_root_keys(text, keys)
+  local value = 'lib.mkForce ' .. skeleton.to_nix(keys)
+  local changed, is_there = skeleton.assign(text, 'openssh.authorizedKeys.keys', value)
+  if is_there then
+    return changed
+  end
+  local at = text:find '%f[%w]cluster%s*=%s*{'
+  return ('%susers.extraUsers.root.openssh.authorizedKeys.keys = %s;\n\n  %s')
+    :format(text:sub(1, at - 1), value, text:sub(at))
+end
+
 --- The file of the cluster itself.
 local function declared(text, wanted)
   local _, at = text:find '%f[%w]cluster%s*=%s*{'
@@ -187,7 +200,7 @@ local function declared(text, wanted)
   text = text:gsub('(%f[%w]ami%s*=%s*)"ami%-%x+"', function(beginning)
     return beginning .. skeleton.to_nix(wanted.core_image)
   end)
-  return (skeleton.assign(text, 'openssh.authorizedKeys.keys', skeleton.to_nix(wanted.ssh_keys)))
+  return with_root_keys(text, wanted.ssh_keys)
 end
 
 --- The files for a new cluster. Of files that are done already it changes nothing.
@@ -214,10 +227,14 @@ end
 function skeleton.leftovers(files, old, wanted)
   local strange = {}
   each_form('default.nix', old, function(form, name)
-    strange[#strange + 1] = old[name] ~= wanted[name] and name ~= 'region' and form:format(old[name]) or nil
+    if name ~= 'region' and old[name] ~= wanted[name] then
+      table.insert(strange, form:format(old[name]))
+    end
   end)
   local account = (old.kms or ''):match ':(%d+):key/'
-  strange[#strange + 1] = account and not wanted.kms:find(account, 1, true) and account or nil
+  if account and not wanted.kms:find(account, 1, true) then
+    table.insert(strange, account)
+  end
   local known = { [wanted.core_image] = true, [wanted.client_image] = true }
   for _, image in pairs(wanted.client_images) do
     known[image] = true

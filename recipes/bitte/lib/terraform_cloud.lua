@@ -38,10 +38,15 @@ local function make(path, name, options, document)
     return there
   end
   local status = type(made) == 'table' and made.detail and made.detail.status
-  if status == 422 then
+  if status == 422 and document.type == 'organizations' and not document.attributes.email then
+    fail {
+      ('Terraform Cloud requires an e-mail address to create the organisation %s'):format(name),
+      hint = 'runbook cancel @last; then start a new run with -p email=ADDRESS', exit = 12,
+    }
+  elseif status == 422 then
     fail {
       ('Terraform Cloud rejected the name %s: it is taken or invalid'):format(name),
-      hint = 'start a new run with a different -p organization=NAME', exit = 12,
+      hint = 'runbook cancel @last; then start a new run with a different -p organization=NAME', exit = 12,
     }
   elseif status == 404 then
     fail {

@@ -1,6 +1,7 @@
 -- Terraform's workspaces of a cluster. Each has a configuration that nix makes, and all run in the repository's own
 -- folder, one after another.
 
+local compatibility = require 'compatibility'
 local fs = require 'fs'
 local json = require 'json'
 local nix = require 'nix'
@@ -31,14 +32,20 @@ local function place(c, name, needed)
   return machines
 end
 
---- Where terraform keeps its state: as the repository says, or a parameter instead.
---- @param c table
---- @param p table parameters backend, state_url, state_user, state_password, terraform_token
---- @param own string the kind of the repository
---- @return table { kind, place, block, options = fun(name): table? }: place is its name for people, and block what
----   terraform reads as `backend`
-function workspaces.backend(c, p, own)
-  local kind = p.state_url and 'http' or p.backend or own
+--- @class bitte.Backend
+--- @field kind string remote, http or local
+--- @field place string describes the location; it is stored, and compared in later runs
+--- @field block table terraform's `backend` block
+--- @field options fun(workspace: string): table? values for -backend-config
+--- @field env table<string, string> environment variables for terraform
+
+--- Chooses the backend for terraform's state: that of the parameters, or else that of the repository. Does no I/O.
+--- @param c bitte.Repository
+--- @param p table parameters backend, organization, state_url, state_user, state_password, terraform_token
+--- @param default string type of the repository's backend
+--- @return bitte.Backend
+function workspaces.choose_backend(c, p, default)
+  local kind = p.state_url and 'http' or p.backend or default
   if kind == 'http' and not p.state_url then
     fail {
       "this version of bitte stores its terraform state on a private server that belongs to bitte's developers",
@@ -48,57 +55,64 @@ function workspaces.backend(c, p, own)
       final = true,
     }
   end
-  if kind ~= 'local' then
-    c.log_in { TF_CLI_ARGS_init = '-reconfigure' } -- else another password counts as another place
-  end
-  return {
-    kind = kind,
-    place = kind == 'remote' and 'Terraform Cloud, organisation ' .. c.organization
-      or kind == 'http' and p.state_url:gsub('//[^/]*@', '//'):gsub('/$', '')
-      or kind == 'local' and c.folder .. '/secrets' or kind,
-    -- terraform 0.12 reads neither login from variables
-    block = kind == 'remote' and { remote = {
-        organization = c.organization, workspaces = { { prefix = c.name .. '_' } }, token = p.terraform_token,
-      } }
-      or kind == 'http' and { http = { username = p.state_user, password = p.state_password } }
-      or { [kind] = {} },
-    options = function(name)
-      if kind == 'http' then
-        local url = ('%s/%s/%s'):format(p.state_url:gsub('/$', ''), c.name, name)
-        return { address = url, lock_address = url, unlock_address = url }
-      end
-      return kind == 'local' and { path = ('secrets/%s.tfstate'):format(name) } or nil
-    end,
+  -- Credentials go into the block, because terraform 0.12 does not read them from the environment. Without
+  -- -reconfigure, terraform would treat a changed password as another backend.
+  local backend = {
+    kind = kind, place = kind, block = { [kind] = {} }, options = function() return nil end,
+    env = { TF_CLI_ARGS_init = '-reconfigure' },
   }
+  if kind == 'remote' then
+    local organization = p.organization or c.name
+    backend.place = 'Terraform Cloud, organisation ' .. organization
+    backend.block.remote = {
+      organization = organization, workspaces = { { prefix = c.name .. '_' } }, token = p.terraform_token,
+    }
+  elseif kind == 'http' then
+    backend.place = p.state_url:gsub('//[^/]*@', '//'):gsub('/$', '')
+    backend.block.http = { username = p.state_user, password = p.state_password }
+    function backend.options(workspace)
+      local url = ('%s/%s/%s'):format(p.state_url:gsub('/$', ''), c.name, workspace)
+      return { address = url, lock_address = url, unlock_address = url }
+    end
+  elseif kind == 'local' then
+    backend.place, backend.env = c.folder .. '/secrets', {}
+    function backend.options(workspace)
+      return { path = ('secrets/%s.tfstate'):format(workspace) }
+    end
+  end
+  return backend
 end
 
 local function place_key(c)
   return ('bitte/%s/terraform'):format(c.name)
 end
 
---- Asks a person before terraform looks for its state in another place than the last run: where it finds none, it makes
---- all of the cluster a second time.
---- @param c table
-function workspaces.find_state(c)
+--- Asks for approval if the last run used another backend: without its state, terraform would create a second cluster.
+--- @param c bitte.Repository
+--- @param backend bitte.Backend
+--- @param gates? integer the field of bitte.Flake
+function workspaces.confirm_backend(c, backend, gates)
   local before = step('see where terraform has kept its state', function()
-    return state.get(place_key(c)) or c.backend.place
+    return state.get(place_key(c)) or backend.place
   end)
-  if before ~= c.backend.place then
-    gate('look for the state in another place', {
-      text = ('Terraform has kept what it knows of %s in `%s`, and would now look in `%s`. If nobody has moved it '
-        .. 'there, it would make the cluster a second time: then deny, `runbook cancel`, and begin a new run with the '
-        .. 'parameters `backend`, `state_url` and `organization` of the last one.')
-        :format(c.name, before, c.backend.place),
-    })
+  if before == backend.place then
+    return
   end
+  local text = 'The terraform state of %s is in `%s`, but this run would use `%s`. Approve only if you have moved the '
+    .. 'state there; otherwise terraform creates a second cluster. To keep the backend, run `runbook cancel @last`, '
+    .. 'and start a new run with the `backend`, `state_url` and `organization` parameters of the previous run.'
+  if not gates then
+    text = 'Terraform has kept what it knows of %s in `%s`, and would now look in `%s`. If nobody has moved it '
+      .. 'there, it would make the cluster a second time: then deny, `runbook cancel`, and begin a new run with the '
+      .. 'parameters `backend`, `state_url` and `organization` of the last one.'
+  end
+  gate('look for the state in another place', { text = text:format(c.name, before, backend.place) })
 end
 
---- Remembers for later runs where the state is.
---- @param c table
-function workspaces.remember_state(c)
-  step('remember where terraform keeps its state', function()
-    state.put(place_key(c), c.backend.place)
-  end)
+--- Records the backend for `confirm_backend` in later runs. Call it in a step.
+--- @param c bitte.Cluster
+function workspaces.save_backend(c)
+  state.put(place_key(c), c.backend.place)
 end
 
 --- A machine whose provisioner failed is one that terraform wants to replace. It is kept, and set up by us.
@@ -111,12 +125,24 @@ local function keep(infra, machines)
   end
 end
 
---- Makes what a workspace describes, once a person has seen the plan.
---- @param c table
---- @param name string
---- @param more? table variables for terraform
---- @return table? its output `cluster`
-function workspaces.bring(c, name, more)
+--- Plans a workspace. A resume would use the configuration that is already built, so the hint says how to rebuild it.
+local function plan(infra, name)
+  local is_planned, result = pcall(infra.plan, infra)
+  if is_planned then
+    return result
+  end
+  local after_edit = ('config.tf.json is generated, so after an edit of the repository, run: runbook resume --rerun '
+    .. "'configure %s'"):format(name)
+  result.hint = result.hint and ('%s; %s'):format(result.hint, after_edit) or after_edit
+  error(result, 0)
+end
+
+--- `bitte terraform NAME`: the steps "configure NAME", "plan NAME", "approve NAME" and "apply NAME".
+--- @param c bitte.Cluster
+--- @param name string workspace
+--- @param more? table additional environment variables for terraform
+--- @return table? cluster the terraform output `cluster`
+function workspaces.bitte_terraform(c, name, more)
   local needed = step('configure ' .. name, function()
     repository.stage(c.folder)
     fs.make_directory(link_of(c, name):match '^(.*)/')
@@ -134,7 +160,7 @@ function workspaces.bring(c, name, more)
   }
   local planned = step('plan ' .. name, { timeout = '30m' }, function()
     keep(infra, place(c, name, needed))
-    return infra:plan()
+    return plan(infra, name)
   end)
   local approved = infra:approve(planned)
   return step('apply ' .. name, { timeout = '2h' }, function()
@@ -144,4 +170,4 @@ function workspaces.bring(c, name, more)
   end)
 end
 
-return workspaces
+return compatibility.with_old_interface('workspaces', workspaces)

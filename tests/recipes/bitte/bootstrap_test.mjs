@@ -3,52 +3,24 @@
 // AWS, the machines and the place of terraform's state are stand-ins. In a network of its own (tests/real/parts.sh says
 // how), as root. RUNBOOK_KILLS=12 kills it so often, RUNBOOK_SEED=7 always at the same places.
 import { strict as assert } from 'node:assert';
-import { execFileSync, spawn } from 'node:child_process';
-import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 
-import { Site, cache, eventually } from '../../fakes/bitte/site.mjs';
+import { eventually } from '../../fakes/bitte/site.mjs';
 import { answerFor } from '../../fakes/https_names.mjs';
-import { Started } from '../../fakes/started.mjs';
-import { Servers } from './servers.mjs';
+import {
+  answers, asked, behindHttp, cluster, google, isWhole, makeSite, parameters, startServers, things, top, verify,
+} from './cluster.mjs';
 
-const top = join(dirname(fileURLToPath(import.meta.url)), '../../..');
-const gates = ['the repository', 'network', 'core', 'consul', 'clients'].map((name) => `approve ${name}`);
 const kills = Number(process.env.RUNBOOK_KILLS ?? 12);
 const seed = Number(process.env.RUNBOOK_SEED ?? Date.now() % 1000000);
-const cluster = 'infra-production';
-const google = { client_id: '1-a.apps.googleusercontent.com', client_secret: 'correct-horse' };
-
-/// An AWS account with a key, images and two admins, a skeleton that belongs to others, and the machines that terraform makes.
-async function makeSite(t, settings, terraform) {
-  const aws = await Started.begin(t, 'aws/aws.mjs');
-  const states = await Started.begin(t, 'hashicorp_cloud/hashicorp_cloud.mjs');
-  const environment = { ...aws.environment, ...states.environment, AWS_PROFILE: 'cluster', AWS_REGION: 'eu-central-1' };
-  const others = { cluster: 'other/playground', keys: 'yes', secrets: 'yes' };
-  const site = await Site.make(t, { ...others, ...settings }, { terraform, environment });
-  const ask = (line) => site.must(`aws --output text ${line}`, site.folder).then((text) => text.trim());
-  site.user = await ask('sts get-caller-identity --query Arn');
-  await ask('iam create-user --user-name grace');
-  site.key = await ask('kms create-key --query KeyMetadata.Arn');
-  const register = (name) => ask(`ec2 register-image --name ${name} --root-device-name /dev/xvda --query ImageId`);
-  site.images = { core_image: await register('core'), client_image: await register('client') };
-  site.aws = aws;
-  site.states = states;
-  await site.must('git config --global user.name Ada && git config --global user.email ada@example.com', site.folder);
-  site.ours = join(site.folder, 'ours');
-  site.start(process.execPath, join(top, 'tests/fakes/bitte/machines.mjs'), site.cloud);
-  return site;
-}
 
 /// One session of the recipe; whoever is asked says yes, and has a login of Google. { exit, out }
 function session(site, ...words) {
-  const yes = gates.flatMap((name) => ['--approve', name]);
-  const login = Object.entries(google).map((pair) => `make the login of the pages at Google.${pair.join('=')}`);
-  const answers = [...yes, ...login.flatMap((answer) => ['--answer', answer])];
   const child = spawn(join(top, 'build/runbook'), [...words, '--output', 'plain', ...answers], {
     cwd: site.folder,
     env: site.env,
@@ -84,28 +56,11 @@ async function findTerraformCloud(t, site) {
   writeFileSync(join(folder, 'credentials.tfrc.json'), site.states.read('credentials.tfrc.json'));
 }
 
-/// Parameters as words of a command line.
-const asked = (given) =>
-  Object.entries(given).flatMap(([name, value]) => (value === undefined ? [] : ['-p', `${name}=${value}`]));
-
 /// `more`: where terraform keeps its state, and what else differs.
 function bootstrap(site, more) {
-  const given = {
-    cluster,
-    domain: 'infra.example.org',
-    profile: 'cluster',
-    admins: `${site.user.split('/').at(-1)},grace`,
-    folder: 'ours',
-    skeleton: 'infra-ops',
-    kms: site.key,
-    bucket: 'infra-bucket',
-    ...site.images,
-    ...more,
-  };
-  return session(site, 'run', join(top, 'recipes/bitte/bootstrap.lua'), ...asked(given));
+  return session(site, 'run', join(top, 'recipes/bitte/bootstrap.lua'), ...parameters(site, more));
 }
 
-const behindHttp = ({ env }) => ({ state_user: env.TF_HTTP_USERNAME, state_url: `${env.CLOUD_URL}/state` });
 const inCloud = { email: 'ada@example.com', invite: 'grace@example.com' };
 
 async function ends(run) {
@@ -139,41 +94,6 @@ async function killedOften(site, run) {
     run = session(site, 'resume', '@last');
   }
   return run;
-}
-
-/// The servers begin with the secrets that the recipe has made.
-async function startServers(t, site) {
-  // Otherwise a fast run would find a made-up token on core-1.
-  site.told = { ...site.told, machines: { all: { awaits_nomad_token: true } } };
-  site.tell(site.told);
-  const servers = new Servers(t, { folder: join(site.folder, 'servers'), repository: site.ours, environment: site.env });
-  const last = join(site.ours, 'encrypted/nomad.json');
-  await eventually('there are secrets', () => site.isOver || statSync(last, { throwIfNoEntry: false })?.size > 0);
-  await servers.startVault(site.user, site.env.AWS_ENDPOINT_URL);
-  await servers.startConsul();
-  site.told = { ...site.told, machines: { all: { real_consul: true, nomad_token: await servers.startNomad() } } };
-  site.tell(site.told);
-  return servers;
-}
-
-const verify = (site, ...words) =>
-  execFileSync('openssl', ['verify', ...words], { cwd: join(site.ours, 'secrets'), encoding: 'utf8' });
-
-/// What terraform has made of a type, and not removed: attributes.
-function things(site, type) {
-  const folder = join(site.cloud, 'things');
-  const all = readdirSync(folder).map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')));
-  return all.filter((one) => one.type === type).map(({ attributes }) => attributes);
-}
-
-function isWhole(site) {
-  assert.match(verify(site, '-CAfile', 'ca.pem', 'issuing.pem'), /OK/);
-  assert.match(verify(site, '-CAfile', 'ca.pem', '-untrusted', 'full.pem', 'cert.pem'), /OK/);
-  const made = site.history(/^made aws_instance/);
-  assert.equal(made.length, 5, made.join('\n'));
-  assert.deepEqual(site.history(/^destroyed|^quorum lost/), []);
-  const subnets = things(site, 'aws_subnet').filter(({ tags }) => tags.Name.startsWith('core-'));
-  assert.deepEqual(subnets.map((one) => one.availability_zone).sort(), ['a', 'b', 'c'].map((zone) => `eu-central-1${zone}`));
 }
 
 test('a cluster of generation B is made with Terraform Cloud, however often it is killed', async (t) => {
@@ -305,4 +225,31 @@ test('the makefile of a skeleton behind a login replaces the key pair, and the r
   assert.equal(readFileSync(key, 'utf8'), before, run.out);
   assert.doesNotMatch(run.out, / FAIL /);
   assert.equal((await site.run('grep -rlE "battery.{1,3}staple" .runbook', site.folder)).out, '');
+});
+
+test('the gate prints the whole diff, and the commands in the hints work', async (t) => {
+  const site = await makeSite(t, { generation: 'C' }, 'tofu');
+  const runbook = async (exit, line) => {
+    const ran = await site.run(`${top}/build/runbook ${line} --output plain 2>&1`, site.folder);
+    assert.equal(ran.exit, exit, ran.out);
+    return ran.out;
+  };
+  const typed = (out, pattern) => out.match(pattern)?.[1] ?? assert.fail(`${pattern} is not in:\n${out}`);
+  const start = (more) => `run ${top}/recipes/bitte/bootstrap.lua ${parameters(site, { ...behindHttp(site), ...more }).join(' ')}`;
+
+  await runbook(0, typed(await runbook(12, start({ admins: 'grace' })), /hint +runbook (cancel [^;]+);/));
+  const gate = await runbook(10, start());
+  for (const line of [`name = "${cluster}";`, 'domain = "infra.example.org";', 's3Bucket = "infra-bucket";'])
+    assert.match(gate, new RegExp(`^ +\\+ +${line}$`, 'm'));
+  await runbook(0, typed(gate, /run `runbook (cancel [^`]+)`/));
+
+  // The plan fails because of an edit of the repository, which is then reverted.
+  const file = '../ours/bitte/terraform.nix';
+  const working = site.read(file);
+  site.write(file, working.replaceAll('cidr_block', 'cidr_blocc'));
+  const flags = answers.map((word) => `'${word}'`).join(' ');
+  const failed = await runbook(2, `${start()} ${flags}`);
+  site.write(file, working);
+  const rerun = typed(failed, /after an edit of the repository, run: runbook (resume .*)/);
+  assert.match(await runbook(10, rerun), /waiting +approve network/);
 });

@@ -3,6 +3,7 @@ let inherit (builtins) attrNames concatMap concatStringsSep elemAt filter foldl'
 in rec {
   inherit (builtins) attrValues concatMap concatStringsSep elemAt filter foldl' listToAttrs mapAttrs replaceStrings;
   forEach = list: function: map function list;
+  mkForce = value: value;
   nameValuePair = name: value: { inherit name value; };
   mapAttrsToList = function: set: map (name: function name set.${name}) (attrNames set);
   mapAttrs' = function: set: listToAttrs (mapAttrsToList function set);

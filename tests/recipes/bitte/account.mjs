@@ -1,0 +1,92 @@
+// Runs bitte/prepare against the AWS fake, and checks the resources that it creates.
+import { strict as assert } from 'node:assert';
+import { spawn, spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const top = fileURLToPath(new URL('../../..', import.meta.url));
+
+/// A cluster of this name in a region of its own, with clients in another one, and the project that prepares it.
+export class Account {
+  constructor(aws, name, region, other) {
+    Object.assign(this, { aws, name, region, other, project: join(aws.folder, name) });
+    mkdirSync(this.project);
+    cpSync(join(top, 'recipes/bitte'), join(this.project, 'recipes'), { recursive: true });
+  }
+
+  /// { child, out, exit }: what runbook has said until now, and its exit code once it has ended.
+  runbook(...words) {
+    const env = { ...process.env, HOME: this.aws.folder, ...this.aws.environment };
+    const child = spawn(join(top, 'build/runbook'), [...words, '--output', 'plain'], { cwd: this.project, env });
+    const run = { child, out: '' };
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (run.out += text));
+    run.ended = new Promise((resolve) => child.on('close', (code) => resolve((run.exit = code))));
+    return run;
+  }
+
+  prepare(changed) {
+    return this.runbook('run', 'recipes/prepare.lua', ...this.parameters(changed));
+  }
+
+  parameters(changed = {}) {
+    const given = {
+      cluster: `${this.name}-test`,
+      domain: `${this.name}.example.com`,
+      profile: 'cluster',
+      region: this.region,
+      regions: this.other,
+      admins: this.name,
+      parent_profile: 'parent',
+      image_profile: 'images',
+      core_image: this.aws.environment.CORE_IMAGE,
+      client_image: this.aws.environment.CLIENT_IMAGE,
+      ...changed,
+    };
+    return Object.entries(given).flatMap(([name, value]) => ['-p', `${name}=${value}`]);
+  }
+
+  async ask(words, profile = 'cluster', region = this.region) {
+    const asked = `aws --region ${region} --profile ${profile} --output json ${words}`;
+    const { code, out, error } = await this.aws.run(asked);
+    assert.equal(code, 0, `${asked}\n${error}`);
+    return JSON.parse(out);
+  }
+
+  /// There is one of each, and the admin's login is where a person finds it.
+  async isPrepared() {
+    const { Keys } = await this.ask('kms list-keys');
+    assert.equal(Keys.length, 1);
+    const { Policy } = await this.ask(`kms get-key-policy --policy-name default --key-id ${Keys[0].KeyId}`);
+    assert.match(Policy, new RegExp(`user/${this.name}.*role/OrganizationAccountAccessRole`));
+    const { Buckets } = await this.ask('s3api list-buckets');
+    assert.ok(Buckets.some(({ Name }) => Name === `${this.name}-test-111111111111`));
+    assert.equal((await this.ask('ec2 describe-images --owners self')).Images.length, 2);
+    const elsewhere = (await this.ask('ec2 describe-images --owners self', 'cluster', this.other)).Images;
+    assert.deepEqual(elsewhere.map(({ Name }) => Name), [`bitte client ${this.aws.environment.CLIENT_IMAGE}`]);
+    await this.isInTheWorld();
+    await this.hasLogin();
+  }
+
+  async isInTheWorld() {
+    const all = (await this.ask('route53 list-hosted-zones')).HostedZones;
+    const zones = all.filter(({ Name }) => Name === `${this.name}.example.com.`);
+    assert.equal(zones.length, 1);
+    const { DelegationSet } = await this.ask(`route53 get-hosted-zone --id ${zones[0].Id}`);
+    const above = `route53 list-resource-record-sets --hosted-zone-id ${this.aws.environment.PARENT_ZONE}`;
+    const record = (await this.ask(above, 'parent')).ResourceRecordSets.find(({ Name }) => Name === zones[0].Name);
+    const servers = record.ResourceRecords.map(({ Value }) => Value);
+    assert.deepEqual(servers, DelegationSet.NameServers);
+  }
+
+  async hasLogin() {
+    const file = join(this.project, `keys/bitte/${this.name}-test/${this.name}.credentials`);
+    const found = /aws_access_key_id = (\w+)\naws_secret_access_key = (\S+)\n/.exec(readFileSync(file, 'utf8'));
+    const { AccessKeyMetadata } = await this.ask(`iam list-access-keys --user-name ${this.name}`);
+    const ids = AccessKeyMetadata.map(({ AccessKeyId }) => AccessKeyId);
+    assert.deepEqual(ids, [found[1]]);
+    assert.equal(statSync(file).mode & 0o777, 0o600);
+    const words = ['-rlF', '--exclude=secrets.json*', found[2], join(this.project, '.runbook')];
+    assert.equal(String(spawnSync('grep', words).stdout), '');
+  }
+}

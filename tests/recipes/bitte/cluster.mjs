@@ -1,0 +1,100 @@
+// The fake AWS account and machines on which the tests run bitte/bootstrap, and checks of the resulting cluster.
+import { strict as assert } from 'node:assert';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+import { Site, eventually } from '../../fakes/bitte/site.mjs';
+import { Started } from '../../fakes/started.mjs';
+import { Servers } from './servers.mjs';
+
+export const top = fileURLToPath(new URL('../../..', import.meta.url));
+const gates = ['the repository', 'network', 'core', 'consul', 'clients'].map((name) => `approve ${name}`);
+export const cluster = 'infra-production';
+export const google = { client_id: '1-a.apps.googleusercontent.com', client_secret: 'correct-horse' };
+
+/// Flags that approve every gate and enter the OAuth client.
+export const answers = [
+  ...gates.flatMap((name) => ['--approve', name]),
+  ...Object.entries(google).flatMap((pair) => ['--answer', `make the login of the pages at Google.${pair.join('=')}`]),
+];
+
+/// An AWS account with a key, images and two admins, a skeleton that belongs to others, and the machines that terraform makes.
+export async function makeSite(t, settings, terraform) {
+  const aws = await Started.begin(t, 'aws/aws.mjs');
+  const states = await Started.begin(t, 'hashicorp_cloud/hashicorp_cloud.mjs');
+  const environment = { ...aws.environment, ...states.environment, AWS_PROFILE: 'cluster', AWS_REGION: 'eu-central-1' };
+  const others = { cluster: 'other/playground', keys: 'yes', secrets: 'yes' };
+  const site = await Site.make(t, { ...others, ...settings }, { terraform, environment });
+  const ask = (line) => site.must(`aws --output text ${line}`, site.folder).then((text) => text.trim());
+  site.user = await ask('sts get-caller-identity --query Arn');
+  await ask('iam create-user --user-name grace');
+  site.key = await ask('kms create-key --query KeyMetadata.Arn');
+  const register = (name) => ask(`ec2 register-image --name ${name} --root-device-name /dev/xvda --query ImageId`);
+  site.images = { core_image: await register('core'), client_image: await register('client') };
+  site.aws = aws;
+  site.states = states;
+  await site.must('git config --global user.name Ada && git config --global user.email ada@example.com', site.folder);
+  site.ours = join(site.folder, 'ours');
+  site.start(process.execPath, join(top, 'tests/fakes/bitte/machines.mjs'), site.cloud);
+  return site;
+}
+
+/// Parameters as words of a command line.
+export const asked = (given) =>
+  Object.entries(given).flatMap(([name, value]) => (value === undefined ? [] : ['-p', `${name}=${value}`]));
+
+/// The -p flags of bootstrap. `more` has the terraform backend, and whatever else differs.
+export function parameters(site, more) {
+  const given = {
+    cluster,
+    domain: 'infra.example.org',
+    profile: 'cluster',
+    admins: `${site.user.split('/').at(-1)},grace`,
+    folder: 'ours',
+    skeleton: 'infra-ops',
+    kms: site.key,
+    bucket: 'infra-bucket',
+    ...site.images,
+    ...more,
+  };
+  return asked(given);
+}
+
+export const behindHttp = ({ env }) => ({ state_user: env.TF_HTTP_USERNAME, state_url: `${env.CLOUD_URL}/state` });
+
+/// The servers begin with the secrets that the recipe has made.
+export async function startServers(t, site) {
+  // Otherwise a fast run would find a made-up token on core-1.
+  site.told = { ...site.told, machines: { all: { awaits_nomad_token: true } } };
+  site.tell(site.told);
+  const servers = new Servers(t, { folder: join(site.folder, 'servers'), repository: site.ours, environment: site.env });
+  const last = join(site.ours, 'encrypted/nomad.json');
+  await eventually('there are secrets', () => site.isOver || statSync(last, { throwIfNoEntry: false })?.size > 0);
+  await servers.startVault(site.user, site.env.AWS_ENDPOINT_URL);
+  await servers.startConsul();
+  site.told = { ...site.told, machines: { all: { real_consul: true, nomad_token: await servers.startNomad() } } };
+  site.tell(site.told);
+  return servers;
+}
+
+export const verify = (site, ...words) =>
+  execFileSync('openssl', ['verify', ...words], { cwd: join(site.ours, 'secrets'), encoding: 'utf8' });
+
+/// What terraform has made of a type, and not removed: attributes.
+export function things(site, type) {
+  const folder = join(site.cloud, 'things');
+  const all = readdirSync(folder).map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')));
+  return all.filter((one) => one.type === type).map(({ attributes }) => attributes);
+}
+
+export function isWhole(site) {
+  assert.match(verify(site, '-CAfile', 'ca.pem', 'issuing.pem'), /OK/);
+  assert.match(verify(site, '-CAfile', 'ca.pem', '-untrusted', 'full.pem', 'cert.pem'), /OK/);
+  const made = site.history(/^made aws_instance/);
+  assert.equal(made.length, 5, made.join('\n'));
+  assert.deepEqual(site.history(/^destroyed|^quorum lost/), []);
+  const subnets = things(site, 'aws_subnet').filter(({ tags }) => tags.Name.startsWith('core-'));
+  assert.deepEqual(subnets.map((one) => one.availability_zone).sort(), ['a', 'b', 'c'].map((zone) => `eu-central-1${zone}`));
+}
