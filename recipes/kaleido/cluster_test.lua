@@ -3,6 +3,7 @@ local eth = require 'eth'
 local fs = require 'fs'
 local json = require 'json'
 local kaleido = require 'for_tests'
+local process = require 'process'
 local test = require 'test'
 
 --- Files of the keys of so many nodes.
@@ -58,6 +59,29 @@ test('keys that are missing are made, and others stay', function()
   test.equal(#keystore.address, 40)
 end)
 
+test('git ignores the keys, and no other file in their directory', function()
+  for _, own_rules in ipairs { false, '*.log' } do
+    local options = world()
+    options.files['keys/kaleido/notes.json'] = '{}'
+    options.files['keys/kaleido/.gitignore'] = own_rules or nil
+    local run = test.run('cluster.lua', options)
+    local untracked = process.sh {
+      'git init --quiet; git ls-files --others --exclude-standard keys', cwd = run.folder, idempotent = true,
+    }
+    test.equal(untracked.text, (own_rules and 'keys/kaleido/.gitignore\n' or '') .. 'keys/kaleido/notes.json')
+  end
+end)
+
+test('the advice for a chain of another size can be followed', function()
+  local run = test.run('cluster.lua', (world()))
+  local more = test.run('cluster.lua', { after = run, params = { nodes = 7 } })
+  more:cancel()
+  local down = test.run('down.lua', {
+    after = more, calls = { ['minikube.delete'] = {} }, answers = { ['delete the cluster'] = true },
+  })
+  test.equal(down.status, 'ok')
+end)
+
 test('a key is made once through crashes', function()
   local options = world(2)
   options.files['keys/kaleido/node-3.key'] = nil
@@ -90,7 +114,7 @@ test('a chain does not grow: said before anything is changed, with the way on', 
   test.equal({ more.exit, more.error.message, more.error.hint }, {
     12, 'the chain has 5 nodes, and this recipe cannot add or remove nodes',
     'to continue with the existing chain, run: runbook resume -p nodes=5. '
-      .. 'To delete the chain instead, run: runbook run recipes/kaleido/down -p profile=race',
+      .. 'To delete the chain instead, run: runbook cancel @last; runbook run recipes/kaleido/down -p profile=race',
   })
   test.equal(cluster.state(), before)
   test.equal(more:resume({ params = { nodes = 5 } }).status, 'ok')

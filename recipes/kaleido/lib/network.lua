@@ -11,6 +11,22 @@ network.IMAGE = 'quorumengineering/quorum:21.4.2'
 -- Of the chain and of the network.
 local ID = 2018
 
+local IGNORE_RULES = 'node-*.key\nnode-*.password\nnode-*.json\n'
+
+--- Adds the key files to the directory's .gitignore, for the body of a step. Other files there are not affected.
+--- @param folder string of the keys
+local function ignore_keys(folder)
+  local file = folder .. '/.gitignore'
+  if not fs.exists(file) then
+    fs.write(file, '/.gitignore\n' .. IGNORE_RULES, { parents = true })
+    return
+  end
+  local rules = fs.read(file)
+  if not rules:find(IGNORE_RULES, 1, true) then
+    fs.write(file, rules .. '\n' .. IGNORE_RULES)
+  end
+end
+
 --- The nodes of a chain. Keys that are missing are made, and never written again. Where a new one would not fit, since
 --- the chain is there already or the keystore that a password opens, it fails before any is made.
 --- @param folder string of the keys
@@ -39,11 +55,20 @@ function network.nodes(folder, count, range, is_there)
         ('%s is missing %s. The keys cannot be regenerated, because new keys would not match the existing chain or '
           .. 'keystore')
           :format(folder, table.concat(lost, ', ')),
-        hint = 'restore the files, then runbook resume. To use another key directory, start a new run with -p '
-          .. 'keys=FOLDER', exit = 12,
+        hint = 'restore the files, then runbook resume. To use another key directory, run: runbook cancel @last, then '
+          .. 'start a new run with -p keys=FOLDER',
+        exit = 12,
       }
     end
     return files
+  end)
+  step('keep the keys out of git', function()
+    local is_written, problem = pcall(ignore_keys, folder)
+    if not is_written and #missing > 0 then
+      error(problem, 0)
+    elseif not is_written then -- existing keys may be in a read-only directory
+      log(('warning: git may not ignore the keys in %s: %s'):format(folder, problem.message))
+    end
   end)
   each('make', missing, function(file)
     local path, name = folder .. '/' .. file, file:match '^node%-%d+'

@@ -75,9 +75,11 @@ function ours.objects(nodes)
   return objects
 end
 
---- What a person types to delete the chain: without its name another cluster would go.
+--- What a person types to delete the chain: without its name another cluster would go. This run holds the lock that
+--- `down` needs, so it must be cancelled first.
 local function deletion_of(p)
-  return ('To delete the chain instead, run: runbook run recipes/kaleido/down -p profile=%s'):format(p.profile)
+  return ('To delete the chain instead, run: runbook cancel @last; runbook run recipes/kaleido/down -p profile=%s')
+    :format(p.profile)
 end
 
 --- Fails if the chain has another number of nodes, be it one that is there or the one that this run has begun.
@@ -114,7 +116,9 @@ function ours.up(cluster, p, range)
   if there and there ~= network.files(nodes)['static-nodes.json'] then
     fail {
       'the existing chain was created with different keys than those in ' .. p.keys,
-      hint = "start a new run with the chain's keys: -p keys=FOLDER. " .. deletion_of(p), exit = 12,
+      hint = "run: runbook cancel @last, then start a new run with the chain's keys: -p keys=FOLDER. "
+        .. deletion_of(p),
+      exit = 12,
     }
   end
   step('hand over the keys', function()
