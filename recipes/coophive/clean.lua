@@ -13,7 +13,6 @@ local p = recipe {
   name = 'coophive/clean',
   summary = "Remove the local chain and hardhat's deployment records for it",
   params = parameters.of { 'coophive', 'rpc_url' },
-  needs = { runbook = '*' },
   lock = 'coophive',
 }
 

@@ -1,4 +1,5 @@
 -- The faucet and the web application of the local stack.
+local fs = require 'fs'
 local test = require 'test'
 local coophive = require 'for_tests'
 
@@ -46,4 +47,26 @@ test('the web application is told where chain and solver are, and stops without 
   params.action = 'stop'
   test.equal(test.run('saas.lua', { after = started, params = params }).status, 'ok')
   test.equal(docker.state(), {})
+end)
+
+test('the Compose overrides are not named runbook.yaml, and only a generated file of that name is removed', function()
+  local generated = 'services:\n  api: { environment: { WEB3_RPC_URL: "ws://172.17.0.1:8546", WEB3_CHAIN_ID: "1" } }\n'
+  local run, docker = booted()
+  for _, text in ipairs { generated, 'params: {}\n' } do
+    run = test.run('saas.lua', {
+      after = run, params = { coophive = 'coophive' }, calls = { docker }, files = { ['coophive/runbook.yaml'] = text },
+    })
+    test.equal(docker.state().coopsaas.files, { 'docker-compose.yaml', 'docker-compose.runbook.yaml' })
+    test.equal(fs.exists(run.folder .. '/coophive/runbook.yaml'), text ~= generated)
+  end
+end)
+
+test('a faucet that is resumed after Docker was started gets the address of the bridge', function()
+  local run, docker = booted()
+  local failed = test.run('faucet.lua', {
+    after = run, params = { coophive = 'coophive' },
+    calls = { ['docker.command'] = test.failure('RB0612', 'the Docker daemon is not reachable') },
+  })
+  test.equal(failed:resume({ calls = { docker } }).status, 'ok')
+  test.equal(docker.state()['coophive-faucet'].env.WEB3_PROVIDER, 'http://172.17.0.1:8545')
 end)

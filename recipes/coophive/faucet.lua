@@ -4,6 +4,7 @@
 
 local accounts = require 'accounts'
 local deployment = require 'deployment'
+local docker_daemon = require 'docker_daemon'
 local http = require 'http'
 local node = require 'node'
 local parameters = require 'parameters'
@@ -11,11 +12,12 @@ local running = require 'running'
 
 local p = recipe {
   name = 'coophive/faucet', summary = 'Start the faucet', params = parameters.of { 'coophive' },
-  needs = { docker = '*', runbook = '*' }, lock = 'coophive',
+  needs = { docker = '*' }, lock = 'coophive',
 }
 
 local people = accounts.of_env(p.coophive .. '/.env')
 local known = deployment.known()
+step('check that Docker is running', docker_daemon.check)
 local chain = known.rpc_url:gsub('//[^:/]+', '//' .. node.address_for_containers())
 step('start the faucet', { timeout = '5m' }, function()
   running.container('faucet', {

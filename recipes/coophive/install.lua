@@ -1,4 +1,4 @@
--- Installs everything that the stack needs on this machine. Run it once.
+-- Installs everything that the stack needs on this machine. Run it again when the checkout's dependencies change.
 --
 --   git clone https://github.com/CoopHive/coophive ../coophive
 --   runbook run recipes/coophive/install

@@ -1,5 +1,5 @@
--- Deploys CoopHive publicly: keys, contracts, and its programs as systemd units on hosts. A second run deploys the
--- changes and restarts only the affected programs, after waiting for running jobs.
+-- Deploys CoopHive publicly: keys, contracts, and its programs as systemd units on hosts. A second run installs the
+-- changed programs and restarts only those, after waiting for running jobs. It never replaces a deployed contract.
 --
 --   runbook run recipes/coophive/production -p host=vm1 -p url=https://solver.example \
 --     -p rpc_url=http://chain.example:8545 -p ws_url=ws://chain.example:8546
@@ -7,6 +7,7 @@
 local accounts = require 'accounts'
 local deployment = require 'deployment'
 local eth = require 'eth'
+local hardhat = require 'hardhat'
 local hosts = require 'hosts'
 local http = require 'http'
 local jsonrpc = require 'jsonrpc'
@@ -16,6 +17,7 @@ local process = require 'process'
 local programs = require 'programs'
 local proxy = require 'proxy'
 local public = require 'public'
+local sources = require 'sources'
 
 local p = recipe {
   name = 'coophive/production',
@@ -38,6 +40,9 @@ local p = recipe {
       default = 'bacalhau', may_change = true, help = 'local bacalhau binary: a path, or a name on PATH',
     },
     offer_gpu = param.boolean { default = false, help = 'make the resource provider offer a GPU' },
+    keep_contracts = param.boolean {
+      default = false, help = 'install only the programs, even if the contracts have changed in the checkout',
+    },
     keys = param.path {
       default = 'keys/coophive', help = 'directory for the account keys, which are created once and never overwritten',
     },
@@ -131,9 +136,28 @@ local needed = step('see what the accounts need', function()
 end)
 money.wait(chain, people, needed)
 
-local contracts = deployment.deploy(chain, at)
+local keeps_contracts = p.keep_contracts and has_contracts
+local changes_hint = 'restore the deployed version of these contracts in the checkout, then run this recipe again'
+if has_contracts then
+  changes_hint = changes_hint .. '. To install only the programs, add -p keep_contracts=true'
+end
+local contracts
+if keeps_contracts then
+  contracts = step('find the deployed contracts', function()
+    return hardhat.deployments({ network = at.network, cwd = at.cwd }).contracts
+  end)
+else
+  sources.compile(at)
+  step('compare the contracts with the checkout', function()
+    sources.reject_changes(at, changes_hint) -- before hardhat deploy, which may replace a changed contract
+  end)
+  contracts = deployment.deploy(chain, at)
+end
 local known = step('read the contracts back', function()
   local remembered = deployment.remember(chain, at, contracts) -- first: they stand, also if somebody has changed them
+  if not keeps_contracts then
+    sources.reject_changes(at, changes_hint) -- a contract may have been edited while the run was interrupted
+  end
   deployment.check(chain, at, contracts, 'revert the change with the admin account, then run this recipe again')
   return remembered
 end)

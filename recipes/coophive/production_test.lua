@@ -103,6 +103,21 @@ test('typed again it pays nobody and starts nothing anew; a change starts only w
   test.equal(#machines.state().jobs, 0) -- it has waited for both
 end)
 
+test('a changed contract ends the run before hardhat deploy, unless the contracts are to be kept', function()
+  local chain = coophive.chain()
+  fund(chain)
+  local first = options(chain, hosts())
+  local run = test.run('production.lua', first)
+  local paid = coophive.sent(chain)
+  local files, calls = coophive.edited 'CoopHiveUsers', { ['hardhat.deploy'] = test.failure('RB1059', 'must not run') }
+  local again = test.run('production.lua', { after = run, params = first.params, files = files, calls = calls })
+  test.equal({ again.status, again.exit, again.error.message:match ': (.*)' }, { 'cancelled', 12, 'CoopHiveUsers' })
+  assert(again.error.hint:find('-p keep_contracts=true', 1, true), again.error.hint)
+  first.params.keep_contracts = true
+  local kept = test.run('production.lua', { after = again, params = first.params })
+  test.equal({ kept.status, kept.outputs.controller, coophive.sent(chain) }, { 'ok', run.outputs.controller, paid })
+end)
+
 test('jobs that begin between the wait and what it was for are not lost', function()
   local chain, machines = coophive.chain(), hosts { '[]', '[{"state":1}]' }
   fund(chain)

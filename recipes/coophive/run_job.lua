@@ -8,6 +8,7 @@ local deployment = require 'deployment'
 local jobs = require 'jobs'
 local money = require 'money'
 local parameters = require 'parameters'
+local programs = require 'programs'
 
 local p = recipe {
   name = 'coophive/run_job',
@@ -35,6 +36,11 @@ local known = deployment.known()
 step('see that the job can be paid', function()
   money.check(known, people)
 end)
+if not p.on_chain then
+  step('build coophive', { timeout = '30m' }, function()
+    programs.build(p.coophive) -- `coophive run` submits the job
+  end)
+end
 jobs.wait_for_turn(p)
 if p.on_chain then
   output(jobs.run_on_chain(p, people, known))

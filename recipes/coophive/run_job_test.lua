@@ -54,7 +54,7 @@ local function job(says, answer, start, inputs)
         end
         return { name = 'job', pid = 7, log = 'job.log' }
       end,
-      ['service.stop'] = {}, ['service.logs'] = says, ['http.get'] = answer,
+      ['service.stop'] = {}, ['service.logs'] = says, ['http.get'] = answer, ['process.run'] = {},
     },
   })
 end
@@ -113,6 +113,7 @@ test('of a result as much is kept as a run can hold', function()
     },
   })
   test.equal(run.outputs.stdout, 'head -c 10000 /tmp/coophive/data/downloaded-files/Qm1/stdout')
+  test.equal(run.steps['build coophive'].state, 'ok')
 end)
 
 test('where the program does not run, its last words are said, without its settings', function()

@@ -1,7 +1,8 @@
--- Starts and supervises CoopHive's programs on this machine, each after the previous one is ready. They keep running
--- after the recipe ends. A second run starts only the programs that are not running.
+-- Builds CoopHive's programs, and starts and supervises them on this machine, each after the previous one is ready.
+-- They keep running after the recipe ends. A second run starts only the programs that have changed or are not running.
 --
 --   runbook run recipes/coophive/services
+--   runbook run recipes/coophive/services -p redeploy=true
 
 local accounts = require 'accounts'
 local deployment = require 'deployment'
@@ -12,17 +13,19 @@ local node = require 'node'
 local parameters = require 'parameters'
 local process = require 'process'
 local programs = require 'programs'
+local redeployment = require 'redeployment'
 local running = require 'running'
 local service = require 'service'
 
 local p = recipe {
   name = 'coophive/services',
-  summary = 'Start solver, mediator, job creator, bacalhau and resource provider',
+  summary = 'Build and start solver, mediator, job creator, bacalhau and resource provider',
   params = parameters.of({ 'coophive' }, {
     offer_gpu = param.boolean { default = false, help = 'make the resource provider offer a GPU' },
+    redeploy = param.boolean { default = false, help = 'first deploy all contracts again, on the same chain' },
     restart = param.enum { values = programs.NAMES, required = false, help = 'program to restart' },
   }),
-  needs = { runbook = '*', bacalhau = '*' },
+  needs = { bacalhau = '*', go = '*' },
   lock = 'coophive',
 }
 
@@ -31,6 +34,9 @@ local HINTS = {
     .. 'its funds, run: runbook run recipes/coophive/balances',
   bacalhau = 'bacalhau needs docker and port 1234',
 }
+
+-- A restart of the solver stops the provider first. Otherwise it would send its old offer to the new solver.
+local STOP_FIRST = { solver = 'resource-provider' }
 
 --- Ready when it has run for two seconds without a complaint, or an end after which it was started again.
 local function steady(name)
@@ -49,6 +55,12 @@ end
 
 local people = accounts.of_env(p.coophive .. '/.env')
 local known = deployment.known()
+step('build coophive', { timeout = '30m' }, function()
+  programs.build(p.coophive)
+end)
+if p.redeploy then
+  known = redeployment.run(p.coophive, people, known)
+end
 step('see that the programs can pay', function()
   money.check(known, people)
 end)
@@ -67,10 +79,13 @@ end
 local program = (p.coophive .. '/bin/coophive'):gsub('//', '/') -- typed with a slash at its end it is no other
 for _, name in ipairs(programs.NAMES) do
   local one = all[name]
-  running.up({
-    name = name, env = one.env, ready = one.ready == 'steady' and steady(name) or one.ready, restart = 'always',
-    name == 'bacalhau' and 'bacalhau' or program, unpack(one.arguments),
-  }, HINTS[name], name == 'solver' and 'resource-provider' or nil)
+  local ready = one.ready
+  if ready == 'steady' then
+    ready = steady(name)
+  end
+  local binary = name == 'bacalhau' and 'bacalhau' or program
+  local options = { name = name, env = one.env, ready = ready, restart = 'always', binary, unpack(one.arguments) }
+  running.up(options, HINTS[name], STOP_FIRST[name])
 end
 
 local look = "to see each program's last log line, run: runbook run recipes/coophive/status"

@@ -1,42 +1,22 @@
 -- The programs: in their order, found again by the next run, started anew on another chain.
+local eth = require 'eth'
 local test = require 'test'
 local coophive = require 'for_tests'
 
---- Plays the programs, and the command by which runs find those of others.
---- @param hashes? table<string, string> of the programs' files
+--- Mocks the programs, their files and their logs.
+--- @param hashes? table<string, string> the output of sha256sum, by program
 local function supervisor(hashes)
-  local runs, order = {}, {}
-  local function command(call)
+  local fake = coophive.supervisor()
+  fake['process.run'] = function(call)
+    assert(call.argv[1] ~= 'runbook', 'runbook may not be on PATH')
     if call.argv[4] == 'mediator.log' then
       return { text = '0\nReconnecting in 2 seconds...' }
     elseif call.argv[4] == 'solver.log' then
       return { text = '0\n\27[90m10:00\27[0m INF > SOL add resource offer="{ID: CreatedAt:17}"' }
-    elseif call.argv[1] ~= 'runbook' then
-      return { stdout = (hashes or {})[call.argv[4]] or '' }
-    elseif call.argv[3] == 'stop' then
-      runs[call.argv[5]] = nil
-      return {}
     end
-    local lines = {}
-    for name in pairs(runs) do
-      lines[#lines + 1] = name .. '  running  pid 7'
-    end
-    return { stdout = table.concat(lines, '\n') }
+    return { stdout = (hashes or {})[call.argv[4]] or '' }
   end
-  return {
-    ['service.start'] = function(call)
-      runs[call.name] = call.env
-      order[#order + 1] = call.name
-      return { name = call.name, pid = 7, log = call.name .. '.log' }
-    end,
-    ['service.status'] = { running = true, pid = 7, since = 0 },
-    ['service.logs'] = {},
-    ['service.wait'] = 1,
-    ['process.run'] = command,
-    state = function()
-      return { runs = runs, order = order }
-    end,
-  }
+  return fake
 end
 
 --- Solver and contract answer as they do when all programs work.
@@ -97,13 +77,56 @@ test('a program that does not end gets no second one beside it', function()
   local programs, params, calls = supervisor(), { coophive = 'coophive' }, working()
   calls[1] = programs
   local run = test.run('services.lua', { after = booted(coophive.chain()), params = params, calls = calls })
-  local command, order = programs['process.run'], #programs.state().order
-  programs['process.run'] = function(call)
-    return call.argv[3] == 'stop' and { code = 1 } or command(call)
+  local order = #programs.state().order
+  programs['service.stop'] = function()
+    return { stopped = false }
   end
   params.restart = 'mediator'
   local again = test.run('services.lua', { after = run, params = params })
   test.equal({ again.error.message, #programs.state().order }, { 'mediator did not stop', order })
+  programs['service.status'] = function()
+    return { running = false, supervised = true } -- between two restarts
+  end
+  test.equal(again:resume().error.message, 'mediator did not stop')
+end)
+
+test('edited Go sources are built, and only the programs that use them are restarted', function()
+  local hashes, params, calls = {}, { coophive = 'coophive' }, working()
+  local programs = supervisor(hashes)
+  calls[1] = programs
+  local run = test.run('services.lua', { after = booted(coophive.chain()), params = params, calls = calls })
+  local command = programs['process.run']
+  programs['process.run'] = function(call)
+    if call.argv[1] == 'go' then
+      hashes[call.cwd .. '/bin/coophive'] = 'cd34  bin/coophive'
+    end
+    return command(call)
+  end
+  test.equal(test.run('services.lua', { after = run, params = params }).status, 'ok')
+  test.equal({ unpack(programs.state().order, 6) }, { 'solver', 'mediator', 'job-creator', 'resource-provider' })
+end)
+
+test('redeploy deploys the contracts and restarts the programs on them, through crashes', function()
+  local chain, programs, calls = coophive.chain(), supervisor(), working()
+  local start = programs['service.start']
+  programs['service.start'] = function(call)
+    if call.name == 'job-creator' then
+      coophive.ask_deposit(chain)
+    end
+    return start(call)
+  end
+  calls[1] = programs
+  local boot = test.run('boot.lua', coophive.boot(chain))
+  local run = test.run('services.lua', { after = boot, params = { coophive = 'coophive' }, calls = calls })
+  local nonce = coophive.sent(chain)
+  local again = test.run('services.lua', {
+    after = run, params = { coophive = 'coophive', redeploy = true }, files = coophive.edited 'ExampleClient',
+  })
+  test.equal(again.status, 'ok')
+  local controller = eth.create_address { from = coophive.ADMIN, nonce = nonce + 15 }
+  for _, name in ipairs { 'solver', 'mediator', 'job-creator', 'resource-provider' } do
+    test.equal(programs.state().runs[name].WEB3_CONTROLLER_ADDRESS, controller)
+  end
 end)
 
 test('without contracts it says what to type', function()

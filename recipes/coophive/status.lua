@@ -6,8 +6,6 @@ local node = require 'node'
 local programs = require 'programs'
 local running = require 'running'
 
-recipe {
-  name = 'coophive/status', summary = 'Show the state and last log line of each program', needs = { runbook = '*' },
-}
+recipe { name = 'coophive/status', summary = 'Show the state and last log line of each program' }
 
 output { programs = running.look { node.NAME, 'faucet', unpack(programs.NAMES) } }

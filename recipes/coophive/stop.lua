@@ -6,8 +6,6 @@ local node = require 'node'
 local programs = require 'programs'
 local running = require 'running'
 
-recipe {
-  name = 'coophive/stop', summary = 'Stop the programs and the chain', needs = { runbook = '*' }, lock = 'coophive',
-}
+recipe { name = 'coophive/stop', summary = 'Stop the programs and the chain', lock = 'coophive' }
 
 running.down { node.NAME, 'faucet', unpack(programs.NAMES) }

@@ -13,8 +13,10 @@ local state = require 'state'
 local deployment = {}
 
 local PREFIX = 'coophive/contracts/'
+local ZERO_ADDRESS = '0x' .. ('0'):rep(40)
 
---- The scripts of hardhat/deploy in their order: each creates its contracts, then makes its calls.
+--- The scripts of hardhat/deploy, in order: each creates its contracts, then makes its calls. If you change the calls
+--- in a script, change them here and in WIRING too.
 deployment.SCRIPTS = {
   { id = 'deployToken', contracts = { 'CoopHiveToken' }, calls = {} },
   { id = 'deployPayments', contracts = { 'CoopHivePayments' }, calls = {
@@ -125,7 +127,7 @@ local function is_made(chain, call, addresses)
   local words = deployment.in_words(call, addresses)
   if call:find '%.setControllerAddress' then
     local found = chain:call { 'getControllerAddress() returns (address)', to = words.to }
-    return found:find('[1-9a-fA-F]', 3) ~= nil -- another one was set by somebody since: deployment.check says so
+    return found ~= ZERO_ADDRESS -- deployment.check reports a wrong address
   end
   local is_open, problem = pcall(chain.call, chain, words) -- it would only be tried
   if not is_open and not tostring(problem.message):find('already initialized', 1, true) then
@@ -143,8 +145,9 @@ local function note_created(chain, at, known)
   for _, script in ipairs(deployment.SCRIPTS) do
     for _, name in ipairs(script.contracts) do
       if code ~= '0x' and not known.contracts[name] then -- the first that is missing: no other can have been sent
-        local artefact = json.decode(fs.read(('%s/artifacts/contracts/%s.sol/%s.json'):format(at.cwd, name, name)))
-        if code == artefact.deployedBytecode then
+        local file = ('%s/artifacts/contracts/%s.sol/%s.json'):format(at.cwd, name, name)
+        local artefact = fs.exists(file) and json.decode(fs.read(file))
+        if artefact and code == artefact.deployedBytecode then
           log(('%s at %s was created just before hardhat was interrupted'):format(name, address))
           artefact.address, artefact.args = address, data.array {}
           fs.write(at.folder .. '/.chainId', tostring(at.chain_id), { parents = true })
@@ -185,9 +188,13 @@ local function complete(chain, at, known)
       return -- those behind it need the contract
     end
     for _, call in ipairs(script.calls) do
-      made = made + (is_made(chain, call, addresses) and 1 or 0)
+      if is_made(chain, call, addresses) then
+        made = made + 1
+      end
     end
-    if done[script.id] and made < #script.calls or not done[script.id] and made > 0 then
+    local would_skip_calls = done[script.id] and made < #script.calls
+    local would_repeat_calls = not done[script.id] and made > 0
+    if would_skip_calls or would_repeat_calls then
       each('finish ' .. script.id, script.calls, function(call)
         if not is_made(chain, call, addresses) then
           chain:send(deployment.in_words(call, addresses))
@@ -226,7 +233,6 @@ function deployment.deploy(chain, at)
   step('tell hardhat the network', function()
     hide_from_git(at)
     fs.write(at.config, CONFIGURATION)
-    hardhat.compile { cwd = at.cwd, config = at.config, env = at.env }
   end)
   return step('deploy the contracts', {
     -- What a cut-off deploy has sent is waited for. What it came to is seen when the body runs again.
@@ -296,20 +302,22 @@ end
 
 --- What `boot` has remembered, if it is still true.
 --- Errors: RB1212, exit 12: the chain does not run, or has no contracts
---- @return table { rpc_url, ws_url, chain_id, genesis, contracts }: addresses by name
+--- @return table { rpc_url, ws_url, chain_id, genesis, boot, contracts }: addresses by name
 function deployment.known()
   return step('find the contracts', function()
     local known = state.get(PREFIX .. 'geth')
-    local answers, stand = pcall(deployment.stand, 'geth', known and known.rpc_url)
-    if not known or not answers or not stand then
-      fail {
-        not known and 'no contracts are deployed yet'
-          or not answers and 'the chain is not responding: ' .. stand.message
-          or 'the chain was reset after the contracts were deployed',
-        hint = 'runbook run recipes/coophive/boot, then run this recipe again',
-        exit = 12,
-        final = true,
-      }
+    local function reject(message)
+      local boot = known and known.boot or 'runbook run recipes/coophive/boot'
+      fail { message, hint = boot .. ', then run this recipe again', exit = 12, final = true }
+    end
+    if not known then
+      reject 'no contracts are deployed yet'
+    end
+    local answers, stand = pcall(deployment.stand, 'geth', known.rpc_url)
+    if not answers then
+      reject('the chain is not responding: ' .. stand.message)
+    elseif not stand then
+      reject 'the chain was reset after the contracts were deployed'
     end
     return known
   end)

@@ -16,9 +16,24 @@ local M = {
   FIRST_BOOT = 6 + 20 + 6,
 }
 
---- The artefact of a contract. Each has code of its own.
-local function artefact(name)
-  return { contractName = name, abi = {}, bytecode = '0x60', deployedBytecode = '0x' .. eth.keccak256(name):sub(3) }
+--- The artifact of a contract. Each contract and version has its own code.
+--- @param name string
+--- @param version? string
+function M.artifact(name, version)
+  local code = eth.keccak256(name .. (version or '')):sub(3)
+  return { contractName = name, abi = {}, bytecode = '0x60' .. code, deployedBytecode = '0x' .. code }
+end
+
+--- The path of a contract's artifact in the run's directory.
+--- @param name string
+function M.artifact_file(name)
+  return ('coophive/hardhat/artifacts/contracts/%s.sol/%s.json'):format(name, name)
+end
+
+--- The files of a checkout in which a contract was edited and compiled.
+--- @param name string
+function M.edited(name)
+  return { [M.artifact_file(name)] = json.encode(M.artifact(name, 'edited')) }
 end
 
 --- A checkout with its accounts, whose contracts are compiled.
@@ -26,7 +41,7 @@ local function checkout()
   local files = { ['coophive/.env'] = accounts.of_development() }
   for _, script in ipairs(deployment.SCRIPTS) do
     for _, name in ipairs(script.contracts) do
-      files[('coophive/hardhat/artifacts/contracts/%s.sol/%s.json'):format(name, name)] = json.encode(artefact(name))
+      files[M.artifact_file(name)] = json.encode(M.artifact(name))
     end
   end
   return files
@@ -144,7 +159,7 @@ local function deploy(chain, cut)
       for _, name in ipairs(script.contracts) do
         local one = read(name .. '.json')
         if not one then
-          one = artefact(name)
+          one = json.decode(fs.read(('%s/artifacts/contracts/%s.sol/%s.json'):format(call.cwd, name, name)))
           one.address = chain['eth.deploy'] { artifact = one, account = M.ADMIN }.address
           write(name .. '.json', one)
         end
@@ -186,9 +201,50 @@ function M.boot(chain, cut)
       ['jsonrpc.call'] = function(call)
         return call.method == 'eth_accounts' and { M.RICH } or 'anvil/v1'
       end,
+      ['service.status'] = test.failure('RB0904', 'this run has no such service'),
       ['hardhat.compile'] = { compiled = 0, ms = 1 },
       ['hardhat.deploy'] = deploy(chain, cut or {}),
     },
+  }
+end
+
+--- A fake of the service supervisors. It finds a service only by its name and the run that started it.
+--- `state()` has the environment of each running service, and the names in the order of their starts.
+function M.supervisor()
+  local environments, order, owners, positions = {}, {}, {}, {}
+  -- call.run is the run option, an ID, or else the position of the calling run in the test. An ID is bound to a
+  -- position when it first names a running service.
+  local function is_running(call)
+    if not environments[call.name] then
+      return false
+    elseif type(call.run) == 'number' then
+      return owners[call.name] == call.run
+    end
+    positions[call.run] = positions[call.run] or owners[call.name]
+    return owners[call.name] == positions[call.run]
+  end
+  return {
+    ['service.start'] = function(call)
+      assert(not environments[call.name], call.name .. ' was started twice')
+      environments[call.name], owners[call.name] = call.env or {}, call.run
+      order[#order + 1] = call.name
+      return { name = call.name, pid = 7, log = call.name .. '.log' }
+    end,
+    ['service.status'] = function(call)
+      return { running = is_running(call), supervised = is_running(call), pid = 7 }
+    end,
+    ['service.stop'] = function(call)
+      local stopped = is_running(call)
+      if stopped then
+        environments[call.name] = nil
+      end
+      return { stopped = stopped }
+    end,
+    ['service.logs'] = {},
+    ['service.wait'] = 1,
+    state = function()
+      return { runs = environments, order = order }
+    end,
   }
 end
 

@@ -8,6 +8,19 @@ local money = {}
 
 local TOKEN = { 'balanceOf(address) returns (uint256)', 'transfer(address,uint256) returns (bool)' }
 
+--- Returns the first unlocked account of the node that is not one of CoopHive's.
+local function find_funding_account(chain, people)
+  local ours = {}
+  for _, one in pairs(people) do
+    ours[one.address:lower()] = true
+  end
+  for _, account in ipairs(jsonrpc.call(chain.options.url, 'eth_accounts')) do
+    if not ours[account:lower()] then
+      return account
+    end
+  end
+end
+
 --- Gives the admin what the others lack, and something for gas, from the unlocked account that each node of development
 --- has. Where the admin has it, nothing is sent.
 function money.give_to_admin(chain, people, names, amount)
@@ -15,16 +28,12 @@ function money.give_to_admin(chain, people, names, amount)
     local needed = eth.ether(1)
     for _, name in ipairs(names) do
       local balance = chain:balance(people[name].address)
-      needed = balance * 2 < amount and needed + amount - balance or needed
-    end
-    local ours, rich = {}, nil
-    for _, one in pairs(people) do
-      ours[one.address:lower()] = true
-    end
-    for _, account in ipairs(jsonrpc.call(chain.options.url, 'eth_accounts')) do
-      rich = rich or not ours[account:lower()] and account or nil
+      if balance * 2 < amount then
+        needed = needed + amount - balance
+      end
     end
     if chain:balance(people.admin.address) < needed then
+      local rich = find_funding_account(chain, people)
       if not rich then
         fail {
           ('the admin %s needs %s ether, and the node has no unlocked account that could send the funds'):format(
@@ -118,7 +127,8 @@ function money.check(known, people)
   if #lacking > 0 then
     fail {
       table.concat(lacking, '; '),
-      hint = 'top up the accounts, then run this recipe again. To top them up, run: runbook run recipes/coophive/boot',
+      hint = 'top up the accounts, then run this recipe again. To top them up, run: '
+        .. (known.boot or 'runbook run recipes/coophive/boot'),
       final = true,
     }
   end

@@ -9,6 +9,8 @@ local proxy = require 'proxy'
 
 local public = {}
 
+local COMPOSE_FILE = 'docker-compose.runbook.yaml'
+
 --- Over the checkout's own file, which says what is right on a developer's machine alone.
 local COMPOSE = [[
 services:
@@ -24,7 +26,7 @@ services:
     environment: { WEB3_PROVIDER: "%s", PRIVATE_KEY: "${FAUCET_PRIVATE_KEY}", TOKEN_ADDRESS: "%s" }
 ]]
 
---- By which the web application and its logins know each other, in the checkout: so everybody knows it.
+--- The Keycloak token that is committed in the checkout. It is public, so it is replaced.
 local KNOWN_TOKEN = '5ca0fc03-d625-456e-bca7-8e732309165f'
 
 --- Passwords that are made once, beside the keys.
@@ -81,12 +83,12 @@ function public.up(host, p, people, known)
     host:write { folder .. '/realm.json', realm }
     host:write { folder .. '/.env', settings, mode = '0600' }
     host:write {
-      folder .. '/runbook.yaml',
+      folder .. '/' .. COMPOSE_FILE,
       COMPOSE:format(p.ws_url, p.chain_id, p.faucet_ether, p.rpc_url, known.contracts.CoopHiveToken),
     }
     host:run {
       'docker', 'compose', '--project-name', 'coopsaas', '--project-directory', folder, '--file',
-      folder .. '/docker-compose.yaml', '--file', folder .. '/runbook.yaml', 'up', '--detach', '--build',
+      folder .. '/docker-compose.yaml', '--file', folder .. '/' .. COMPOSE_FILE, 'up', '--detach', '--build',
       idempotent = true,
     }
   end)

@@ -3,6 +3,7 @@
 
 local crypto = require 'crypto'
 local docker = require 'docker'
+local docker_daemon = require 'docker_daemon'
 local json = require 'json'
 local process = require 'process'
 local programs = require 'programs'
@@ -13,31 +14,42 @@ local running = {}
 
 local PREFIX = 'coophive/running/'
 
---- Whether a program lives that a run has started.
-local function lives(run, name)
-  local said = process.run({ 'runbook', 'services', run, reads = true, quiet = true }).stdout
-  for line in said:gmatch '[^\n]+' do
-    if line:match '^%S+' == name then
-      return line:find '^%S+%s+running' ~= nil
-    end
-  end
-  return false
+--- Returns the status of a program that this or another run has started.
+local function status_of(run, name)
+  return service.status { name = name, run = run }
 end
 
---- @return { run: string, value: { log: string?, words: string?, container: string? } }? what was started by this name
+--- Returns the state entry of a program or container. `created` is set once Docker has started the container.
+--- @return { run: string, value: { log: string?, words: string?, container: string?, created: boolean? } }?
 local function known(name)
   local found = state.list(PREFIX)[PREFIX .. name]
   return found and next(found.value) and found or nil
+end
+
+--- Removes a container. Docker is required only if it is known to have created the container.
+local function remove_container(name, entry)
+  local problem = docker_daemon.problem()
+  if not problem then
+    docker.remove { entry.container }
+  elseif entry.created then
+    problem.hint = ('make Docker available, then runbook resume. If Docker was uninstalled, first run: runbook state '
+      .. 'remove %s'):format(PREFIX .. name)
+    error(problem, 0)
+  else
+    log(('warning: Docker is not available, and there is no record that it started the container %s. If that container '
+      .. 'exists, remove it with: docker rm --force %s'):format(entry.container, entry.container))
+  end
 end
 
 --- Ends a program or container, for the body of a step.
 --- Errors: RB1212: the program lives on; two with one key would spend each other's nonces
 local function stop(name, one)
   if one.value.container then
-    return docker.remove { one.value.container }
+    return remove_container(name, one.value)
   end
-  process.run { 'runbook', 'services', 'stop', one.run, name, idempotent = true, check = false, quiet = true }
-  if lives(one.run, name) then
+  service.stop { name = name, run = one.run }
+  local status = status_of(one.run, name)
+  if status.running or status.supervised then
     fail { name .. ' did not stop', hint = ('runbook services stop %s %s; then runbook resume'):format(one.run, name) }
   end
 end
@@ -58,11 +70,13 @@ end
 --- @param provider? string a program that is ended before the old solver: it would offer the new solver what it offered
 ---   before
 function running.up(program, hint, provider)
+  -- The steps "start chain", "start solver", "start mediator", "start job-creator", "start bacalhau" and
+  -- "start resource-provider".
   step('start ' .. program.name, { timeout = '5m' }, function()
     local before = known(program.name)
     local version = programs.version(program[1]) or {}
     local words = crypto.sha256(json.encode { { unpack(program) }, program.env or {}, version.hash })
-    if before and before.value.words == words and lives(before.run, program.name) then
+    if before and before.value.words == words and status_of(before.run, program.name).running then
       return log(program.name .. ' is already running')
     elseif before then
       if provider then
@@ -83,31 +97,39 @@ end
 --- @param name string by which the others know it
 --- @param container table in the words of docker.up
 function running.container(name, container)
+  docker_daemon.check()
   local before = known(name)
   if before and not before.value.container then
     stop(name, before)
   end
-  state.put(PREFIX .. name, { container = container.name }) -- first: one that cannot start is there, too
+  if not (before and before.value.created) then
+    state.put(PREFIX .. name, { container = container.name }) -- a start that fails may leave a container behind
+  end
   docker.up(container)
+  state.put(PREFIX .. name, { container = container.name, created = true })
 end
 
 --- How a program is, where its log is, and what it said last.
 local function describe(name, one)
   if one.value.container then
+    local problem = docker_daemon.problem()
+    if problem then
+      return 'unknown', 'docker logs ' .. one.value.container, problem.message
+    end
     local found = docker.command {
       'container', 'inspect', '--format', '{{.State.Status}}', one.value.container, reads = true, check = false,
     }
-    return found.text == 'running', 'docker logs ' .. one.value.container, ''
+    return found.text == 'running' and 'running' or 'exited', 'docker logs ' .. one.value.container, ''
   end
   local said = process.run {
     'sh', '-c', 'stat -c %Y "$0"; tail -n 1 "$0"', one.value.log, reads = true, quiet = true, check = false,
   }
-  local runs, at, words = lives(one.run, name), said.text:match '^(%d*)\n?(.*)'
+  local runs, at, words = status_of(one.run, name).running, said.text:match '^(%d*)\n?(.*)'
   if runs and words:find 'Reconnecting' and now() - tonumber(at) > 10 then
     words = 'reconnected to the solver after losing the connection' -- of which it says nothing
   end
   words = words:gsub('\27%[[%d;]*m', ''):gsub('="{.*', '') -- behind them may be a whole offer
-  return runs, one.value.log, words
+  return runs and 'running' or 'exited', one.value.log, words
 end
 
 --- What became of them, as a table for people.
@@ -119,8 +141,8 @@ function running.look(names)
     for _, name in ipairs(names) do
       local one = known(name)
       if one then
-        local runs, log_of_it, said = describe(name, one)
-        lines[#lines + 1] = ('\n%-18s %-8s %s\n   %s'):format(name, runs and 'running' or 'exited', log_of_it, said)
+        local status, log_of_it, said = describe(name, one)
+        lines[#lines + 1] = ('\n%-18s %-8s %s\n   %s'):format(name, status, log_of_it, said)
       else
         lines[#lines + 1] = ('\n%-18s is not started'):format(name)
       end
