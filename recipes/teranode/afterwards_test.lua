@@ -50,7 +50,8 @@ test('versions with other rules for blocks come to all miners at once, and go ba
         return deployment.spec.template.spec.containers[1].image == NEW
       end,
     })
-    test.run('upgrade.lua', { calls = played.calls, params = { image = NEW, together = together } })
+    local params = { image = NEW, together = together, patience = '9s' }
+    test.run('upgrade.lua', { calls = played.calls, params = params })
     local image = together and NEW or 'teranode:v1'
     test.equal(images(played), { image, image })
   end
@@ -135,4 +136,36 @@ test('what cannot be done says what can', function()
   played.change('miner1', { enabled = false })
   local stopped = test.run('restart.lua', { after = back, params = { miner = 'miner1', service = 'rpc' } })
   test.equal(stopped.error.hint, 'to start the miner, rerun the command that created it')
+end)
+
+--- A set that contains `name` once miner1 runs the new image.
+local function after_upgrade(played, name)
+  return setmetatable({}, {
+    __index = function(_, asked)
+      return asked == name and images(played)[1] == NEW
+    end,
+  })
+end
+
+test('a miner that does not respond stops the upgrade after `patience`, and nothing is rolled back', function()
+  local played = environment()
+  played.world.down = after_upgrade(played, 'miner2')
+  local run = test.run('upgrade.lua', { calls = played.calls, params = { image = NEW, patience = '7s' } })
+  test.equal({ run.status, images(played) }, { 'failed', { NEW, 'teranode:v1' } })
+  local expected = '^cannot compare the chain of miner1, because miner2 is not responding. Nothing was rolled back'
+  assert(run.error.message:find(expected), run.error.message)
+  local waited = run.steps['miner1/miner2 has the same chain'].error.message
+  assert(waited:find '7%.?0?s', waited)
+  run = run:resume()
+  test.equal({ run.status, images(played) }, { 'failed', { NEW, 'teranode:v1' } })
+  played.world.down = nil
+  test.equal({ run:resume().status, images(played) }, { 'ok', { NEW, NEW } })
+end)
+
+test('an upgraded miner whose health page returns an HTTP error is not healthy', function()
+  local played = environment()
+  played.world.health = { code = 8, stdout = '{"status":"200"}' }
+  local run = test.run('upgrade.lua', { calls = played.calls, params = { image = NEW, patience = '5s' } })
+  test.equal(images(played), { 'teranode:v1', 'teranode:v1' })
+  assert(run.error.message:find('blockchain: an HTTP error status', 1, true), run.error.message)
 end)

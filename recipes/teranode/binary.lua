@@ -3,6 +3,7 @@
 --   runbook run recipes/teranode/binary                        a private node, which generates a block
 --   runbook run recipes/teranode/binary -p network=testnet     a listen-only node on the public test network
 
+local configuration = require 'configuration'
 local dependencies = require 'dependencies'
 local folder = require 'folder'
 local node = require 'node'
@@ -40,6 +41,8 @@ local p = recipe {
     services = param.list {
       of = 'string', required = false, help = 'services to run (default: all that the network needs)',
     },
+    archive = configuration.archive_parameter(),
+    overrides = configuration.overrides_parameter(),
     supervisor = param.enum {
       'runbook', 'systemd', default = 'runbook', help = 'supervisor that restarts processes when they exit',
     },
@@ -77,7 +80,7 @@ local p = recipe {
 }
 
 local snapshot = p.seed or p.seed_url
-local chosen = services.choose(p.services, p.network)
+configuration.check_parameters(p)
 if p.apart and not (p.queue and p.utxostore) then
   refuse('separate processes cannot share an in-memory queue or a file store',
     'set both the queue and utxostore parameters, or omit -p apart=true')
@@ -88,8 +91,12 @@ elseif p.nodes > 1 and snapshot then
     .. 'parameter and unset SEED_URL')
 end
 
-local place = program.get(p.folder, p.from)
-step('see that what it needs is there', function()
+local config = step('see that what it needs is there', function()
+  local resolved = configuration.resolve(p, {
+    kind = p.apart and 'processes' or 'one process', network = p.network,
+    existing = configuration.existing_services(p.folder .. '/' .. p.network),
+    library = folder, library_file = 'lib/folder.lua',
+  })
   for _, one in ipairs(dependencies.given(p, {
     blockchain_store = 'postgres sqlite', utxostore = p.apart and 'aerospike postgres' or 'aerospike postgres sqlite',
   })) do
@@ -97,10 +104,15 @@ step('see that what it needs is there', function()
       dependencies.check(one, one.is_store and p.nodes > 1 and p.network .. index or nil)
     end
   end
-end)
+  return resolved
+end) or configuration.shipped(p, p.network)
+local place = program.get(p.folder, p.from)
 
 local nodes = step('write the settings', function()
-  local nodes = folder.describe(p, chosen, place)
+  local nodes = folder.describe(p, config.services, place)
+  for _, one in ipairs(nodes) do
+    one.settings = config.settings
+  end
   starting.refuse_others(nodes)
   folder.write(nodes, p)
   return nodes
@@ -109,7 +121,7 @@ local was_done = starting.is_done(nodes)
 if snapshot then
   seed.plant(nodes[1], snapshot, p)
 end
-starting.all(nodes, order.stages(chosen), p.patience)
+starting.all(nodes, order.stages(config.services), p.patience)
 if not was_done then
   starting.wait_for_blocks(nodes)
 end

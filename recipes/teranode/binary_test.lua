@@ -2,26 +2,15 @@
 local fs = require 'fs'
 local test = require 'test'
 
---- Plays the processes of nodes, runbook's commands for them, and what they answer.
+--- Mocks the processes of nodes, their supervisor, and their responses.
 --- @param told? table refuses: states that the state machine refuses; unwell: what a health page says, by its port
 local function machine(told)
   told = told or {}
   local state = { started = {}, renewed = 0, alive = {}, machine = 'IDLE', height = 0 }
   local function command(call)
     local words = table.concat(call.argv, ' ')
-    if words:find '^runbook services' then
-      local lines = {}
-      for name in pairs(state.alive) do
-        lines[#lines + 1] = name .. '  running  pid 7  since 1s ago  log its.log'
-      end
-      return { stdout = table.concat(lines, '\n') }
-    elseif words:find 'kill' then
+    if words:find 'kill' then
       state.renewed = state.renewed + 1
-      return {}
-    elseif words:find 'services stop' then
-      for index = 5, #call.argv do -- sh -c SCRIPT RUN NAME …
-        state.alive[call.argv[index]] = nil
-      end
       return {}
     elseif words:find 'getfsmstate$' then
       return next(state.alive) and { stdout = 'Current state: ' .. state.machine } or { code = 1 }
@@ -48,6 +37,15 @@ local function machine(told)
       state.started[#state.started + 1] = call.name
       return { name = call.name, pid = 7, log = 'its.log' }
     end,
+    ['service.status'] = function(call)
+      local is_supervised = state.alive[call.name] == true
+      return { running = is_supervised and not state.is_between_restarts, supervised = is_supervised, pid = 7 }
+    end,
+    ['service.stop'] = function(call)
+      state.alive[call.name] = nil
+      return {}
+    end,
+    ['service.logs'] = { 'the last line' },
     ['process.run'] = command,
     ['process.sh'] = test.real,
     ['http.get'] = function(call)
@@ -254,4 +252,90 @@ test('a node is shown, stopped and removed, through crashes', function()
   test.equal({ denied.status, fs.exists(denied.folder .. '/teranode/regtest/data') }, { 'cancelled', true })
   local removed = test.run('clean.lua', { after = run, answers = { ['remove the nodes'] = true } })
   test.equal({ removed.status, fs.exists(removed.folder .. '/teranode/regtest') }, { 'ok', false })
+end)
+
+test('a process that is between two restarts is not started twice', function()
+  local its = machine()
+  local run = test.run('binary.lua', options(its))
+  its.state().is_between_restarts = true
+  fs.write(run.folder .. '/teranode/regtest/local.env', "logLevel='DEBUG'\n")
+  local again = test.run('binary.lua', { after = run, params = { from = 'program' } })
+  test.equal({ again.status, its.state().started, its.state().renewed }, { 'ok', { 'regtest.teranode' }, 0 })
+  test.equal(test.run('binary.lua', { after = run, params = { from = 'program', supervisor = 'systemd' } }).exit, 12)
+end)
+
+test('a health page is ready only with HTTP status 200 and a body that reports it', function()
+  local its = machine()
+  local run = test.run('binary.lua', options(its))
+  for _, case in ipairs {
+    { 503, '<h1>Service Unavailable</h1>', '<h1>Service Unavailable</h1>' },
+    { 503, '{"status":"200"}', 'HTTP status 503' },
+    { 502, '', 'HTTP status 502' },
+    { 200, '<h1>Welcome</h1>', '<h1>Welcome</h1>' },
+    { 200, '200', '200' },
+    { 200, '{"status": "200", "message": "an "unescaped" quote"}', 'ready' },
+  } do
+    local status, body, expected = unpack(case)
+    local shown = test.run('status.lua', { after = run, calls = { ['http.get'] = { status = status, value = body } } })
+    test.equal(shown.steps['look at/regtest'].result.text:match '\n   asset +([^\n]+)', expected)
+    test.equal(shown.exit, expected == 'ready' and 0 or 1)
+  end
+end)
+
+test('a public node archives blocks only on request, and keeps that choice', function()
+  local its, height = machine(), 0
+  its['jsonrpc.call'] = function(call)
+    height = height + 1
+    return call.method == 'getmininginfo' and { blocks = height } or {}
+  end
+  local run = test.run('binary.lua', options(its, { network = 'testnet' }))
+  local function archive()
+    local script = fs.read(run.folder .. '/teranode/testnet/start/teranode')
+    local settings = fs.read(run.folder .. '/teranode/testnet/settings.env')
+    return { select(2, script:gsub('persister=1', '')), settings:match "pruner_block_trigger='(%w+)'" }
+  end
+  test.equal(archive(), { 0, 'OnBlockMined' })
+  for _, case in ipairs { { true, { 2 } }, { nil, { 2 } }, { false, { 0, 'OnBlockMined' } } } do
+    local params = { from = 'program', network = 'testnet', archive = case[1] }
+    test.equal({ test.run('binary.lua', { after = run, params = params }).status, archive() }, { 'ok', case[2] })
+  end
+end)
+
+test('an overrides file adds a service and settings, and status finds the service without the file', function()
+  local its = machine()
+  local given = options(its)
+  given.files['teranode.yaml'] = [[
+settings: { logLevel: DEBUG }
+services:
+  validator: { ports: { grpc: 8181 }, settings: { validator_kafkaWorkers: 4 } }
+]]
+  local run = test.run('binary.lua', given)
+  test.equal({ run.status, run.log[1] }, { 'ok', 'using the overrides in teranode.yaml' })
+  local script = fs.read(run.folder .. '/teranode/regtest/start/teranode')
+  assert(script:find('/settings.env"\nvalidator_kafkaWorkers=\'4\'\n. "$node/local.env"', 1, true), script)
+  assert(script:find('-rpc=1 -validator=1\n', 1, true), script)
+  local settings = fs.read(run.folder .. '/teranode/regtest/settings.env')
+  assert(settings:find "\nlogLevel='DEBUG'\n" and settings:find "validator_grpcAddress='localhost:8181'", settings)
+  fs.remove(run.folder .. '/teranode.yaml')
+  local shown = test.run('status.lua', { after = run }).outputs.nodes
+  assert(shown:find 'validator +ready', shown)
+end)
+
+test('a resumed run keeps the overrides that it started with', function()
+  local given = options(machine())
+  given.files['teranode.yaml'] = 'settings: { logLevel: DEBUG }'
+  given.calls['process.run'] = test.failure('RB0612', 'realpath failed')
+  local run = test.run('binary.lua', given)
+  test.equal(run.error.path, 'get the program')
+  fs.write(run.folder .. '/teranode.yaml', 'not valid: [')
+  test.equal(run:resume({ calls = { machine() } }).status, 'ok')
+  assert(fs.read(run.folder .. '/teranode/regtest/settings.env'):find "\nlogLevel='DEBUG'\n")
+end)
+
+test('services in one process cannot have conflicting settings', function()
+  local given = options(machine(), { overrides = 'mine.yaml' })
+  given.files['mine.yaml'] = 'services: { rpc: { settings: { logLevel: A } }, asset: { settings: { logLevel: B } } }'
+  local run = test.run('binary.lua', given)
+  test.equal({ run.exit, run.error.message:match 'mine.yaml: (.*)', fs.exists(run.folder .. '/teranode') },
+    { 2, 'asset and rpc share one process, but have different values for logLevel', false })
 end)

@@ -4,7 +4,11 @@
 --   runbook run recipes/teranode/environment
 
 local cluster = require 'cluster'
+local cluster_services = require 'cluster_services'
+local configuration = require 'configuration'
+local definitions = require 'definitions'
 local helm = require 'helm'
+local hints = require 'hints'
 local miner = require 'miner'
 local operator = require 'operator'
 local peers = require 'peers'
@@ -22,6 +26,7 @@ local p = recipe {
         .. 'none, to ' .. services.IMAGE,
     },
     services = param.list { required = false, help = 'services of each miner (default: all)' },
+    overrides = configuration.overrides_parameter(),
     utxo_store = param.enum {
       'postgres', 'aerospike', required = false,
       help = 'UTXO store of new miners (default: postgres)',
@@ -37,30 +42,39 @@ local p = recipe {
   lock = 'teranode/environment',
 }
 
+-- The address from Teranode's own manifests: it limits the connections of each service, and spreads large transactions
+-- over subdirectories.
+local AEROSPIKE = 'aerospike://aerospike:3000/utxo-store?WarmUp=0&ConnectionQueueSize=16'
+  .. '&LimitConnectionsToQueueSize=true&MinConnectionsPerNode=8&set=utxo'
+  .. '&externalStore=file:///data/external%3FhashPrefix=2'
+
+configuration.check_parameters(p)
 local home = miner.home(p)
 local releases = helm.cluster { kubeconfig = p.kubeconfig, context = p.context, namespace = miner.HOME }
-local chosen, names, miners = services.choose(p.services, 'regtest'), {}, {}
+local names = {}
 for index = 1, p.miners do
   names[index] = 'miner' .. index
-  miners[index] = miner.of(home, names[index], 'regtest', chosen)
 end
 
 local place = step('see what is there', function()
   local found = storage.classes(home, p.storage_class)
   found.image = miner.image(home, names, p.image)
+  found.config = configuration.resolve(p, {
+    kind = 'kubernetes', network = 'regtest', library = miner, library_file = 'lib/miner.lua',
+  })
   return found
 end)
+local config = place.config or configuration.shipped(p, 'regtest')
+local miners = {}
+for index, name in ipairs(names) do
+  miners[index] = miner.of(home, name, 'regtest', config.services)
+end
 
 operator.watch(home, releases, p, names)
 local ids = each('make the secrets', names, function(name)
   return cluster.secrets(home:in_namespace(name), name, function(password)
     local postgres = ('postgres://teranode:%s@postgres:5432/teranode'):format(password)
-    return {
-      blockchain_store = postgres,
-      utxostore = p.utxo_store == 'aerospike'
-          and 'aerospike://aerospike:3000/utxo-store?set=utxo&externalStore=file:///data/external'
-        or postgres,
-    }
+    return { blockchain_store = postgres, utxostore = p.utxo_store == 'aerospike' and AEROSPIKE or postgres }
   end)
 end)
 each('write the settings', miners, { key = 'name' }, function(one)
@@ -73,6 +87,7 @@ each('write the settings', miners, { key = 'name' }, function(one)
   local values = peers.settings({ id = ids[one.name] }, others)
   values.network, values.KAFKA_HOSTS = 'regtest', 'queue:9092'
   values.KAFKA_REPLICATION_FACTOR, values.KAFKA_PARTITIONS_HIGH = '1', '1' -- there is one broker
+  definitions.add_settings(values, config.services, config.settings)
   miner.configure(one, values)
 end)
 each('bring up the dependencies', names, { jobs = #names, timeout = '30m' }, function(name)
@@ -82,8 +97,8 @@ each('bring up the dependencies', names, { jobs = #names, timeout = '30m' }, fun
     if p.utxo_store and p.utxo_store ~= store then
       fail {
         ('%s already uses %s as its UTXO store'):format(name, store), exit = 2, final = true,
-        hint = ('to change the store, first remove the miner: runbook run recipes/teranode/remove_miner -p miner=%s; '
-          .. 'then run this recipe again'):format(name),
+        hint = ('to change the store, first remove the miner: %s; then run this recipe again'):format(
+          hints.cluster_recipe(home, 'remove_miner -p miner=' .. name)),
       }
     end
     return log(name .. ' already has its dependencies')
@@ -99,7 +114,8 @@ each('start', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function
     image = place.image, is_small = true, secrets = { 'teranode' },
     storage_class = place.shared, storage = p.storage,
   })
-  miner.bring_up(one, chosen, p.patience, true)
+  cluster_services.store(one, config.custom, true)
+  miner.bring_up(one, config.services, p.patience, true)
 end)
 starting.wait_for_blocks(miners)
 output {

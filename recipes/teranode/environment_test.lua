@@ -1,4 +1,5 @@
 -- The testing environment: three miners, stage by stage; what is there stays.
+local fs = require 'fs'
 local miners = require 'miners_for_tests'
 local test = require 'test'
 
@@ -48,4 +49,55 @@ test('unspent outputs are in aerospike where somebody says so, and stay there', 
   params.utxo_store = 'postgres'
   local other = test.run('environment.lua', { after = run, params = params })
   test.equal(other.error.message, 'miner1 already uses aerospike as its UTXO store')
+end)
+
+--- Returns the options of the first call with this name.
+local function first_call(run, name)
+  for _, call in ipairs(run.calls) do
+    if call.name == name then
+      return call.options
+    end
+  end
+end
+
+test("the operator's chart is installed without the deleted proxy image", function()
+  local params = { miners = 1, services = { 'blockchain' } }
+  local run = test.run('environment.lua', { calls = miners.cluster().calls, params = params })
+  local chart = first_call(run, 'helm.upgrade').chart
+  test.equal(fs.read(('%s/%s/templates/deployment.yaml'):format(run.folder, chart)),
+    'image: registry.k8s.io/kubebuilder/kube-rbac-proxy:v0.15.0')
+  run = test.run('environment.lua', { calls = miners.cluster({ proxy = 'quay.io/proxy:v1' }).calls, params = params })
+  test.equal(first_call(run, 'helm.upgrade').chart, 'oci://ghcr.io/bsv-blockchain/helm/teranode-operator')
+end)
+
+test('an added service is deployed with its settings, and scale, restart and upgrade find it', function()
+  local played = miners.cluster()
+  local params = { miners = 1, services = { 'blockchain', 'blockassembly', 'validator' } }
+  local file = 'settings: { logLevel: DEBUG }\nservices: { validator: { settings: { validator_kafkaWorkers: 4 } } }'
+  local files = { ['teranode.yaml'] = file }
+  local run = test.run('environment.lua', { calls = played.calls, params = params, files = files })
+  local function validator()
+    local spec = played.objects()['miner1/deployment.apps/validator'].spec
+    return { spec.replicas, spec.template.spec.containers[1].image, spec.template.spec.containers[1].env }
+  end
+  test.equal({ run.status, played.objects()['miner1/configmap/teranode-config'].data.logLevel }, { 'ok', 'DEBUG' })
+  test.equal(validator()[3], { { name = 'validator_kafkaWorkers', value = '4' } })
+
+  fs.write(run.folder .. '/teranode.yaml', 'services: { validator: { settings: { logLevel: WARN } } }')
+  test.equal(test.run('environment.lua', { after = run, params = params }).status, 'ok')
+  fs.remove(run.folder .. '/teranode.yaml')
+  test.equal(test.run('scale.lua', { after = run, params = { service = 'validator', pods = 2 } }).status, 'ok')
+  local restarted = test.run('restart.lua', { after = run, params = { miner = 'miner1', service = 'validator' } })
+  test.equal(restarted.steps['restart/validator'].state, 'ok')
+  local upgraded = test.run('upgrade.lua', { after = run, params = { image = 'teranode:v2' } })
+  test.equal(upgraded.steps['miner1/change the image/miner1/validator'].state, 'ok')
+  test.equal(validator(), { 2, 'teranode:v2', { { name = 'logLevel', value = 'WARN' } } })
+end)
+
+test('a port change is rejected before anything is created', function()
+  local played = miners.cluster()
+  local files = { ['teranode.yaml'] = 'services: { rpc: { ports: { http: 9393 } } }' }
+  local run = test.run('environment.lua', { calls = played.calls, files = files })
+  test.equal({ run.exit, run.error.message, played.objects()['namespace/miner1'] },
+    { 2, "teranode.yaml: cannot change the http port of rpc: Teranode's operator uses fixed ports" })
 end)

@@ -51,3 +51,11 @@ test('a password that is too short to be found is named', function()
   assert(run.error.message:find('^rpc_pass of single%-regtest is shorter than 6 characters'), run.error.message)
   test.equal(fs.exists(run.folder .. '/teranode-feedback.txt'), false)
 end)
+
+test('a short setting from the overrides file is shown, not taken for a password', function()
+  local options = teranode.options(teranode.docker())
+  options.files['teranode.yaml'] = 'settings: { utxostore_dbTimeoutDuration: 9s }'
+  local run = test.run('feedback.lua', { after = test.run('single_node.lua', options) })
+  test.equal(run.status, 'ok')
+  assert(fs.read(run.folder .. '/teranode-feedback.txt'):find '\nutxostore_dbTimeoutDuration=9s\n')
+end)

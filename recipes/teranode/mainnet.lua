@@ -5,6 +5,9 @@
 --   runbook run recipes/teranode/mainnet -p queue=kafka:9092 -p storage_class=nfs
 
 local cluster = require 'cluster'
+local cluster_services = require 'cluster_services'
+local configuration = require 'configuration'
+local definitions = require 'definitions'
 local helm = require 'helm'
 local looking = require 'looking'
 local miner = require 'miner'
@@ -45,6 +48,8 @@ local p = recipe {
       required = false, may_change = true, help = 'public address of the peer service: /dns4/HOST/tcp/9905',
     },
     settings = param.json { default = {}, may_change = true, help = 'additional Teranode settings, by name' },
+    archive = configuration.archive_parameter(),
+    overrides = configuration.overrides_parameter(),
     seed = param.url {
       env = 'SEED_URL', required = false, may_change = true,
       help = 'snapshot to start from: https://HOST/…/HASH.utxo-set',
@@ -54,7 +59,7 @@ local p = recipe {
       help = "StorageClass for the node's shared disk; must support ReadWriteMany (default: the cluster's default "
         .. 'StorageClass)',
     },
-    storage = param.string { default = '2400Gi', help = 'size of the shared disk' },
+    storage = param.string { default = '2400Gi', help = 'size of the shared disk; an archive needs several TB more' },
   }),
   needs = { kubectl = '>=1.27', helm = '>=3.15' },
   lock = 'teranode/environment',
@@ -66,12 +71,37 @@ end
 local name = p.name or p.network
 local home = miner.home(p)
 local releases = helm.cluster { kubeconfig = p.kubeconfig, context = p.context, namespace = miner.HOME }
-local chosen = services.choose(nil, p.network)
-local one = miner.of(home, name, p.network, chosen)
+
+--- Rejects -p archive=false for a node that runs the archive, because this recipe never stops a service.
+local function check_archive(existing)
+  local running = {}
+  for _, service in ipairs(existing or {}) do
+    if configuration.ARCHIVE[service] then
+      running[#running + 1] = services.find(service)
+    end
+  end
+  if p.archive == false and #running > 0 then
+    local command = cluster_services.disable_command(miner.of(home, name, p.network, running), running)
+    fail {
+      name .. ' runs the archive services, and this recipe does not stop services', exit = 2, final = true,
+      hint = ('to stop them, run: %s; then run this recipe again'):format(command),
+    }
+  end
+end
 
 local found = step('see what is there', function()
-  return { class = storage.classes(home, p.storage_class).shared, image = miner.image(home, { name }, p.image) }
+  local existing = cluster_services.existing(home:in_namespace(name), name)
+  check_archive(existing)
+  return {
+    class = storage.classes(home, p.storage_class).shared,
+    image = miner.image(home, { name }, p.image),
+    config = configuration.resolve(p, {
+      kind = 'kubernetes', network = p.network, existing = existing, library = miner, library_file = 'lib/miner.lua',
+    }),
+  }
 end)
+local config = found.config or configuration.shipped(p, p.network)
+local one = miner.of(home, name, p.network, config.services)
 operator.watch(home, releases, p, { name })
 local id = step('make the secrets', function()
   miner.write_settings(one, 'secret/teranode-given', function()
@@ -98,6 +128,7 @@ step('write the settings', function()
     values.listen_mode, values.asset_httpPublicAddress = 'full', p.public_url
     values.p2p_advertise_addresses = p.public_address
   end
+  definitions.add_settings(values, config.services, config.settings)
   for key, value in pairs(p.settings) do
     values[key] = tostring(value)
   end
@@ -112,7 +143,8 @@ end
 step('start', { timeout = '3h' }, function()
   snapshot.expect_whole(one)
   miner.make(one, made)
-  miner.bring_up(one, chosen, p.patience, true)
+  cluster_services.store(one, config.custom)
+  miner.bring_up(one, config.services, p.patience, true)
 end)
 if p.seed then
   snapshot.forget(one)

@@ -3,6 +3,7 @@ local fs = require 'fs'
 local miners = require 'miners_for_tests'
 local process = require 'process'
 local snapshot = require 'snapshot'
+local teranode = require 'for_tests'
 local test = require 'test'
 
 local STORE = 'postgres://teranode:correct-horse@database.example.com:5432/teranode'
@@ -13,7 +14,7 @@ local function options(played, more)
     params[name] = value
   end
   return {
-    calls = played.calls, params = params,
+    calls = played.calls, params = params, files = teranode.templates(),
     env = { BLOCKCHAIN_STORE = STORE, UTXOSTORE = STORE, MINER_WALLET_PRIVATE_KEYS = 'L56TgyTpDdvL3W24SMoALYotib' },
   }
 end
@@ -26,6 +27,7 @@ test('a node says how far it is, and then where miners find it, through crashes'
   test.equal({ run.status, run.outputs.syncing }, { 'ok', 'height 117000 of 938000' })
   local objects = played.objects()
   test.equal(objects['mainnet/configmap/teranode-config'].data.SETTINGS_CONTEXT, 'operator.mainnet')
+  test.equal(objects['mainnet/deployment.apps/block-persister'], nil)
   assert(objects['mainnet/deployment.apps/legacy'], 'the chain comes from nodes of the older software')
 
   world.blocks, world.states.mainnet = 938000, 'RUNNING'
@@ -126,4 +128,19 @@ fi]],
   test.equal(fs.read(place .. '/web/said'),
     '-skipUTXOs headerscoins\n-skipHeaders headerscoins\n-skipHeaders headerscoins\n')
   test.equal(fs.exists(place .. '/data/seed'), false)
+end)
+
+test('a node that archives keeps doing so, and the hints name the node and its cluster', function()
+  local played = miners.cluster()
+  local run = test.run('mainnet.lua', options(played, { archive = true, context = 'production' }))
+  assert(played.objects()['mainnet/deployment.apps/utxo-persister'])
+  local function again(params)
+    params.context = 'production'
+    return test.run('mainnet.lua', { after = run, params = options(played, params).params })
+  end
+  test.equal(#again({}).steps['see what is there'].result.config.services, 12)
+  test.equal(again({ archive = false }).error.message,
+    'mainnet runs the archive services, and this recipe does not stop services')
+  test.equal(again({ image = 'teranode:v2' }).error.hint, 'to change the image: runbook run recipes/teranode/upgrade '
+    .. '-p image=teranode:v2 -p miners=mainnet -p context=production')
 end)

@@ -4,6 +4,7 @@
 --   runbook run recipes/teranode/onboard
 
 local compose = require 'compose'
+local configuration = require 'configuration'
 local containers = require 'containers'
 local dashboard = require 'dashboard'
 local fs = require 'fs'
@@ -18,6 +19,7 @@ local p = recipe {
     image = param.string { default = services.IMAGE, may_change = true, help = 'Teranode image' },
     images = param.path { required = false, help = 'image archive created by `docker save`, or a directory of such '
       .. 'archives' },
+    overrides = configuration.overrides_parameter(),
     folder = param.path { default = 'teranode', help = "directory for the node's files" },
     ports = param.integer { default = 0, help = 'offset added to each port on this machine' },
     patience = param.duration { default = '10m', may_change = true, help = 'timeout for the services to become ready' },
@@ -39,9 +41,8 @@ if #has.lacks > 0 then
   })
 end
 
-local chosen = services.choose(nil, 'regtest')
 step('meet the services', function()
-  for _, one in ipairs(chosen) do
+  for _, one in ipairs(services.choose(nil, 'regtest')) do
     log(('%s %s'):format(one.name, one.says))
   end
 end)
@@ -51,7 +52,7 @@ its.network = 'regtest'
 if p.images then
   containers.load_images(p.images)
 end
-local one = containers.write(its, chosen)[1]
+local one = containers.write(its, configuration.services_for_copy(containers, its))[1]
 containers.up(its, { one })
 
 local first = dashboard.make_block(one, 'make a block of yours')

@@ -8,6 +8,7 @@ local cluster = require 'cluster'
 local crypto = require 'crypto'
 local fs = require 'fs'
 local git = require 'git'
+local hints = require 'hints'
 local images = require 'images'
 local miner = require 'miner'
 local process = require 'process'
@@ -111,8 +112,9 @@ if home then
   step('see that there is a testing environment', function()
     return home:list({ cluster.KIND, all_namespaces = true })[1] ~= nil or fail {
       'there are no miners to upgrade', exit = 40,
-      hint = 'create the miners with: runbook run recipes/teranode/environment. To skip the upgrade instead, start a '
-        .. 'new run with -p upgrade=false',
+      final = true, -- an unfinished run would keep the lock that the environment recipe needs
+      hint = ('create the miners with: %s; then run this recipe again. To skip the upgrade instead, pass -p '
+        .. 'upgrade=false'):format(hints.cluster_recipe(home, 'environment')),
     }
   end)
 end

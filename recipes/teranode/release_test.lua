@@ -299,3 +299,11 @@ test('then the testing environment is upgraded, miner by miner', function()
     test.equal(deployment.spec.template.spec.containers[1].image, 'ghcr.io/bsv-blockchain/teranode:v0.2.0')
   end
 end)
+
+test('a release without miners ends, so that its lock does not block the environment recipe', function()
+  local played = miners.cluster { miners = {} }
+  local options = world { upgrade = true }
+  options.calls[#options.calls + 1] = played.calls[1]
+  local run = test.run('release.lua', options)
+  test.equal({ run.status, run.exit, run.error.message }, { 'cancelled', 40, 'there are no miners to upgrade' })
+end)

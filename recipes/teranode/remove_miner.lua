@@ -51,7 +51,7 @@ step('remove its services and its disk', { timeout = '20m' }, function()
   end
 end)
 step('have the operator forget it', { timeout = '20m' }, function()
-  operator.forget(home, releases, p.operator, one.name)
+  operator.forget(home, releases, p.operator, one.name, p.operator_proxy)
 end)
 step('remove its stores and secrets', { timeout = '20m' }, function()
   if lost.is_ours then

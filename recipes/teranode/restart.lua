@@ -2,9 +2,9 @@
 --
 --   runbook run recipes/teranode/restart -p miner=miner1 -p service=blockvalidation
 
+local definitions = require 'definitions'
 local miner = require 'miner'
 local order = require 'order'
-local services = require 'services'
 
 local p = recipe {
   name = 'teranode/restart',
@@ -18,20 +18,15 @@ local p = recipe {
   lock = 'teranode/environment',
 }
 
-services.find(p.service)
 local one = miner.choose(miner.find(miner.home(p)), { p.miner })[1]
-local list = order.with_dependents(one.list, p.service)
-if one.is_stopped or #list == 0 then
-  local names = {}
-  for index, its in ipairs(one.list) do
-    names[index] = its.name
-  end
+if one.is_stopped or not definitions.named(one.list, p.service) then
   fail {
     ('%s is not running %s'):format(one.name, one.is_stopped and 'now' or p.service), exit = 2, final = true,
     hint = one.is_stopped and 'to start the miner, rerun the command that created it'
-      or 'running services: ' .. table.concat(names, ', '),
+      or 'running services: ' .. table.concat(definitions.names(one.list), ', '),
   }
 end
+local list = order.with_dependents(one.list, p.service)
 
 -- The operator takes back what `kubectl rollout restart` writes, and so restarts all a second time. So pods are
 -- deleted, by their names: a new one never is.

@@ -3,6 +3,7 @@
 --   runbook run recipes/teranode/single_node                        a private chain
 --   runbook run recipes/teranode/single_node -p network=testnet     a listen-only node on the public test network
 
+local configuration = require 'configuration'
 local containers = require 'containers'
 local node = require 'node'
 local services = require 'services'
@@ -20,6 +21,8 @@ local p = recipe {
     services = param.list {
       of = 'string', required = false, help = 'services to run (default: all that the network needs)',
     },
+    archive = configuration.archive_parameter(),
+    overrides = configuration.overrides_parameter(),
     folder = param.path { default = 'teranode', help = "directory for the node's files" },
     blockchain_store = param.url {
       env = 'BLOCKCHAIN_STORE', required = false,
@@ -39,13 +42,14 @@ local p = recipe {
   end,
 }
 
-local chosen, name = services.choose(p.services, p.network), 'single-' .. p.network
+configuration.check_parameters(p)
+local name = 'single-' .. p.network
 local its = containers.project(p, name, { name })
 containers.check_dependencies(p)
 if p.images then
   containers.load_images(p.images)
 end
-local nodes = containers.write(its, chosen)
+local nodes = containers.write(its, configuration.services_for_copy(containers, its))
 containers.up(its, nodes)
 
 output(node.addresses(nodes[1]))

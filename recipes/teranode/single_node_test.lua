@@ -37,11 +37,19 @@ test('a public network has older nodes to fetch from, a store for its coins, and
     return answers[call.method]
   end
   local run = test.run('single_node.lua', teranode.options(docker, { network = 'testnet' }))
-  test.equal({ run.status, #docker.state().up['teranode-single-testnet'] }, { 'ok', 12 })
+  test.equal({ run.status, #docker.state().up['teranode-single-testnet'] }, { 'ok', 10 })
   local place = run.folder .. '/teranode/single-testnet/'
-  assert(fs.read(place .. 'settings.env'):find("\nutxostore='aerospike://aerospike:3000/utxo-store?", 1, true))
+  local function store()
+    return fs.read(place .. 'settings.env'):match "\nutxostore='aerospike://aerospike:3000/utxo%-store%?([^']*)'"
+  end
+  assert(store():find 'ConnectionQueueSize=16&.*/external%%3FhashPrefix=2$', store())
   assert(fs.read(place .. 'compose.yaml'):find('for state in legacysyncing catchingblocks running', 1, true))
   test.equal(fs.exists(place .. 'aerospike.conf'), true)
+
+  -- A node whose transactions are stored without a hash prefix would not find them with one.
+  fs.write(place .. 'settings.env', (fs.read(place .. 'settings.env'):gsub('%%3FhashPrefix=2', '')))
+  test.equal(test.run('single_node.lua', { after = run, params = { network = 'testnet' } }).status, 'ok')
+  assert(store():find '/external$', store())
 end)
 
 test('images come from files, one or a folder of them', function()
@@ -94,4 +102,29 @@ test('a node is shown, stopped and removed, through crashes', function()
   test.equal({ test.run('stop.lua', { after = run }).status, docker.state().up }, { 'ok', {} })
   test.equal(test.run('clean.lua', { after = run, answers = { ['remove the nodes'] = true } }).status, 'ok')
   test.equal(fs.exists(run.folder .. PLACE), false)
+end)
+
+test("a service's own settings reach only its container, and local.env comes last", function()
+  local options = teranode.options(teranode.docker())
+  options.files['teranode.yaml'] = [[
+settings: { useLocalValidator: false }
+services:
+  validator:
+  rpc: { ports: { http: 9393 }, settings: { rpc_max_clients: 10 } }
+]]
+  local run = test.run('single_node.lua', options)
+  test.equal({ run.status, run.outputs.rpc }, { 'ok', 'http://127.0.0.1:9393' })
+  local place = run.folder .. PLACE
+  local text = fs.read(place .. 'compose.yaml')
+  assert(text:find("[-all=0, -validator=1]\n    ports: ['127.0.0.1:8012:8000']\n    depends_on", 1, true), text)
+  assert(text:find("'127.0.0.1:9393:9292']\n    env_file: [settings.env, settings.rpc.env, local.env]", 1, true), text)
+  test.equal(fs.read(place .. 'settings.rpc.env'), "rpc_max_clients='10'\n")
+  assert(fs.read(place .. 'settings.env'):find "\nuseLocalValidator='false'\n")
+
+  fs.write(run.folder .. '/teranode.yaml', 'services: { blockchain: { ports: { grpc: 1 } } }')
+  test.equal(test.run('single_node.lua', { after = run }).error.message,
+    'teranode.yaml: cannot change the grpc port of blockchain: in containers, only published ports can be changed')
+  fs.remove(run.folder .. '/teranode.yaml')
+  test.equal(test.run('single_node.lua', { after = run }).status, 'ok')
+  test.equal(fs.exists(place .. 'settings.rpc.env'), false)
 end)

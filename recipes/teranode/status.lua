@@ -3,6 +3,7 @@
 --
 --   runbook run recipes/teranode/status
 
+local hints = require 'hints'
 local looking = require 'looking'
 local node = require 'node'
 
@@ -32,5 +33,5 @@ output { nodes = table.concat(texts) }
 if #problems > 0 then
   log(table.concat(texts)) -- a run that fails shows no outputs
   table.sort(problems)
-  fail { table.concat(problems, '; '), hint = 'runbook run recipes/teranode/logs -p service=NAME', final = true }
+  fail { table.concat(problems, '; '), hint = hints.local_recipe(p.folder, 'logs -p service=NAME'), final = true }
 end

@@ -3,6 +3,7 @@
 --
 --   runbook run recipes/teranode/three_nodes
 
+local configuration = require 'configuration'
 local containers = require 'containers'
 local machine = require 'machine'
 local node = require 'node'
@@ -15,6 +16,7 @@ local p = recipe {
     image = param.string { default = services.IMAGE, may_change = true, help = 'Teranode image' },
     images = param.path { required = false, help = 'image archive created by `docker save`, or a directory of such '
       .. 'archives' },
+    overrides = configuration.overrides_parameter(),
     folder = param.path { default = 'teranode', help = "directory for the nodes' files" },
     ports = param.integer {
       default = 12000, help = 'offset added to each host port of the first node; each additional node adds another '
@@ -35,13 +37,12 @@ step('look at this machine', function()
       .. 'recipes/teranode/binary -p nodes=3' .. has.text)
   end
 end)
-local chosen = services.choose(nil, 'regtest')
 local its = containers.project(p, 'three', { 'node1', 'node2', 'node3' })
 its.network = 'regtest'
 if p.images then
   containers.load_images(p.images)
 end
-local nodes = containers.write(its, chosen)
+local nodes = containers.write(its, configuration.services_for_copy(containers, its))
 containers.up(its, nodes)
 
 local found = { next = 'runbook run recipes/teranode/status' }

@@ -37,6 +37,7 @@ local function values_of(its, meets_others)
     listed[index] = {
       service = one.name, says = one.says, flag = one.flag, ports = table.concat(its.ports[one.name], ', '),
       needs = needs, has_needs = #needs > 0, is_awaited = one.name == 'blockchain',
+      has_settings = next(one.own_settings or {}) ~= nil,
     }
   end
   return {

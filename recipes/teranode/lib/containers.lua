@@ -3,6 +3,8 @@
 
 local compose = require 'compose'
 local compose_file = require 'compose_file'
+local configuration = require 'configuration'
+local definitions = require 'definitions'
 local dependencies = require 'dependencies'
 local docker = require 'docker'
 local eth = require 'eth'
@@ -14,6 +16,13 @@ local starting = require 'starting'
 
 local containers = {}
 
+--- Tells lib/configuration.lua that this file applies the settings of an overrides file.
+containers.SUPPORTS_OVERRIDES = true
+
+-- The address from Teranode's own settings for containers, which limits the connections of each service.
+local AEROSPIKE = 'aerospike://aerospike:3000/utxo-store?WarmUp=0&ConnectionQueueSize=16'
+  .. '&LimitConnectionsToQueueSize=true&MinConnectionsPerNode=8&set=utxo&externalStore=file:///app/data/external'
+
 --- Calls a function of the module compose for the project of a node.
 local function call(one, name, options)
   options.project, options.folder = one.project, one.place
@@ -23,8 +32,9 @@ end
 --- The ports of a service on this machine, in the words of compose.
 local function ports_of(its, index, offset)
   local ports = { ("'127.0.0.1:%d:8000'"):format(8000 + index + offset) }
+  local inside = (definitions.default(its.name) or its).ports -- an overrides file moves only the port on this machine
   for _, use in ipairs(its.published or {}) do
-    ports[#ports + 1] = ("'127.0.0.1:%d:%d'"):format(its.ports[use] + offset, its.ports[use])
+    ports[#ports + 1] = ("'127.0.0.1:%d:%d'"):format(its.ports[use] + offset, inside[use])
   end
   return ports
 end
@@ -53,6 +63,17 @@ local function make_passwords(p)
   end)
 end
 
+--- Returns the address of the node's Aerospike container. hashPrefix spreads large transactions over subdirectories.
+--- A node that already stores them in one directory keeps that layout, because Teranode would not find them otherwise.
+local function aerospike_url(one)
+  local path = one.folder .. '/settings.env'
+  local current = fs.exists(path) and fs.read(path):match "\nutxostore='(aerospike://aerospike:[^']*)'"
+  if current and not current:find 'hashPrefix' then
+    return AEROSPIKE
+  end
+  return AEROSPIKE .. '%3FhashPrefix=2'
+end
+
 --- The settings of one node, for the body of a step.
 local function settings_of(one, p, starts)
   local own = { queue = p.queue or 'kafka:9092', blockchain_store = p.blockchain_store, utxostore = p.utxostore }
@@ -63,7 +84,7 @@ local function settings_of(one, p, starts)
     own.blockchain_store, own.utxostore = own.blockchain_store or url, own.utxostore or url
   end
   if starts.aerospike then
-    own.utxostore = 'aerospike://aerospike:3000/utxo-store?set=utxo&externalStore=file:///app/data/external'
+    own.utxostore = aerospike_url(one)
   end
   return settings.own(one, own)
 end
@@ -85,6 +106,7 @@ local function describe(p, name, offset, chosen)
   local one = {
     name = name, folder = folder_of(p, name), way = 'containers', network = p.network,
     services = {}, health = {}, project = p.project, place = p.place, prefix = prefix,
+    definitions = definitions.storable(chosen),
     cli = {
       'docker', 'compose', '--project-name', p.project, '--project-directory', p.place, 'exec', '-T',
       prefix .. 'blockchain', 'teranode-cli',
@@ -119,32 +141,54 @@ function containers.project(p, place, names)
   return known
 end
 
+--- Writes settings.SERVICE.env for each service that has its own settings, and removes the files of other services.
+local function write_service_settings(one, compose_text)
+  for _, its in ipairs(one.definitions) do
+    local file, text = ('settings.%s.env'):format(its.name), definitions.own_settings_text { its }
+    if text == '' then
+      fs.remove(one.folder .. '/' .. file)
+    elseif compose_text:find(file, 1, true) then
+      fs.write(one.folder .. '/' .. file, text, { parents = true })
+    else
+      configuration.reject_copy 'templates/compose.yaml or lib/compose_file.lua'
+    end
+  end
+end
+
 --- Writes the files of nodes. Data, passwords and your own settings stay.
 --- @param p table names, place (the folder of the compose file), project, network, image, ports (added to each), and if
 ---   they are given blockchain_store, utxostore, queue
---- @param chosen teranode.Service[]
+--- @param chosen? teranode.Service[] default: resolved from the parameters services, archive and overrides
 --- @return teranode.Node[]
 function containers.write(p, chosen)
   if starts_of(p).postgres then
     make_passwords(p)
   end
   return step('write the compose file and the settings', function()
+    local config = { services = chosen, settings = {} }
+    if not chosen then
+      config = configuration.resolve(p, configuration.in_containers(containers, p))
+    end
     local nodes, files, values = {}, {}, {}
     for index, name in ipairs(p.names) do
-      nodes[index], files[index] = describe(p, name, p.ports + 2000 * (index - 1), chosen)
+      nodes[index], files[index] = describe(p, name, p.ports + 2000 * (index - 1), config.services)
+      nodes[index].settings = config.settings
       values[index] = settings_of(nodes[index], p, files[index].starts)
     end
     if #nodes > 1 then
       introduce(nodes, values)
     end
+    local compose_text = compose_file.text(p, files)
     for index, one in ipairs(nodes) do
+      write_service_settings(one, compose_text)
+      definitions.add_settings(values[index], config.services, config.settings)
       settings.write(one, values[index])
       node.write(one)
     end
     if files[1].starts.aerospike then
       fs.copy(recipe_file 'templates/aerospike.conf', p.place .. '/aerospike.conf')
     end
-    fs.write(p.place .. '/compose.yaml', compose_file.text(p, files))
+    fs.write(p.place .. '/compose.yaml', compose_text)
     return nodes
   end)
 end
@@ -192,6 +236,17 @@ function containers.load_images(path)
   end)
 end
 
+--- Removes the containers that never started, or that keep restarting. Compose creates a container on one network, and
+--- then connects it to the others. If it is interrupted in between, the next `up` starts the container as it is, and
+--- the container cannot reach its dependencies. Data is kept, because it is in named volumes.
+local function remove_incomplete(project)
+  for _, its in ipairs(project:status()) do
+    if its.state == 'created' or its.state == 'restarting' then
+      docker.command { 'rm', '--force', its.container, idempotent = true }
+    end
+  end
+end
+
 --- Starts all containers, in the order that the compose file has, and waits until the chain grows, unless all run
 --- already.
 --- @param p table project, place, patience
@@ -214,6 +269,7 @@ function containers.up(p, nodes)
     }
   end)
   step('start the containers', { timeout = '1h' }, function()
+    remove_incomplete(project)
     project:up { orphans = true }
   end)
   containers.wait_until_healthy(nodes, p.patience)

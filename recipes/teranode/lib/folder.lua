@@ -1,5 +1,6 @@
 -- What a node of this machine has in its folder: its settings, and a script for each process. All of it works by hand.
 
+local definitions = require 'definitions'
 local fs = require 'fs'
 local node = require 'node'
 local peers = require 'peers'
@@ -9,6 +10,9 @@ local settings = require 'settings'
 
 local folder = {}
 
+--- Tells lib/configuration.lua that this file applies the settings of an overrides file.
+folder.SUPPORTS_OVERRIDES = true
+
 local SCRIPT = [[
 #!/bin/sh
 # %s
@@ -16,7 +20,7 @@ local SCRIPT = [[
 node='%s'
 set -a
 . "$node/settings.env"
-. "$node/local.env"
+%s. "$node/local.env"
 %sset +a
 cd "$LD_LIBRARY_PATH"
 exec ./%s
@@ -44,7 +48,7 @@ local function describe(p, name, offset, chosen, program)
   local one = {
     name = name, folder = path, way = p.supervisor == 'systemd' and 'units' or 'processes', network = p.network,
     program = program, offset = offset, services = {}, processes = {}, health = {}, ports = {},
-    cli = { path .. '/cli' },
+    cli = { path .. '/cli' }, definitions = definitions.storable(chosen),
   }
   for index, its in ipairs(chosen) do
     local process_name = p.apart and its.name or 'teranode'
@@ -68,12 +72,11 @@ local function settings_of(one, p)
   local values = settings.own(one, p)
   values.DATADIR, values.dataFolder = one.folder .. '/data', one.folder .. '/data'
   values.LD_LIBRARY_PATH = one.program
-  for _, its in ipairs(services.all) do
+  local all = definitions.merge(one.definitions)
+  for _, its in ipairs(all) do
     addresses_of(its, one.offset, values)
-    for key, value in pairs(its.settings or {}) do
-      values[key] = value
-    end
   end
+  definitions.add_settings(values, all)
   return values
 end
 
@@ -84,22 +87,25 @@ local function write(one, values)
   fs.make_directory(one.folder .. '/data')
   fs.make_directory(one.folder .. '/start')
   settings.write(one, values)
-  local function script(path, says, own, words)
-    fs.write(one.folder .. '/' .. path, SCRIPT:format(says, one.folder, own, words), { mode = '0755' })
+  local function script(path, says, list, addresses, command)
+    local text = SCRIPT:format(says, one.folder, definitions.own_settings_text(list), addresses, command)
+    fs.write(one.folder .. '/' .. path, text, { mode = '0755' })
   end
   for _, name in ipairs(node.processes(one)) do
-    local flags, own = {}, {}
+    local list, flags, own = {}, {}, {}
     for index, its in ipairs(one.processes[name]) do
-      flags[index] = ('-%s=1'):format(services.find(its).flag)
+      list[index] = definitions.of(one, its)
+      flags[index] = ('-%s=1'):format(list[index].flag)
     end
     for key, value in pairs(addresses_of({ ports = one.ports[name], addresses = services.COMMON.addresses }, 0, {})) do
       own[#own + 1] = ("%s='%s'\n"):format(key, value)
     end
     table.sort(own)
-    script('start/' .. name, ('Starts %s of the Teranode node %s.'):format(name, one.name), table.concat(own),
+    script('start/' .. name, ('Starts %s of the Teranode node %s.'):format(name, one.name), list, table.concat(own),
       'teranode.run -all=0 ' .. table.concat(flags, ' '))
   end
-  script('cli', ('Asks the Teranode node %s: %s/cli getfsmstate'):format(one.name, one.folder), '', 'teranode-cli "$@"')
+  script('cli', ('Asks the Teranode node %s: %s/cli getfsmstate'):format(one.name, one.folder), {}, '',
+    'teranode-cli "$@"')
 end
 
 --- Introduces nodes to each other.
@@ -110,7 +116,7 @@ local function introduce(nodes, values)
   local own = process.run({ 'hostname', '-I', reads = true, quiet = true, check = false }).text
   local host = own:match '%d+%.%d+%.%d+%.%d+' or '127.0.0.1'
   for index, one in ipairs(nodes) do
-    local port = services.find('asset').ports.http + one.offset
+    local port = definitions.of(one, 'asset').ports.http + one.offset
     values[index].asset_httpListenAddress = '0.0.0.0:' .. port
     values[index].asset_httpPublicAddress = ('http://%s:%d/api/v1'):format(host, port)
   end
@@ -152,6 +158,7 @@ function folder.write(nodes, p)
     introduce(nodes, values)
   end
   for index, one in ipairs(nodes) do
+    definitions.add_settings(values[index], {}, one.settings)
     write(one, values[index])
     node.write(one)
   end

@@ -98,16 +98,22 @@ function M.docker(told)
   }
 end
 
+--- Returns the templates, for the `files` option of test.run.
+--- @return table<string, string>
+function M.templates()
+  local files = {}
+  for _, name in ipairs { 'compose.yaml', 'aerospike.conf', 'check_dependency.sh', 'find_secrets.awk' } do
+    local path = ('%s/templates/%s'):format(recipe_folder(), name)
+    files[path] = fs.read(path)
+  end
+  return files
+end
+
 --- What a recipe is tested with.
 --- @param docker table of M.docker
 --- @param params? table
 function M.options(docker, params)
-  local files = {}
-  for _, name in ipairs { 'compose.yaml', 'aerospike.conf' } do
-    local path = ('%s/templates/%s'):format(recipe_folder(), name)
-    files[path] = fs.read(path)
-  end
-  return { params = params, files = files, calls = { docker } }
+  return { params = params, files = M.templates(), calls = { docker } }
 end
 
 return M

@@ -1,8 +1,8 @@
 -- What `status` says of a node.
 
+local definitions = require 'definitions'
 local node = require 'node'
 local process = require 'process'
-local services = require 'services'
 local state = require 'state'
 local time = require 'time'
 local ways = require 'ways'
@@ -65,8 +65,9 @@ function looking.at(one, patience)
     local its, place = running[name] or running.teranode, one.health[name]
     local is_ready, why = false, 'it does not run'
     if its.runs then
-      pages[place] = pages[place] or node.health_page(one, name)
-      is_ready, why = node.read_health(pages[place], services.find(name).flag)
+      pages[place] = pages[place] or { node.health_page(one, name) }
+      local body, failure = unpack(pages[place])
+      is_ready, why = node.read_health(body, definitions.of(one, name).flag, failure)
     end
     lines[#lines + 1] = ('\n   %-18s %s'):format(name, is_ready and 'ready' or why)
     if not is_ready then

@@ -2,6 +2,9 @@
 -- (lib/node.lua) that is asked inside of its pods: nothing of it has to be reachable from here.
 
 local cluster = require 'cluster'
+local cluster_services = require 'cluster_services'
+local definitions = require 'definitions'
+local hints = require 'hints'
 local json = require 'json'
 local kubectl = require 'kubectl'
 local node = require 'node'
@@ -9,6 +12,9 @@ local order = require 'order'
 local services = require 'services'
 
 local miner = {}
+
+--- Tells lib/configuration.lua that this file finds the services that an overrides file adds.
+miner.SUPPORTS_OVERRIDES = true
 
 --- Where the operator is.
 miner.HOME = 'teranode-operator'
@@ -102,24 +108,21 @@ function miner.find(home)
     }) do
       local config = home:in_namespace(object.metadata.namespace):get('configmap/' .. object.spec.configMapName)
       list[index] = {
-        name = object.metadata.name, network = config.data.network, image = object.spec.image, services = {},
+        name = object.metadata.name, network = config.data.network, image = object.spec.image,
+        services = cluster_services.enabled(object), custom = cluster_services.custom(object),
         is_stopped = object.spec.enabled == false,
       }
       local previous = (object.metadata.annotations or {})[cluster.PREVIOUS]
       list[index].previous = previous ~= '' and previous or nil
-      for _, its in ipairs(services.all) do
-        if object.spec[its.kubernetes.spec].enabled then
-          table.insert(list[index].services, its.name)
-        end
-      end
     end
     return list[1] and list or fail {
-      'there are no miners in this cluster', hint = 'runbook run recipes/teranode/environment', final = true,
+      'there are no miners in this cluster', hint = hints.cluster_recipe(home, 'environment'), final = true,
     }
   end)
   local miners = {}
   for index, one in ipairs(found) do
-    miners[index] = miner.of(home, one.name, one.network, services.choose(one.services, one.network))
+    local list = definitions.choose(one.custom or {}, one.services, one.network)
+    miners[index] = miner.of(home, one.name, one.network, list)
     miners[index].image, miners[index].previous, miners[index].is_stopped = one.image, one.previous, one.is_stopped
   end
   return miners
@@ -148,6 +151,16 @@ function miner.choose(miners, names)
   }
 end
 
+--- Returns the command that upgrades a testing environment, or the production node that `object` describes.
+local function upgrade_command(home, object, image)
+  local arguments = 'upgrade -p image=' .. image
+  local config = home:in_namespace(object.metadata.namespace):get('configmap/' .. object.spec.configMapName)
+  if config.data.network ~= 'regtest' then
+    arguments = arguments .. ' -p miners=' .. object.metadata.name
+  end
+  return hints.cluster_recipe(home, arguments)
+end
+
 --- Returns what new miners run, for the body of a step: what was asked for, or what another one runs. Where one that is
 --- there runs something else than was asked for the run ends, since an upgrade needs more care.
 --- @param home kubectl.Cluster
@@ -163,7 +176,7 @@ function miner.image(home, names, wanted)
     if object and wanted and found ~= wanted then
       fail {
         ('%s runs %s, which is not the requested image'):format(name, found), exit = 2, final = true,
-        hint = ('to change the image: runbook run recipes/teranode/upgrade -p image=%s'):format(wanted),
+        hint = 'to change the image: ' .. upgrade_command(home, object, wanted),
       }
     end
   end
@@ -180,9 +193,8 @@ function miner.write_settings(one, name, write)
   write()
   local after = one.place:get(name)
   if before and before.metadata.resourceVersion ~= after.metadata.resourceVersion then
-    log(('%s has new settings. To apply them, run: runbook run recipes/teranode/restart -p miner=%s -p '
-      .. 'service=blockchain')
-      :format(one.name, one.name))
+    local restart = hints.cluster_recipe(one.place, ('restart -p miner=%s -p service=blockchain'):format(one.name))
+    log(('%s has new settings. To apply them, run: %s'):format(one.name, restart))
   end
 end
 
@@ -195,6 +207,20 @@ function miner.configure(one, values)
   end)
 end
 
+--- Returns whether a deployment's container has all of these environment variables.
+local function has_variables(deployment, variables)
+  local values = {}
+  for _, variable in ipairs(deployment.spec.template.spec.containers[1].env or {}) do
+    values[variable.name] = variable.value
+  end
+  for name, value in pairs(variables) do
+    if (values[name] or '') ~= value then -- Kubernetes omits empty values
+      return false
+    end
+  end
+  return true
+end
+
 --- Returns why a deployment is not yet what the Cluster asks for; nil if it is.
 local function difference(deployment, spec, its)
   local wanted = spec[its.kubernetes.spec].spec.deploymentOverrides or {}
@@ -204,6 +230,8 @@ local function difference(deployment, spec, its)
     return 'has a different image'
   elseif wanted.replicas and deployment.spec.replicas ~= wanted.replicas then
     return 'has a different number of pods'
+  elseif not has_variables(deployment, its.own_settings or {}) then
+    return 'has different settings'
   end
 end
 
@@ -216,11 +244,12 @@ end
 
 --- Waits until the operator has written down what the Cluster of a miner asks for. Its own word for that does not tell
 --- whether it has seen the newest.
---- @return table<string, true> deployments whose pods were ready then
-local function wait_for_operator(one, list)
-  local reason, is_ready = nil, {} -- which an interruption forgets
+--- @return table<string, true> ready the deployments that were already rolled out. This only saves requests, so it is
+---   not recorded: if a resumed run replays the wait, the set is empty and the caller checks every rollout.
+local function wait_for_operator(one, list, patience)
+  local reason, is_ready = nil, {}
   wait_until('the operator has seen it', {
-    timeout = '5m',
+    timeout = patience,
     every = '1s',
     why = function()
       return reason
@@ -252,7 +281,13 @@ local function health(one, its)
     'wget', '-qO-', '--content-on-error', 'http://localhost:8000/health/readiness',
     object = 'deployment/' .. its.kubernetes.deployment, reads = true, check = false, timeout = '20s',
   }
-  return node.read_health(answer.stdout, its.flag)
+  local failure
+  if answer.code == 8 then -- wget's exit status for an HTTP error response
+    failure = 'an HTTP error status'
+  elseif answer.code ~= 0 then
+    failure = 'its health page does not answer'
+  end
+  return node.read_health(answer.stdout, its.flag, failure)
 end
 
 --- Waits until services of a miner are as its Cluster says, run, and call themselves healthy; for the body of a step.
@@ -261,7 +296,7 @@ end
 --- @param list teranode.Service[]
 --- @param patience string for each of them
 function miner.wait(one, list, patience)
-  local is_ready = wait_for_operator(one, list)
+  local is_ready = wait_for_operator(one, list, patience)
   for _, its in ipairs(list) do
     if not is_ready[its.kubernetes.deployment] then
       one.place:rollout_status { 'deployment/' .. its.kubernetes.deployment, timeout = patience }

@@ -2,6 +2,8 @@
 -- chain.
 
 local cluster = require 'cluster'
+local definitions = require 'definitions'
+local fs = require 'fs'
 local json = require 'json'
 local services = require 'services'
 local test = require 'test'
@@ -9,6 +11,8 @@ local test = require 'test'
 local M = {
   --- Services that make blocks, and no others: tests are faster so.
   FEW = { 'blockchain', 'blockassembly', 'propagation', 'blockvalidation', 'rpc' },
+  --- The image in the operator's chart that gcr.io has deleted.
+  DELETED_PROXY = 'gcr.io/kubebuilder/kube-rbac-proxy:v0.15.0',
 }
 
 local CRD = {
@@ -30,14 +34,16 @@ local function deployment(object, its)
     spec = {
       replicas = overrides.replicas, strategy = overrides.strategy, selector = { matchLabels = { app = name } },
       template = {
-        metadata = { labels = { app = name } }, spec = { containers = { { name = name, image = object.spec.image } } },
+        metadata = { labels = { app = name } },
+        spec = { containers = { { name = name, image = object.spec.image, env = overrides.env } } },
       },
     },
   }
 end
 
---- What the program in the pods says. All miners have the same chain, but for those in `alone`.
---- @param world { states: table<string, string>, blocks: integer, refuse?: table<string, string>, alone?: table }
+--- Mocks the program in the pods. All miners have the same chain, except those in `alone`. Those in `down` do not
+--- respond to JSON-RPC. `health` replaces the response of every health page.
+--- @param world { states: table<string, string>, blocks: integer, alone?: table, down?: table, health?: table }
 local function program(world)
   local methods = {
     getblockhash = function(_, params)
@@ -71,6 +77,8 @@ local function program(world)
       end
       world.states[name] = world.targets[target]
       return 'FSM state set to: ' .. world.states[name] .. '\n'
+    elseif command == 'wget' and world.health then
+      return world.health
     elseif command == 'wget' then
       local its = call.object:match '/(.*)'
       local is_idle = (world.states[name] or 'IDLE') == 'IDLE' and its ~= 'blockchain'
@@ -78,6 +86,8 @@ local function program(world)
       return json.encode(sick and {
         status = '503', services = { { dependencies = { { resource = 'Kafka', status = '503', error = sick } } } },
       } or { status = '200' })
+    elseif world.down and world.down[name] then
+      return { code = 4, stderr = 'Connection refused' }
     end
     local asked = json.decode(call.argv[#call.argv])
     return json.encode { id = 'runbook', result = methods[asked.method](name, asked.params) }
@@ -109,7 +119,8 @@ end
 
 --- Plays a cluster. `calls` are its answers; `world` can be changed between runs, `objects()` is what there is, and
 --- `releases` those of helm; `change(name, spec)` is what a person does to a miner by hand.
---- @param options? table { miners = names of those that run, broken = images that cannot be pulled, world = table }
+--- @param options? table { miners = names of those that run, broken = images that cannot be pulled, world = table,
+---   proxy = the proxy image in the operator's chart }
 --- @return { calls: table, world: table, objects: fun(): table, releases: table, change: function }
 function M.cluster(options)
   options = options or {}
@@ -138,7 +149,7 @@ function M.cluster(options)
     local name = ('cluster.teranode.bsvblockchain.org/%s'):format(namespace)
     local object = get { object = name, namespace = namespace, context = call.context, at = call.at }
     local wanted = {}
-    for _, its in ipairs(services.all) do
+    for _, its in ipairs(definitions.merge(definitions.OPTIONAL)) do
       if object and object.spec.enabled and object.spec[its.kubernetes.spec].enabled then
         wanted[#wanted + 1] = deployment(object, its)
       elseif not object or not object.spec.enabled then
@@ -167,6 +178,11 @@ function M.cluster(options)
     end,
     ['helm.status'] = function(call)
       return releases[call.namespace .. '/' .. call.release]
+    end,
+    ['helm.run'] = function(call) -- helm pull
+      local path = ('%s/%s/teranode-operator/templates/deployment.yaml'):format(call.folder, call.argv[#call.argv])
+      fs.write(path, 'image: ' .. (options.proxy or M.DELETED_PROXY), { parents = true })
+      return {}
     end,
     ['helm.upgrade'] = function(call)
       local key = call.namespace .. '/' .. call.release

@@ -1,6 +1,7 @@
 -- A node that runs, whatever runs it: what its folder says of it, its health pages, its state machine and its height.
 
 local fs = require 'fs'
+local hints = require 'hints'
 local http = require 'http'
 local json = require 'json'
 local jsonrpc = require 'jsonrpc'
@@ -14,6 +15,8 @@ local node = {}
 --- @field way 'processes'|'units'|'compose' the file of lib/ that runs it
 --- @field network string
 --- @field services string[] names, in the order of lib/services.lua
+--- @field definitions? teranode.Service[] of these services; default: those of lib/services.lua
+--- @field settings? table<string, string> node-wide settings from its teranode.Configuration
 --- @field health table<string, string> by service: where its health page is, as http://127.0.0.1:8000
 --- @field rpc? string URL
 --- @field asset? string URL of the API and the dashboard
@@ -214,7 +217,7 @@ function node.leave_idle(one)
   if not state or state == 'IDLE' then
     fail {
       ('the state machine of %s did not leave IDLE: %s'):format(one.name, said:match '([^\n]+)\n*$' or 'no output'),
-      hint = 'check the log with: runbook run recipes/teranode/logs -p service=blockchain; then runbook resume',
+      hint = ('check the log with: %s; then runbook resume'):format(hints.blockchain_log(one)),
     }
   end
   return state
@@ -243,21 +246,20 @@ local function gather(page, reasons)
   return is_inner
 end
 
---- Reads the text of a health page. The page answers with status 200 whatever it says: the text has the truth.
---- @param text string '' where nothing answers
---- @param flag? string that of a service: what it says of this one, where several share a process
---- @return boolean is_ready
---- @return string why it is not
-function node.read_health(text, flag)
-  if text == '' then
-    return false, 'its health page does not answer'
-  end
+local function excerpt(text)
+  return (text:gsub('%s+', ' '):sub(1, 300))
+end
+
+--- Returns whether the body of a health page reports readiness, and if not, the reason.
+local function read_body(text, flag)
   local is_json, page = pcall(json.decode, text)
-  if not is_json then -- an error with quotes in it is not escaped there
-    return not text:find '"status": *"503"', (text:gsub('%s+', ' '):sub(1, 300))
+  if not is_json or type(page) ~= 'table' then -- Teranode does not escape quotes in its error messages
+    return text:find '"status": *"200"' ~= nil and not text:find '"status": *"503"', excerpt(text)
   end
   for _, part in ipairs(flag and page.services or {}) do
-    page = part.service:lower() == flag and part or page
+    if tostring(part.service):lower() == flag then
+      page = part
+    end
   end
   if tostring(page.status) == '200' then
     return true, ''
@@ -267,15 +269,45 @@ function node.read_health(text, flag)
   return false, reasons[1] and table.concat(reasons, ', ') or 'status ' .. tostring(page.status)
 end
 
---- Returns the text of a health page, for the body of a step; '' where nothing answers.
+--- Interprets a health page. Teranode 0.11 responds with HTTP status 200 even if it is not ready, so both the HTTP
+--- status and the body must report readiness.
+--- @param text string the body; '' if there was no response
+--- @param flag? string selects one service's part of the page, if several share a process
+--- @param failure? string how the request failed, such as 'HTTP status 503'
+--- @return boolean is_ready
+--- @return string reason why it is not ready
+function node.read_health(text, flag, failure)
+  if text == '' then
+    return false, failure or 'its health page does not answer'
+  end
+  local is_ready, reason = read_body(text, flag)
+  if is_ready and failure then
+    local is_process_ready, cause = read_body(text)
+    if is_process_ready then
+      return false, failure
+    end
+    return false, ('%s for its process: %s'):format(failure, cause)
+  end
+  return is_ready, reason
+end
+
+--- Requests a health page. Call it inside a step.
 --- @param one teranode.Node
 --- @param service string
---- @return string
+--- @return string body '' if there was no response
+--- @return string? failure set if the HTTP status is not 200
 function node.health_page(one, service)
-  local answers, answer = pcall(http.get, one.health[service] .. '/health/readiness', {
+  local responded, response = pcall(http.get, one.health[service] .. '/health/readiness', {
     expect = { 200, 503 }, decode = 'text', timeout = '10s',
   })
-  return answers and (answer.value or answer.body) or ''
+  local body, status = '', (response.detail or {}).status
+  if responded then
+    body, status = response.value or response.body or '', response.status
+  end
+  if status and status ~= 200 then
+    return body, 'HTTP status ' .. status
+  end
+  return body
 end
 
 --- Asks a health page, for the body of a step.
@@ -284,7 +316,8 @@ end
 --- @return boolean is_ready
 --- @return string why it is not
 function node.health(one, service)
-  return node.read_health(node.health_page(one, service))
+  local body, failure = node.health_page(one, service)
+  return node.read_health(body, nil, failure)
 end
 
 --- Waits until each of a list has been as it should be once, one after another.

@@ -2,7 +2,9 @@
 -- its chart makes there what pods need to start: a miner that is forgotten ends at its next restart.
 
 local cluster = require 'cluster'
+local fs = require 'fs'
 local miner = require 'miner'
+local process = require 'process'
 
 local operator = {}
 
@@ -11,6 +13,13 @@ operator.CHART = 'oci://ghcr.io/bsv-blockchain/helm/teranode-operator'
 operator.VERSION = '0.2.1'
 
 local RELEASE = 'teranode-operator'
+
+-- Chart 0.2.1 hard-codes this image, which gcr.io has deleted. The same image is available from registry.k8s.io.
+local DELETED_PROXY = 'gcr.io/kubebuilder/kube-rbac-proxy:v0.15.0'
+local PROXY = 'registry.k8s.io/kubebuilder/kube-rbac-proxy:v0.15.0'
+
+-- The directory for the corrected copy of the chart, relative to the project root.
+local CHART_COPY = 'teranode/operator-chart'
 
 --- Returns parameters of a recipe, with those of the operator.
 --- @param more table
@@ -23,7 +32,58 @@ function operator.parameters(more)
     required = false, help = 'chart version; defaults to the installed version or, for a new installation, '
       .. 'to ' .. operator.VERSION,
   }
+  more.operator_proxy = param.string {
+    default = PROXY, may_change = true, help = "image that replaces the chart's " .. DELETED_PROXY,
+  }
   return more
+end
+
+--- Copies a chart from a directory, an archive or a registry into CHART_COPY.
+local function copy_chart(releases, chart, version)
+  fs.remove(CHART_COPY, { recursive = true })
+  fs.make_directory(CHART_COPY)
+  if fs.exists(chart .. '/Chart.yaml') then
+    fs.copy(chart .. '/.', CHART_COPY .. '/chart')
+  elseif fs.exists(chart) then
+    process.run { 'tar', '-xzf', chart, '-C', CHART_COPY, idempotent = true }
+  else
+    releases:run { 'pull', chart, '--version', version, '--untar', '--untardir', CHART_COPY, idempotent = true }
+  end
+end
+
+--- Returns the chart to install: the given one or, if it uses the deleted image, a copy that uses `proxy` instead.
+--- No chart value sets that image. Call it inside a step.
+local function installable_chart(releases, chart, version, proxy)
+  if proxy == DELETED_PROXY then -- the cluster has a mirror of it
+    return chart
+  end
+  copy_chart(releases, chart, version)
+  local result = chart
+  for _, file in ipairs(fs.glob('*/templates/*.yaml', { root = CHART_COPY })) do
+    local path = CHART_COPY .. '/' .. file
+    local text, count = fs.read(path):gsub(DELETED_PROXY:gsub('%p', '%%%0'), proxy)
+    if count > 0 then
+      log(('replacing the deleted image %s with %s'):format(DELETED_PROXY, proxy))
+      fs.write(path, text)
+      result = CHART_COPY .. '/' .. file:match '^[^/]+'
+    end
+  end
+  return result
+end
+
+--- Replaces the deleted image in an installed operator, whose pod could not start on a node that has not cached it.
+local function repair_installation(home, proxy)
+  for _, deployment in ipairs(home:list { 'deployments' }) do
+    for _, container in ipairs(deployment.spec.template.spec.containers) do
+      if container.image == DELETED_PROXY and proxy ~= DELETED_PROXY then
+        local object = 'deployment/' .. deployment.metadata.name
+        local containers = { { name = container.name, image = proxy } }
+        log(('replacing the deleted image %s with %s'):format(DELETED_PROXY, proxy))
+        home:patch { object, patch = { spec = { template = { spec = { containers = containers } } } } }
+        home:rollout_status { object }
+      end
+    end
+  end
 end
 
 --- Makes a namespace for a miner. One that is there already is not taken for ours.
@@ -60,7 +120,7 @@ end
 --- Makes the namespaces of miners, and has the operator watch them.
 --- @param home kubectl.Cluster
 --- @param releases helm.Cluster the namespace of the operator
---- @param p table parameters operator, operator_version
+--- @param p table parameters operator, operator_version, operator_proxy
 --- @param names string[] of the miners
 function operator.watch(home, releases, p, names)
   each('make the namespace', { miner.HOME, unpack(names) }, function(name)
@@ -71,10 +131,12 @@ function operator.watch(home, releases, p, names)
     local wanted, seen = watched(home, there and there.values, names)
     local version = there and there.status == 'deployed' and there.chart:match '%-(%d[%w.+-]*)$'
     if version and wanted == seen and (p.operator_version or version) == version then
+      repair_installation(home, p.operator_proxy)
       return log 'the operator already watches these namespaces'
     end
+    version = p.operator_version or version or operator.VERSION
     releases:upgrade {
-      RELEASE, p.operator, version = p.operator_version or version or operator.VERSION, crds = true,
+      RELEASE, installable_chart(releases, p.operator, version, p.operator_proxy), version = version, crds = true,
       reuse_values = true, values = { deployment = { env = { watch_namespace = wanted } } },
     }
   end)
@@ -85,7 +147,8 @@ end
 --- @param releases helm.Cluster the namespace of the operator
 --- @param chart string
 --- @param name string
-function operator.forget(home, releases, chart, name)
+--- @param proxy? string the operator_proxy parameter
+function operator.forget(home, releases, chart, name, proxy)
   local there = releases:status(RELEASE)
   if not there then
     return
@@ -94,8 +157,9 @@ function operator.forget(home, releases, chart, name)
   if wanted == '' then -- which would mean all namespaces
     releases:uninstall(RELEASE)
   elseif wanted ~= seen then
+    local version = there.chart:match '%-(%d[%w.+-]*)$'
     releases:upgrade {
-      RELEASE, chart, version = there.chart:match '%-(%d[%w.+-]*)$', reuse_values = true,
+      RELEASE, installable_chart(releases, chart, version, proxy or PROXY), version = version, reuse_values = true,
       values = { deployment = { env = { watch_namespace = wanted } } },
     }
   end

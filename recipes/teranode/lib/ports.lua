@@ -1,7 +1,7 @@
 -- The ports of this machine that processes are about to take.
 
+local definitions = require 'definitions'
 local process = require 'process'
-local services = require 'services'
 
 local ports = {}
 
@@ -14,7 +14,7 @@ local function wanted_by(one, name)
     wanted[port] = ('%s (%s)'):format(name, use)
   end
   for _, its in ipairs(one.processes[name]) do
-    for use, port in pairs(services.find(its).ports) do
+    for use, port in pairs(definitions.of(one, its).ports) do
       wanted[port + one.offset] = ('%s (%s)'):format(its, use)
     end
   end

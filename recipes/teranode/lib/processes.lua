@@ -11,6 +11,9 @@ local processes = {}
 
 local PREFIX = 'teranode/processes/'
 
+-- How long a process may take to shut down before it gets the next signal.
+local GRACE = '1m'
+
 local function full_name(one, name)
   return one.name .. '.' .. name
 end
@@ -32,25 +35,13 @@ local function known(one, name)
   return { folder = one.folder, run = found.value.run or found.run, stamp = found.value.stamp }
 end
 
---- The services of a run, by their full names: where each logs, and its pid if it lives. Fails if nobody can tell.
---- @return table<string, { pid: string?, log: string }>
-local function services_of(run)
-  local found = {}
-  local said = process.run { 'runbook', 'services', run, reads = true, quiet = true, check = false }
-  if said.code ~= 0 and said.code ~= 2 then -- 2: the run was removed, and all that it had started
-    fail { ('cannot list the services started by run %s: %s'):format(run, said.stderr), transient = true }
+--- Returns a process's status, as service.status does. `record` is the result of `known`.
+local function status_of(one, name, record)
+  if not record then
+    return { running = false, supervised = false }
   end
-  for name, status, log_file in said.stdout:gmatch '([^%s]+) +([^\n]*)  log ([^\n]+)' do
-    found[name] = { pid = status:match '^running +pid (%d+)', log = log_file }
-  end
-  return found
+  return service.status { full_name(one, name), run = record.run }
 end
-
-local FINISH = [[
-run=$0 pids= code=0
-for name; do runbook services stop "$run" "$name" & pids="$pids $!"; done
-for pid in $pids; do wait "$pid" || code=1; done
-exit $code]]
 
 --- Returns whether a process runs with its present settings and program, for the body of a step.
 --- @param one teranode.Node
@@ -61,27 +52,28 @@ function processes.runs(one, name)
   if not before or before.stamp ~= folder.stamp(one, name) then
     return false
   end
-  local its = services_of(before.run)[full_name(one, name)]
-  return its ~= nil and its.pid ~= nil
+  return status_of(one, name, before).running
 end
 
---- Starts a process unless it runs, for the body of a step. With other settings, or another program, it begins anew.
+--- Starts a process unless it is supervised, and restarts it if its settings or program changed. Call it inside a step.
 --- @param one teranode.Node
 --- @param name string
 function processes.start(one, name)
   local before, key, stamp = known(one, name), PREFIX .. full_name(one, name), folder.stamp(one, name)
-  local its = before and services_of(before.run)[full_name(one, name)]
-  if not its or not its.pid then
+  local status = status_of(one, name, before)
+  if not before or not status.supervised then
     state.put(key, { folder = one.folder, stamp = stamp })
     service.start {
-      one.folder .. '/start/' .. name, name = full_name(one, name), restart = 'always', grace = '1m',
+      one.folder .. '/start/' .. name, name = full_name(one, name), restart = 'always', grace = GRACE,
     }
   elseif before.stamp ~= stamp then
     log 'restarting: the settings or the program changed'
-    process.run { -- the supervisor starts again what has ended
-      'sh', '-c', 'kill "$0"; while kill -0 "$0" 2>/dev/null; do sleep 0.1; done', its.pid, idempotent = true,
-      quiet = true, check = false, timeout = '2m',
-    }
+    if status.running then -- otherwise the supervisor is about to start it, with the changed files
+      process.run { -- the supervisor restarts it
+        'sh', '-c', 'kill "$0"; while kill -0 "$0" 2>/dev/null; do sleep 0.1; done', tostring(status.pid),
+        idempotent = true, quiet = true, check = false, timeout = '2m',
+      }
+    end
     before.stamp = stamp
     state.put(key, before)
   else
@@ -89,18 +81,14 @@ function processes.start(one, name)
   end
 end
 
---- Returns what has become of each process, for the body of a step.
+--- Returns the state of each process. `supervised` is also true between two restarts. Call it inside a step.
 --- @param one teranode.Node
---- @return table<string, { runs: boolean }>
+--- @return table<string, { runs: boolean, supervised: boolean }>
 function processes.look(one)
-  local found, by_run = {}, {}
+  local found = {}
   for _, name in ipairs(node.processes(one)) do
-    local before = known(one, name)
-    if before then
-      by_run[before.run] = by_run[before.run] or services_of(before.run)
-    end
-    local its = before and by_run[before.run][full_name(one, name)]
-    found[name] = { runs = its ~= nil and its.pid ~= nil }
+    local status = status_of(one, name, known(one, name))
+    found[name] = { runs = status.running, supervised = status.supervised }
   end
   return found
 end
@@ -112,32 +100,23 @@ end
 --- @return string[]
 function processes.logs(one, name, lines)
   local before = known(one, name)
-  local its = before and services_of(before.run)[full_name(one, name)]
-  return its and process.run({
-    'tail', '-n', tostring(lines), its.log, reads = true, quiet = true, check = false, decode = 'lines',
-  }).value or {}
+  if not before then
+    return {}
+  end
+  return service.logs { full_name(one, name), run = before.run, lines = lines }
 end
 
---- Ends all processes at once, for the body of a step. Fails if one does not end.
+--- Stops all processes of a node in parallel. Call it inside a step.
 --- @param one teranode.Node
 function processes.stop(one)
-  local by_run, runs = {}, {}
-  for _, name in ipairs(node.processes(one)) do
-    local run = (known(one, name) or {}).run
-    if run and not by_run[run] then
-      by_run[run], runs[#runs + 1] = services_of(run), run
+  local names = node.processes(one)
+  each('stop the process', names, { jobs = #names, keep_going = true }, function(name)
+    local before = known(one, name)
+    if before then
+      service.stop { full_name(one, name), run = before.run, grace = GRACE }
     end
-  end
-  for _, run in ipairs(runs) do
-    local call = { 'sh', '-c', FINISH, run, idempotent = true }
-    for _, name in ipairs(node.processes(one)) do
-      call[#call + 1] = by_run[run][full_name(one, name)] and full_name(one, name)
-    end
-    process.run(call)
-  end
-  for _, name in ipairs(node.processes(one)) do
     state.put(PREFIX .. full_name(one, name), {})
-  end
+  end)
 end
 
 --- Says what a node has on disk, for the body of a step.

@@ -14,46 +14,20 @@ local HARMLESS = table.concat({
   '[A-Za-z_0-9]*(_PORT|Address|Addresses|ListenAddress|_url|_address))$',
 }, '|')
 
--- Reads settings.env and local.env. `show` prints them without secrets, `secrets` prints these: each value, its parts,
--- and the password of a URL, also as it is meant; `short` prints the names of those that are too short to be found.
-local READ = [==[
-cat "$NODE/settings.env" "$NODE/local.env" | awk -v harmless="$HARMLESS" -v what="$WHAT" '
-function decoded(text,   at, found) {
-  while ((at = match(text, /%[0-9A-Fa-f][0-9A-Fa-f]/))) {
-    found = found substr(text, 1, at - 1) sprintf("%c", number(substr(text, at + 1, 2)))
-    text = substr(text, at + 3)
-  }
-  return found text
-}
-function number(hex) {
-  hex = toupper(hex)
-  return 16 * (index("0123456789ABCDEF", substr(hex, 1, 1)) - 1) + index("0123456789ABCDEF", substr(hex, 2, 1)) - 1
-}
-function tell(text) { if (length(text) >= 6) print text }
-/^[A-Za-z_][A-Za-z_0-9.]*=/ {
-  key = substr($0, 1, index($0, "=") - 1)
-  value = substr($0, index($0, "=") + 1)
-  if (value ~ /^\047.*\047$/ || value ~ /^".*"$/) value = substr(value, 2, length(value) - 2)
-  has_login = match(value, /:\/\/[^\/]*@/)
-  login = substr(value, RSTART + 3, RLENGTH - 4)
-  is_secret = (has_login || key !~ harmless) && value !~ /^(true|false|[0-9.]*)$/
-  if (what == "show") {
-    scheme = value ~ /^[a-z]+:\/\// ? substr(value, 1, index(value, "/") + 1) : ""
-    print key "=" (is_secret ? scheme "(left out)" : value)
-  } else if (is_secret && what == "short") {
-    if (length(has_login ? substr(login, index(login, ":") + 1) : value) < 6) print key
-  } else if (is_secret) {
-    tell(value)
-    if (has_login) { tell(substr(login, index(login, ":") + 1)); tell(decoded(substr(login, index(login, ":") + 1))) }
-    else { count = split(value, parts, /[|, ]+/); for (i = 1; i <= count; i++) tell(parts[i]) }
-  }
-}'
-]==]
+local READ = [[
+cat "$NODE/settings.env" "$NODE/local.env" | awk -v harmless="$HARMLESS" -v what="$WHAT" -f "$PROGRAM"]]
 
+--- Runs templates/find_secrets.awk on a node's settings, and returns its lines. That file describes `what`.
 local function read(one, what, options)
+  local harmless = HARMLESS
+  for key in pairs(one.settings or {}) do -- an overrides file cannot contain credentials
+    harmless = ('%s|^%s$'):format(harmless, key)
+  end
   options[1] = READ
-  options.env, options.reads, options.quiet = { NODE = one.folder, HARMLESS = HARMLESS, WHAT = what }, true, true
-  options.decode = 'lines'
+  options.env = {
+    NODE = one.folder, HARMLESS = harmless, WHAT = what, PROGRAM = recipe_file 'templates/find_secrets.awk',
+  }
+  options.reads, options.quiet, options.decode = true, true, 'lines'
   return process.sh(options).value
 end
 

@@ -1,5 +1,6 @@
 -- The services of a Teranode node: what each is for, what it needs, and where it listens. Processes, systemd units,
--- compose files and Kubernetes resources are rendered from this table: to add a service, add one entry.
+-- compose files and Kubernetes resources are rendered from this table. An overrides file (README.md) can change or
+-- add entries without a copy of it.
 
 local services = {}
 
@@ -16,7 +17,8 @@ services.IMAGE = 'ghcr.io/bsv-blockchain/teranode:v0.14.4'
 ---   machine; {grpc} stands for that port
 --- @field published? string[] which of its ports people, wallets and miners ask; one is http
 --- @field ready_in_idle? boolean its health page is green before the state machine leaves IDLE
---- @field settings? table<string, string> its own settings, by key
+--- @field settings? table<string, string> settings for the whole node that this service needs
+--- @field own_settings? table<string, string> from an overrides file: settings for its process, container or pod only
 --- @field kubernetes { spec: string, deployment: string, scales: boolean? } key in Cluster.spec, deployment's name, and
 ---   whether it may have several pods: two of the others lose blocks
 --- @field public_networks? boolean chosen by itself on public networks, and only there
@@ -218,7 +220,7 @@ local function refuse_cycle(by_name, one, path, is_done)
   for index = 1, #path - 1 do
     if path[index] == one.name then
       refuse('dependency cycle between services: ' .. table.concat(path, ' needs ', index),
-        'remove one of these dependencies from lib/services.lua')
+        'remove one of these dependencies from the overrides file or from lib/services.lua')
     end
   end
   if not is_done[one.name] then

@@ -2,6 +2,7 @@
 -- runs is left alone. Each wait tells what the health page and the log say.
 
 local fs = require 'fs'
+local hints = require 'hints'
 local json = require 'json'
 local node = require 'node'
 local ports = require 'ports'
@@ -20,7 +21,7 @@ function starting.refuse_others(nodes)
     local path = one.folder .. '/node.json'
     local old = fs.exists(path) and json.decode(fs.read(path))
     for name, its in pairs(old and WAYS[old.way].look(old) or {}) do
-      if its.runs and (old.way ~= one.way or not one.processes[name]) then
+      if (its.runs or its.supervised) and (old.way ~= one.way or not one.processes[name]) then
         fail {
           ('%s.%s is running, and runbook would lose track of it if the process layout or supervisor '
             .. 'changed'):format(one.name, name),
@@ -44,7 +45,9 @@ function starting.is_done(nodes)
       local found = WAYS[one.way].look(one)
       for _, name in ipairs(node.processes(one)) do
         is_done = is_done and found[name].runs and WAYS[one.way].runs(one, name)
-        stopped[#stopped + 1] = not found[name].runs and { node = one, name = name } or nil
+        if not found[name].runs and not found[name].supervised then
+          stopped[#stopped + 1] = { node = one, name = name }
+        end
       end
     end
     ports.refuse_taken(stopped)
@@ -114,7 +117,8 @@ end
 --- Waits until the chain grows, or has all that the peers have. On regtest the first node makes a block, and the others
 --- have to reach it.
 --- @param nodes teranode.Node[]
-function starting.wait_for_blocks(nodes)
+--- @param patience? string timeout for each wait (default: 1h for the first node, and 5m for each other node)
+function starting.wait_for_blocks(nodes, patience)
   local first = nodes[1]
   local before = step('see the height', function()
     return node.height(first)
@@ -130,11 +134,10 @@ function starting.wait_for_blocks(nodes)
   end
   local seen = before
   wait_until('the height rises', {
-    timeout = '1h',
+    timeout = patience or '1h',
     every = '1s',
     why = function()
-      return ('%s is at height %d; for details, run: runbook run '
-        .. 'recipes/teranode/status'):format(first.name, seen.blocks)
+      return ('%s is at height %d; for details, run: %s'):format(first.name, seen.blocks, hints.status(first))
     end,
   }, function()
     seen = node.height(first)
@@ -147,7 +150,7 @@ function starting.wait_for_blocks(nodes)
   for index = 2, #nodes do
     local hash
     wait_until(nodes[index].name .. ' has the same chain', {
-      timeout = '5m',
+      timeout = patience or '5m',
       every = '500ms',
       why = function()
         return ("this node's newest block, %s, differs from the newest block of %s"):format(hash, first.name)

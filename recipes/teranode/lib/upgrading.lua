@@ -1,7 +1,8 @@
 -- Brings miners to another image, one after another: the next one begins only when the last is healthy and on the chain
--- of all others. One that does not get there goes back to what it ran, and those behind it are not touched.
+-- of all others. A miner that fails these checks is rolled back, and the remaining miners are left unchanged.
 
 local cluster = require 'cluster'
+local hints = require 'hints'
 local miner = require 'miner'
 local node = require 'node'
 local starting = require 'starting'
@@ -10,9 +11,9 @@ local upgrading = {}
 
 local CHANGES = 'https://github.com/bsv-blockchain/teranode/blob/main/CHANGELOG.md'
 
--- What says that a miner is not well: it was waited for in vain, or crashes. After any other error, such as an API that
--- cannot be reached, nobody knows; the run ends, and resume goes on.
-local UNWELL = { RB1206 = true, RB1212 = true, RB3109 = true, RB3110 = true }
+-- Errors that show that a miner is unhealthy: a wait timed out, the chains differ, or a pod cannot start. Any other
+-- error, such as an unreachable API server, shows nothing about the miner, so the run stops and can be resumed.
+local UNHEALTHY = { RB1206 = true, RB1212 = true, RB3109 = true, RB3110 = true }
 
 local function names_of(miners)
   local names = {}
@@ -22,13 +23,51 @@ local function names_of(miners)
   return table.concat(names, ', ')
 end
 
---- Calls a function that has steps in it. Returns why a miner is not well after it; nil if all are.
-local function problem_of(name, fn)
-  local is_done, problem = pcall(group, name, fn)
-  if not is_done and not UNWELL[problem.code] then
+--- Runs a group of steps, and returns whether the miners passed them. If a miner is unhealthy, also returns the error.
+--- Other errors are raised.
+local function try_group(name, fn)
+  local passed, problem = pcall(group, name, fn)
+  if passed then
+    return true
+  elseif not UNHEALTHY[problem.code] then
     error(problem, 0)
   end
-  return not is_done and problem.message or nil
+  return false, problem
+end
+
+--- Returns a view of a miner that keeps `errors[name]` set to the error of its latest JSON-RPC call, or nil.
+local function observed(one, errors)
+  local view = setmetatable({}, { __index = one })
+  function view.call(...)
+    local responded, result = pcall(one.call, ...)
+    if not responded then
+      errors[one.name] = result
+      error(result, 0)
+    end
+    errors[one.name] = nil
+    return result
+  end
+  return view
+end
+
+--- Stops the run, resumably, if the comparison failed only because a miner outside the batch did not respond. That
+--- shows nothing about the upgraded miners, and a rollback can make their stores unreadable. A resumed run that replays
+--- the failure has no `errors`, and correctly continues the rollback that it had begun.
+local function stop_if_other_is_down(batch, all, errors)
+  for _, one in ipairs(batch) do
+    if errors[one.name] then
+      return
+    end
+  end
+  for _, one in ipairs(all) do
+    if errors[one.name] then
+      fail {
+        ('cannot compare the chain of %s, because %s is not responding. Nothing was rolled back: %s'):format(
+          names_of(batch), one.name, errors[one.name].message),
+        hint = ('check it with: %s. Once it responds, run: runbook resume'):format(hints.status(one)),
+      }
+    end
+  end
 end
 
 --- Has miners run an image, and waits until they are healthy.
@@ -51,18 +90,18 @@ end
 
 --- Looks whether miners are on the chain of all others. On regtest the first of them makes a block, which the others
 --- have to reach: so they also agree about what is valid. Elsewhere nobody knows when the next block comes: they must
---- have the same one at the height that all have.
-local function compare_chains(miners, all)
+--- have the same one at the height that all have. `errors` is filled as described at `observed`.
+local function compare_chains(miners, all, patience, errors)
   local compared, is_in = {}, {}
   for _, list in ipairs { miners, all } do
     for _, one in ipairs(list) do
       if not is_in[one.name] and not one.is_stopped and one.network == miners[1].network then
-        compared[#compared + 1], is_in[one.name] = one, true
+        compared[#compared + 1], is_in[one.name] = observed(one, errors), true
       end
     end
   end
   if miners[1].network == 'regtest' then
-    return compared[1] and starting.wait_for_blocks(compared)
+    return compared[1] and starting.wait_for_blocks(compared, patience)
   end
   step('compare the chains', function()
     local common, hash = math.huge, nil
@@ -79,39 +118,46 @@ local function compare_chains(miners, all)
   end)
 end
 
---- Brings some miners to another image, or back.
---- @return string? outcome nil if they are well with it
---- @return string? problem why they went back
-local function upgrade(batch, all, image_of, p, was_well)
-  local names = names_of(batch)
-  local problem = problem_of(names, function()
+--- Returns a batch to its previous image. Ends the run if it is still unhealthy. `problem` is why the upgrade failed.
+local function roll_back(batch, problem, patience)
+  local names, first = names_of(batch), batch[1]
+  local recovered, remaining = try_group(names .. ' back', function()
+    bring_to(batch, function(one)
+      return one.image, one.previous
+    end, patience)
+  end)
+  if recovered then
+    return
+  end
+  local hint = hints.blockchain_log(first)
+  if first.network == 'regtest' then
+    hint = ("an older version may be unable to read a newer version's data. To remove the miner, run: %s. Then run the "
+      .. 'environment recipe to recreate the miner, which syncs from the other miners'):format(
+      hints.cluster_recipe(first.place, 'remove_miner -p miner=' .. first.name))
+  end
+  fail {
+    ('%s did not become healthy with the new image (%s), and is still unhealthy after the rollback: %s'):format(names,
+      problem.message, remaining.message),
+    hint = hint, final = true,
+  }
+end
+
+--- Upgrades a batch of miners, and returns whether they passed. If not, rolls them back and also returns the error.
+local function upgrade(batch, all, image_of, p, compares_chains)
+  local errors = {}
+  local passed, problem = try_group(names_of(batch), function()
     bring_to(batch, function(one)
       return image_of(one), one.image
     end, p.patience)
-    if was_well then -- else they could not pass
-      compare_chains(batch, all)
+    if compares_chains then
+      compare_chains(batch, all, p.patience, errors)
     end
   end)
-  if not problem then
-    return nil
+  if not passed then
+    stop_if_other_is_down(batch, all, errors)
+    roll_back(batch, problem, p.patience)
   end
-  local still = problem_of(names .. ' back', function()
-    bring_to(batch, function(one)
-      return one.image, one.previous
-    end, p.patience)
-  end)
-  if still then
-    local anew = "an older version may be unable to read a newer version's data. To remove the miner, run: runbook run "
-      .. 'recipes/teranode/remove_miner -p miner=%s. Then run the environment recipe to recreate the miner, which '
-      .. 'syncs from the other miners'
-    local look = 'kubectl --namespace %s logs deployment/blockchain'
-    fail {
-      ('%s did not become healthy with the new image (%s), and is still unhealthy after the rollback: '
-        .. '%s'):format(names, problem, still),
-      hint = (batch[1].network == 'regtest' and anew or look):format(batch[1].name), final = true,
-    }
-  end
-  return ('%s rolled back to %s'):format(names, batch[1].image), problem
+  return passed, problem
 end
 
 --- Brings miners to other images.
@@ -132,19 +178,26 @@ function upgrading.run(all, chosen, image_of, p)
   end
   log('Newer versions migrate the stores, and an older version may be unable to start with migrated stores. If the '
     .. 'versions have different consensus rules, use -p together=true. See ' .. CHANGES)
-  local unwell = problem_of('before', function()
-    compare_chains(waiting, all)
+  local share_a_chain, difference = try_group('before', function()
+    compare_chains(waiting, all, p.patience, {})
   end)
-  if unwell then
-    gate('upgrade miners that are not well', { text = 'They do not share a chain now: ' .. unwell })
+  if not share_a_chain then -- the comparison after each batch could not pass either, so it is skipped
+    gate('upgrade miners that are not well', { text = 'They do not share a chain now: ' .. difference.message })
   end
-  while waiting[1] do
-    local batch = p.together and waiting or { table.remove(waiting, 1) }
-    waiting = p.together and {} or waiting
-    local outcome, problem = upgrade(batch, all, image_of, p, not unwell)
-    if outcome then
-      local others = #waiting > 0 and ('; %s left unchanged'):format(names_of(waiting)) or ''
-      fail { ('%s%s: %s'):format(outcome, others, problem), final = true }
+  while #waiting > 0 do
+    local batch
+    if p.together then
+      batch, waiting = waiting, {}
+    else
+      batch = { table.remove(waiting, 1) }
+    end
+    local passed, problem = upgrade(batch, all, image_of, p, share_a_chain)
+    if not passed then
+      local outcome = ('%s rolled back to %s'):format(names_of(batch), batch[1].image)
+      if #waiting > 0 then
+        outcome = ('%s; %s left unchanged'):format(outcome, names_of(waiting))
+      end
+      fail { ('%s: %s'):format(outcome, problem.message), final = true }
     end
   end
 end

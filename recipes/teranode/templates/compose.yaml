@@ -24,6 +24,9 @@ services:
     <<: *{{node}}
     command: [-all=0, -{{flag}}=1]
     ports: [{{ports}}]
+{{#has_settings}}
+    env_file: [{{folder}}settings.env, {{folder}}settings.{{service}}.env, {{folder}}local.env]
+{{/has_settings}}
 {{#is_awaited}}
     healthcheck:
       # The page answers with status 200 whatever it says: its text has the truth.
@@ -67,6 +70,7 @@ services:
   # keeps the chain of headers
   {{prefix}}postgres:
     image: postgres:17
+    command: [-c, max_connections=500] # each service has its own connection pool
     environment: { POSTGRES_USER: teranode, POSTGRES_PASSWORD_FILE: /run/secrets/{{prefix}}postgres }
     secrets: [{{prefix}}postgres]
     volumes: ['{{prefix}}postgres:/var/lib/postgresql/data']
@@ -87,7 +91,18 @@ services:
     volumes: ['./aerospike.conf:/etc/aerospike.conf:ro', '{{prefix}}aerospike:/opt/aerospike/data']
     restart: unless-stopped
     stop_grace_period: 5m
-    healthcheck: { test: asinfo -v namespaces | grep utxo-store, interval: 10s, timeout: 30s, start_period: 1h }
+    healthcheck:
+      # Newer images have no asinfo, so this sends its request: version 2, type 1 (info), length 11, "namespaces".
+      test:
+        - CMD
+        - bash
+        - -c
+        - >-
+          exec 3<>/dev/tcp/127.0.0.1/3000 &&
+          printf '\2\1\0\0\0\0\0\13namespaces\n' >&3 && head -c 30 <&3 | grep -aq utxo-store
+      interval: 10s
+      timeout: 30s
+      start_period: 1h
 
 {{/aerospike}}
 {{#kafka}}

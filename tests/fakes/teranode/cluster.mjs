@@ -290,7 +290,7 @@ async function report(cluster, error) {
 async function watched() {
   const path = '/apis/apps/v1/deployments?labelSelector=app.kubernetes.io/name=teranode-operator';
   const ready = (await ask('GET', path)).items.filter(({ status }) => status.readyReplicas > 0);
-  return ready.flatMap(({ spec }) => spec.template.spec.containers[0].env[0].value.split(','));
+  return ready.flatMap(({ spec }) => spec.template.spec.containers.at(-1).env[0].value.split(','));
 }
 
 /// When each Cluster was written last, and in which version.
@@ -342,7 +342,7 @@ async function provision() {
   }
 }
 
-/// Pods of a broken image crash again and again, and end when they are deleted.
+/// Pods of a broken image crash repeatedly, and images from gcr.io cannot be pulled. Such pods end when they are deleted.
 async function crash() {
   for (const { metadata, spec, status } of (await ask('GET', '/api/v1/pods?fieldSelector=spec.nodeName=still')).items) {
     const path = pathOf('v1', 'pods', metadata.namespace, metadata.name);
@@ -351,10 +351,9 @@ async function crash() {
     const containerStatuses = spec.containers.map(({ name, image }) => ({
       ...{ name, image, imageID: '', ready: false, restartCount: 3 },
       state: {
-        waiting: {
-          reason: 'CrashLoopBackOff',
-          message: `back-off 40s restarting failed container=${name} pod=${metadata.name}`,
-        },
+        waiting: image.startsWith('gcr.io/')
+          ? { reason: 'ImagePullBackOff', message: `Back-off pulling image "${image}"` }
+          : { reason: 'CrashLoopBackOff', message: `back-off 40s restarting failed container=${name} pod=${metadata.name}` },
       },
     }));
     const conditions = ['Ready', 'ContainersReady'].map((type) => ({

@@ -72,7 +72,7 @@ before(async () => {
       stringData: { rpc_user: 'me', rpc_pass: 'secret' },
     },
   );
-  run(`helm install teranode-operator ${here}operator --set deployment.env.watch_namespace=miner1 --wait`);
+  run(`helm install teranode-operator ${here}operator --set deployment.env.watch_namespace=miner1,proxyIsCached=true --wait`);
 });
 
 after(async () => {

@@ -4,6 +4,7 @@
 set -eu
 as_postgres() { su -s /bin/sh postgres -c "$1"; }
 
+export options="$*" # arguments of the container are options of the server
 export user="${POSTGRES_USER:-postgres}"
 export database="${POSTGRES_DB:-$user}"
 mkdir -p "$PGDATA" /var/run/postgresql
@@ -23,4 +24,4 @@ if [ ! -s "$PGDATA/PG_VERSION" ]; then
   [ "$database" = postgres ] || as_postgres 'createdb --username="$user" --maintenance-db=postgres "$database"'
   as_postgres 'pg_ctl --wait --mode=fast stop'
 fi
-exec su -s /bin/sh postgres -c 'exec postgres -c listen_addresses="*" -c fsync=off'
+exec su -s /bin/sh postgres -c 'exec postgres -c listen_addresses="*" -c fsync=off $options'

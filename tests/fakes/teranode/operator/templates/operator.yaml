@@ -1,3 +1,5 @@
+{{- /* As in the real chart, no value sets this image. */ -}}
+{{- $proxy := "gcr.io/kubebuilder/kube-rbac-proxy:v0.15.0" -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -10,7 +12,12 @@ spec:
     metadata: {labels: {app.kubernetes.io/name: teranode-operator}}
     spec:
       serviceAccountName: teranode-operator-service-runner
+      {{- if and (hasPrefix "gcr.io/" $proxy) (not .Values.proxyIsCached) }}
+      nodeName: still  # where cluster.mjs reports that the image cannot be pulled
+      {{- end }}
       containers:
+      - name: kube-rbac-proxy
+        image: {{ $proxy }}
       - name: operator
         image: "{{ .Values.deployment.image.repository }}:{{ .Values.deployment.image.tag | default .Chart.AppVersion }}"
         imagePullPolicy: {{ .Values.deployment.image.pullPolicy }}
