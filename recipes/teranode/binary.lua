@@ -70,7 +70,6 @@ local p = recipe {
     ports = param.integer { required = false, help = 'offset added to each port of the first node' },
     patience = param.duration { default = '5m', may_change = true, help = 'timeout for a service to become ready' },
   },
-  needs = { runbook = '*' },
   lock = function(p) -- it is asked before anything is written down
     refuse_login('from', p.from, 'download the file with your credentials, and pass it: -p from=./FILE.tar.gz')
     refuse_login('seed', p.seed or '', 'omit the seed parameter, and pass the URL in the environment: export '

@@ -1,5 +1,6 @@
 -- Nodes as processes of this machine: started in their order, found again, changed, shown, stopped and removed.
 local fs = require 'fs'
+local teranode = require 'for_tests'
 local test = require 'test'
 
 --- Mocks the processes of nodes, their supervisor, and their responses.
@@ -338,4 +339,14 @@ test('services in one process cannot have conflicting settings', function()
   local run = test.run('binary.lua', given)
   test.equal({ run.exit, run.error.message:match 'mine.yaml: (.*)', fs.exists(run.folder .. '/teranode') },
     { 2, 'asset and rpc share one process, but have different values for logLevel', false })
+end)
+
+test("feedback does not take the program's directory for a secret", function()
+  local given = options(machine())
+  for path, text in pairs(teranode.templates()) do
+    given.files[path] = text
+  end
+  local run = test.run('feedback.lua', { after = test.run('binary.lua', given) })
+  test.equal(run.status, 'ok')
+  assert(fs.read(run.folder .. '/teranode-feedback.txt'):find '\nLD_LIBRARY_PATH=program\n')
 end)

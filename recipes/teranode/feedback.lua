@@ -19,7 +19,6 @@ local p = recipe {
     lines = param.integer { default = 200, min = 0, help = 'number of lines from each log' },
     file = param.path { default = 'teranode-feedback.txt', help = 'output file' },
   },
-  needs = { runbook = '*' },
 }
 
 local nodes = node.find(p.folder, p.node)

@@ -16,7 +16,7 @@ local p = recipe {
     patience = param.duration { default = '30m', help = 'how long a node that is behind its peers can go without '
       .. 'progress before it is reported as stuck' },
   },
-  needs = { runbook = '*' }, -- no lock: it helps while `binary` waits
+  -- No lock, so that it can run while `binary` waits
 }
 
 local found = each('look at', node.find(p.folder, p.node), { key = 'name', jobs = 3 }, function(one)

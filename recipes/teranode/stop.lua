@@ -12,7 +12,6 @@ local p = recipe {
     folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
     node = param.string { required = false, help = 'node name (default: all nodes)' },
   },
-  needs = { runbook = '*' },
   lock = function(p)
     return 'teranode ' .. p.folder
   end,

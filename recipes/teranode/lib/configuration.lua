@@ -13,10 +13,7 @@ local configuration = {}
 local DEFAULT_FILE = 'teranode.yaml'
 
 --- The services that keep every block. On mainnet they need several TB in addition to the node's own 2 TB.
-local ARCHIVE = {}
-for name in ('blockpersister utxopersister'):gmatch '%S+' do
-  ARCHIVE[name] = true
-end
+local ARCHIVE = { blockpersister = true, utxopersister = true }
 configuration.ARCHIVE = ARCHIVE
 
 --- @class teranode.Configuration

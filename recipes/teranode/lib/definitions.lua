@@ -6,7 +6,8 @@ local services = require 'services'
 
 local definitions = {}
 
---- Services that the Teranode program contains, but that run only if an overrides file adds them.
+--- Services that the Teranode program contains, but that run only if an overrides file adds them. The operator
+--- fixes `kubernetes.spec`, a camel-case key like blockPersister or utxoPersister that can differ from the name.
 --- @type teranode.Service[]
 definitions.OPTIONAL = {
   {

@@ -23,7 +23,7 @@ nproc
 --- Looks at this machine, for the body of a step.
 --- @param network string
 --- @param nodes? integer how many there shall be; 1 if absent
---- @return { text: string, lacks: string[] } a table for people, and of what there is less than a node needs at least
+--- @return { text: string, lacks: string[] } `text`: a report; `lacks`: the resources below the minimum
 function machine.look(network, nodes)
   local has = process.sh({ LOOK, reads = true, quiet = true, decode = 'lines' }).value
   local lines, lacks = {}, {}

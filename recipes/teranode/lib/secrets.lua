@@ -8,6 +8,7 @@ local secrets = {}
 -- Settings that everybody may read. All others are taken for secrets, and so is each value with a login in a URL.
 local HARMLESS = table.concat({
   '^(SETTINGS_CONTEXT', 'network', 'clientName', 'listen_mode', 'logLevel', 'DATADIR', 'dataFolder', 'rpc_user',
+  'LD_LIBRARY_PATH',
   'KAFKA_(SCHEMA|HOSTS|PARTITIONS_.*|REPLICATION_FACTOR|BLOCKS.*|INVALID_.*|LEGACY_INV|REJECTEDTX|SUBTREES|TXMETA)',
   'KAFKA_VALIDATORTXS', 'block(maxsize|MinedCacheMaxMB)', 'excessiveblocksize', 'minminingtxfee', 'txMetaCacheMaxMB',
   'coinbase_arbitrary_text', 'p2p_(peer_id|static_peers|dht_mode|port|allow_.*|share_.*|bootstrap.*|listen_.*)',

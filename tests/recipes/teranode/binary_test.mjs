@@ -219,3 +219,20 @@ for (const [version, state] of Object.entries({ 'v0.11.1': 'LEGACYSYNCING', 'v0.
     assert.match(await machine.ends(machine.recipe('status')), new RegExp(`testnet: ${state}, height \\d+ of 100`));
   });
 }
+
+test("the README's overrides file adds a service, and no recipe needs runbook on PATH", async (t) => {
+  const machine = new Machine(t);
+  machine.environment.PATH = '/usr/bin:/bin';
+  const [command] = /cat >teranode\.yaml.*?\nEND\n/s.exec(readFileSync(join(top, 'recipes/teranode/README.md'), 'utf8'));
+  await machine.ends(machine.start(['sh', '-c', command]));
+  mkdirSync(join(machine.folder, 'teranode/regtest'), { recursive: true });
+  writeFileSync(join(machine.folder, 'teranode/regtest/local.env'), "validator_kafkaWorkers='8'\n");
+  const does = (name, words = '') => machine.ends(machine.start(`./runbook run ${top}recipes/teranode/${name}.lua ${words}`.trim()));
+  await does('binary', `-p from=program -p ports=${machine.ports}`);
+  const [pid] = running(machine)['regtest blockchain'];
+  const environment = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0');
+  for (const setting of ['logLevel=DEBUG', 'validator_kafkaWorkers=8']) assert.ok(environment.includes(setting), setting);
+  assert.match(await does('status'), /\n( +\w+ +ready\n){11} +validator +ready\n/);
+  await does('stop');
+  assert.deepEqual(running(machine), {});
+});

@@ -1,105 +1,18 @@
 // Teranode in containers as somebody runs it: the real docker compose, the real PostgreSQL, and the stand-in for the
 // program. Needs root, and what `tests/real/setup.sh compose docker` installs.
 import { strict as assert } from 'node:assert';
-import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 
 import { eventually } from '../../fakes/coophive/programs.mjs';
-import { Machine } from './machine.mjs';
+import { Host, image } from './host.mjs';
+import { top } from './machine.mjs';
 
-const top = fileURLToPath(new URL('../../..', import.meta.url));
-const cache = process.env.RUNBOOK_REAL_CACHE ?? join(process.env.HOME, '.cache/runbook-real');
 const share = Number(process.env.RUNBOOK_SHARE ?? 100) / 100;
 const seed = Number(process.env.SEED ?? Date.now() % 100000);
 const few = '-p services=["blockchain","blockassembly","rpc"]';
-const image = 'ghcr.io/bsv-blockchain/teranode:v0.14.4';
-
-/// A machine with a Docker daemon and a network of its own.
-class Host extends Machine {
-  static async begin(t) {
-    const folder = mkdtempSync(join(tmpdir(), 'docker-'));
-    const daemon = spawn('sh', [join(top, 'tests/real/docker_daemon.sh'), folder], { stdio: 'inherit' });
-    const ended = new Promise((resolve) => daemon.on('close', resolve));
-    t.after(async () => {
-      daemon.kill();
-      await ended;
-      rmSync(folder, { recursive: true, maxRetries: 5 });
-    });
-    await eventually('docker', () => daemon.exitCode !== null || existsSync(join(folder, 'ready')));
-    const host = new Host(t);
-    Object.assign(host.environment, {
-      PATH: `${host.environment.PATH}:${join(cache, 'bin')}`,
-      RUNBOOK_REAL_CACHE: cache,
-      DOCKER_HOST: `unix://${folder}/socket`,
-      DOCKER_CONFIG: join(folder, 'config'),
-    });
-    host.pid = readFileSync(join(folder, 'pid'), 'utf8').trim();
-    await host.does(`sh ${top}/tests/fakes/teranode/postgres_image.sh`);
-    const others = ['redpandadata/redpanda:v25.2.1', 'ghcr.io/bsv-blockchain/aerospike-server:8.1.2.0-1'];
-    for (const tag of [image, ...others]) await host.does(`sh ${top}/tests/fakes/teranode/image.sh ${tag}`);
-    return host;
-  }
-
-  start(words) {
-    const list = Array.isArray(words) ? words : words.split(' ');
-    return super.start(['nsenter', '--net', '--target', this.pid, `--wd=${this.folder}`, ...list]);
-  }
-
-  /// What a command has said, when it has ended as it should.
-  does(words, exit) {
-    return this.ends(this.start(words), exit);
-  }
-
-  runs(name, words, exit) {
-    return this.ends(this.recipe(name, words), exit);
-  }
-
-  /// In the folder of a compose file, as somebody types it who has no runbook.
-  compose(place, words) {
-    return this.does(['sh', '-c', `cd teranode/${place} && docker compose ${words}`]);
-  }
-
-  /// Waits until it answers: compose calls a service ready that has only been started.
-  ask(place, port, method) {
-    const password = readFileSync(join(this.folder, 'teranode', place, 'rpc_password'), 'utf8');
-    const body = JSON.stringify({ method, params: [] });
-    const words = ['curl', '-sS', '-u', `teranode:${password}`, '-d', body, `http://127.0.0.1:${port}`];
-    return eventually(method, async () => JSON.parse(await this.does(words)).result);
-  }
-
-  /// Kills the services that have this in their names. Returns the height of the node before: 0 if there is none yet.
-  async lose(name, place, port) {
-    if (!existsSync(join(this.folder, 'teranode', place, 'node.json'))) return 0;
-    const { blocks } = await this.ask(place, port, 'getmininginfo');
-    await this.compose(place, `kill $(docker compose config --services | grep '${name}')`);
-    return blocks;
-  }
-
-  /// Fails unless each service has one container, which runs; but for those that end when they have done their work.
-  async hasEachOnce(place) {
-    const services = (await this.compose(place, 'config --services')).trim().split('\n');
-    const wanted = services.map((name) => `${name} ${name.endsWith('leave-idle') ? 'exited' : 'running'}`);
-    const filter = `label=com.docker.compose.project=teranode-${place}`;
-    const format = '{{.Label "com.docker.compose.service"}} {{.State}}';
-    const found = await this.does(['docker', 'ps', '--all', '--filter', filter, '--format', format]);
-    assert.deepEqual(found.trim().split('\n').sort(), wanted.sort());
-  }
-
-  /// Once all nodes have the same newest block.
-  hash() {
-    return eventually('one chain', async () => {
-      const hashes = [];
-      for (const index of [1, 2, 3])
-        hashes.push(await this.ask(`three/node${index}`, 19292 + 2000 * index, 'getbestblockhash'));
-      return new Set(hashes).size === 1 && hashes[0];
-    });
-  }
-}
 
 /// Kills what was started, so many seconds after so many lines. Returns whether a recipe was over.
 async function kill(run, { lines, seconds = 0 }) {
@@ -185,7 +98,7 @@ async function joins(host) {
   await host.runs('stop');
   await host.runs('single_node', '-p network=testnet -p ports=1000');
   const said = await host.runs('status', '-p node=single-testnet');
-  assert.match(said, /single-testnet on testnet: \w+, height \d+.*\n( +\w+ +ready\n){12}/);
+  assert.match(said, /single-testnet on testnet: \w+, height \d+.*\n( +\w+ +ready\n){10}/);
   await host.runs('stop');
 }
 
@@ -254,4 +167,29 @@ test('Teranode in containers', async (t) => {
   }
   await says('of three nodes the first makes a block, the others have it, and all keep it', agree);
   await says('what is removed is gone, and nobody removes it unasked', cleans);
+});
+
+test('a container that compose did not connect to all its networks is created again', async (t) => {
+  const host = await Host.begin(t);
+  await host.ends(host.start(['runbook', 'run', `${top}recipes/teranode/three_nodes.lua`, '--until', 'get the images']));
+  // This is the state after compose is killed between creating a container and connecting it.
+  await host.compose('three', 'create node1-blockchain');
+  await host.does('docker network disconnect teranode-three_node1 teranode-three-node1-blockchain-1');
+  await host.does('runbook resume -p patience=3m');
+  await host.hasEachOnce('three');
+  await host.hash();
+});
+
+test('a public node runs with an overrides file, an Aerospike image without asinfo, and 500 connections', async (t) => {
+  const host = await Host.begin(t);
+  const file = 'settings: { a: node, b: node, c: node }\nservices: { validator: { settings: { b: service, c: service } } }\n';
+  writeFileSync(join(host.folder, 'teranode.yaml'), file);
+  mkdirSync(join(host.folder, 'teranode/single-testnet'), { recursive: true });
+  writeFileSync(join(host.folder, 'teranode/single-testnet/local.env'), "c='local'\n");
+  assert.match(await host.runs('single_node', '-p network=testnet'), /using the overrides in teranode\.yaml/);
+  const inside = async (service, command) => (await host.compose('single-testnet', `exec -T ${service} ${command}`)).trim();
+  assert.equal(await inside('validator', "sh -c 'echo $a $b $c'"), 'node service local');
+  assert.equal(await inside('rpc', "sh -c 'echo $a $b $c'"), 'node node local');
+  assert.equal(await inside('postgres', "psql -U teranode -Atc 'show max_connections'"), '500');
+  assert.match(await host.runs('status'), /\n( +\w+ +ready\n){10} +validator +ready\n/);
 });

@@ -1,6 +1,8 @@
 // The recipes for Kubernetes on a real control plane (the second tier), with helm, the stand-in for the operator, and one
 // node of the stand-in for Teranode behind each miner.
 import { strict as assert } from 'node:assert';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { Kubernetes } from './kubernetes.mjs';
@@ -98,4 +100,30 @@ test('an environment, and what a person does with it', async (t) => {
     assert.throws(() => cluster.kubectl(['get', 'namespace', 'miner3']), /not found/);
     assert.equal(cluster.list('roles', 'miner2').length, 1, 'the operator still watches the others');
   });
+});
+
+test('the operator starts without its deleted proxy image, and an overrides file adds a service', async (t) => {
+  const cluster = await Kubernetes.begin(t, 'miner1');
+  const does = async (name, words) => {
+    const { code, out } = await cluster.run(t, name, words.split(' '));
+    assert.equal(code, 0, out);
+    return out;
+  };
+  const file = 'settings: { logLevel: DEBUG }\nservices: { validator: { settings: { validator_kafkaWorkers: 4 } } }\n';
+  writeFileSync(join(cluster.folder, 'teranode.yaml'), file);
+  cluster.does('helm', ['package', 'operator']);
+  const words = '-p miners=1 -p services=blockchain,blockassembly,rpc,validator -p operator=teranode-operator-0.2.1.tgz';
+  await does('environment', words);
+  const container = (namespace, name) =>
+    cluster.list('deployments', namespace).find(({ metadata }) => metadata.name === name).spec.template.spec.containers[0];
+  assert.equal(container('teranode-operator', 'teranode-operator').image, 'registry.k8s.io/kubebuilder/kube-rbac-proxy:v0.15.0');
+  assert.deepEqual(container('miner1', 'validator').env, [{ name: 'validator_kafkaWorkers', value: '4' }]);
+
+  writeFileSync(join(cluster.folder, 'teranode.yaml'), 'settings: { logLevel: INFO }\n');
+  const out = await does('environment', words.replace(',validator', ''));
+  const suggested = (pattern) => cluster.does('sh', ['-c', pattern.exec(out)[1].replace('recipes/', `${top}recipes/`)]);
+  suggested(/To apply them, run: (.*)/);
+  await does('scale', '-p service=validator -p pods=2');
+  suggested(/To stop it, run: (.*)/);
+  cluster.kubectl(['wait', '--namespace=miner1', '--for=delete', 'deployment/validator', '--timeout=2m']);
 });

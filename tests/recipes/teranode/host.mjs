@@ -1,0 +1,94 @@
+// A machine with its own Docker daemon and the fake images. Needs root, and what `tests/real/setup.sh compose docker` installs.
+import { strict as assert } from 'node:assert';
+import { spawn } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { eventually } from '../../fakes/coophive/programs.mjs';
+import { Machine, top } from './machine.mjs';
+
+const cache = process.env.RUNBOOK_REAL_CACHE ?? join(process.env.HOME, '.cache/runbook-real');
+export const image = 'ghcr.io/bsv-blockchain/teranode:v0.14.4';
+
+/// A machine with a Docker daemon and a network of its own.
+export class Host extends Machine {
+  static async begin(t) {
+    const folder = mkdtempSync(join(tmpdir(), 'docker-'));
+    const daemon = spawn('sh', [join(top, 'tests/real/docker_daemon.sh'), folder], { stdio: 'inherit' });
+    const ended = new Promise((resolve) => daemon.on('close', resolve));
+    t.after(async () => {
+      daemon.kill();
+      await ended;
+      rmSync(folder, { recursive: true, maxRetries: 5 });
+    });
+    await eventually('docker', () => daemon.exitCode !== null || existsSync(join(folder, 'ready')));
+    const host = new Host(t);
+    Object.assign(host.environment, {
+      PATH: `${host.environment.PATH}:${join(cache, 'bin')}`,
+      RUNBOOK_REAL_CACHE: cache,
+      DOCKER_HOST: `unix://${folder}/socket`,
+      DOCKER_CONFIG: join(folder, 'config'),
+    });
+    host.pid = readFileSync(join(folder, 'pid'), 'utf8').trim();
+    await host.does(`sh ${top}/tests/fakes/teranode/postgres_image.sh`);
+    const others = ['redpandadata/redpanda:v25.2.1', 'ghcr.io/bsv-blockchain/aerospike-server:8.1.2.0-1'];
+    for (const tag of [image, ...others]) await host.does(`sh ${top}/tests/fakes/teranode/image.sh ${tag}`);
+    return host;
+  }
+
+  start(words) {
+    const list = Array.isArray(words) ? words : words.split(' ');
+    return super.start(['nsenter', '--net', '--target', this.pid, `--wd=${this.folder}`, ...list]);
+  }
+
+  /// What a command has said, when it has ended as it should.
+  does(words, exit) {
+    return this.ends(this.start(words), exit);
+  }
+
+  runs(name, words, exit) {
+    return this.ends(this.recipe(name, words), exit);
+  }
+
+  /// In the folder of a compose file, as somebody types it who has no runbook.
+  compose(place, words) {
+    return this.does(['sh', '-c', `cd teranode/${place} && docker compose ${words}`]);
+  }
+
+  /// Waits until it answers: compose calls a service ready that has only been started.
+  ask(place, port, method) {
+    const password = readFileSync(join(this.folder, 'teranode', place, 'rpc_password'), 'utf8');
+    const body = JSON.stringify({ method, params: [] });
+    const words = ['curl', '-sS', '-u', `teranode:${password}`, '-d', body, `http://127.0.0.1:${port}`];
+    return eventually(method, async () => JSON.parse(await this.does(words)).result);
+  }
+
+  /// Kills the services that have this in their names. Returns the height of the node before: 0 if there is none yet.
+  async lose(name, place, port) {
+    if (!existsSync(join(this.folder, 'teranode', place, 'node.json'))) return 0;
+    const { blocks } = await this.ask(place, port, 'getmininginfo');
+    await this.compose(place, `kill $(docker compose config --services | grep '${name}')`);
+    return blocks;
+  }
+
+  /// Fails unless each service has one container, which runs; but for those that end when they have done their work.
+  async hasEachOnce(place) {
+    const services = (await this.compose(place, 'config --services')).trim().split('\n');
+    const wanted = services.map((name) => `${name} ${name.endsWith('leave-idle') ? 'exited' : 'running'}`);
+    const filter = `label=com.docker.compose.project=teranode-${place}`;
+    const format = '{{.Label "com.docker.compose.service"}} {{.State}}';
+    const found = await this.does(['docker', 'ps', '--all', '--filter', filter, '--format', format]);
+    assert.deepEqual(found.trim().split('\n').sort(), wanted.sort());
+  }
+
+  /// Once all nodes have the same newest block.
+  hash() {
+    return eventually('one chain', async () => {
+      const hashes = [];
+      for (const index of [1, 2, 3])
+        hashes.push(await this.ask(`three/node${index}`, 19292 + 2000 * index, 'getbestblockhash'));
+      return new Set(hashes).size === 1 && hashes[0];
+    });
+  }
+}
