@@ -1,102 +1,23 @@
 // The recipes as somebody types them, on real chains, with the real Docker and Hardhat, and the programs that stand in
 // for CoopHive's. Needs root, and what `tests/real/setup.sh docker geth hardhat` installs.
 import { strict as assert } from 'node:assert';
-import { spawn } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { Programs, anvil, eventually, here } from '../../fakes/coophive/programs.mjs';
+import { eventually } from '../../fakes/coophive/programs.mjs';
+import { Machine, api } from './machine.mjs';
 
-const cache = process.env.RUNBOOK_REAL_CACHE ?? join(process.env.HOME, '.cache/runbook-real');
-const top = join(here, '../../..');
 const share = Number(process.env.RUNBOOK_SHARE ?? 100) / 100;
 
 /// Where CoopHive's docker-compose.yaml expects it.
 const controller = '0x59b670e9fA9D0A427751Af201D676719a970857b';
-const admin = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266';
-const api = 'http://127.0.0.1:8080/api/v1';
 const contracts = 20; // transactions that deploy and connect them
 const names = ['solver', 'mediator', 'job-creator', 'bacalhau', 'resource-provider'];
 
-/// A machine of its own: processes, network and Docker. It ends with the test, and all that runs on it.
-class Machine extends Programs {
-  static async begin(t) {
-    const machine = new Machine(t, {}, { RUNBOOK_REAL_CACHE: cache, HARDHAT_DISABLE_TELEMETRY_PROMPT: 'true' });
-    await machine.startDocker(t);
-    const { folder } = machine;
-    const programs = [anvil(), join(top, 'build/runbook'), join(cache, 'bin/docker'), join(cache, 'bin/geth')];
-    for (const program of programs) symlinkSync(program, join(folder, program.split('/').at(-1)));
-    for (const name of ['project', 'eth-faucet']) mkdirSync(join(folder, 'site', name), { recursive: true });
-    cpSync(join(here, '../../../examples/demo/coophive/checkout'), join(folder, 'site/coophive'), { recursive: true });
-    writeFileSync(join(folder, 'site/eth-faucet/Dockerfile'), 'FROM box:1\n');
-    return machine;
-  }
-
-  async startDocker(t) {
-    const folder = join(this.folder, 'docker-daemon');
-    const daemon = spawn('sh', [join(top, 'tests/real/docker_daemon.sh'), folder], { stdio: 'inherit' });
-    const ended = new Promise((resolve) => daemon.on('close', resolve));
-    t.after(() => daemon.kill() && ended);
-    await eventually('docker', () => existsSync(join(folder, 'ready')));
-    const pid = readFileSync(join(folder, 'pid'), 'utf8').trim();
-    // What runs there ends at once when it is killed here.
-    this.inside =
-      `nsenter --target ${pid} --mount --net --pid=/proc/${pid}/ns/pid_for_children --wd=${this.folder}/site/project ` +
-      'setpriv --pdeathsig KILL';
-    Object.assign(this.environment, { DOCKER_HOST: `unix://${folder}/socket`, DOCKER_CONFIG: join(folder, 'config') });
-  }
-
-  start(words) {
-    return super.start(`${this.inside} ${words}`);
-  }
-
-  recipe(name, words = '') {
-    return `runbook run ${top}/recipes/coophive/${name}.lua ${words}`.trim();
-  }
-
-  /// What the recipe has said, when it has ended as it should.
-  async does(name, words, exit = 0) {
-    return this.ends(this.recipe(name, words), exit);
-  }
-
-  async ends(words, exit = 0) {
-    const ended = await this.run(words);
-    assert.equal(ended.exit, exit, `${words}\n${ended.out}`);
-    return ended.out;
-  }
-
-  /// Kills a recipe when it has said something. What the two sessions said:
-  async isResumed(name, text) {
-    const killed = await this.until(text, this.recipe(name));
-    await this.kill(killed);
-    return [killed.out, await this.ends('runbook resume')];
-  }
-
-  /// What the programs of the checkout are told.
-  misbehave(told) {
-    writeFileSync(join(this.folder, 'site/coophive/bin/coophive.json'), JSON.stringify(told));
-  }
-
-  async ask(url, body) {
-    return JSON.parse(await this.ends(`curl -sS ${body ? `-HContent-Type:application/json -d${body} ` : ''}${url}`));
-  }
-
-  async sent() {
-    const body = { jsonrpc: '2.0', id: 1, method: 'eth_getTransactionCount', params: [admin, 'latest'] };
-    return Number((await this.ask('http://127.0.0.1:8545', JSON.stringify(body))).result);
-  }
-}
-
-/// Geth's image is not to be had here, so it is made of the program. A container that somebody else has stays.
+/// A container that somebody else has stays.
 async function bootsInDocker(machine) {
-  const geth = join(cache, 'bin/geth');
-  writeFileSync(
-    join(machine.folder, 'image.sh'),
-    `tar -C / -ch $(ldd ${geth} | grep -o '/lib[^ ]*') ${geth} |
-      docker import --change 'ENTRYPOINT ["${geth}"]' - ethereum/client-go:v1.13.5\n`,
-  );
-  await machine.ends(`sh ${machine.folder}/image.sh`);
+  await machine.importGethImage();
   await machine.ends('docker run -d --name geth box:1 sleep 3600');
   const said = await machine.does('boot');
   assert.match(said, new RegExp(`controller: ${controller}`));

@@ -1,0 +1,93 @@
+// A developer's machine for the tests of the local stack. Needs root, and what `tests/real/setup.sh docker geth hardhat`
+// installs.
+import { strict as assert } from 'node:assert';
+import { spawn } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { Programs, anvil, eventually, here } from '../../fakes/coophive/programs.mjs';
+
+export const cache = process.env.RUNBOOK_REAL_CACHE ?? join(process.env.HOME, '.cache/runbook-real');
+export const top = join(here, '../../..');
+export const api = 'http://127.0.0.1:8080/api/v1';
+const admin = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266';
+
+/// A machine of its own: processes, network and Docker. It ends with the test, and all that runs on it.
+export class Machine extends Programs {
+  static async begin(t) {
+    const machine = new Machine(t, {}, { RUNBOOK_REAL_CACHE: cache, HARDHAT_DISABLE_TELEMETRY_PROMPT: 'true' });
+    await machine.startDocker(t);
+    const { folder } = machine;
+    const programs = [anvil(), join(top, 'build/runbook'), join(cache, 'bin/docker'), join(cache, 'bin/geth')];
+    for (const program of programs) symlinkSync(program, join(folder, program.split('/').at(-1)));
+    for (const name of ['project', 'eth-faucet']) mkdirSync(join(folder, 'site', name), { recursive: true });
+    cpSync(join(here, '../../../examples/demo/coophive/checkout'), join(folder, 'site/coophive'), { recursive: true });
+    writeFileSync(join(folder, 'site/eth-faucet/Dockerfile'), 'FROM box:1\n');
+    return machine;
+  }
+
+  async startDocker(t) {
+    const folder = join(this.folder, 'docker-daemon');
+    const daemon = spawn('sh', [join(top, 'tests/real/docker_daemon.sh'), folder], { stdio: 'inherit' });
+    const ended = new Promise((resolve) => daemon.on('close', resolve));
+    t.after(() => daemon.kill() && ended);
+    await eventually('docker', () => existsSync(join(folder, 'ready')));
+    const pid = readFileSync(join(folder, 'pid'), 'utf8').trim();
+    // What runs there ends at once when it is killed here.
+    this.inside =
+      `nsenter --target ${pid} --mount --net --pid=/proc/${pid}/ns/pid_for_children --wd=${this.folder}/site/project ` +
+      'setpriv --pdeathsig KILL';
+    Object.assign(this.environment, { DOCKER_HOST: `unix://${folder}/socket`, DOCKER_CONFIG: join(folder, 'config') });
+  }
+
+  start(words) {
+    return super.start(`${this.inside} ${words}`);
+  }
+
+  /// Geth's image cannot be pulled here, so it is built from the program.
+  async importGethImage() {
+    const geth = join(cache, 'bin/geth');
+    writeFileSync(
+      join(this.folder, 'image.sh'),
+      `tar -C / -ch $(ldd ${geth} | grep -o '/lib[^ ]*') ${geth} |
+      docker import --change 'ENTRYPOINT ["${geth}"]' - ethereum/client-go:v1.13.5\n`,
+    );
+    await this.ends(`sh ${this.folder}/image.sh`);
+  }
+
+  recipe(name, words = '') {
+    return `${top}/build/runbook run ${top}/recipes/coophive/${name}.lua ${words}`.trim();
+  }
+
+  /// What the recipe has said, when it has ended as it should.
+  async does(name, words, exit = 0) {
+    return this.ends(this.recipe(name, words), exit);
+  }
+
+  async ends(words, exit = 0) {
+    const ended = await this.run(words);
+    assert.equal(ended.exit, exit, `${words}\n${ended.out}`);
+    return ended.out;
+  }
+
+  /// Kills a recipe when it has said something. What the two sessions said:
+  async isResumed(name, text) {
+    const killed = await this.until(text, this.recipe(name));
+    await this.kill(killed);
+    return [killed.out, await this.ends('runbook resume')];
+  }
+
+  /// What the programs of the checkout are told.
+  misbehave(told) {
+    writeFileSync(join(this.folder, 'site/coophive/bin/coophive.json'), JSON.stringify(told));
+  }
+
+  async ask(url, body) {
+    return JSON.parse(await this.ends(`curl -sS ${body ? `-HContent-Type:application/json -d${body} ` : ''}${url}`));
+  }
+
+  async sent() {
+    const body = { jsonrpc: '2.0', id: 1, method: 'eth_getTransactionCount', params: [admin, 'latest'] };
+    return Number((await this.ask('http://127.0.0.1:8545', JSON.stringify(body))).result);
+  }
+}

@@ -1,0 +1,150 @@
+// The local stack after an upgrade of runbook: interrupted runs, state and copied files of the released version.
+// Needs what machine.mjs needs, and `tests/real/setup.sh released`.
+import { strict as assert } from 'node:assert';
+import { cpSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+
+import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
+import { Machine, api, cache } from './machine.mjs';
+
+const ANVIL = ['coophive/boot', '-p', 'node=anvil'];
+const APPROVE = ['--approve', 'remove the chain'];
+const kills = Number(process.env.UPGRADE_KILLS ?? 2);
+
+/// Containers that respond like the faucet and the web application.
+function writeImages(site) {
+  const serve = (file, port) => `mkdir -p $(dirname /www/${file}); echo {} >/www/${file}; exec httpd -f -p ${port} -h /www`;
+  writeFileSync(join(site, 'eth-faucet/Dockerfile'),
+    `FROM box:1\nSTOPSIGNAL SIGKILL\nENTRYPOINT ${JSON.stringify(['sh', '-c', serve('api/info', 8080)])}\n`);
+  const command = ['sh', '-c', serve('api/v1/modules', 80).replace('$', () => '$$')];
+  writeFileSync(join(site, 'coophive/docker-compose.yaml'),
+    JSON.stringify({ services: { api: { image: 'box:1', stop_signal: 'SIGKILL', ports: ['127.0.0.1:80:80'], command } } }));
+}
+
+/// The installed Compose reports the version "dev", which the released runbook does not accept.
+function numberCompose(config) {
+  const plugin = join(config, 'cli-plugins/docker-compose');
+  rmSync(plugin);
+  const script = `#!/bin/sh\n[ "$2" != version ] || exec echo 'Docker Compose version v2.29.0'\nexec ${cache}/bin/docker-compose "$@"\n`;
+  writeFileSync(plugin, script, { mode: 0o755 });
+}
+
+test('the local stack after an upgrade', async (t) => {
+  const machine = await Machine.begin(t);
+  const installation = new Installation(t);
+  const project = join(machine.folder, 'site/project');
+  const options = { cwd: project, env: machine.environment, wrap: machine.inside.split(' ') };
+  const run = (...args) => installation.succeeds(['run', ...args], options);
+  const containers = async () => (await machine.ends('docker ps --all --format {{.Names}}')).split('\n').filter(Boolean).sort();
+  const services = async () => (await machine.ends('ps -e -o args')).match(/^\S*node \S+(coophive|bacalhau)\.mjs/gm) ?? [];
+
+  /// Runs a recipe with the released version, first to its end and then up to each kill point. Returns the events of
+  /// the complete run.
+  async function resumes(args, { prepare = async () => {}, check }) {
+    installation.installReleased();
+    await prepare();
+    const events = await run(...args);
+    for (const killAt of killPoints(t, args.join(' '), events, kills)) {
+      installation.installReleased();
+      await prepare();
+      await installation.resumesAfterUpgrade(args, { ...options, killAt });
+      await check();
+    }
+    return events;
+  }
+
+  writeImages(join(machine.folder, 'site'));
+  numberCompose(machine.environment.DOCKER_CONFIG);
+  await run('coophive/install');
+
+  await t.test('a project that the released version tried to boot without Docker', async () => {
+    const noDocker = { ...options, env: { ...options.env, DOCKER_HOST: `unix://${machine.folder}/no-daemon` } };
+    for (const args of [['coophive/boot'], ANVIL]) {
+      assert.equal((await installation.runbook(['run', ...args], noDocker)).exit, 1);
+      await installation.succeeds(['cancel', '@last'], noDocker);
+    }
+    assert.equal((await installation.runbook(['run', 'coophive/boot'], noDocker)).exit, 1);
+    installation.installCurrent();
+    await installation.succeeds(['run', 'coophive/status'], noDocker);
+    await installation.succeeds(['resume', '-p', 'node=anvil'], noDocker);
+    assert.equal(await machine.sent(), 26);
+    await installation.succeeds(['run', 'coophive/stop'], noDocker);
+    await installation.succeeds(['run', 'coophive/clean', ...APPROVE], noDocker);
+  });
+
+  let stopEvents;
+  await t.test('boot', async () => {
+    await resumes(ANVIL, {
+      prepare: async () => (stopEvents = await run('coophive/stop')),
+      check: async () => assert.equal(await machine.sent(), 26),
+    });
+  });
+
+  await t.test('services', async () => {
+    const prepare = async () => {
+      const state = JSON.parse(await machine.ends(`${installation.program} state --output json`));
+      for (const { key, run: owner, value } of state) {
+        if (/^coophive\/running\/(?!chain)/.test(key) && value.log) {
+          await machine.run(`${installation.program} services stop ${owner} ${key.split('/').at(-1)}`);
+        }
+      }
+      assert.deepEqual(await services(), []);
+    };
+    const released = await resumes(['coophive/services'], { prepare, check: async () => assert.equal((await services()).length, 5) });
+    assert.deepEqual(stepPaths(await run('coophive/services')), [...stepPaths(released), 'build coophive'].sort());
+  });
+
+  await t.test('run_job', async () => {
+    let deals;
+    await resumes(['coophive/run_job'], {
+      prepare: async () => (deals = (await machine.ask(`${api}/deals`)).length),
+      check: async () => assert.equal((await machine.ask(`${api}/deals`)).length, deals + 1),
+    });
+  });
+
+  await t.test("a project's copies of released libraries and recipes are used, and work", async () => {
+    const released = join(cache, 'released/recipes/coophive');
+    const own = join(project, 'recipes/coophive');
+    const output = (recipe) => machine.ends(`${installation.program} run coophive/${recipe}`);
+    installation.installCurrent();
+    cpSync(join(released, 'lib'), join(own, 'lib'), { recursive: true });
+    assert.match(await output('boot -p node=anvil -p redeploy=true'), /chain runs already/);
+    assert.match(await output('services'), /bacalhau runs already/);
+    rmSync(own, { recursive: true });
+    mkdirSync(own);
+    for (const file of readdirSync(released).filter((name) => name.endsWith('.lua'))) cpSync(join(released, file), join(own, file));
+    assert.doesNotMatch(await output('boot -p node=anvil'), /compile the contracts/);
+    assert.doesNotMatch(await output('services'), /build coophive/);
+    assert.equal(await machine.sent(), 2 * 26);
+    rmSync(join(project, 'recipes'), { recursive: true });
+  });
+
+  await t.test('faucet and saas', async () => {
+    await resumes(['coophive/faucet'], { check: async () => assert.deepEqual(await containers(), ['coophive-faucet']) });
+    const check = async () => assert.deepEqual(await containers(), ['coophive-faucet', 'coopsaas-api-1']);
+    await resumes(['coophive/saas'], { check });
+    const before = await machine.ends('docker ps --quiet');
+    await run('coophive/saas');
+    assert.equal(await machine.ends('docker ps --quiet'), before, 'the renamed Compose file replaces no container');
+    assert.match(readFileSync(join(project, '../coophive/docker-compose.runbook.yaml'), 'utf8'), /WEB3_RPC_URL/);
+    await run('coophive/saas', '-p', 'action=stop');
+  });
+
+  await t.test('stop', async () => {
+    const [killAt] = killPoints(t, 'stop', stopEvents, 1);
+    await installation.resumesAfterUpgrade(['coophive/stop'], { ...options, killAt });
+    assert.deepEqual([await services(), await containers()], [[], []]);
+  });
+
+  await t.test('boot in Docker, and clean', async () => {
+    await machine.importGethImage();
+    installation.installReleased();
+    const [bootKill] = killPoints(t, 'boot in Docker', await run('coophive/boot'), 1);
+    const [cleanKill] = killPoints(t, 'clean', await run('coophive/clean', ...APPROVE), 1);
+    await installation.resumesAfterUpgrade(['coophive/boot'], { ...options, killAt: bootKill });
+    assert.equal(await machine.sent(), 32);
+    await installation.resumesAfterUpgrade(['coophive/clean', ...APPROVE], { ...options, killAt: cleanKill, resumeArgs: APPROVE });
+    assert.deepEqual([await containers(), await machine.ends('docker volume ls --quiet')], [[], '']);
+  });
+});
