@@ -227,7 +227,7 @@ test('the makefile of a skeleton behind a login replaces the key pair, and the r
   assert.equal((await site.run('grep -rlE "battery.{1,3}staple" .runbook', site.folder)).out, '');
 });
 
-test('the gate prints the whole diff, and the commands in the hints work', async (t) => {
+test('the gate prints the whole diff, the commands in the hints work, and local state is kept per workspace', async (t) => {
   const site = await makeSite(t, { generation: 'C' }, 'tofu');
   const runbook = async (exit, line) => {
     const ran = await site.run(`${top}/build/runbook ${line} --output plain 2>&1`, site.folder);
@@ -235,7 +235,7 @@ test('the gate prints the whole diff, and the commands in the hints work', async
     return ran.out;
   };
   const typed = (out, pattern) => out.match(pattern)?.[1] ?? assert.fail(`${pattern} is not in:\n${out}`);
-  const start = (more) => `run ${top}/recipes/bitte/bootstrap.lua ${parameters(site, { ...behindHttp(site), ...more }).join(' ')}`;
+  const start = (more) => `run ${top}/recipes/bitte/bootstrap.lua ${parameters(site, { backend: 'local', ...more }).join(' ')}`;
 
   await runbook(0, typed(await runbook(12, start({ admins: 'grace' })), /hint +runbook (cancel [^;]+);/));
   const gate = await runbook(10, start());
@@ -252,4 +252,9 @@ test('the gate prints the whole diff, and the commands in the hints work', async
   site.write(file, working);
   const rerun = typed(failed, /after an edit of the repository, run: runbook (resume .*)/);
   assert.match(await runbook(10, rerun), /waiting +approve network/);
+
+  await site.run(`${top}/build/runbook resume ${flags} --until 'apply core'`, site.folder);
+  const types = (workspace) => JSON.parse(site.read(`../ours/secrets/${workspace}.tfstate`)).resources.map(({ type }) => type);
+  assert.deepEqual([types('network').includes('aws_instance'), types('core').includes('aws_instance')], [false, true]);
+  assert.deepEqual(site.history(/^destroyed/), []);
 });

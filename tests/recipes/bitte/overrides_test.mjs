@@ -1,0 +1,49 @@
+// A project's copy of one file of the released version must keep working, or be rejected before the first step.
+// Needs `sh tests/real/setup.sh released`. The recipes run against the mocks of their unit tests.
+import { strict as assert } from 'node:assert';
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+
+import { cache } from '../../fakes/bitte/site.mjs';
+import { top } from './cluster.mjs';
+
+const released = join(cache, 'released/recipes/bitte');
+const rejected = ['certificates', 'clusters', 'encrypted', 'repository', 'services', 'workspaces'].map(
+  (name) => `lib/${name}.lua`,
+);
+const ofPrepare = /^(prepare|lib\/(admins|built_image|delegation|images|key_policy|quotas))\.lua$/;
+
+/// The unit tests that run the given file from start to end: [test file, filter].
+function testsOf(file) {
+  if (file === 'bootstrap.lua') {
+    const filters = ['a cluster is made from a skeleton', 'look for the state elsewhere'];
+    return [...filters.map((filter) => ['bootstrap_test.lua', filter]), ['procedure_test.lua', 'generation C']];
+  }
+  if (ofPrepare.test(file)) return [['prepare_test.lua', 'through crashes']];
+  if (/^(jobs|troubleshoot)\.lua$/.test(file)) return [[file.replace('.lua', '_test.lua'), 'through crashes']];
+  return [['bootstrap_test.lua', 'a cluster is made from a skeleton']];
+}
+
+const files = readdirSync(released, { recursive: true }).filter((file) => /(?<!_tests?)\.lua$/.test(file));
+assert.ok(files.length > 20, files.join(' '));
+
+for (const file of files) {
+  test(`an old copy of ${file} ${rejected.includes(file) ? 'is rejected' : 'works'}`, (t) => {
+    const project = mkdtempSync(join(tmpdir(), 'bitte-'));
+    t.after(() => rmSync(project, { recursive: true }));
+    cpSync(join(top, 'recipes/bitte'), project, { recursive: true, dereference: true });
+    copyFileSync(join(released, file), join(project, file));
+    for (const [name, filter] of testsOf(file)) {
+      const args = ['test', name, '--filter', filter];
+      const { status, stdout, stderr } = spawnSync(join(top, 'build/runbook'), args, { cwd: project, encoding: 'utf8' });
+      if (rejected.includes(file)) {
+        assert.match(stdout + stderr, new RegExp(`${file} is a copy from an older version of runbook`));
+      } else {
+        assert.equal(status, 0, stdout + stderr);
+      }
+    }
+  });
+}
