@@ -122,6 +122,10 @@ test('processes: a copy of a released file works, or the run names it', async (t
 
 test('containers: copies of released files, and resumed runs', async (t) => {
   const host = await Host.begin(t);
+  // The released version needs a version number, and the compose build of these tests prints "dev".
+  const docker = (await host.does(['sh', '-c', 'command -v docker'])).trim();
+  const wrapper = `#!/bin/sh\ncase "$*" in 'compose version'*) echo 'Docker Compose version v5.5.1' ;; *) exec ${docker} "$@" ;; esac\n`;
+  writeFileSync(join(host.folder, 'docker'), wrapper, { mode: 0o755 });
   const installation = upgraded(t, host);
   const options = optionsOf(host, { wrap: ['nsenter', '--net', '--target', host.pid, `--wd=${host.folder}`] });
   const args = ['teranode/single_node', '-p', 'services=blockchain,blockassembly,rpc'];
