@@ -126,8 +126,8 @@ end)
 
 crib.test('bytecode that is not there, or not what was pinned, is refused', function(at)
   crib.says(at:run(CONTRACTS, { ocr3_bytecode_sha256 = ('a'):rep(64) }, 2), 'OCR3Capability.bin has sha256 ')
-  crib.says(at:run(CONTRACTS, { ocr3_bytecode_file = crib.BYTECODE .. '/OCR3Capability.json' }, 2),
-    'OCR3Capability.json does not contain creation code as hex')
+  crib.says(at:run(CONTRACTS, { ocr3_bytecode_file = 'ocr_config.json' }, 2),
+    'ocr_config.json does not contain creation code as hex')
   test.equal(at:sent(), 0)
 end)
 

@@ -3,6 +3,7 @@
 --
 --   runbook run recipes/crib/02_deploy_jobspecs -p namespace=crib-henry -p context=main-stage-cluster-crib
 
+local job_steps = require 'job_steps'
 local jobs_stage = require 'jobs_stage'
 local parameters = require 'parameters'
 
@@ -10,9 +11,16 @@ local p = recipe {
   name = 'crib/02_deploy_jobspecs',
   summary = "Create the bootstrap and oracle jobs, and make the nodes replay the contract's configuration events",
   params = parameters.of({
-    'namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'era', 'artefacts', 'ocr2_bundles',
+    'namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'artefacts', 'ocr2_bundles',
     'p2p_port', 'templates', 'dons',
   }, {
+    era = param.enum {
+      '2024-06',
+      '2024-10',
+      required = false,
+      may_change = true,
+      help = 'version of the nodes and contracts (default: detected from the OCR3 contract)',
+    },
     only_replay = param.boolean { default = false, help = "only make the nodes replay the contract's configuration "
       .. 'events; do not create jobs' },
   }),
@@ -22,4 +30,23 @@ local p = recipe {
   end,
 }
 
-output(jobs_stage(p))
+if jobs_stage ~= job_steps.run_all then -- the project has its own lib/jobs_stage.lua, which needs an era
+  output(jobs_stage(setmetatable({ era = p.era or '2024-06' }, { __index = p })))
+  return
+end
+
+-- The comment after each call names its steps.
+
+-- 1. Read the OCR3 configuration from the chain, and the keys from the nodes.
+local don = job_steps.connect(p) -- see which chain it is; see which DONs there are
+don:read_configuration()         -- look at what is deployed
+don:read_node_keys()             -- read the keys of NODE (creates missing keys)
+
+-- 2. Create each node's job. The configuration is older than the job, so the node must replay the logs to see it.
+don:create_jobs_and_replay()     -- see what is there, then provision NODE
+                                 -- provision NODE: put the job there; replay the logs
+
+-- 3. Report the errors of the jobs.
+don:check_jobs()                 -- see how the job does on NODE
+
+output(don:finish())

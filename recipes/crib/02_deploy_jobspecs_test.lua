@@ -114,14 +114,15 @@ crib.test('templates that make no job are refused before it acts; what was corre
   test.equal({ at:job_names(2), at:job_names(3) }, { 'Mine', 'Mine' })
 end)
 
-crib.test('it says of which era the contracts are, and a resume takes it', function(at)
+crib.test('the era is detected from the contract, and a resume can correct a wrong era', function(at)
   at:run(CONTRACTS, {
     era = '2024-10', ocr3_bytecode_file = crib.BYTECODE .. '/MultichainOCR3Capability.bin',
     forwarder_bytecode_file = crib.BYTECODE .. '/VersionedKeystoneForwarder.bin',
   })
-  local run = at:run(JOBS, {}, 1)
+  local run = at:run(JOBS, { era = '2024-06' }, 1)
   crib.says(run, 'runbook resume -p era=2024-10')
   test.equal(done(at:resume(run, { era = '2024-10' })), '5 0 0 5')
+  test.equal(done(at:run(JOBS)), '0 0 0 0')
 end)
 
 crib.test('the recipes work in a folder of another name', function(at)

@@ -3,6 +3,7 @@
 --
 --   runbook run recipes/crib/03_gen_crib -p namespace=crib-henry -p context=main-stage-cluster-crib -p redeploy=true
 
+local override_steps = require 'override_steps'
 local overrides_stage = require 'overrides_stage'
 local parameters = require 'parameters'
 
@@ -37,4 +38,28 @@ local p = recipe {
   end,
 }
 
-output(overrides_stage(p))
+if overrides_stage ~= override_steps.run_all then -- the project has its own lib/overrides_stage.lua
+  output(overrides_stage(p))
+  return
+end
+
+-- The comment after each call names its steps.
+
+-- 1. Read the contract addresses and the nodes' keys.
+local cluster = override_steps.connect(p) -- see which chain it is
+if p.redeploy then
+  cluster:check_pipeline()                -- read devspace.yaml
+end
+cluster:read_contracts()                  -- see which DONs there are; look at what is deployed
+cluster:read_node_keys()                  -- read the keys of NODE (creates missing keys)
+
+-- 2. Write the overrides, which give each node the forwarder and its own transmitter address.
+cluster:write_overrides()                 -- write crib-cluster-overrides.yaml
+
+-- 3. Redeploy the cluster with the overrides, and report the errors of the jobs.
+if p.redeploy then
+  cluster:redeploy()                      -- deploy the cluster; replace the pods of WORKLOAD; wait for WORKLOAD
+  cluster:check_jobs()                    -- see how the job does on NODE
+end
+
+output(cluster:finish())

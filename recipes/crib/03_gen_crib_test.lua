@@ -56,6 +56,9 @@ overrides_test('the image that runs is deployed with them, and pods that have ot
   test.equal({ said.tag, said.told, said.env.DEVSPACE_IMAGE }, { 'v7', at.files[FILE], 'example.test/chainlink' })
   test.equal(pods.cluster.state()['crib-a/deployment.apps/app-node-1'].restarts, 1)
   crib.says(run, 'no job for ' .. crib.created(0))
+  pods.create = 'create_deployments app'
+  crib.says(at:run(OVERRIDES, run.options.params, 2), 'devspace.yaml never reads $CRIB_CLUSTER_OVERRIDES')
+  test.equal(#pods.deploys, 2)
 end)
 
 overrides_test('those of the late era are written once there is a registry', function(at)

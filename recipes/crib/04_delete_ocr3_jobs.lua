@@ -15,6 +15,7 @@ local p = recipe {
   params = parameters.of({
     'namespace', 'chain_id', 'node_list', 'context', 'kubeconfig', 'artefacts',
   }, {
+    chain_id = parameters.fixed_chain_id,
     rpc_url = param.url {
       required = false, may_change = true, help = 'ignored: this recipe does not contact the chain',
     },

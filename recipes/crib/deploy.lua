@@ -30,7 +30,7 @@ local p = recipe {
 }
 
 local to = deployment.at(p)
-deployment.check(to.project)
+deployment.check(to.project, p.overrides)
 logins.check(p)
 deployment.check_overrides(p.overrides, p.namespace)
 local result = deployment.deploy(to, p, { clean = p.clean, overrides = p.overrides })

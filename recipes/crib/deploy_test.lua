@@ -93,6 +93,21 @@ test('a pipeline that runs the old provisioner is refused, and nothing is deploy
   test.equal({ refused.exit, #pods.deploys }, { 2, 0 })
 end)
 
+test('overrides are rejected if devspace.yaml does not read them', function()
+  local answers, pods = pods_of.new()
+  local files = { files = { ['mine.yaml'] = 'helm:\n' } }
+  pods.create = 'create_deployments app'
+  local rejected = run('deploy', answers, { at = FAR, overrides = 'mine.yaml' }, files)
+  crib.says(rejected, 'devspace.yaml never reads $CRIB_CLUSTER_OVERRIDES', '--from-file "$CRIB_CLUSTER_OVERRIDES"')
+  test.equal({ rejected.exit, #pods.deploys }, { 2, 0 })
+  test.equal(run('deploy', answers, { at = FAR }).exit, 0) -- without overrides
+  pods.create = 'create_deployments app --from-file mine.yaml'
+  test.equal({ rejected:resume().exit, #pods.deploys }, { 0, 2 })
+  -- The next deployment would drop the overrides that the namespace has.
+  pods.create = 'create_deployments app'
+  test.equal({ run('deploy', answers, {}).exit, #pods.deploys }, { 2, 2 })
+end)
+
 test('overrides that tell of another namespace\'s contracts are not deployed', function()
   local answers, pods = pods_of.new()
   local refused = run('deploy', answers, { at = FAR, overrides = 'mine.yaml' }, {

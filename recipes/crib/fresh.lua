@@ -12,6 +12,7 @@ local parameters = require 'parameters'
 local removal = require 'removal'
 
 local own = deployment.parameters()
+own.chain_id = parameters.fixed_chain_id
 own.context = param.string { help = 'kube context of the cluster' }
 own.new_namespace = param.string { may_change = true, help = 'namespace of the new cluster' }
 
@@ -29,7 +30,7 @@ local p = recipe {
 }
 
 local old = deployment.at(p)
-deployment.check(old.project)
+deployment.check(old.project, p.overrides)
 logins.check(p)
 -- Whatever keeps the new cluster from being deployed is found before the old one is removed.
 local new_namespace = removal.check(p, old, { is_free = true })

@@ -14,6 +14,7 @@ local p = recipe {
   params = parameters.of({
     'namespace', 'any_namespace', 'kubeconfig', 'rpc_url', 'chain_id', 'devspace_folder', 'node_list', 'return_to',
   }, {
+    chain_id = parameters.fixed_chain_id,
     context = param.string { help = 'kube context of the cluster' },
     new_namespace = param.string { may_change = true, help = 'namespace to create for the next cluster' },
   }),

@@ -70,6 +70,13 @@ removal_test('the nodes send their coins back first, where somebody says so', fu
   test.equal({ crib.count(at:resume(run, { return_to = receiver }), 'devspace.purge'), sent }, { 1, 5 })
 end)
 
+removal_test('with the wrong chain_id the funds cannot be returned, so nothing is removed', function(at)
+  local run = begin(at, 'purge', { node_list = 'nodes.txt', chain_id = 1337, return_to = crib.OTHER })
+  at.answers = { [GATE] = true }
+  crib.says(at:resume(run, {}, 1), 'rpc_url serves chain 31337, but chain_id is 1337')
+  test.equal(crib.count(run, 'devspace.purge'), 0)
+end)
+
 removal_test('a chain that was stopped does not keep a cluster from being removed', function(at)
   at.calls.eth = test.failure('RB0701', 'the chain was stopped')
   local run = begin(at, 'purge')

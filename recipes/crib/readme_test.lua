@@ -12,7 +12,9 @@ local function commands_of(block)
     local recipe, options = line:match '^runbook run recipes/crib/(%S+)([^#]*)'
     local params = {}
     for file in (options or ''):gmatch '%-P (%S+)' do
-      params = yaml.decode(fs.read(file))
+      if file ~= '../crib/.env' then -- CRIB's own file
+        params = yaml.decode(fs.read(file))
+      end
     end
     for name, value in (options or ''):gmatch '%-p ([%w_]+)=(%S+)' do
       params[name] = value
@@ -49,8 +51,11 @@ crib.test('the commands of the README can be typed one after the other', functio
   pods_of.settings(at.env)
   local typed = 0
   for block in fs.read('recipes/crib/README.md'):gmatch '```sh\n(.-)```' do
-    begin(at, block)
-    for _, command in ipairs(commands_of(block)) do
+    local commands = commands_of(block)
+    if #commands > 0 then
+      begin(at, block)
+    end
+    for _, command in ipairs(commands) do
       local is_asked = command.recipe == 'purge' or command.recipe == 'fresh'
       if command.recipe ~= 'up' then -- up_test.lua
         for name, value in pairs(more_for(command.recipe)) do

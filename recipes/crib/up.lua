@@ -80,7 +80,7 @@ local receiver = not p.target_address and not p.workflow
 local late = p.era == 'late' or p.dons ~= nil
 local chain = eth.chain { url = p.rpc_url, chain_id = p.chain_id }
 local to = deployment.at(p)
-deployment.check(to.project)
+deployment.check(to.project, late and 'crib-postprovision.yaml' or 'crib-cluster-overrides.yaml')
 logins.check(p)
 deployment.check_overrides(p.overrides, p.namespace)
 

@@ -41,5 +41,7 @@ up_test('what keeps nodes from each other is named before there are contracts', 
   pods.offers_p2p = false
   crib.says(up(at), 'the Service app-node-1 does not expose port 6690')
   crib.says(up(at, 'late', { crib.workflow_don(5) }), 'the Service app-node-1 does not expose port 6691')
-  test.equal(at:sent(), 0)
+  pods.create = 'create_deployments app'
+  crib.says(at:run('up', { context = 'x', node_list = 'nodes.txt' }, 2), 'never reads $CRIB_CLUSTER_OVERRIDES')
+  test.equal({ at:sent(), #pods.deploys }, { 0, 2 })
 end)

@@ -1,5 +1,6 @@
 -- What a cluster has on the chain: the accounts of its nodes, and those that its OCR3 contracts know.
 
+local bytecode = require 'bytecode'
 local deployed = require 'deployed'
 local eth = require 'eth'
 local jsonrpc = require 'jsonrpc'
@@ -10,6 +11,10 @@ local balances = {}
 
 --- For how long a chain may not answer until it counts as gone.
 local PATIENCE = '10s'
+local CONFIG_DETAILS = 'latestConfigDetails() returns (uint32 configCount, uint32 blockNumber, bytes32 configDigest)'
+local CONFIG_SET = 'ConfigSet(uint32 previousConfigBlockNumber, bytes32 configDigest, uint64 configCount, '
+  .. 'bytes[] signers, address[] transmitters, uint8 f, bytes onchainConfig, uint64 offchainConfigVersion, '
+  .. 'bytes offchainConfig)'
 
 local function add(addresses, list)
   for _, address in ipairs(list or {}) do
@@ -25,11 +30,23 @@ local function accounts_of(node, chain_id)
   return list
 end
 
+--- The OCR3 contract of October 2024 has no transmitters() function, so they are read from its last ConfigSet event.
 local function transmitters_of(options, contract)
-  return eth.call {
-    'transmitters() returns (address[])',
-    to = contract, url = options.url, chain_id = options.chain_id, patience = PATIENCE,
-  }
+  local function read(request)
+    request.url, request.chain_id, request.patience = options.url, options.chain_id, PATIENCE
+    return request
+  end
+  if bytecode.era(eth.code(read { contract }), 'ocr3') ~= '2024-10' then
+    return eth.call(read { 'transmitters() returns (address[])', to = contract })
+  end
+  local block = eth.call(read { CONFIG_DETAILS, to = contract }).blockNumber
+  local events = eth.logs(read { CONFIG_SET, address = contract, from_block = block, to_block = block })
+  if #events > 0 then
+    return events[#events].arguments.transmitters
+  elseif bigint(block) > 0 then
+    fail(('the RPC node has no log of its configuration in block %s'):format(tostring(block)))
+  end
+  return {}
 end
 
 --- Looks at them, for the body of a step.
@@ -48,7 +65,7 @@ function balances.look(p, list, unknown)
       end))
     end
     for _, contract in ipairs(deployed.known(chain.chain_id, p.namespace)) do
-      if contract.kind == 'ocr3' then
+      if contract.kind == 'ocr3' and not contract.expected then
         add(addresses, tolerant(unknown, 'the OCR3 contract', function()
           return transmitters_of(options, contract.address)
         end))
@@ -67,6 +84,15 @@ end
 --- @param list table nodes
 --- @return table list of { node = its name, from, value }
 function balances.sendable(p, list)
+  local served = eth.connect({ url = p.rpc_url }).chain_id
+  if bigint(served) ~= bigint(p.chain_id) then -- the nodes would list no accounts, and their funds would be lost
+    fail {
+      ('cannot return the funds: rpc_url serves chain %s, but chain_id is %s'):format(
+        tostring(served), tostring(p.chain_id)),
+      hint = ('correct rpc_url and resume, or run "runbook cancel @last" and run this recipe again with -p chain_id=%s')
+        :format(tostring(served)),
+    }
+  end
   local price = bigint(jsonrpc.call { p.rpc_url, 'eth_gasPrice', reads = true })
   local fee = price * 21000 * 5 -- nodes want more than the price of now, since that may rise
   local found = {}

@@ -1,5 +1,6 @@
 -- The configuration of an OCR3 contract on its chain, and whether ours is to be sent.
 
+local bytecode = require 'bytecode'
 local bytes_or_addresses = { [true] = 'bytes[]', [false] = 'address[]' }
 local ocr3 = require 'ocr3'
 
@@ -9,6 +10,17 @@ local DETAILS = 'latestConfigDetails() returns (uint32 configCount, uint32 block
 local CONFIG_SET = 'ConfigSet(uint32 previousConfigBlockNumber, bytes32 configDigest, uint64 configCount, %s signers, '
   .. 'address[] transmitters, uint8 f, bytes onchainConfig, uint64 offchainConfigVersion, bytes offchainConfig)'
 local REFUSALS = { 'error InvalidConfig(string message)' }
+
+--- @param hint string with %s for the contract's era
+local function check_era(chain, contract, multichain, hint)
+  local era = bytecode.era(chain:code(contract), 'ocr3')
+  if era and (era == '2024-10') ~= multichain then
+    fail {
+      ('%s is an OCR3 contract of era %s, but this run is for another era'):format(contract, era),
+      hint = hint:format(era),
+    }
+  end
+end
 
 --- What is on chain, for the body of a step.
 --- @return table { count, block, digest, set = arguments of the event }; count = 0 and no more where nothing was set
@@ -23,11 +35,10 @@ function configuration.on_chain(chain, contract, multichain)
     address = contract, from_block = block, to_block = block,
   }
   if #logs == 0 then
+    check_era(chain, contract, multichain, 'runbook resume -p era=%s')
     fail {
       ('%s was configured in block %d, but the RPC node has no log of that event'):format(contract, block),
-      hint = ('if the contract is the %s version, run: runbook resume -p era=%s. Otherwise, set rpc_url to a node that '
-        .. 'still has the logs of that '
-        .. 'block'):format(multichain and 'June 2024' or 'October 2024', multichain and '2024-06' or '2024-10'),
+      hint = 'use an RPC node that still has the logs of that block: runbook resume -p rpc_url=URL',
     }
   end
   return { count = count, block = block, digest = details.configDigest, set = logs[#logs].arguments }
@@ -69,12 +80,16 @@ end
 --- @param options table as those of compare
 --- @return table { count, block, digest, set }
 function configuration.send(chain, options)
+  -- The keys were read for this run's era, so a resume cannot change it any more.
+  check_era(chain, options.contract, options.multichain,
+    'run "runbook cancel @last", then crib/01_deploy_contracts with -p era=%s')
   chain:send { to = options.contract, data = options.set_config.calldata, abi = REFUSALS }
   local on_chain = configuration.on_chain(chain, options.contract, options.multichain)
   if on_chain.count == 0 or digest_of(options, on_chain.count) ~= on_chain.digest then
     fail {
       ('the configuration of %s differs from the one that was just sent'):format(options.contract),
-      hint = 'another user or process is also configuring the contract. Find out which one, then run this recipe again',
+      hint = 'another user or process is also configuring the contract. Stop it, run "runbook cancel @last", and run '
+        .. 'this recipe again',
     }
   end
   return on_chain

@@ -2,22 +2,27 @@
 -- still; deployed_contracts.json is a copy. Where these disagree somebody has to choose.
 
 local artefact = require 'artefact'
+local bytecode = require 'bytecode'
 local crypto = require 'crypto'
 local eth = require 'eth'
-local fs = require 'fs'
 local jobs = require 'jobs'
 local state = require 'state'
 
 local deployed = {}
 
---- What each says of itself, in all eras.
+--- For each kind of contract: its name, the step that deploys it, and the prefixes of typeAndVersion() in all versions.
 local KINDS = {
-  ocr3 = { name = 'OCR3 contract', types = { 'Keystone ', 'OCR3Capability ' } },
-  forwarder = { name = 'forwarder contract', types = { 'KeystoneForwarder ', 'Forwarder and Router ' } },
-  verifier_proxy = { name = 'verifier proxy', types = { 'VerifierProxy ' } },
-  verifier = { name = 'verifier', types = { 'Verifier ' } },
-  registry = { name = 'capabilities registry', types = { 'CapabilitiesRegistry ' } },
-  receiver = { name = 'receiver of reports', types = { '' } }, -- it may be anybody's
+  ocr3 = { name = 'OCR3 contract', step = 'deploy the OCR3 contract', types = { 'Keystone ', 'OCR3Capability ' } },
+  forwarder = {
+    name = 'forwarder contract', step = 'deploy the forwarder contract',
+    types = { 'KeystoneForwarder ', 'Forwarder and Router ' },
+  },
+  verifier_proxy = { name = 'verifier proxy', step = 'deploy the verifier proxy', types = { 'VerifierProxy ' } },
+  verifier = { name = 'verifier', step = 'deploy the verifier', types = { 'Verifier ' } },
+  registry = {
+    name = 'capabilities registry', step = 'deploy the capabilities registry', types = { 'CapabilitiesRegistry ' },
+  },
+  receiver = { name = 'receiver of reports', step = 'deploy the receiver of reports', types = { '' } }, -- any type
 }
 local NAMES = { 'ocr3', 'forwarder' }
 
@@ -36,13 +41,14 @@ end
 
 --- What this project knows of a namespace's contracts, without asking the chain: it may be gone. For setup or the body
 --- of a step.
---- @return table list of { key, kind, address }, also of chains that began anew with the same id
+--- @return table list of { key, kind, address, expected = true if its deployment is unconfirmed }; it includes earlier
+---   chains with the same ID
 function deployed.known(chain_id, namespace)
   local found = {}
   for key, entry in pairs(state.list(('crib/%d/'):format(chain_id))) do
     local of, kind = key:match '^crib/%d+/%x+/(.-)/([%w_]+)$'
     if of == namespace and KINDS[kind] and entry.value then
-      found[#found + 1] = { key = key, kind = kind, address = entry.value.address }
+      found[#found + 1] = { key = key, kind = kind, address = entry.value.address, expected = entry.value.expected }
     end
   end
   return found
@@ -78,7 +84,8 @@ local function disagree(sentence, ...)
   fail {
     sentence:format(...),
     hint = 'correct or move deployed_contracts.json, or point rpc_url at the intended chain, then resume. To deploy '
-      .. 'new contracts instead, run: runbook resume -p fresh_contracts=true',
+      .. 'new contracts instead, run "runbook cancel @last", then crib/01_deploy_contracts or crib/provision with '
+      .. '-p fresh_contracts=true',
     exit = 12,
   }
 end
@@ -172,8 +179,8 @@ local function check_jobs(chain, place, folder, list)
       fail {
         ('the nodes have jobs for the OCR3 contract %s, which is unknown to this project'):format(address),
         hint = ('copy deployed_contracts.json to %s from the project that deployed the contract, then resume. To '
-          .. 'deploy a new contract instead, pass -p fresh_contracts=true to the 01_deploy_contracts or provision '
-          .. 'recipe'):format(folder),
+          .. 'deploy a new contract instead, run "runbook cancel @last", then crib/01_deploy_contracts or '
+          .. 'crib/provision with -p fresh_contracts=true'):format(folder),
         exit = 12,
       }
     end
@@ -201,20 +208,32 @@ function deployed.look(chain, place, folder, list, kinds)
   return found
 end
 
---- The address of a contract as state or file have it, whatever is there now; for the body of a step. Nothing is taken
---- over.
+--- Returns the address of a contract according to the state or the file, without checking or importing it. Call it in a
+--- step.
 --- @return string?
 function deployed.address(place, folder, kind)
-  local recorded, file = state.get(place.prefix .. kind), artefact.read(folder)
-  local named = file and file[kind]
-  return recorded and recorded.address or named and not owner_of(place, kind, named) and named or nil
+  local recorded = state.get(place.prefix .. kind)
+  if recorded and not recorded.expected then -- an expected contract may never have been deployed
+    return recorded.address
+  end
+  local named = (artefact.read(folder) or {})[kind]
+  if named and not owner_of(place, kind, named) then
+    return named
+  end
+  return nil
 end
 
---- Whether the nodes and contracts of a namespace are of June 2024, as far as its OCR3 contract tells it; for the body
---- of a step.
+--- Returns whether the namespace's OCR3 contract has the interface of June 2024. Call it in a step.
 function deployed.is_first_era(chain, place, folder)
   local address = deployed.address(place, folder, 'ocr3')
-  return address ~= nil and type_of(chain, address):find '^Keystone ' ~= nil
+  if not address then
+    return false
+  end
+  local era = bytecode.era(chain:code(address), 'ocr3')
+  if era then
+    return era == '2024-06'
+  end
+  return type_of(chain, address):find '^Keystone ' ~= nil
 end
 
 --- The contracts, for recipes that build on them; for the body of a step.
@@ -224,7 +243,8 @@ function deployed.find(chain, place, folder, list, kinds)
     if not found[kind] then
       fail {
         ('%s has no %s on this chain'):format(place.namespace, KINDS[kind].name),
-        hint = 'runbook run recipes/crib/' .. (kind == 'registry' and 'provision' or '01_deploy_contracts'),
+        hint = 'run "runbook cancel @last", then deploy it with crib/'
+          .. (kind == 'registry' and 'provision' or '01_deploy_contracts'),
         exit = 2,
       }
     end
@@ -242,22 +262,30 @@ function deployed.forget(chain_id, namespace, folder)
   return artefact.remove(folder)
 end
 
---- Refuses a bytecode file that is absent, or is not the one that was pinned.
+--- Rejects a bytecode file that is missing, contains another kind of contract, or does not have the pinned hash.
 --- @param p table parameters <kind>_bytecode_file and <kind>_bytecode_sha256
 function deployed.check_bytecode(p, kind)
   local file, pinned = p[kind .. '_bytecode_file'], p[kind .. '_bytecode_sha256']
   if not file then
     fail {
       ('cannot deploy the %s: no bytecode was given'):format(KINDS[kind].name),
-      hint = ("pass a file with the contract's creation code in hex: -p %s_bytecode_file=FILE"):format(kind),
+      hint = ('recipes/crib/README.md shows how to compile it. Then run: runbook resume -p %s_bytecode_file=FILE')
+        :format(kind),
       exit = 2,
     }
   end
-  local digits = fs.text(file):gsub('%s', ''):gsub('^0[xX]', '')
-  if digits == '' or digits:find('[^%x]') then
+  local digits = bytecode.read(file)
+  if not digits then
     fail {
       ('%s does not contain creation code as hex'):format(file),
-      hint = 'expected a single hex string, as written by the compiler', exit = 2,
+      hint = 'expected a single hex string, or a Hardhat or Foundry artifact', exit = 2,
+    }
+  end
+  local other = bytecode.other_kind(digits, kind)
+  if other then
+    fail {
+      ('%s contains the %s, not the %s'):format(file, KINDS[other].name, KINDS[kind].name),
+      hint = ('runbook resume -p %s_bytecode_file=FILE'):format(kind), exit = 2,
     }
   end
   local actual = crypto.sha256 { digits, hex = true }
@@ -288,9 +316,18 @@ function deployed.deploy(chain, place, kind, bytecode_file, owner)
     hint = 'the RPC nodes that serve rpc_url are out of sync. Wait until they have caught up, then resume',
   }
   if not is_kind(kind, found.type) then
-    log(('the contract %s reports an unexpected type. Check that %s is the right bytecode file; the reported type is '
-      .. '"%s"'):format(
-      found.address, bytecode_file, found.type))
+    if not bytecode.era(chain:code(found.address), kind) then
+      state.put(place.prefix .. kind, false)
+      fail {
+        ('%s does not contain the %s: the contract that it created at %s reports type "%s"'):format(
+          bytecode_file, KINDS[kind].name, found.address, found.type),
+        hint = ('run "runbook cancel @last", then run this recipe again with the correct %s_bytecode_file')
+          :format(kind),
+        exit = 2,
+      }
+    end
+    log(('the contract %s has the expected interface, but reports the unknown type "%s"'):format(
+      found.address, found.type))
   end
   found.block = created.block
   return state.put(place.prefix .. kind, found)
@@ -299,9 +336,12 @@ end
 --- What is deployed where nobody says who takes the reports: a contract that takes them all, and keeps nothing.
 deployed.RECEIVER_FILE = recipe_file 'templates/receiver.bin'
 
---- The contract that was found, or a new one, which is a step.
+--- Returns the contract that was found, or deploys it in a step.
 function deployed.ensure(chain, place, kind, found, bytecode_file, owner)
-  return found or step('deploy the ' .. KINDS[kind].name, function()
+  if found then
+    return found
+  end
+  return step(KINDS[kind].step, function()
     return deployed.deploy(chain, place, kind, bytecode_file, owner)
   end)
 end

@@ -15,6 +15,7 @@ local overrides = require 'overrides'
 local deployment = {}
 
 local PROFILE = 'keystone'
+local OVERRIDES_VARIABLE = 'CRIB_CLUSTER_OVERRIDES'
 --- ConfigMap that says what the namespace was deployed with, to whoever deploys it next.
 local RECORD = 'crib-deployment'
 --- What the provisioner that these recipes replace is called with.
@@ -85,16 +86,36 @@ local function refuse_provisioner(kind, name, text)
       fail {
         ('%s %s in devspace.yaml runs %s, which would deploy and fund everything a second time and expose the private '
           .. 'key on the command line'):format(kind, name, command),
-        hint = 'remove that command from devspace.yaml. It has been replaced by the crib recipes 01, 02 and 03, or the '
-          .. 'provision recipe',
+        hint = 'remove that command from devspace.yaml, then resume. The recipes 01, 02 and 03, or provision, replace '
+          .. 'it. recipes/crib/README.md shows the whole pipeline',
         exit = 2,
       }
     end
   end
 end
 
---- Refuses pipelines that run the old provisioner, in a step: before anything is changed.
-function deployment.check(project)
+--- Rejects a configuration that mentions neither the variable nor the overrides file: the deployment would succeed
+--- without the overrides.
+--- @param config table the output of devspace print
+--- @param path string the overrides file
+local function require_overrides_reader(config, path)
+  for section, value in pairs(config) do
+    local text = json.encode { value }
+    if section ~= 'vars' and (text:find(OVERRIDES_VARIABLE, 1, true) or text:find(path:match '[^/]+$', 1, true)) then
+      return
+    end
+  end
+  fail {
+    ('devspace.yaml never reads $%s, so the nodes would not get the overrides'):format(OVERRIDES_VARIABLE),
+    hint = ('in the deploy pipeline, pass --from-file "$%s" to "create_deployments app" when the variable is set, then '
+      .. 'resume. recipes/crib/README.md shows the whole pipeline'):format(OVERRIDES_VARIABLE),
+    exit = 2,
+  }
+end
+
+--- Rejects pipelines that run the original provisioner or ignore the overrides. Call it before anything is changed.
+--- @param overrides_path? string the path or name of the overrides file, if the run deploys with one
+function deployment.check(project, overrides_path)
   return step('read devspace.yaml', function()
     local config = project:print().config
     for name, pipeline in pairs(config.pipelines or {}) do
@@ -102,6 +123,9 @@ function deployment.check(project)
     end
     for name, text in pairs(config['functions'] or {}) do
       refuse_provisioner('the function', name, tostring(text))
+    end
+    if overrides_path then
+      require_overrides_reader(config, overrides_path)
     end
   end)
 end
@@ -114,9 +138,8 @@ function deployment.check_overrides(path, namespace)
     if owner and owner ~= namespace then
       fail {
         ('%s refers to the contracts of %s, not of %s'):format(path, owner, namespace),
-        hint = ('regenerate the file, then resume. To regenerate it, use the provision recipe or run: runbook run '
-          .. 'recipes/crib/03_gen_crib -p namespace=%s')
-          :format(namespace),
+        hint = ('replace the file and resume. To regenerate it, run "runbook cancel @last", then crib/03_gen_crib or '
+          .. 'crib/provision with -p namespace=%s'):format(namespace),
         exit = 2,
       }
     end
@@ -180,9 +203,10 @@ end
 --- in a step of its own: a deployment that is cut off must find it at the same place.
 --- @param path? string
 --- @param kept? string
-local function overrides_file(path, kept)
+local function overrides_file(project, path, kept)
   return path or kept and step('write the overrides of the last deployment', function()
     local file = fs.temp() .. '/crib-cluster-overrides.yaml'
+    require_overrides_reader(project:print().config, file)
     fs.write(file, kept, { mode = '0600' })
     return file
   end)
@@ -250,7 +274,8 @@ function deployment.deploy(to, p, options)
     return lifetime.choose(p, before)
   end)
   local settings = p.image and settings_of(p) or before.settings
-  local file = overrides_file(options.overrides, not options.clean and before.overrides) or options.first_overrides
+  local file = overrides_file(to.project, options.overrides, not options.clean and before.overrides)
+    or options.first_overrides
   local deployed = step('deploy the cluster', function()
     local variables = { DEVSPACE_PROFILE = PROFILE, NS_TTL = lives_until, CRIB_CLUSTER_OVERRIDES = file }
     for name, value in pairs(settings) do

@@ -84,7 +84,7 @@ local function check(list)
   if #list == 0 or #problems > 0 then
     fail {
       #list == 0 and 'the dons parameter is empty' or table.concat(problems, '; '),
-      hint = 'recipes/crib/README.md has an example',
+      hint = 'run "runbook cancel @last", and start again with a corrected copy of recipes/crib/dons.yaml',
       exit = 2,
     }
   end
@@ -105,7 +105,8 @@ function dons.of(list, everybody)
   if #everybody < required then
     fail {
       ('not enough nodes to populate all DONs: required %d, got %d'):format(required, #everybody),
-      hint = 'set the node count of each DON in the dons parameter: put it in a YAML file and pass -P FILE.yaml',
+      hint = 'add the nodes and resume, or run "runbook cancel @last" and start again with -P FILE.yaml, a copy of '
+        .. 'recipes/crib/dons.yaml that has the node count of each DON',
       exit = 2,
     }
   end
@@ -152,8 +153,8 @@ function dons.workflow_don(list)
   end
   if #found ~= 1 then
     fail {
-      ('%d DONs accept workflows, but exactly one is '
-        .. 'required'):format(#found), hint = 'set accepts_workflows on one DON',
+      ('%d DONs accept workflows, but exactly one is required'):format(#found),
+      hint = 'run "runbook cancel @last", and start again with accepts_workflows on one DON',
       exit = 2,
     }
   end

@@ -1,14 +1,11 @@
 -- A cluster of several DONs, all but its pods: steps.
 
-local artefact = require 'artefact'
 local at_every_start = require 'at_every_start'
-local configuration = require 'configuration'
+local contract_steps = require 'contract_steps'
 local deployed = require 'deployed'
 local dons = require 'dons'
 local eth = require 'eth'
 local feeds = require 'feeds'
-local forwarder = require 'forwarder'
-local funding = require 'funding'
 local jobspecs = require 'jobspecs'
 local nodes = require 'nodes'
 local ocr3_jobs = require 'ocr3_jobs'
@@ -23,9 +20,7 @@ local workflows = require 'workflows'
 --- @param p table parameters of recipes/crib/provision
 --- @return table what it gives out
 return function(p)
-  local CONTRACTS = { 'ocr3', 'forwarder', 'registry' }
   local VERIFIERS = { 'verifier_proxy', 'verifier' }
-  local MULTICHAIN = true -- what nodes of this era sign with
 
   local chain = eth.chain { url = p.rpc_url, key = p.key, chain_id = p.chain_id }
   local place = deployed.place(chain, p.namespace)
@@ -35,111 +30,56 @@ return function(p)
   local workflow_don = dons.workflow_don(list)
   local answering, silent = nodes.answering(dons.members(list))
 
-  -- What is there, and whether what is wanted can be.
-  local found = step('look at what is deployed', function()
-    local kinds = { 'ocr3', 'forwarder', 'registry', 'verifier_proxy', 'verifier', p.receiver and 'receiver' or nil }
-    local contracts = p.fresh_contracts and {} or deployed.look(chain, place, p.artefacts, everybody, kinds)
-    local ocr3 = contracts.ocr3
-    contracts.on_chain = ocr3 and configuration.on_chain(chain, ocr3.address, MULTICHAIN) or { count = 0 }
-    return contracts
-  end)
-  local keys = dons.keys(list, answering, {
-    chain_id = p.chain_id,
-    multichain = MULTICHAIN,
-    contract = found.ocr3 and found.ocr3.address,
-    signers = found.on_chain.count > 0 and found.on_chain.set.signers or nil,
-    bundles = p.ocr2_bundles,
-  })
-  local oracles = dons.in_order(workflow_don.part, keys)
-  local transmitters = {}
-  for index, node in ipairs(oracles) do
-    transmitters[index] = node.EthAddress
-  end
-  local fund = { addresses = transmitters, target = p.fund_to, below = p.fund_below }
+  -- Read the chain and the nodes, and check the inputs.
+  local contracts = contract_steps.new {
+    p = p, chain = chain, place = place, all_nodes = everybody, answering = answering, unreachable = silent,
+    required = { 'ocr3', 'forwarder', 'registry' }, multichain = true,
+  }
+  contracts:read_deployed(VERIFIERS)
+  local found, addresses = contracts.found, contracts.addresses
+  local keys = dons.keys(list, answering, contracts:key_options())
+  contracts.oracles = dons.in_order(workflow_don.part, keys)
   local verifies = (found.verifier or p.verifier_bytecode_file)
     and (found.verifier_proxy or p.verifier_proxy_bytecode_file)
-  if not verifies then
-    log 'skipping the feeds: they require verifier_proxy_bytecode_file and verifier_bytecode_file'
-  end
-
-  step('check what was asked for', function()
-    local complete = true
-    for _, kind in ipairs(CONTRACTS) do
-      if not found[kind] then
-        complete = false
-        deployed.check_bytecode(p, kind)
-      end
-    end
-    for _, kind in ipairs(verifies and VERIFIERS or {}) do
-      if not found[kind] then
-        deployed.check_bytecode(p, kind)
-      end
-    end
-    funding.check(chain, { addresses = transmitters, target = fund.target, below = fund.below, sends = not complete })
-    ocr3_settings.read(p.ocr_config)
-  end)
-  -- Read and checked in one step: a resume reads what was corrected.
-  local settings = #silent == 0 and step('check the OCR3 configuration', function()
-    local config = ocr3_settings.read(p.ocr_config)
-    ocr3_settings.check(config, oracles, MULTICHAIN)
-    return config
-  end)
-
-  -- The contracts, the OCR3 contract first, as in 01.
-  local addresses, transactions = {}, 0
-  for _, kind in ipairs(CONTRACTS) do
-    addresses[kind] = deployed.ensure(chain, place, kind, found[kind], p[kind .. '_bytecode_file']).address
-    transactions = transactions + (found[kind] and 0 or 1)
-  end
   if verifies then
-    local contracts, sent = verifier.ensure(chain, place, found, p)
-    addresses.verifier_proxy, addresses.verifier = contracts.proxy, contracts.verifier
-    addresses.initialized_verifier = contracts.verifier
+    contracts:check_inputs(VERIFIERS)
+  else
+    log 'skipping the feeds: they require verifier_proxy_bytecode_file and verifier_bytecode_file'
+    contracts:check_inputs()
+  end
+  if contracts:all_nodes_respond() then
+    contracts:check_ocr3_config()
+  end
+
+  -- Deploy the missing contracts, and fund the transmitters.
+  local transactions = 0
+  contracts:deploy 'ocr3'
+  contracts:deploy 'forwarder'
+  contracts:deploy 'registry'
+  if verifies then
+    local verifiers, sent = verifier.ensure(chain, place, found, p)
+    addresses.verifier_proxy, addresses.verifier = verifiers.proxy, verifiers.verifier
+    addresses.initialized_verifier = verifiers.verifier
     transactions = transactions + sent
   end
   if p.receiver then
-    addresses.receiver = deployed.ensure(chain, place, 'receiver', found.receiver, deployed.RECEIVER_FILE).address
-    transactions = transactions + (found.receiver and 0 or 1)
+    contracts:deploy 'receiver'
   end
-  step('write deployed_contracts.json', function()
-    return artefact.write(p.artefacts, addresses, found.on_chain.block or 0)
-  end)
-  transactions = transactions + funding.fill(chain, fund)
+  contracts:write_addresses()
+  contracts:fund_transmitters()
   nodes.require_all(silent, 'the remaining provisioning steps cannot run until all nodes respond')
 
-  -- Who can do what, and with whom.
+  -- Register the capabilities, nodes and DONs.
   local told = registry.fill(chain, addresses.registry,
     registry.wanted(list, keys, { admin = chain.sender, name = p.operator }))
   step('remember which DONs there are', function()
     return dons.remember(place, known)
   end)
 
-  -- What the nodes that run workflows agree on, and their jobs.
-  local set_config = ocr3_settings.set_config(p, settings, oracles, {
-    multichain = MULTICHAIN, contract = addresses.ocr3,
-  })
-  local on_chain, sent = configuration.settle(chain, {
-    on_chain = found.on_chain,
-    set_config = set_config,
-    chain_id = p.chain_id,
-    contract = addresses.ocr3,
-    multichain = MULTICHAIN,
-  })
-  step('write the block into deployed_contracts.json', function()
-    return artefact.write(p.artefacts, addresses, on_chain.block)
-  end)
-  -- A forwarder that does not know who signs refuses every report.
-  local configured = forwarder.configure(chain, place, {
-    contract = addresses.forwarder,
-    since = found.forwarder and found.forwarder.block,
-    new = found.forwarder == nil,
-    don_id = told.dons[workflow_don.name],
-    version = 1,
-    f = set_config.f,
-    signers = ocr3_settings.evm_signers(oracles),
-    multichain = MULTICHAIN,
-  })
-  transactions = transactions + told.sent + sent + (configured and 1 or 0)
+  -- Configure the contracts for the workflow DON, and create its jobs.
+  contracts:set_ocr3_config()
+  contracts:configure_forwarder(told.dons[workflow_don.name])
+  transactions = transactions + told.sent + contracts:transaction_count()
 
   local put = ocr3_jobs.put(place, workflow_don.nodes, {
     boot = workflow_don.boot,
@@ -150,7 +90,7 @@ return function(p)
     chain_id = p.chain_id,
     contract = addresses.ocr3,
     p2p_port = p.p2p_port,
-    block = on_chain.block,
+    block = contracts.config_block,
   })
 
   -- Prices.
@@ -199,7 +139,7 @@ return function(p)
   return {
     contracts = addresses,
     dons = told.dons,
-    set_config_block = on_chain.block,
+    set_config_block = contracts.config_block,
     transactions = transactions,
     jobs_written = written,
     logs_replayed = put.replayed,

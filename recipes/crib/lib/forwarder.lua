@@ -1,5 +1,6 @@
 -- The forwarder's own configuration: whose signatures it accepts for a DON. Without one it refuses every report.
 
+local bytecode = require 'bytecode'
 local state = require 'state'
 
 local forwarder = {}
@@ -29,6 +30,16 @@ local function key_of(place, config)
   return ('%sforwarder_configuration/%s'):format(place.prefix, tostring(config.don_id))
 end
 
+--- Whether the forwarder's setConfig takes a version. Its code decides, because @chainlink/contracts 1.2.0 combines
+--- such a forwarder with the OCR3 contract of June 2024.
+local function is_versioned(chain, config)
+  local era = bytecode.era(chain:code(config.contract), 'forwarder')
+  if era then
+    return era == '2024-10'
+  end
+  return config.multichain
+end
+
 local function newest_on_chain(chain, config)
   local logs = chain:logs {
     CONFIG_SET,
@@ -45,7 +56,7 @@ end
 function forwarder.compare(chain, place, config)
   if config.new then
     return 'set'
-  elseif config.multichain then
+  elseif is_versioned(chain, config) then
     local newest = newest_on_chain(chain, config)
     return newest and text_of(newest) == text_of(config) and 'same' or 'set'
   end
@@ -61,9 +72,10 @@ local function remember(place, config)
 end
 
 local function send(chain, config)
-  local abi = { SET[config.multichain], unpack(REFUSALS) }
+  local versioned = is_versioned(chain, config)
+  local abi = { SET[versioned], unpack(REFUSALS) }
   local args = { config.don_id, config.f, config.signers }
-  if config.multichain then
+  if versioned then
     table.insert(args, 2, config.version)
   end
   return chain:send { 'setConfig', args, to = config.contract, abi = abi }

@@ -51,7 +51,7 @@ function funding.require_some(chain, addresses)
   if #empty > 0 then
     fail {
       ('these transmitters have no funds: %s'):format(table.concat(empty, ', ')),
-      hint = 'fund the transmitters, or resume with -p skip_funding=false',
+      hint = 'send funds to these addresses, then resume',
     }
   end
 end

@@ -2,6 +2,7 @@
 
 local keys = require 'keys'
 local nodes = require 'nodes'
+local state = require 'state'
 
 local node_keys = {}
 
@@ -46,6 +47,30 @@ local function select(node, api, options)
   return keys.select(of_node)
 end
 
+--- Creates the evm bundle of a node that also lacks the Aptos bundle.
+--- A step must repeat its finished once calls before it makes another call of the same function. An attempt that
+--- follows an interruption sees only the Aptos bundle missing, so the state records that this step created the evm
+--- bundle. The repeated call returns its recorded result and sends nothing.
+--- @param marker string the state key, which holds `step_id` until both bundles exist
+--- @param step_id string the same for all attempts of the step
+local function create_first_bundle(api, marker, step_id)
+  state.put(marker, step_id)
+  local ok, problem = pcall(make.evm, api)
+  if not ok then -- no bundle was created: pcall does not catch an unknown outcome
+    state.put(marker, false)
+    error(problem, 0)
+  end
+end
+
+local function lacks_aptos_bundle(api)
+  for _, bundle in ipairs(api:ocr2_keys()) do
+    if bundle.chain_type == 'aptos' then
+      return false
+    end
+  end
+  return true
+end
+
 --- By what other nodes know it, for the body of a step.
 function node_keys.peer_id(node)
   return keys.peer_id { node = node.name, p2p = nodes.api(node):p2p_keys() }
@@ -63,6 +88,15 @@ function node_keys.read(node, options)
   end
   local chosen = select(node, api, options)
   local made = {}
+  local marker = ('crib/creating_bundles/%s'):format(chosen.keys.P2PPeerID)
+  if options.multichain and #chosen.missing > 0 and lacks_aptos_bundle(api) then
+    local step_id = uuid()
+    if chosen.missing[1] == 'evm' or state.get(marker) == step_id then
+      create_first_bundle(api, marker, step_id)
+      made.evm = true
+      chosen = select(node, api, options)
+    end
+  end
   while #chosen.missing > 0 do
     local kind = chosen.missing[1]
     if made[kind] then
@@ -74,6 +108,9 @@ function node_keys.read(node, options)
     make[kind](api)
     made[kind] = true
     chosen = select(node, api, options)
+  end
+  if state.get(marker) then
+    state.put(marker, false)
   end
   for _, warning in ipairs(chosen.warnings) do
     log(warning)

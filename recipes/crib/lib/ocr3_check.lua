@@ -12,6 +12,18 @@ local MOST_STAGES = 1000 -- of a transmission schedule; fewer than this
 local MOST = 2 ^ 43 -- in milliseconds: as nanoseconds, nodes can count them
 local LEAST_MILLIS = 100 -- shorter ones would keep nodes busy with nothing
 
+local DURATIONS = {
+  'DeltaProgressMillis', 'DeltaResendMillis', 'DeltaInitialMillis', 'DeltaRoundMillis', 'DeltaGraceMillis',
+  'DeltaCertifiedCommitRequestMillis', 'DeltaStageMillis', 'MaxDurationQueryMillis', 'MaxDurationObservationMillis',
+  'MaxDurationAcceptMillis', 'MaxDurationTransmitMillis',
+}
+local OTHER_KEYS = {
+  'MaxFaultyOracles', 'MaxRoundsPerEpoch', 'TransmissionSchedule',
+  -- Chainlink's file has these too, and its provisioner also ignores them.
+  'MaxQueryLengthBytes', 'MaxObservationLengthBytes', 'MaxReportLengthBytes', 'MaxRequestBatchSize', 'UniqueReports',
+  'MaxDurationReportMillis',
+}
+
 local function add(problems, sentence, ...)
   problems[#problems + 1] = sentence:format(...)
 end
@@ -89,6 +101,26 @@ local function check_schedule(problems, schedule, node_count)
   end
 end
 
+--- Returns a warning for each missing duration and each unknown key.
+local function key_warnings(config)
+  local warnings, is_known = data.array {}, {}
+  for _, name in ipairs(DURATIONS) do
+    is_known[name] = true
+    if data.is_null(config[name]) then
+      add(warnings, 'warning: %s is missing from the OCR3 config, so it is set to 0', name)
+    end
+  end
+  for _, name in ipairs(OTHER_KEYS) do
+    is_known[name] = true
+  end
+  for name in pairs(config) do
+    if not is_known[name] then
+      add(warnings, 'warning: ignoring the unknown key %s in the OCR3 config', tostring(name))
+    end
+  end
+  return warnings
+end
+
 local function check_unique(problems, name, values)
   local owners = {}
   for index, value in ipairs(values) do
@@ -110,7 +142,8 @@ function ocr3_check.check(options)
   local schedule = offchain.schedule(config, #nodes)
   check_faults(problems, config, nodes)
   check_times(problems, config, options.era or (options.multichain and 'multichain' or 'seed'))
-  local warning = check_schedule(problems, schedule, #nodes)
+  local warnings = key_warnings(config)
+  warnings[#warnings + 1] = check_schedule(problems, schedule, #nodes)
   check_unique(problems, 'OCR2OnchainPublicKey', nodes_of.signers(nodes, options.multichain))
   check_unique(problems, 'EthAddress', nodes_of.transmitters(nodes))
   check_unique(problems, 'P2PPeerID', nodes_of.peer_ids(nodes))
@@ -122,7 +155,7 @@ function ocr3_check.check(options)
       exit = 2,
     }
   end
-  return data.array { warning }
+  return warnings
 end
 
 return ocr3_check

@@ -3,12 +3,21 @@
 local fs = require 'fs'
 local json = require 'json'
 local ocr3 = require 'ocr3'
+local process = require 'process'
 
 local ocr3_settings = {}
 
 --- Reads the file, for the body of a step.
 --- @param path string of ocr_config.json
 function ocr3_settings.read(path)
+  if not fs.exists(path) then
+    fail {
+      ('the OCR3 configuration %s does not exist'):format(path),
+      hint = ('to start with the shipped one, copy it and resume: cp %s %s'):format(
+        process.quote(recipe_file 'templates/ocr_config.json'), process.quote(path)),
+      exit = 2,
+    }
+  end
   local text = fs.text(path)
   local is_json, config = pcall(json.decode, text)
   if not is_json then

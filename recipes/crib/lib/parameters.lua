@@ -10,6 +10,9 @@ parameters.kubectl_for_nodes = {
 }
 parameters.kubectl = { version = '>=1.24', with = { context = 'context', kubeconfig = 'kubeconfig' } }
 
+-- For recipes that record results for a chain without making it a target. A resume cannot change it.
+parameters.fixed_chain_id = param.integer { default = 11155111, help = 'ID of the chain that the cluster uses' }
+
 local known = {
   namespace = param.string {
     env = 'DEVSPACE_NAMESPACE',
@@ -25,7 +28,8 @@ local known = {
     may_change = true,
     help = 'JSON-RPC endpoint of the chain',
   },
-  chain_id = param.integer { default = 11155111, help = 'expected chain ID of rpc_url' },
+  -- The chain is a target of the run, so a resume can change this only until the first connection succeeds.
+  chain_id = param.integer { default = 11155111, may_change = true, help = 'expected chain ID of rpc_url' },
   key = param.secret {
     env = 'KEYSTONE_ACCOUNT_KEY', help = 'private key of the account that deploys the contracts and funds the nodes',
   },
@@ -112,7 +116,9 @@ local known = {
 
 for _, kind in ipairs { 'ocr3', 'forwarder', 'registry', 'verifier', 'verifier_proxy' } do
   known[kind .. '_bytecode_file'] = param.path {
-    required = false, may_change = true, help = "file with the contract's creation code as hex",
+    required = false,
+    may_change = true,
+    help = "file with the contract's creation code: hex text, or a Hardhat or Foundry artifact",
   }
   known[kind .. '_bytecode_sha256'] = param.string {
     required = false, may_change = true, help = 'expected SHA-256 of the decoded bytecode',

@@ -63,10 +63,10 @@ function M.node(name, space, tag)
   return yaml.decode_all((NODE:gsub('NAME', name):gsub('SPACE', space):gsub('TAG', tag or 'v7')))
 end
 
---- What devspace.yaml of CRIB says, with this line in the pipeline `deploy`.
-local function config(line)
+--- What devspace.yaml of CRIB says, with these lines in the pipeline `deploy`.
+local function config(line, create)
   return { path = 'devspace.yaml', config = { pipelines = {
-    deploy = { run = line .. '\ncreate_deployments app' }, purge = { run = 'purge_deployments --all' },
+    deploy = { run = line .. '\n' .. create }, purge = { run = 'purge_deployments --all' },
   } } }
 end
 
@@ -75,6 +75,7 @@ end
 --- @field names string[] of the nodes that are deployed
 --- @field offers_p2p boolean whether the nodes' Services have the ports at which nodes find each other
 --- @field line string that the pipeline `deploy` of devspace.yaml begins with
+--- @field create string the line of that pipeline that deploys the chart
 --- @field deploys table[] what devspace was called with to deploy, and the overrides that it found
 
 --- A cluster, and a devspace that deploys nodes to it.
@@ -83,6 +84,7 @@ end
 --- @return crib.Pods
 function M.new(options)
   local pods = { cluster = test.cluster(options), names = { 'node-1' }, line = 'true', deploys = {}, offers_p2p = true }
+  pods.create = 'create_deployments app --from-file "$CRIB_CLUSTER_OVERRIDES"'
   local function ask(name, call, more)
     more.context, more.at, more.folder = call.context, call.at, call.folder
     return pods.cluster['kubectl.' .. name](more)
@@ -91,7 +93,7 @@ function M.new(options)
     return #pods.deploys
   end }
   devspace['devspace.print'] = function()
-    return config(pods.line)
+    return config(pods.line, pods.create)
   end
   devspace['devspace.deploy'] = function(call)
     local file = call.env.CRIB_CLUSTER_OVERRIDES

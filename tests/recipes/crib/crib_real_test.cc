@@ -88,7 +88,11 @@ class Devspace {
       return all;
     };
     tool_.play({"version"});
-    tool_.play("print", in_space({"print"}), read_file(recorded() / "print-crib.out"));
+    // The recipes reject a devspace.yaml that does not read the overrides.
+    tool_.play(
+        "print", in_space({"print"}),
+        read_file(recorded() / "print-crib.out") +
+            "\nfunctions:\n    app: create_deployments app --from-file $CRIB_CLUSTER_OVERRIDES\n");
     tool_.play("deploy", in_space({"deploy", "--override-image-tag=v7"}),
                read_file(recorded() / "deploy.out"));
     tool_.before("deploy",
