@@ -1,28 +1,11 @@
 // The recipe kaleido on a real control plane (the second tier): our manifests, and those of a user.
 import { strict as assert } from 'node:assert';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { writeKaleidoProject } from './kaleido_project.mjs';
-import { Project, numbers } from './project.mjs';
-
-/// Writes the folders of the nodes out of the cluster's Secrets, which pods get as files.
-function writeNodes(project, folder) {
-  const shared = project.object('configmap/quorum').data;
-  for (const number of numbers) {
-    const own = project.object(`secret/node-${number}`).data;
-    const text = (name) => Buffer.from(own[name], 'base64').toString().trim();
-    const node = join(folder, `qdata_${number}/ethereum`);
-    mkdirSync(join(node, 'keystore'), { recursive: true });
-    const { address } = JSON.parse(text('account.json'));
-    writeFileSync(join(node, `keystore/UTC--2026-01-01T00-00-00.0Z--${address}`), text('account.json'));
-    writeFileSync(join(node, 'nodekey'), text('key').replace(/^0x/, ''));
-    writeFileSync(join(node, 'passwords.txt'), text('password'));
-    for (const name of ['genesis.json', 'static-nodes.json']) writeFileSync(join(node, name), shared[name]);
-  }
-}
+import { Project, numbers, writeNodes } from './project.mjs';
 
 /// Whether go-ethereum opens an account with its password.
 function opens(project, keystore, account, password) {

@@ -117,3 +117,19 @@ export class Project {
     return (await (await fetch(`http://127.0.0.1:${this.ports[number - 1]}`, { method: 'POST', body })).json()).result;
   }
 }
+
+/// Writes the folders of the nodes out of the cluster's Secrets, which pods get as files.
+export function writeNodes(project, folder) {
+  const shared = project.object('configmap/quorum').data;
+  for (const number of numbers) {
+    const own = project.object(`secret/node-${number}`).data;
+    const text = (name) => Buffer.from(own[name], 'base64').toString().trim();
+    const node = join(folder, `qdata_${number}/ethereum`);
+    mkdirSync(join(node, 'keystore'), { recursive: true });
+    const { address } = JSON.parse(text('account.json'));
+    writeFileSync(join(node, `keystore/UTC--2026-01-01T00-00-00.0Z--${address}`), text('account.json'));
+    writeFileSync(join(node, 'nodekey'), text('key').replace(/^0x/, ''));
+    writeFileSync(join(node, 'passwords.txt'), text('password'));
+    for (const name of ['genesis.json', 'static-nodes.json']) writeFileSync(join(node, name), shared[name]);
+  }
+}
