@@ -31,7 +31,8 @@ const order = (said) => [...said.matchAll(/ok +start (\S+)/g)].map(([, name]) =>
 async function waitsForEach(machine) {
   machine.misbehave({ solver: { listens_after: 3 }, mediator: { exits_after: 1, says: 'panic: no', times: 2 } });
   const [first, second] = await machine.isResumed('services', 'running     start bacalhau');
-  assert.match(second, /keep .*start solver, start mediator, start job-creator/);
+  assert.match(second, /keep .*start solver, start mediator/);
+  assert.deepEqual(order(second), ['bacalhau', 'resource-provider']);
   assert.deepEqual(order(first + second), names);
   [, machine.solver] = /service +solver pid=(\d+)/.exec(first);
   assert.equal((await machine.does('services')).match(/is already running/g).length, names.length);
