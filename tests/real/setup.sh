@@ -13,7 +13,7 @@ top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
 all='age arm64 aws aws1 aws_provider cfssl clang compose consul crane cue debian docker docker_cli geth git hardhat helm helm3 kubernetes
-lua_language_server nginx nix nomad nomad16 provider pyinfra registry released sops ssh terraform terraform012 terraform15
+keystone_contracts lua_language_server nginx nix nomad nomad16 provider pyinfra registry released sops ssh terraform terraform012 terraform15
 terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
@@ -286,11 +286,31 @@ fetch_released() {
   printf '%s\n' "$released_commit" >"$there/complete"
 }
 
+# Chainlink's published contracts, compiled with the commands in crib's README. Its first block has a version in its first
+# line, and its second block is for 1.3.0 only.
+compile_commands() { # compile_commands NUMBER
+  awk -v wanted="$1" '/^## / { inside = $0 == "## Bytecode files" } /^```$/ { open = 0 }
+    open && count == wanted { print } inside && /^```sh$/ { open = 1; count++ }' "$top/recipes/crib/README.md"
+}
+have_keystone_contracts() { { compile_commands 1 && compile_commands 2; } | cmp -s - "$cache/keystone_contracts/complete"; }
+fetch_keystone_contracts() {
+  need npm keystone_contracts
+  there=$cache/keystone_contracts
+  rm -rf "$there"
+  for version in 1.2.0 1.3.0; do
+    commands=$(compile_commands 1 | sed "1s/=.*/=$version/" && if [ $version = 1.3.0 ]; then compile_commands 2; fi)
+    mkdir -p "$there/$version"
+    (cd "$there/$version" && npm_config_loglevel=error sh -ec "$commands" && rm -r package compiled ./*.tgz) >&2 ||
+      lack keystone_contracts "compiling $version failed"
+  done
+  { compile_commands 1 && compile_commands 2; } >"$there/complete"
+}
+
 seconds_for() {
   case $1 in
     age | cfssl | nginx | nix | registry | ssh) echo 5 ;;
     docker) echo 20 ;;
-    clang | cue | pyinfra) echo 40 ;;
+    clang | cue | keystone_contracts | pyinfra) echo 40 ;;
     arm64 | debian | hardhat) echo 60 ;;
     aws_provider | provider | terraform012_providers) echo 70 ;;
     aws1 | geth | kwok) echo 100 ;;
@@ -310,6 +330,7 @@ members_of() {
       ;;
     conformance) echo aws aws1 compose control_plane docker hardhat helm kwok nix nomad ssh terraform vault ;;
     containers) echo docker compose docker_cli ;;
+    crib_upgrade) echo control_plane kwok released ;;
     deployments)
       echo age aws_provider cue docker nix nomad provider sops ssh terraform terraform012 terraform012_providers vault
       ;;

@@ -1,6 +1,6 @@
 -- What a cluster has on the chain: the accounts of its nodes, and those that its OCR3 contracts know.
 
-local bytecode = require 'bytecode'
+local bytecode = require 'keystone_bytecode'
 local deployed = require 'deployed'
 local eth = require 'eth'
 local jsonrpc = require 'jsonrpc'

@@ -1,6 +1,6 @@
 -- The configuration of an OCR3 contract on its chain, and whether ours is to be sent.
 
-local bytecode = require 'bytecode'
+local bytecode = require 'keystone_bytecode'
 local bytes_or_addresses = { [true] = 'bytes[]', [false] = 'address[]' }
 local ocr3 = require 'ocr3'
 

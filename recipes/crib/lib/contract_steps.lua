@@ -2,7 +2,7 @@
 -- share them. Each step does only the work that is missing.
 
 local artefact = require 'artefact'
-local bytecode = require 'bytecode'
+local bytecode = require 'keystone_bytecode'
 local configuration = require 'configuration'
 local deployed = require 'deployed'
 local dons = require 'dons'

@@ -2,7 +2,7 @@
 -- still; deployed_contracts.json is a copy. Where these disagree somebody has to choose.
 
 local artefact = require 'artefact'
-local bytecode = require 'bytecode'
+local bytecode = require 'keystone_bytecode'
 local crypto = require 'crypto'
 local eth = require 'eth'
 local jobs = require 'jobs'

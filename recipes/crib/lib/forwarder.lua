@@ -1,6 +1,6 @@
 -- The forwarder's own configuration: whose signatures it accepts for a DON. Without one it refuses every report.
 
-local bytecode = require 'bytecode'
+local bytecode = require 'keystone_bytecode'
 local state = require 'state'
 
 local forwarder = {}

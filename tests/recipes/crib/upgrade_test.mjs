@@ -1,0 +1,151 @@
+// Runs of the released version resume with this one, and a project's copies of released files keep working.
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+
+import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
+import { startKubernetes } from './kubernetes.mjs';
+import { cache, parameters, Project, top } from './project.mjs';
+
+const mock = (name) => join(top, `tests/support/contracts/artifacts/${name}.bin`);
+const JUNE = { ocr3_bytecode_file: mock('OCR3Capability'), forwarder_bytecode_file: mock('KeystoneForwarder') };
+const OCTOBER = { ocr3_bytecode_file: mock('MultichainOCR3Capability'), forwarder_bytecode_file: mock('VersionedKeystoneForwarder') };
+const REGISTRY = { registry_bytecode_file: mock('CapabilitiesRegistry') };
+const VERIFIERS = { verifier_bytecode_file: mock('Verifier'), verifier_proxy_bytecode_file: mock('VerifierProxy') };
+const recipe = (name, values) => [`crib/${name}`, ...parameters({ node_list: 'nodes.txt', ...values })];
+
+/// Runs `commands` in new projects: whole with each version, and then killed at sampled events and resumed after the
+/// upgrade. The steps and the side effects must be the same each time. `around` wraps the work in each project.
+async function checkUpgrade(t, commands, { options = {}, kills, around = (project, work) => work(), resumeArgs = [] } = {}) {
+  const installation = new Installation(t);
+  const runAll = (run) => Project.with(options, async (project) => {
+    const results = [];
+    await around(project, async () => {
+      for (const [index, command] of commands.entries()) {
+        const events = await run(project, command, index);
+        const file = join(project.cwd, 'crib/crib-cluster-overrides.yaml');
+        const overrides = existsSync(file) && readFileSync(file, 'utf8').replace(/^#.*/, '');
+        results.push({ events, effects: { ...(await project.sideEffects()), overrides } });
+      }
+    });
+    return results;
+  });
+  const whole = (project, command) => installation.succeeds(['run', ...command], project.options);
+  const effects = (results) => results.map((result) => result.effects);
+  // The names of a node's steps contain its port.
+  const steps = (results) => results.map(({ events }) => stepPaths(events).map((path) => path.replace(/\b\d{4,5}\b/g, 'PORT')).sort());
+
+  const released = await runAll(whole);
+  installation.installCurrent();
+  const current = await runAll(whole);
+  assert.deepEqual(steps(current), steps(released));
+  assert.deepEqual(effects(current), effects(released));
+
+  const points = commands.map((command, index) => killPoints(t, command[0], released[index].events, kills));
+  for (let round = 0; round < Math.max(...points.map((sample) => sample.length)); round++) {
+    const resumed = await runAll((project, command, index) =>
+      installation.resumesAfterUpgrade(command, { ...project.options, killAt: points[index][round], resumeArgs }));
+    assert.deepEqual(effects(resumed), effects(released));
+  }
+  return released.at(-1).effects;
+}
+
+for (const [era, files] of [['2024-06', JUNE], ['2024-10', OCTOBER]]) {
+  test(`01, 02, 03, 06, status and 04 of era ${era}`, async (t) => {
+    const { transactions, nodes } = await checkUpgrade(t, [
+      recipe('01_deploy_contracts', { ...files, era, receiver: true, set_forwarder_config: true }),
+      recipe('02_deploy_jobspecs', era === '2024-06' ? {} : { era }),
+      recipe('03_gen_crib', { outpath: 'crib' }),
+      recipe('06_deploy_workflows'),
+      recipe('status'),
+      recipe('04_delete_ocr3_jobs'),
+    ]);
+    assert.deepEqual([transactions, nodes[4].writes.jobs_created, nodes[4].writes.jobs_deleted], [9, 2, 1]);
+  });
+}
+
+test('05 and provision', async (t) => {
+  const commands = [recipe('05_capabilities_registry', REGISTRY), recipe('provision', { ...OCTOBER, ...VERIFIERS })];
+  assert.equal((await checkUpgrade(t, commands, { options: { nodes: 10 } })).transactions, 20);
+});
+
+/// Sends a report to the mock forwarder from another account, once the last node has the workflow.
+async function sendReport(project) {
+  if ((await project.nodeState(4)).jobs.length < 2) return;
+  const { forwarderContract, ReportReceiver } = JSON.parse(readFileSync(join(project.cwd, 'artefacts/deployed_contracts.json')));
+  const word = (value) => BigInt(value).toString(16).padStart(64, '0');
+  // report(receiver, 0x12, 0x, [])
+  const data = `0x11289565${[ReportReceiver, 128, 192, 224, 1, 0x12n << 248n, 0, 0].map(word).join('')}`;
+  await project.rpc('eth_sendTransaction', { from: '0x70997970C51812dc3A010C7d01b50e0d17dc79C8', to: forwarderContract, data });
+}
+
+test('recipes that deploy pods', async (t) => {
+  const { env, kubectl } = await startKubernetes(t);
+  const cluster = { context: 'admin', devspace_folder: 'crib' };
+  const deploy = ['crib/deploy', ...parameters({ ...cluster, image_tag: 'v7' })];
+  let count = 0;
+  const inNamespace = (project) => (project.env.DEVSPACE_NAMESPACE = `crib-${++count}`);
+
+  await t.test('up, 03 with redeploy, and deploy', (t) => checkUpgrade(t, [
+    recipe('up', { ...JUNE, ...cluster, image_tag: 'v7', report_timeout: '1m' }),
+    recipe('03_gen_crib', { ...cluster, outpath: 'crib', redeploy: true }),
+    deploy,
+  ], {
+    options: { env },
+    kills: Number(process.env.UPGRADE_KILLS ?? 2),
+    async around(project, work) {
+      const namespace = inNamespace(project);
+      let report = Promise.resolve();
+      const timer = setInterval(() => (report = report.then(() => sendReport(project))), 500);
+      await work().finally(() => clearInterval(timer));
+      await report;
+      const get = (object, path) => kubectl('--namespace', namespace, 'get', object, `--output=jsonpath={${path}}`);
+      assert.match(get('configmap/toml', '.data.toml'), /ForwarderAddress = '0x/);
+      assert.equal(get('deployment/app-node-1', '.spec.template.spec.containers[0].image'), 'example.test/chainlink:v7');
+    },
+  }));
+
+  const approval = ['--approve', 'remove the cluster'];
+  for (const name of ['purge', 'fresh']) {
+    await t.test(name, (t) => checkUpgrade(t, [[...recipe(name, { ...cluster, new_namespace: `crib-after-${name}` }), ...approval]], {
+      options: { env },
+      kills: Number(process.env.UPGRADE_KILLS ?? 1),
+      resumeArgs: approval,
+      async around(project, work) {
+        const namespace = inNamespace(project);
+        kubectl('create', 'namespace', namespace);
+        await work();
+        assert.equal(kubectl('get', 'namespace', namespace, '--ignore-not-found'), '');
+        kubectl('get', 'namespace', `crib-after-${name}`);
+        kubectl('--namespace', `crib-after-${name}`, 'delete', 'deployments,pods', '--all');
+      },
+    }));
+  }
+});
+
+test("a project's copy of one released file is used", async (t) => {
+  const installation = new Installation(t);
+  installation.installCurrent();
+  const commands = [
+    recipe('01_deploy_contracts', { ...JUNE, set_forwarder_config: true }), recipe('02_deploy_jobspecs'),
+    recipe('03_gen_crib', { outpath: 'crib' }),
+  ];
+  const stages = ['contracts_stage', 'jobs_stage', 'overrides_stage'].map((name) => `lib/${name}.lua`);
+  const libraries = ['configuration', 'deployed', 'deployment', 'forwarder', 'node_keys', 'ocr3_settings', 'parameters'];
+  const files = [...stages, '01_deploy_contracts.lua', '02_deploy_jobspecs.lua', '03_gen_crib.lua', ...libraries.map((name) => `lib/${name}.lua`)];
+  for (const file of files) {
+    await Project.with({}, async (project) => {
+      const copy = `recipes/crib/${file}`;
+      const source = readFileSync(join(cache, 'released', copy), 'utf8');
+      mkdirSync(dirname(join(project.cwd, copy)), { recursive: true });
+      // A loaded stage could still be left uncalled, so its copy adds a step.
+      project.write(copy, source.replace(/^return function\(p\)$/m, "$& step('from the copy', function() end)"));
+      const steps = [];
+      for (const command of commands) steps.push(...stepPaths(await installation.succeeds(['run', ...command], project.options)));
+      assert.equal(steps.includes('from the copy'), stages.includes(file), file);
+      const { transactions, nodes } = await project.sideEffects();
+      assert.deepEqual([transactions, nodes[4].writes], [8, { jobs_created: 1 }], file);
+    });
+  }
+});
