@@ -18,6 +18,8 @@ hardhat | 240 | 240 | hardhat | modules/hardhat tests/modules/hardhat tests/real
 coophive | 60 | 60 | hardhat | tests/fakes/coophive examples/demo/coophive tests/real/package.json
 kaleido | 90 | 40 | chains | recipes/kaleido modules/minikube tests/fakes/minikube tests/fakes/quorum tests/recipes/kaleido
 coophive_stack | 300 | 240 | docker | recipes/coophive tests/recipes/coophive tests/fakes/coophive examples/demo/coophive tests/real/docker_daemon.sh tests/real/package.json
+coophive_daily_loop | 110 | 110 | docker | recipes/coophive tests/recipes/coophive tests/fakes/coophive examples/demo/coophive
+crib_published_contracts | 30 | 30 | keystone_contracts | recipes/crib tests/recipes/crib
 hardhat_node | 30 | 30 | hardhat | modules/eth tests/modules/eth tests/real/package.json
 crib_on_geth | 45 | 45 | geth | recipes/crib modules/eth modules/chainlink tests/recipes/crib
 crib_in_kubernetes | 160 | 100 | kubernetes | recipes/crib modules/kubectl tests/recipes/crib
@@ -57,6 +59,12 @@ teranode_containers | 2100 | 1300 | containers | recipes/teranode tests/recipes/
 teranode_kubernetes | 1200 | 1200 | releases | recipes/teranode tests/recipes/teranode modules/kubectl modules/helm tests/fakes/teranode tests/real/control_plane.sh
 teranode_infrastructure | 60 | 60 | terraform | recipes/teranode/infrastructure.lua modules/terraform tests/recipes/teranode/infrastructure_test.mjs
 teranode_release | 1500 | 240 | images | recipes/teranode tests/recipes/teranode tests/fakes/teranode tests/fakes/github tests/real/registry.sh
+upgrade_bitte | 450 | 450 | released | recipes/bitte tests/recipes/bitte
+upgrade_coophive | 280 | 280 | released | recipes/coophive tests/recipes/coophive
+upgrade_crib | 230 | 230 | released | recipes/crib tests/recipes/crib
+upgrade_kaleido | 280 | 280 | released | recipes/kaleido tests/recipes/kaleido
+upgrade_plutus | 100 | 100 | released | recipes/plutus tests/recipes/plutus
+upgrade_teranode | 950 | 950 | released | recipes/teranode tests/recipes/teranode
 END
 }
 
@@ -120,6 +128,8 @@ prove_git() { PATH="$cache/conda/git/bin:$PATH" program modules/git/test_modules
 prove_coophive() { node --test tests/fakes/coophive/chain_test.mjs; }
 prove_kaleido() { node --test tests/recipes/kaleido/cluster_test.mjs; }
 prove_coophive_stack() { sh tests/real/setup.sh geth hardhat && node --test tests/recipes/coophive/stack_test.mjs; }
+prove_coophive_daily_loop() { sh tests/real/setup.sh geth hardhat && node --test tests/recipes/coophive/daily_loop_test.mjs; }
+prove_crib_published_contracts() { node --test tests/recipes/crib/published_contracts_test.mjs; }
 prove_hardhat_node() { program modules/test_chains '[.hardhat]'; }
 prove_hardhat() { program modules/test_modules_hardhat '[.hardhat]'; }
 prove_kubernetes() { program modules/kubectl/test_modules_kubectl '[.kubernetes]'; }
@@ -154,7 +164,7 @@ prove_bitte_stand_ins() {
 }
 prove_bitte_prepare() { apart tests/recipes/bitte/prepare_test.mjs 'is prepared' 'killed' 'explained'; }
 prove_bitte_bootstrap() {
-  names='generation B|newer|makefile' apart tests/recipes/bitte/bootstrap_test.mjs 'generation B' 'newer|makefile'
+  names='generation B|newer|makefile|whole diff' apart tests/recipes/bitte/bootstrap_test.mjs 'generation B' 'newer|makefile|whole diff'
 }
 prove_bitte_generation_c() {
   names='generation C' apart tests/recipes/bitte/bootstrap_test.mjs 'generation C' &&
@@ -162,12 +172,25 @@ prove_bitte_generation_c() {
 }
 prove_plutus() {
   apart tests/recipes/plutus/edits_test.mjs . && apart tests/recipes/plutus/redeploy_test.mjs . &&
-    apart tests/recipes/plutus/environment_test.mjs 'kills' 'a job that fails' 'login'
+    apart tests/recipes/plutus/environment_test.mjs 'kills' 'a job that fails' 'login' 'current cue'
 }
 prove_teranode_containers() { node --test tests/recipes/teranode/containers_test.mjs; }
 prove_teranode_kubernetes() { node --test tests/fakes/teranode/cluster_test.mjs tests/recipes/teranode/environment_test.mjs tests/recipes/teranode/mainnet_test.mjs; }
 prove_teranode_infrastructure() { node --test tests/recipes/teranode/infrastructure_test.mjs; }
 prove_teranode_release() { apart tests/recipes/teranode/release_test.mjs .; }
+
+# Runs that the released version started, resumed by this one (tests/recipes/upgrade.mjs).
+prove_upgrade_bitte() {
+  sh tests/real/setup.sh clusters && apart tests/recipes/bitte/upgrade_test.mjs . && node --test tests/recipes/bitte/overrides_test.mjs
+}
+prove_upgrade_coophive() {
+  sh tests/real/setup.sh geth hosts && node --test tests/recipes/coophive/upgrade_test.mjs &&
+    alone node --test tests/recipes/coophive/production_upgrade_test.mjs
+}
+prove_upgrade_crib() { sh tests/real/setup.sh kubernetes && node --test tests/recipes/crib/upgrade_test.mjs; }
+prove_upgrade_kaleido() { sh tests/real/setup.sh chains docker && alone node --test tests/recipes/kaleido/upgrade_test.mjs; }
+prove_upgrade_plutus() { sh tests/real/setup.sh deployments && apart tests/recipes/plutus/upgrade_test.mjs .; }
+prove_upgrade_teranode() { sh tests/real/setup.sh containers releases && node --test tests/recipes/teranode/upgrade_test.mjs; }
 
 prove_helm_releases() { program modules/devspace/test_modules_devspace '[.kubernetes]'; }
 prove_nomad() { offline env RUNBOOK_TEST_NOMAD=real build/tests/modules/nomad/test_modules_nomad '[cluster],[.nomad]'; }

@@ -12,9 +12,9 @@ set -eu
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
-all='age arm64 aws aws1 aws_provider cfssl clang compose consul crane cue debian docker docker_cli geth git hardhat helm helm3 kubernetes
-keystone_contracts lua_language_server nginx nix nomad nomad16 provider pyinfra registry released sops ssh terraform terraform012 terraform15
-terraform012_providers tofu vault'
+all='age arm64 aws aws1 aws_provider cfssl clang compose consul crane cue cue016 debian docker docker_cli geth git hardhat helm helm3
+keystone_contracts kubernetes lua_language_server nginx nix nomad nomad16 provider pyinfra registry released sops ssh terraform
+terraform012 terraform15 terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
 lack() {
@@ -330,9 +330,8 @@ members_of() {
       ;;
     conformance) echo aws aws1 compose control_plane docker hardhat helm kwok nix nomad ssh terraform vault ;;
     containers) echo docker compose docker_cli ;;
-    crib_upgrade) echo control_plane kwok released ;;
     deployments)
-      echo age aws_provider cue docker nix nomad provider sops ssh terraform terraform012 terraform012_providers vault
+      echo age aws_provider cue cue016 docker nix nomad provider sops ssh terraform terraform012 terraform012_providers vault
       ;;
     images) echo arm64 crane registry ssh ;;
     hosts) echo compose docker hardhat nginx ssh ;;

@@ -49,7 +49,7 @@ function dependencies.check(one, client)
   local said = is_answered and looked.stderr:match '[^\n]+' or 'no response'
   fail {
     ('%s cannot be used: %s'):format(one.what, (said:gsub('^/dev/fd/%d+: ', ''))),
-    hint = 'start that server, then runbook resume. To use another address, run `runbook cancel` and start a new '
+    hint = 'start that server, then runbook resume. To use another address, run `runbook cancel @last` and start a new '
       .. 'run', exit = 40,
   }
 end

@@ -37,7 +37,7 @@ function ports.refuse_taken(stopped)
         fail {
           ('%s of %s needs port %d, which is already in use'):format(who, one.node.name, port), exit = 40,
           hint = ("find the process with: ss -ltnp 'sport = :%d'. Stop it, then runbook resume. Alternatively, run "
-            .. '`runbook cancel` and start a new run with -p ports=1000, which adds 1000 to every port'):format(port),
+            .. '`runbook cancel @last` and start again with -p ports=1000, which adds 1000 to every port'):format(port),
         }
       end
     end

@@ -90,7 +90,7 @@ function tags.refuse_moved(source, name, commit)
     fail {
       ('the tag %s has moved: this release is built from %s, but the tag is %s'):format(name, commit,
         now and 'at ' .. now or 'gone'), exit = 12,
-      hint = ('to restore the tag, run: git push --force origin %s:refs/tags/%s. Otherwise, run `runbook cancel` and '
+      hint = ('to restore the tag, run: git push --force origin %s:refs/tags/%s. Or run `runbook cancel @last` and '
         .. 'release a new version')
         :format(commit, name),
     }
