@@ -302,6 +302,12 @@ test('a public node archives blocks only on request, and keeps that choice', fun
   end
 end)
 
+test('an overrides file with a similar name gets a warning', function()
+  local given = options(machine())
+  given.files['Teranode.yml'] = 'settings: { logLevel: DEBUG }'
+  assert(test.run('binary.lua', given).log[1]:find('warning: ignoring Teranode.yml', 1, true))
+end)
+
 test('an overrides file adds a service and settings, and status finds the service without the file', function()
   local its = machine()
   local given = options(its)

@@ -55,6 +55,7 @@ test('mistakes are rejected with their location, also in the sections of other n
     ['settings: { a b: c }'] = 'f: settings: "a b" is not a valid setting name',
     ['settings: { network: mainnet }'] = 'f: settings: network cannot be set',
     ['settings: { SETTINGS_CONTEXT: dev }'] = 'f: settings: SETTINGS_CONTEXT cannot be set',
+    ['settings: { UTXOSTORE: x }'] = 'f: settings: UTXOSTORE cannot be set',
     ['settings: { a: [b] }'] = 'f: settings: a must be a string',
     ['settings: { a: }'] = 'f: settings: a must be a string',
     ['settings: { a: "it\'s" }'] = 'f: settings: a contains a single quote',

@@ -70,6 +70,12 @@ local function find_file(p)
     reject('the overrides file does not exist: ' .. p.overrides)
   elseif not p.overrides and fs.exists(DEFAULT_FILE) then
     return DEFAULT_FILE
+  elseif not p.overrides then
+    for _, name in ipairs(fs.list '.') do
+      if name:lower():find '^teranode%.ya?ml$' then
+        log(('warning: ignoring %s; rename it to %s, or pass -p overrides=%s'):format(name, DEFAULT_FILE, name))
+      end
+    end
   end
   return p.overrides
 end

@@ -10,10 +10,10 @@ local overrides = {}
 local SERVICE_KEYS = { 'addresses', 'flag', 'needs', 'ports', 'published', 'says', 'settings' }
 local SIDECAR_KEYS = { image = true, command = true }
 
--- Settings that the recipes own, with what to do instead.
+-- Settings that the recipes own, in lower case, with what to do instead.
 local RESERVED = {
   network = 'use -p network=NAME',
-  SETTINGS_CONTEXT = 'remove it: the recipes choose the context that matches the deployment',
+  settings_context = 'remove it: the recipes choose the context that matches the deployment',
   rpc_user = 'remove it: the recipes call JSON-RPC as the user teranode',
   blockchain_store = 'export the environment variable BLOCKCHAIN_STORE instead',
   utxostore = 'export the environment variable UTXOSTORE instead',
@@ -141,8 +141,8 @@ local function read_setting(path, key, value)
       ('write "%s". For one network only, put it under networks: NAME: settings:'):format(key:match '^[^.]*'))
   elseif not key:find '^[%a_][%w_]*$' then
     reject(path, ('"%s" is not a valid setting name'):format(key), 'use letters, digits and underscores')
-  elseif RESERVED[key] then
-    reject(path, key .. ' cannot be set in this file', RESERVED[key])
+  elseif RESERVED[key:lower()] then
+    reject(path, key .. ' cannot be set in this file', RESERVED[key:lower()])
   elseif type(value) == 'table' or data.is_null(value) then
     reject(path, key .. ' must be a string, a number or a boolean', "for an empty value, write ''")
   end
