@@ -210,7 +210,7 @@ constexpr std::array<std::pair<std::string_view, Source>, 21> kSources = {
      {"prefix", prefixes},
      {"family", families},
      {"key", keys},
-     {"removed", keys},
+     {"KEY", keys},
      {"field", fields},
      {"RUN", runs},
      {"STEP", steps},

@@ -117,7 +117,10 @@ TEST_CASE("Every snippet of a README is of a kind that is tested", "[readme]") {
   for (const Snippet& snippet : readme_snippets()) {
     INFO(snippet.place << ": " << snippet.language << "\n" << snippet.text);
     const bool is_diagram = snippet.language == "mermaid";
-    CHECK((is_diagram || tested.contains(snippet.language)));
+    // tests/recipes/crib/kubernetes.mjs deploys with this pipeline.
+    const bool is_crib_pipeline =
+        snippet.place.starts_with("recipes/crib/") && snippet.text.starts_with("pipelines:");
+    CHECK((is_diagram || is_crib_pipeline || tested.contains(snippet.language)));
   }
 }
 
