@@ -30,10 +30,10 @@ check_cpp() {
   node tests/real/clang_tidy.mjs build/clang "$cache/tidy" $files
 }
 
+# check_lua PATHSPEC…
 # The workspace has the directories of the new files, and the definitions of `runbook meta`. The whole tree takes minutes.
 check_lua() {
-  files=$(new_files 'modules/*.lua' 'stdlib/*.lua' 'engine/*.lua' 'recipes/*/lib/*.lua' ':!*/examples/*' ':!*_test.lua') ||
-    return
+  files=$(new_files "$@" ':!*/examples/*' ':!*_test.lua') || return
   [ -n "$files" ] || return 0
   workspace=$top/build/lua-types
   report=$workspace/report.json
@@ -57,6 +57,8 @@ check_lua() {
 }
 
 status=0
-check_lua || status=1
+check_lua 'modules/*.lua' 'stdlib/*.lua' 'engine/*.lua' || status=1
+# One workspace for each project, because their libraries share names.
+for libraries in recipes/*/lib; do check_lua "$libraries/*.lua" || status=1; done
 check_cpp || status=1
 exit "$status"

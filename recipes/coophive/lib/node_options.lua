@@ -35,11 +35,11 @@ local function conflicting_node(p)
   end
   -- The run may have been interrupted after it started geth or anvil, but before it recorded that.
   local is_known, status = pcall(service.status, 'chain')
-  if not is_known and status.code ~= 'RB0904' then
+  if not is_known and (status --[[@as Error]]).code ~= 'RB0904' then
     error(status, 0)
   end
   if is_known and status.running then
-    local client = jsonrpc.call { p.rpc_url, 'web3_clientVersion', reads = true }
+    local client = jsonrpc.call { url = p.rpc_url, method = 'web3_clientVersion', reads = true }
     return client:find '^Geth' and 'geth' or 'anvil'
   end
   return nil

@@ -22,8 +22,8 @@ local redeployment = {}
 function redeployment.archive_records(at)
   step('archive the deployment records', function()
     process.sh {
-      '[ ! -e "$FROM" ] || mv -T --backup=numbered "$FROM" "$FROM-before-redeploy"', env = { FROM = at.folder },
-      idempotent = true,
+      script = '[ ! -e "$FROM" ] || mv -T --backup=numbered "$FROM" "$FROM-before-redeploy"',
+      env = { FROM = at.folder }, idempotent = true,
     }
   end)
 end

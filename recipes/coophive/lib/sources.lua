@@ -28,7 +28,9 @@ local LIBRARY_PLACEHOLDER = '()__%$%x+%$__()'
 local function is_same_code(compiled, deployed)
   compiled, deployed = compiled:lower(), deployed:lower()
   for first, after in compiled:gmatch(LIBRARY_PLACEHOLDER) do
-    deployed = deployed:sub(1, first - 1) .. compiled:sub(first, after - 1) .. deployed:sub(after)
+    --- @cast first any
+    local last = after - 1
+    deployed = deployed:sub(1, first - 1) .. compiled:sub(first, last) .. deployed:sub(last + 1)
   end
   return compiled:gsub(METADATA_HASH, '') == deployed:gsub(METADATA_HASH, '')
 end
@@ -37,7 +39,7 @@ end
 --- @param name string of the deployment
 --- @param record { metadata: string?, sourceName: string?, contractName: string? }
 --- @return string? source nil if the record does not specify it
---- @return string contract
+--- @return string? contract
 local function origin_of(name, record)
   if record.metadata then
     return next(json.decode(record.metadata).settings.compilationTarget)
@@ -83,7 +85,7 @@ function sources.changes(at)
     return nil
   end
   local changed = {}
-  for _, file in ipairs(fs.glob('*.json', { root = at.folder })) do
+  for _, file in ipairs(fs.glob { pattern = '*.json', root = at.folder }) do
     local name = file:match '^(.*)%.json$'
     if has_changed(at, name) then
       changed[#changed + 1] = name

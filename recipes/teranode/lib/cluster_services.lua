@@ -89,7 +89,7 @@ end
 --- @param is_small? boolean as in teranode.ClusterOptions
 function cluster_services.store(one, custom, is_small)
   local name = cluster.KIND .. '/' .. one.name
-  local object = one.place:get(name)
+  local object = assert(one.place:get(name))
   local previous, stored = cluster_services.custom(object), data.array(definitions.storable(custom))
   if #previous == 0 and #stored == 0 then
     return
@@ -110,7 +110,8 @@ function cluster_services.store(one, custom, is_small)
     end
   end
   one.place:patch {
-    name, type = 'merge', patch = { metadata = { annotations = { [ANNOTATION] = json.encode(stored) } }, spec = spec },
+    object = name, type = 'merge',
+    patch = { metadata = { annotations = { [ANNOTATION] = json.encode(stored) } }, spec = spec },
   }
 end
 

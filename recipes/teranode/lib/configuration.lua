@@ -33,7 +33,7 @@ local function reject(message, hint)
 end
 
 --- Returns the declaration of the `overrides` parameter.
---- @return table
+--- @return any
 function configuration.overrides_parameter()
   return param.path {
     required = false,
@@ -42,7 +42,7 @@ function configuration.overrides_parameter()
 end
 
 --- Returns the declaration of the `archive` parameter.
---- @return table
+--- @return any
 function configuration.archive_parameter()
   return param.boolean {
     required = false,
