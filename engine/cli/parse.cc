@@ -66,8 +66,8 @@ constexpr std::array<std::string_view, 6> kOnlyLooks{"--dry-run", "--dryrun", "-
   const std::string name = word.substr(0, word.find('='));
   if (std::find(kOnlyLooks.begin(), kOnlyLooks.end(), name) != kOnlyLooks.end()) {
     throw Error(Code::unknown_option, fmt::format("{} has no option {}", command.name, name),
-                "there is no dry run. To confirm each step before it runs, use: runbook run RECIPE "
-                "--step\nto check the prerequisites, use: runbook doctor RECIPE");
+                "a dry run exists only for run and resume: runbook plan RECIPE, or runbook resume "
+                "--dry-run");
   }
   std::vector<std::string> known;
   for (const CommandParameter& parameter : command.parameters) {

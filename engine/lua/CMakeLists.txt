@@ -2,7 +2,7 @@
 runbook_library(runbook_sandbox HOT
   SOURCES base_functions.cc bigint.cc comments.cc declared_module.cc error_value.cc lazy.cc lexer.cc library_search.cc
           loader.cc markers.cc missing_function.cc module.cc module_list.cc nulls.cc order.cc output_text.cc ref.cc
-          sandbox.cc source.cc state.cc syntax_hints.cc value_builder.cc values.cc watchdog.cc
+          sandbox.cc source.cc state.cc syntax_hints.cc unknown.cc value_builder.cc values.cc watchdog.cc
           globals/global_names.cc
   LINK runbook_base runbook_stdlib runbook_module_parts dependency_luajit)
 add_executable(compile_lua compile_lua.cc)
@@ -14,7 +14,7 @@ runbook_library(runbook_lua HOT
           calls/leases.cc calls/live_call.cc calls/made_secrets.cc calls/module_probes.cc calls/outcome.cc
           calls/outside.cc calls/passing.cc calls/permissions.cc calls/plain_fields.cc calls/plain_hint.cc
           calls/primitive.cc calls/probed_options.cc calls/resumed_secrets.cc calls/secret_fields.cc
-          calls/secret_numbers.cc calls/unusable.cc
+          calls/secret_numbers.cc calls/unusable.cc calls/call_description.cc calls/planned_calls.cc
           globals/globals.cc globals/question_globals.cc globals/run_globals.cc globals/secret_sources.cc
           globals/situation.cc globals/step_arguments.cc globals/step_globals.cc globals/targets.cc
           globals/value_globals.cc

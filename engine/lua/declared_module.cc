@@ -126,7 +126,7 @@ std::string_view field_type(const Annotation& said) {
 /// A source, by its comments.
 class Declarations {
  public:
-  Declarations(std::string_view name, std::string_view source) : name_(name) {
+  Declarations(std::string_view name, std::string_view source) : name_(name), source_(source) {
     for (const LuaComment& comment : lua_comments(source)) {
       Annotations said = read_annotations(comment.lines);
       if (!said.type.empty()) {
@@ -221,6 +221,12 @@ class Declarations {
     return fields;
   }
 
+  /// Finds "function M.preview.put(" and "M.preview.put = ".
+  bool has_preview(const std::string& name) const {
+    return source_.find(fmt::format(".preview.{}(", name)) != std::string_view::npos ||
+           source_.find(fmt::format(".preview.{} =", name)) != std::string_view::npos;
+  }
+
   Function function(const std::string& name, const Annotations& said) const {
     const std::string full = fmt::format("{}.{}", name_, name);
     Function function{.name = kept(name),
@@ -232,7 +238,9 @@ class Declarations {
                       .tagged = true,
                       .takes_tagged = true,
                       .in_lua = true,
-                      .probed_in_lua = probes_.contains(name)};
+                      .probed_in_lua = probes_.contains(name),
+                      .previewed_in_lua = has_preview(name),
+                      .executes_in_dry_run = said.executes_in_dry_run};
     for (const Annotation& parameter : said.parameters) {
       if (classes_.contains(parameter.type)) {
         for (const Annotation& field : fields_of(parameter.type)) {
@@ -284,6 +292,7 @@ class Declarations {
   }
 
   std::string_view name_;
+  std::string_view source_;
   std::map<std::string, Annotations, std::less<>> classes_;
   struct CommentedFunction {
     std::string name;

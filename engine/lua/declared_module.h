@@ -6,7 +6,7 @@
 //   --- Program: shelf --version (https://shelf.example/install)
 //   --- Check login: shelf whoami (shelf login)
 //   --- @class shelf
-//   local M = { probe = {} }
+//   local M = { probe = {}, preview = {} }
 //
 //   --- @class shelf.put.Options
 //   --- @field on? string the shelf; "main" if absent
@@ -20,6 +20,7 @@
 //   function M.put(title, options) … end
 //
 //   function M.probe.put(call) … end
+//   function M.preview.put(title, options) … end
 
 #include <string_view>
 #include <vector>

@@ -20,6 +20,7 @@
 #include "engine/io/process/process.h"
 #include "engine/io/process/tool_program.h"
 #include "engine/step/effect.h"
+#include "engine/step/preview.h"
 #include "engine/store/store.h"
 
 namespace runbook {
@@ -139,6 +140,10 @@ struct Host {
   const SecretVault* secrets = nullptr;  ///< of the run; null in tests of modules
   SessionObjects objects{};
   CallAnswers* answers = nullptr;  ///< in a tested run: answers the calls that reach outside
+  /// Null in a real run. In a dry run `run_folder` is a temporary directory.
+  Simulation* simulation = nullptr;
+  /// .runbook/runs, with the directories of the project's real runs. A dry run may only read them.
+  std::filesystem::path runs_folder{};
 
   /// Returns the session's object of this type.
   template <typename T>
@@ -181,6 +186,12 @@ class Call {
   bool holds_secret(std::string_view text) const;
   /// Returns how many bytes of a text that was cut off stand before what may be half a secret.
   std::size_t whole_length(std::string_view beginning) const;
+
+  /// Returns whether the call is part of a dry run. Then it must not change anything outside
+  /// Host::run_folder, and must not wait for a change: see abandon_step().
+  bool is_dry_run() const { return host_.simulation != nullptr; }
+  /// Says where a read or a preview gets its data, if not from Source::world.
+  virtual void set_source(Source /*source*/) {}
 
   /// Returns whether the step began an equal call before; in run, this very one, in this attempt.
   virtual bool was_begun_before() const { return false; }
@@ -309,6 +320,19 @@ struct Function {
   Task<Intent> (*prepare)(Call& call) = nullptr;
   /// Once: finds out what became of a call that was cut off. Null: a person is asked.
   Task<Outcome> (*probe)(Call& call) = nullptr;
+
+  /// Returns the command or request that the call would be, for a plan. Secrets in the options are
+  /// placeholders. Must not throw or do I/O. Null: the call is shown in Lua's notation.
+  std::string (*describe)(Call& call) = nullptr;
+  /// In a dry run: predicts the call without making it. Throws only errors that the call would
+  /// have. Null: a once call counts as a change, and an idempotent call as unknown.
+  Task<Preview> (*preview)(Call& call) = nullptr;
+  bool previewed_in_lua = false;  ///< the module's Lua has `preview.NAME`
+  /// A dry run makes the call although it is no read, because later reads need its result.
+  bool executes_in_dry_run = false;
+  /// The primitive checks Simulation::changed_files itself. Otherwise the engine neither previews
+  /// nor executes a call whose options name an overlaid file.
+  bool handles_overlay = false;
 };
 
 struct Module {

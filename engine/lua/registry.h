@@ -11,13 +11,14 @@ enum RegistrySlot : int {
   kBigintStruct,  ///< the FFI type, see bigint.cc
   kForeign,       ///< LuaJIT's ffi: for us alone, and its types live no longer than it
   kLazyMetatable,
-  kErrorMetatables,  ///< a table of them, see error_value.cc
-  kGlobals,          ///< name → value: what recipes may read
-  kOutputMetatable,  ///< of what a command printed, see output_text.cc
-  kNullFields,       ///< table → its fields that are null, see nulls.h
-  kNullsMetatable,   ///< of tables that have such fields
-  kModules,          ///< name → true: the built-in modules, by Loader
-  kRegistrySlots = kModules
+  kErrorMetatables,   ///< a table of them, see error_value.cc
+  kGlobals,           ///< name → value: what recipes may read
+  kOutputMetatable,   ///< of what a command printed, see output_text.cc
+  kNullFields,        ///< table → its fields that are null, see nulls.h
+  kNullsMetatable,    ///< of tables that have such fields
+  kModules,           ///< name → true: the built-in modules, by Loader
+  kUnknownMetatable,  ///< in a dry run, see unknown.h
+  kRegistrySlots = kUnknownMetatable
 };
 
 /// Pushes the value in the slot.

@@ -34,6 +34,8 @@ struct Hooks {
   std::function<void()> before_exit;
   /// Returns the placeholder of a stored {"$secret": name}. Empty: that reads "[secret name]".
   std::function<std::string(std::string_view name)> secret;
+  /// Set only in a dry run. Called when the recipe reads a guessed field of an unknown value.
+  std::function<void(const std::string& origin)> guess_used;
 };
 
 class State {

@@ -9,6 +9,7 @@
 #include "engine/lua/nulls.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/state.h"
+#include "engine/lua/unknown.h"
 
 namespace runbook::lua {
 namespace {
@@ -148,6 +149,9 @@ bool ValueBuilder::key(std::string_view name) {
       frame.kind = name == "$bigint" ? Kind::bigint : Kind::secret;
       return true;
     }
+    if (name == kUnknownTag && State::of(L_).hooks().guess_used) {
+      frame.is_unknown = true;
+    }
     name.remove_prefix(name.starts_with("$$") ? 1 : 0);
   }
   open_.back().streams += name == "stdout" || name == "stderr" ? 1 : 0;
@@ -166,6 +170,8 @@ bool ValueBuilder::end_object() {
       const auto& placeholder = State::of(L_).hooks().secret;
       push_view(L_, placeholder ? placeholder(frame.text) : "[secret " + frame.text + "]");
     }
+  } else if (frame.is_unknown) {
+    make_unknown(L_);
   } else if (frame.streams == 2 || frame.has_nulls) {
     push_slot(L_, frame.streams == 2 ? kOutputMetatable : kNullsMetatable);
     lua_setmetatable(L_, -2);

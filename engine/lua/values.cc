@@ -11,6 +11,7 @@
 #include "engine/lua/lazy.h"
 #include "engine/lua/nulls.h"
 #include "engine/lua/registry.h"
+#include "engine/lua/unknown.h"
 #include "engine/lua/value_builder.h"
 
 namespace runbook::lua {
@@ -62,7 +63,19 @@ std::string_view view_at(lua_State* L, int index) {
 /// Walks one Lua value into JSON. Tables are read raw: what a metatable computes is not data.
 class Reader {
  public:
-  Reader(lua_State* L, Form form) : L_(L), form_(form) {}
+  enum class Unknown { refuse, keep };
+  Reader(lua_State* L, Form form, Unknown unknown) : L_(L), form_(form), unknown_(unknown) {}
+
+  /// Returns value() of a whole value. Puts the stack back if it throws.
+  Json read(int index, std::string_view what) {
+    const int top = lua_gettop(L_);
+    try {
+      return value(absolute(L_, index), {nullptr, what, 0, 0, nullptr});
+    } catch (const Error&) {
+      lua_settop(L_, top);
+      throw;
+    }
+  }
 
   Json value(int index, const Place& place) {
     switch (lua_type(L_, index)) {
@@ -82,6 +95,12 @@ class Reader {
           return nullptr;
         }
         break;
+      case LUA_TUSERDATA:
+        if (unknown_ == Unknown::keep && push_unknown_table(L_, index)) {
+          return pop_unknown(place);
+        }
+        require_known(L_, index);
+        [[fallthrough]];
       default:
         if (const std::optional<Bigint> value = to_bigint(L_, index)) {
           return bigint(*value);
@@ -110,6 +129,15 @@ class Reader {
       refuse_value(place, "is not valid UTF-8 text; encode bytes as base64 or hex");
     }
     return std::string(value);
+  }
+
+  Json pop_unknown(const Place& place) {
+    Json fields = table(-1, place);
+    lua_pop(L_, 1);
+    const std::string escaped = field_name(kUnknownTag);
+    fields[std::string(kUnknownTag)] = fields.at(escaped);
+    fields.erase(escaped);
+    return fields;
   }
 
   Json bigint(const Bigint& value) const {
@@ -212,6 +240,7 @@ class Reader {
 
   lua_State* L_;
   Form form_;
+  Unknown unknown_;
 };
 
 }  // namespace
@@ -225,13 +254,11 @@ void push_text(lua_State* L, std::string_view json, Form form) {
 }
 
 Json to_json(lua_State* L, int index, std::string_view what, Form form) {
-  const int top = lua_gettop(L);
-  try {
-    return Reader(L, form).value(absolute(L, index), {nullptr, what, 0, 0, nullptr});
-  } catch (const Error&) {
-    lua_settop(L, top);
-    throw;
-  }
+  return Reader(L, form, Reader::Unknown::refuse).read(index, what);
+}
+
+Json to_json_keeping_unknown(lua_State* L, int index, std::string_view what) {
+  return Reader(L, Form::stored, Reader::Unknown::keep).read(index, what);
 }
 
 namespace {

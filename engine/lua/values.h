@@ -37,6 +37,9 @@ void push_text(lua_State* L, std::string_view json, Form form = Form::stored);
 /// Returns the value at `index`. Throws Error(value_not_data), which calls it `what`: "result";
 /// also for more than 64 levels. The caller checks its size.
 Json to_json(lua_State* L, int index, std::string_view what, Form form = Form::stored);
+/// Returns the stored form likewise, but keeps the unknown values of a dry run (unknown.h), for
+/// which to_json() throws Error(unknown_in_plan). For values that are only handed on.
+Json to_json_keeping_unknown(lua_State* L, int index, std::string_view what);
 
 /// Returns the stored form of a plain value.
 Json escape_keys(Json plain);

@@ -16,14 +16,6 @@
 namespace runbook {
 namespace {
 
-Task<void> check_targets(PreparedRun& run) {
-  for (const lua::Target& target : run.globals.targets) {
-    if (run.parts.journal.state().targets.contains(target.name)) {
-      co_await lua::check_target(run.globals, target);
-    }
-  }
-}
-
 /// A `finally` that was cut off may have torn a target down, which does not answer then; that keeps
 /// nobody from ending the run. Another target is refused all the same.
 Task<void> check_targets_again(PreparedRun& run) {
@@ -98,18 +90,6 @@ std::string attempted(const RunState& state, const std::string& step) {
   return known == nullptr ? step : fmt::format("{} (attempt {})", step, known->attempts + 1);
 }
 
-/// Returns the last finished run of the recipe; nullopt if there is none, or if it is too long to
-/// be read for this.
-std::optional<RunState> last_finished_run(Store& store, const std::string& recipe) {
-  for (const RunRow& row : store.list_runs()) {
-    if (row.recipe == recipe && row.state == static_cast<int>(RunPhase::ok) &&
-        row.head <= kLongestRun) {
-      return read_intact_run_state(store, row.id);
-    }
-  }
-  return std::nullopt;
-}
-
 /// Returns the steps that came after `next` in that run and have no result here.
 std::vector<std::string> expected_steps(const RunState& finished, const RunState& state,
                                         const std::string& next) {
@@ -132,13 +112,34 @@ Task<std::vector<std::string>> find_expected(EngineParts& parts, std::string nex
   const RunState& state = parts.journal.state();
   std::optional<RunState> finished;
   std::function<void(Store&)> look = [&finished, recipe = state.created.recipe](Store& store) {
-    finished = last_finished_run(store, recipe);  // on the journal's thread: nothing of this run
+    // On the journal's thread: nothing of this run is used.
+    if (const std::optional<RunRow> row = last_successful_run(store, recipe)) {
+      finished = read_intact_run_state(store, row->id);
+    }
   };
   co_await parts.journal.on_store(std::move(look));
   co_return finished ? expected_steps(*finished, state, next) : std::vector<std::string>();
 }
 
 }  // namespace
+
+Task<void> check_targets(PreparedRun& run) {
+  for (const lua::Target& target : run.globals.targets) {
+    if (run.parts.journal.state().targets.contains(target.name)) {
+      co_await lua::check_target(run.globals, target);
+    }
+  }
+}
+
+std::optional<RunRow> last_successful_run(Store& store, const std::string& recipe) {
+  for (const RunRow& row : store.list_runs()) {
+    if (row.recipe == recipe && row.state == static_cast<int>(RunPhase::ok) &&
+        row.head <= kLongestRun) {
+      return row;
+    }
+  }
+  return std::nullopt;
+}
 
 Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter) {
   EngineParts& parts = run.parts;

@@ -5,6 +5,12 @@
 
 namespace runbook {
 
+/// Compares the recorded targets with the current ones. Throws SessionStop if one has changed.
+Task<void> check_targets(PreparedRun& run);
+
+/// Returns the recipe's newest successful run that is short enough to be read for its step names.
+std::optional<RunRow> last_successful_run(Store& store, const std::string& recipe);
+
 /// Finds the run's services again, compares its targets, and tells the observer what is kept. For a
 /// cancel and an undo it only compares the targets. Called once, before the first request that is
 /// not a replay. Throws SessionStop if a person has to decide, and Error if a target cannot be read

@@ -102,7 +102,7 @@ struct Services::Impl {
     std::erase_if(supervisors, [](int pid) { return waitpid(pid, nullptr, WNOHANG) != 0; });
   }
 
-  LaunchResult launch_supervisor(const std::filesystem::path& order, int answer) {
+  LaunchResult launch_supervisor(const std::filesystem::path& order, int answer, int death_signal) {
     Environment environment = Environment::inherited();
     environment.unset("RUNBOOK_RUN_ID");
     environment.unset("RUNBOOK_SERVICE");
@@ -114,6 +114,7 @@ struct Services::Impl {
     plan.argv = arguments.data();
     plan.envp = environment.pointers();
     plan.cwd = "/";
+    plan.death_signal = death_signal;
     plan.streams[0] = null.get();
     plan.streams[1] = answer;
     plan.streams[2] = null.get();
@@ -196,7 +197,8 @@ Task<ServiceStatus> Services::start(ServiceSpec spec) {
   }
   const FileDescriptor read_end(ends[0]);
   FileDescriptor write_end(ends[1]);
-  const LaunchResult supervisor = impl_->launch_supervisor(files.spec, write_end.get());
+  const LaunchResult supervisor =
+      impl_->launch_supervisor(files.spec, write_end.get(), end_with_this_process ? SIGTERM : 0);
   log_command(supervisor.pid, "started as the supervisor of", spec.argv);
   write_end.reset();
   std::string answer;

@@ -68,6 +68,9 @@ class Services {
   std::function<void(const ServiceSpec& spec, const ServiceStatus& status)> on_started;
   std::function<void(const std::string& name, const ServiceStatus& status)> on_ended;
 
+  /// Set by a dry run, whose services must not outlive it even if it is killed.
+  bool end_with_this_process = false;
+
   /// Returns whether the run still needs the service: its start was not forgotten by a rewind or
   /// --rerun.
   std::function<bool(const std::string& name)> is_needed;

@@ -109,9 +109,13 @@ std::optional<Rival> admit(Store& store, const Project& project, const Admission
 std::optional<Rival> find_rival(Store& store, const Project& project, const std::string& recipe) {
   Admission asked{.run = {}, .alone_of_recipe = true};
   asked.run.recipe = recipe;
+  return find_rival(store, project, asked);
+}
+
+std::optional<Rival> find_rival(Store& store, const Project& project, const Admission& asked) {
   Comparison comparison(store, project, asked);
   for (const RunRow& other : store.list_runs()) {
-    if (comparison.keeps_out(other)) {
+    if (other.id != asked.run.id && comparison.keeps_out(other)) {
       break;
     }
   }

@@ -44,5 +44,7 @@ std::optional<Rival> admit(Store& store, const Project& project, const Admission
 /// is none. Passes over locks and runs without an event: only admit() is sure. Changes nothing.
 /// Throws Error(journal_corrupt), as admit() does, if the journal of another run is damaged.
 std::optional<Rival> find_rival(Store& store, const Project& project, const std::string& recipe);
+/// Returns the run that admit() would name, likewise.
+std::optional<Rival> find_rival(Store& store, const Project& project, const Admission& asked);
 
 }  // namespace runbook

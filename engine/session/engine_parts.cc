@@ -3,19 +3,26 @@
 #include <utility>
 
 #include "engine/lua/source.h"
+#include "engine/step/dry_run.h"
 
 namespace runbook {
 namespace {
 
 /// The environment variables that every command of the run gets. The start time is in milliseconds
 /// since 1970, and is the same in every session.
-std::vector<std::pair<std::string, std::string>> command_environment(Store& store,
-                                                                     const std::string& run_id) {
-  std::vector<std::pair<std::string, std::string>> variables{{"RUNBOOK_RUN_ID", run_id}};
+std::vector<std::pair<std::string, std::string>> command_environment(
+    Store& store, const std::string& run_id, const std::string& process_owner) {
+  std::vector<std::pair<std::string, std::string>> variables{{"RUNBOOK_RUN_ID", process_owner}};
   if (const std::optional<RunRow> row = store.find_run(run_id)) {
     variables.emplace_back("RUNBOOK_RUN_STARTED", std::to_string(row->created));
   }
   return variables;
+}
+
+/// The ID by which a session finds and ends its processes. A dry run of a resume must not mistake
+/// the real run's processes for its own.
+std::string process_owner(const RunOptions& options, const std::string& run_id) {
+  return options.dry_run == nullptr ? run_id : run_id + "-plan";
 }
 
 SessionSettings settings_of(const RunOptions& options, const std::filesystem::path& run_folder,
@@ -30,11 +37,16 @@ SessionSettings settings_of(const RunOptions& options, const std::filesystem::pa
   return settings;
 }
 
-lua::Hooks lua_hooks(EngineParts& parts, RunReporter& reporter) {
+lua::Hooks lua_hooks(EngineParts& parts, RunReporter& reporter, DryRun* dry_run) {
   lua::Hooks hooks;
   hooks.print = [&reporter](std::string_view line) { reporter.log({}, std::string(line)); };
   hooks.before_exit = [&parts] { parts.terminal.restore(); };
   hooks.secret = [&parts](std::string_view name) { return parts.vault.placeholder(name); };
+  if (dry_run != nullptr) {
+    hooks.guess_used = [dry_run](const std::string& origin) {
+      dry_run->assume("the recipe used a guess for " + origin);
+    };
+  }
   return hooks;
 }
 
@@ -83,21 +95,31 @@ void connect(EngineParts& parts, RunReporter& reporter) {
 EngineParts::EngineParts(const RunContext& context, const RunOptions& options, const OpenedRun& run)
     : purpose(options.purpose),
       run_id(run.id),
-      run_folder(options.state_folder / "runs" / run_id),
+      run_folder(options.dry_run != nullptr ? options.dry_run->scratch()
+                                            : options.state_folder / "runs" / run_id),
       redactor(*context.reporter.observer.redactor),
       vault(*run.vault),
-      state({}, lua_hooks(*this, context.reporter)),
+      state({}, lua_hooks(*this, context.reporter, options.dry_run)),
       loop(context.clock),
-      reaper(run_folder / "children.lock", run_id, options.program),
-      processes(loop, &reaper, command_environment(context.store, run_id)),
+      reaper(run_folder / "children.lock", process_owner(options, run_id), options.program),
+      processes(loop, &reaper,
+                command_environment(context.store, run_id, process_owner(options, run_id))),
       http(loop),
-      services(loop, run_folder, run_id, options.program),
+      services(loop, run_folder, process_owner(options, run_id), options.program),
       host{loop, processes, http, &services, options.base(), run_folder, run_id, &vault},
       journal(loop, context.store, run_id, context.writer, context.hooks),
       session(loop, journal, vault, redactor, settings_of(options, run_folder, run.resumed)),
       scheduler(state, &vault),
-      adapter(scheduler, session, host, context.modules, run_folder / "secrets.json") {
+      adapter(scheduler, session, host, context.modules,
+              options.dry_run != nullptr ? std::filesystem::path() : run_folder / "secrets.json") {
   host.answers = options.call_answers;
+  host.runs_folder = options.state_folder / "runs";
+  if (options.dry_run != nullptr) {
+    session.dry_run = options.dry_run;
+    host.simulation = &options.dry_run->simulation;
+    http.is_dry_run = true;
+    services.end_with_this_process = true;
+  }
   connect(*this, context.reporter);
 }
 

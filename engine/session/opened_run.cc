@@ -50,7 +50,9 @@ std::unique_ptr<RunLock> lock_run(Store& store, const std::string& run, const Ru
   std::unique_ptr<RunLock> lock = store.lock_run(
       run,
       fmt::format("pid {} on {} since {}", ::getpid(), host_name(), format_timestamp(clock.now())));
-  make_private_directory(options.state_folder / "runs" / run);
+  if (options.dry_run == nullptr) {
+    make_private_directory(options.state_folder / "runs" / run);
+  }
   return lock;
 }
 

@@ -13,6 +13,7 @@
 namespace runbook {
 
 class CallAnswers;
+class DryRun;
 
 /// What a session is for.
 enum class Purpose {
@@ -28,6 +29,7 @@ struct RunOptions {
   std::filesystem::path recipe;        ///< of find_recipe(); with `run` that of place_of()
   std::string run;                     ///< the run to go on with; empty: a new one
   Purpose purpose = Purpose::run;
+  DryRun* dry_run = nullptr;  ///< null in a real run
 
   std::vector<std::string> parameters;     ///< -p name=value, as typed
   std::vector<GivenFile> parameter_files;  ///< -P

@@ -86,6 +86,9 @@ Task<Json> CallRunner::run() {
 }
 
 Task<Json> CallRunner::run_again() {
+  if (spec.skip) {
+    co_return co_await spec.skip();
+  }
   if (spec.effect == Effect::idempotent) {
     co_await session.journal.durable();
   }
@@ -104,6 +107,9 @@ Task<Json> CallRunner::run_once() {
   if (auto* stuck = std::get_if<Stuck>(&action)) {
     stop_unknown(session, attempt.path, attempt.number,
                  Error(Code::outcome_unknown, stuck->evidence));
+  }
+  if (spec.skip) {
+    co_return co_await spec.skip();
   }
   Intent intent;
   if (spec.prepare) {
@@ -256,7 +262,7 @@ Task<Json> CallRunner::act(Sequence call, std::vector<Json> intents) {
     failure = error;
   }
   const bool is_open = failure && failure->effect == EffectDone::unknown;
-  if (is_open && spec.asks_at_once && !scope.cancel->requested()) {
+  if (is_open && spec.asks_at_once && !scope.cancel->requested() && session.dry_run == nullptr) {
     const CallState& begun = session.state().calls[session.state().call_index.at(call)];
     failure = co_await examine_failure(session, begun, std::move(*failure), scope.cancel);
     if (!failure) {

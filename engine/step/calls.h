@@ -25,6 +25,10 @@ struct CallSpec {
   /// Does it. `intents` has the intent of a once call; for others it is empty, and so is `amend`.
   std::function<Task<Json>(CancelPtr cancel, std::vector<Json> intents, Amend amend)> run;
 
+  /// In a dry run: replaces `prepare` and `run`, and returns the predicted result. Empty: the call
+  /// is made.
+  std::function<Task<Json>()> skip;
+
   bool is_handled = false;  ///< the recipe catches its error, so it is not repeated
   /// After an end that proves nothing its probe is asked at once, and the body goes on with what
   /// that says.

@@ -7,6 +7,7 @@
 
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/step/dry_run.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/steps.h"
@@ -140,6 +141,17 @@ Json result_of(const std::string& path, const Question& question) {
               {"comment", answer.comment}};
 }
 
+/// In a dry run no operator is asked. Fields can be answered on the command line.
+Task<Json> plan_question(Session& session, const Scope& scope, Kind kind) {
+  const Question& question = session.state().questions.find(scope.path)->second;
+  if (!question.asked.fields.is_null()) {
+    co_await session.ask(scope.path, scope.cancel);
+  }
+  const bool is_answered = question.answer.has_value();
+  Json stand_in = session.dry_run->add_question(scope.path, kind, question.asked, is_answered);
+  co_return is_answered ? result_of(scope.path, question) : stand_in;
+}
+
 /// The body of the step.
 Task<Json> ask_and_wait(Session& session, const Scope& scope, Kind kind, event::GateOpened asked,
                         std::chrono::milliseconds expires) {
@@ -155,6 +167,9 @@ Task<Json> ask_and_wait(Session& session, const Scope& scope, Kind kind, event::
     const Timestamp until = question.asked.expires;
     session.journal.append(event::StepWaiting{.why = waiting_for(kind, asked.by), .until = until},
                            path, number);
+    if (session.dry_run != nullptr) {
+      co_return co_await plan_question(session, scope, kind);
+    }
     co_await wait_for_person(session, path, until, expires, scope.cancel);
     if (is_ended_by_hand(state, path)) {
       co_return nullptr;  // the attempt ends as was recorded

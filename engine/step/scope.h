@@ -52,6 +52,7 @@ struct Scope {
   CancelPtr cancel;
   Mode mode = Mode::act;
   std::shared_ptr<const Situation> situation;  ///< null in the recipe's own steps
+  bool is_preview = false;  ///< in a dry run: the code is a module's preview, not the recipe
 
   bool in_step() const { return attempt->number != 0; }
   /// Returns the same place for code that may only read.

@@ -30,6 +30,8 @@
 
 namespace runbook {
 
+class DryRun;
+
 struct SessionSettings {
   bool resumed = false;  ///< the run had a session before
   /// Executes nothing: a request without a recorded end throws RecordEnds. `cancel` and `undo`
@@ -91,6 +93,7 @@ struct Session {
 
   // Set by the recipe runner. Each may be empty, but for `notice`.
 
+  DryRun* dry_run = nullptr;  ///< null in a real run
   /// Runs once in a resumed session, before the first request acts that is not a replay.
   std::function<Task<void>()> before_first_action;
   /// Asks the primitive of a call that was cut off what became of it. nullopt: it has no probe.

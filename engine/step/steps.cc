@@ -10,7 +10,9 @@
 #include "engine/base/duration.h"
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/journal/open_call.h"
 #include "engine/step/deadline.h"
+#include "engine/step/dry_run.h"
 #include "engine/step/examination.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/replay_only.h"
@@ -61,6 +63,7 @@ struct AttemptRunner {
 
   Task<AttemptEnd> run_once();
   AttemptEnd end_by(std::exception_ptr thrown, bool timed_out) const;
+  void end_in_dry_run(AttemptEnd& ended) const;
   void end_cut_off(CancelReason reason) const;
   bool is_tried_again(const Error& error, bool nothing_done) const;
   Task<void> pause(const Error& error) const;
@@ -106,7 +109,21 @@ Task<AttemptEnd> AttemptRunner::run_once() {
     }
     ended.value = record_result(session, path, number, std::move(result));
   }
+  if (session.dry_run != nullptr) {
+    end_in_dry_run(ended);
+  }
   co_return ended;
+}
+
+// A step whose error may be due to the dry run is abandoned, and gets an unknown result.
+void AttemptRunner::end_in_dry_run(AttemptEnd& ended) const {
+  DryRun& dry_run = *session.dry_run;
+  ended.cut_short = false;  // no probe runs
+  if (ended.error && dry_run.is_caused_by_plan(*ended.error)) {
+    ended.value = record_result(session, path, number, dry_run.abandon(path, *ended.error));
+    ended.error.reset();
+  }
+  dry_run.end_step(path, ended.error.has_value());
 }
 
 AttemptEnd AttemptRunner::end_by(std::exception_ptr thrown, bool timed_out) const {
@@ -267,10 +284,22 @@ Task<void> give_loop_a_turn(Session& session) {
   }
 }
 
+/// Ends a dry run at a step that a real resume would have to examine: a probe may have side
+/// effects.
+[[noreturn]] void stop_dry_run_at(const RunState& state, const std::string& path) {
+  const auto open = state.open_calls_of(path);
+  stop_at(path, Error(Code::unknown_in_plan,
+                      fmt::format("a resume first checks whether {} took effect",
+                                  open.empty() ? "this step" : open_call_text(*open.front()))));
+}
+
 }  // namespace
 
 Task<RawJson> run_step(Session& session, Scope& outer, StepSpec spec, Body body) {
   std::string path = take_name(session.state(), outer, spec.segment);
+  if (session.dry_run != nullptr) {
+    spec.options.retry.attempts = 1;
+  }
   if (session.settings.replay_only) {
     co_return co_await replay_without_running(session, outer, std::move(path), std::move(spec),
                                               std::move(body));
@@ -309,6 +338,9 @@ Task<RawJson> run_step(Session& session, Scope& outer, StepSpec spec, Body body)
         session.view.changed.insert(path);
       }
       break;
+    }
+    if (session.dry_run != nullptr) {
+      stop_dry_run_at(session.state(), path);
     }
     ExaminationResult examined = co_await examine_step(session, outer, path, spec);
     if (examined.result) {

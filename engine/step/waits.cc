@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "engine/base/duration.h"
+#include "engine/base/path.h"
+#include "engine/step/dry_run.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/retry_rules.h"
 #include "engine/step/steps.h"
@@ -53,6 +55,10 @@ Task<Json> look_until(Session& session, const Scope& step, const WaitSpec& wait,
     }
     if (seen.empty() && wait.why) {
       seen = co_await wait.why(scope);
+    }
+    if (session.dry_run != nullptr) {
+      abandon_step(fmt::format("waits up to {} for a condition that is not true yet{}{}",
+                               format_duration(wait.timeout), seen.empty() ? "" : ": ", seen));
     }
     const auto left =
         std::chrono::ceil<std::chrono::milliseconds>(deadline - session.loop.clock().steady());
@@ -103,6 +109,14 @@ Task<RawJson> wait_until(Session& session, Scope& outer, StepSpec spec, WaitSpec
 Task<RawJson> sleep_step(Session& session, Scope& outer, StepSpec spec,
                          std::chrono::milliseconds duration) {
   spec.kind = Kind::sleep;
+  if (session.dry_run != nullptr) {
+    const std::string path = join_path(outer.path, spec.segment);
+    const StepState* known = session.state().find_step(path);
+    if (known == nullptr || !has_result(known->state)) {
+      session.dry_run->add_sleep(outer.attempt->path, path, format_duration(duration));
+    }
+    duration = {};
+  }
   Body body = [&session, duration](Scope& scope) {
     return sleep_for_rest(session, scope, duration);
   };

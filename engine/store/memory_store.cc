@@ -26,6 +26,8 @@ struct MemoryLock final : RunLock {
 
 class MemoryStore final : public Store {
  public:
+  explicit MemoryStore(Store* blob_source) : blob_source_(blob_source) {}
+
   std::unique_ptr<RunLock> lock_run(const std::string& run, const std::string& name) override {
     const auto [driver, is_free] = drivers_->emplace(run, name);
     if (!is_free) {
@@ -146,7 +148,10 @@ class MemoryStore final : public Store {
 
   std::optional<std::string> get_blob(std::string_view hash) override {
     const auto blob = blobs_.find(hash);
-    return blob == blobs_.end() ? std::nullopt : std::optional<std::string>(blob->second);
+    if (blob != blobs_.end()) {
+      return blob->second;
+    }
+    return blob_source_ == nullptr ? std::nullopt : blob_source_->get_blob(hash);
   }
 
   void put_message(std::string_view inbox, std::string_view payload) override {
@@ -260,6 +265,7 @@ class MemoryStore final : public Store {
     run.row.exit = append.run_exit.value_or(run.row.exit);
   }
 
+  Store* blob_source_;
   std::shared_ptr<Drivers> drivers_ = std::make_shared<Drivers>();
   std::vector<Run> runs_;
   std::map<std::pair<std::string, Sequence>, OpenIntent> intents_;
@@ -273,8 +279,8 @@ class MemoryStore final : public Store {
 
 }  // namespace
 
-std::unique_ptr<Store> make_memory_store() {
-  return std::make_unique<MemoryStore>();
+std::unique_ptr<Store> make_memory_store(Store* blob_source) {
+  return std::make_unique<MemoryStore>(blob_source);
 }
 
 }  // namespace runbook

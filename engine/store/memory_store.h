@@ -8,7 +8,8 @@
 
 namespace runbook {
 
-/// Returns an empty store. What it keeps is gone with it.
-std::unique_ptr<Store> make_memory_store();
+/// Returns an empty store. Its content is gone with it. If `blob_source` is given, it must outlive
+/// the store, and get_blob() also finds its blobs.
+std::unique_ptr<Store> make_memory_store(Store* blob_source = nullptr);
 
 }  // namespace runbook

@@ -33,7 +33,7 @@ Services& owner_of(Call& call) {
            "pass an ID such as 7f3a-lucky-heron; state.list returns the run that saved each key");
   }
   return host.of_session<OtherRuns>()
-      .by_id.try_emplace(run, host.loop, host.run_folder.parent_path() / run, run)
+      .by_id.try_emplace(run, host.loop, host.runs_folder / run, run)
       .first->second;
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "engine/base/normal_form.h"
+#include "engine/base/secrets/secret_name.h"
+#include "engine/base/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/modules.h"
 
@@ -34,6 +36,7 @@ Task<std::string> known_key(Call& call) {
 }
 
 Task<Json> get(Call& call) {
+  call.set_source(Source::run);
   std::string key = co_await known_key(call);
   std::optional<Json> value = co_await call.state_get(std::move(key));
   if (value) {
@@ -48,7 +51,35 @@ Task<Json> put(Call& call) {
   co_return call.options().at("value");
 }
 
+std::string describe_put(Call& call) {
+  return "save " + call.text("key") + " in the project state";
+}
+
+std::string value_lines(const std::optional<Json>& value) {
+  if (!value) {
+    return {};
+  }
+  return (value->is_structured() && !value->contains("$bigint") ? value->dump(2)
+                                                                : value_text(*value)) +
+         "\n";
+}
+
+// The journal of a dry run is in memory, so the put itself is the simulation.
+Task<Preview> preview_put(Call& call) {
+  call.set_source(Source::run);
+  const std::string key = co_await known_key(call);
+  const std::optional<Json> before = co_await call.state_get(key);
+  Preview preview = Preview::unchanged(co_await put(call));
+  if (before != preview.result) {
+    preview.verdict = Preview::Verdict::change;
+    preview.differences.push_back(
+        {key, value_lines(before), value_lines(preview.result), names_secret(key)});
+  }
+  co_return preview;
+}
+
 Task<Json> list(Call& call) {
+  call.set_source(Source::run);
   Json values = Json::object();
   const std::vector<StateEntry> entries = co_await call.state_list(call.text_or("prefix", ""));
   for (const StateEntry& entry : entries) {
@@ -94,7 +125,9 @@ Module state_module() {
                .errors = {Code::journal_unwritable, Code::value_not_data},
                .tagged = true,
                .takes_tagged = true,
-               .run = put},
+               .run = put,
+               .describe = describe_put,
+               .preview = preview_put},
            Function{.name = "list",
                     .effect = Effect::read,
                     .summary = "Reads all values whose key begins with a prefix.",

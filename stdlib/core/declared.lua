@@ -27,17 +27,37 @@ local function for_real(ends, body, ...)
   return result
 end
 
+-- In a dry run: adapter.cc finds this function on the stack of each call that the body makes, and executes the call.
+local function executed(body, ...)
+  return (body(...))
+end
+
+-- Returns a function that previews this call, or nil if the module has no preview for the primitive.
+local function preview_of(module, name, primitive, options)
+  local previews = rawget(module, 'preview')
+  if type(previews) == 'table' and previews[name] then
+    return function()
+      return (previews[name](arguments_of(primitive, options)))
+    end
+  end
+end
+
 --- Puts into the module, in the place of each such function, one that checks its arguments.
 --- @param module table what the source returned
 --- @param primitives table<string, table> of each its parameters by position, and `take`, which returns whether the
---- call is answered, the result or the options, and in a test that has it made for real what the result is told to
+--- call is answered, the result or the options, and in a test that has it made for real what the result is told to. In a
+--- dry run its fourth result is true if the body must execute, or a function to call in place of the body
 return function(module, primitives)
   for name, primitive in pairs(primitives) do
     local body = module[name]
     module[name] = function(...)
-      local is_answered, value, ends = primitive.take(...)
+      local is_answered, value, ends, dry_run = primitive.take(...)
       if is_answered then
         return value
+      elseif dry_run == true then
+        return (executed(body, arguments_of(primitive, value)))
+      elseif dry_run then
+        return (dry_run(value, preview_of(module, name, primitive, value)))
       elseif ends then
         return (for_real(ends, body, arguments_of(primitive, value)))
       end

@@ -493,7 +493,8 @@ G.finally = host.finally
 --- @param fn function
 G.on_fail = host.on_fail
 
---- Returns the context of the current undo, probe, on_fail or finally function. Elsewhere it returns an empty table.
+--- Returns the context of the current undo, probe, on_fail or finally function. Elsewhere it returns an empty table,
+--- except in a dry run.
 --- ```lua
 --- local fs = require 'fs'
 --- each('make', { 'a', 'b' }, { undo = function() fs.remove(situation().item) end }, function(name)
@@ -508,6 +509,7 @@ G.situation = host.situation
 --- @field key? string in `each` and `parallel`: the item's key
 --- @field failure? { code: string, message: string, hint: string, path: string? } the error of the run or attempt
 --- @field ended? 'ok'|'cancelled'|'undone' in `finally`: how the run ended
+--- @field dry_run? boolean true everywhere in a dry run; for modules whose reads must behave differently there
 
 --- Returns the recipe's directory, relative to the project root. To locate a file in it, use `recipe_file`.
 --- ```lua

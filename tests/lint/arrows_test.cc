@@ -27,7 +27,8 @@ const std::map<std::string, Folders> kArrows = {
     {"runner", {"operator"}},
     {"check", {"recipe", "lua", "base"}},
     {"view", {"journal", "base"}},
-    {"testing", {"runner", "view"}},
+    {"plan", {"runner", "view"}},
+    {"testing", {"plan"}},
     {"cli", {"runner", "check", "view", "service", "testing"}},
 };
 
@@ -55,6 +56,7 @@ const std::map<std::string, Folders> kLibraries = {
     {"<yaml-cpp/", {"engine/base/formats"}},
     {"<toml++/", {"engine/base/formats", "modules/chainlink"}},
     {"<kainjow/", {"modules/template"}},
+    {"<dtl/", {"engine/plan"}},
     {"<spdlog/", {"engine/base"}},
     {"<sqlite3", {"engine/store"}},
     {"<curl/", {"engine/io/http"}},

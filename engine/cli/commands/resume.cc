@@ -8,6 +8,7 @@
 #include "engine/base/error.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/confirmation.h"
+#include "engine/cli/shared/dry_run.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/secret_names.h"
@@ -139,11 +140,32 @@ int say_finished(Context& context, const Project& project, Store& store, const R
   return 0;
 }
 
+int plan_resume(Context& context, const Project& project, Store& store, const RunRow& row,
+                RunOptions options) {
+  const bool is_rerun = !options.rerun.empty() && static_cast<RunPhase>(row.state) == RunPhase::ok;
+  if (!is_unfinished(row) && !is_rerun) {
+    throw Error(Code::run_finished,
+                fmt::format("run {} has already ended: {}", row.id,
+                            phase_name(static_cast<RunPhase>(row.state))),
+                "plan a new run: " + command_text("plan", {row.recipe}));
+  }
+  go_on_with(options, project, store, row);
+  return report_plan(context, store, std::move(options));
+}
+
 int resume(Context& context) {
+  check_dry_run_options(context.arguments);
   const Project project = existing_project(context.arguments);
   RunOptions options = session_options(context.arguments, project);
-  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_write);
+  options.as_new = context.arguments.all("new");
+  options.as_same = context.arguments.all("same");
+  const bool is_dry_run = context.arguments.has("dry-run");
+  const std::unique_ptr<Store> store =
+      open_store(project.state, is_dry_run ? OpenMode::read_only : OpenMode::read_write);
   const RunRow row = run_to_resume(context, project, *store);
+  if (is_dry_run) {
+    return plan_resume(context, project, *store, row, std::move(options));
+  }
   if (!is_unfinished(row) && options.rerun.empty()) {
     return say_finished(context, project, *store, row);
   }
@@ -160,8 +182,6 @@ int resume(Context& context) {
       return kNotConfirmed;
     }
   }
-  options.as_new = context.arguments.all("new");
-  options.as_same = context.arguments.all("same");
   const OutputFormat format = output_format(context.arguments, true);
   if (format != OutputFormat::json && format != OutputFormat::quiet) {
     context.err.write(fmt::format("Resuming run {} of {}.\n", row.id, row.recipe));
@@ -174,7 +194,7 @@ int resume(Context& context) {
 Command resume_command() {
   using enum CommandParameter::Count;
   return {"Everyday", "resume", "resume a run from where it stopped",
-          session_parameters(
+          run_parameters(
               {{"run", "",
                 "run ID or ID prefix, @last, @failed, or a recipe name, which selects the recipe's "
                 "latest run (default: the latest run, or the only unfinished run)",

@@ -13,6 +13,7 @@
 #include "engine/base/file_lock.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/cli/shared/confirmation.h"
+#include "engine/cli/shared/dry_run.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/secret_names.h"
@@ -292,6 +293,10 @@ int run(Context& context) {
     throw Error(Code::usage, "--continue and --fresh cannot be used together",
                 "use --continue to resume an unfinished run, or --fresh to start a new run");
   }
+  check_dry_run_options(arguments);
+  if (arguments.has("dry-run")) {
+    return plan_new_run(context);
+  }
   const Project project = project_of(arguments);
   RunOptions options = session_options(arguments, project);
   options.recipe = find_recipe(project, std::filesystem::current_path(), arguments.text("recipe"),
@@ -318,7 +323,7 @@ int run(Context& context) {
 Command run_command() {
   using enum CommandParameter::Count;
   return {"Everyday", "run", "run a recipe (offers to resume an unfinished run)",
-          session_parameters(
+          run_parameters(
               {{"recipe", "", "path or name of the recipe", required},
                {"--fresh", "", "start a new run even if an unfinished run exists", optional},
                {"--continue", "",

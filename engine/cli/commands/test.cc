@@ -11,6 +11,7 @@
 #include "engine/base/error.h"
 #include "engine/base/file.h"
 #include "engine/base/path.h"
+#include "engine/base/temporary_directory.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/lua/module.h"
@@ -31,32 +32,6 @@ namespace fs = std::filesystem;
 /// How long --crash takes.
 constexpr std::chrono::milliseconds kCrashTests{60'000};
 constexpr std::string_view kTests = "tests";  // the step that all tests are items of
-
-/// For the files of tested runs; gone with the object. Short, since sockets lie in it.
-class TestFolder {
- public:
-  TestFolder() {
-    std::error_code missing;
-    const fs::path parent = fs::temp_directory_path(missing);
-    std::string name = (parent / "runbook-XXXXXX").string();
-    if (missing || ::mkdtemp(name.data()) == nullptr) {
-      refuse(Code::file_unwritable,
-             missing ? "TMPDIR is not a directory"
-                     : fmt::format("cannot create a directory in {}", parent.string()));
-    }
-    path_ = name;
-  }
-  ~TestFolder() {
-    std::error_code ignored;  // what is left lies among temporary files
-    fs::remove_all(path_, ignored);
-  }
-  TestFolder(const TestFolder&) = delete;
-  TestFolder& operator=(const TestFolder&) = delete;
-  const fs::path& path() const { return path_; }
-
- private:
-  fs::path path_;
-};
 
 /// As a text in Lua.
 std::string quoted(const std::string& text) {
@@ -306,7 +281,7 @@ void end_services(Clock& clock, const fs::path& state_folder) {
 
 int test(Context& context) {
   const Project project = project_of(context.arguments);
-  const TestFolder folder;
+  const TemporaryDirectory folder("runbook");  // a short name, since it holds sockets
   std::vector<Module> modules = context.modules.all();
   const Json settings = settings_of(context, project, modules);
   modules.push_back(test_module());

@@ -194,10 +194,10 @@ Candidates files(Context& /*context*/, const std::string& /*word*/) {
   return {{}, true};
 }
 
-using Source = Candidates (*)(Context& context, const std::string& word);
+using Completer = Candidates (*)(Context& context, const std::string& word);
 
 /// By what a parameter is called where it is declared: kinds of values have one name everywhere.
-constexpr std::array<std::pair<std::string_view, Source>, 21> kSources = {
+constexpr std::array<std::pair<std::string_view, Completer>, 21> kSources = {
     {{"run", runs},
      {"RUN|RECIPE", runs_and_recipes},
      {"RUN|STEP", runs_and_steps},
@@ -220,7 +220,7 @@ constexpr std::array<std::pair<std::string_view, Source>, 21> kSources = {
      {"NAME=VALUE", parameters},
      {"JSON|@FILE", files}}};
 
-Source source_of(const CommandParameter& parameter) {
+Completer source_of(const CommandParameter& parameter) {
   const std::string_view kind = parameter.value.empty() ? parameter.name : parameter.value;
   const auto found = std::find_if(kSources.begin(), kSources.end(),
                                   [&](const auto& row) { return row.first == kind; });
@@ -238,7 +238,7 @@ Candidates values_of(Context& context, const CommandParameter& parameter, const 
   for (const std::string_view choice : parameter.choice_words()) {
     found.list.push_back({std::string(choice), ""});
   }
-  const Source source = source_of(parameter);
+  const Completer source = source_of(parameter);
   return found.list.empty() && source != nullptr ? source(context, word) : found;
 }
 

@@ -1,11 +1,11 @@
 #include "engine/cli/shared/session.h"
 
 #include <algorithm>
-#include <array>
 
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
 #include "engine/base/installed.h"
+#include "engine/cli/shared/dry_run.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
 #include "engine/runner/runner.h"
@@ -100,16 +100,32 @@ std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> o
   return own;
 }
 
-std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> own) {
-  static constexpr std::array<std::string_view, 11> kOfUse{
-      "-p,--param", "-P,--params-file", "--may-change", "--state",    "-o,--output", "--color",
-      "--no-input", "--timeout",        "--paths",      "--add-mask", "--mocks"};
-  std::vector<CommandParameter> parameters = session_parameters({});
-  parameters.push_back(kMayChangeParameter);
-  std::ranges::copy_if(parameters, std::back_inserter(own), [](const CommandParameter& parameter) {
-    return std::ranges::find(kOfUse, parameter.name) != kOfUse.end();
-  });
+std::vector<CommandParameter> with_session_parameters(std::vector<CommandParameter> own,
+                                                      const std::vector<std::string_view>& names) {
+  std::ranges::copy_if(session_parameters({}), std::back_inserter(own),
+                       [&names](const CommandParameter& parameter) {
+                         return std::ranges::find(names, parameter.name) != names.end();
+                       });
   return own;
+}
+
+std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> own) {
+  own = with_session_parameters(
+      std::move(own), {"-p,--param", "-P,--params-file", "--state", "-o,--output", "--color",
+                       "--no-input", "--timeout", "--paths", "--add-mask", "--mocks"});
+  own.push_back(kMayChangeParameter);
+  return own;
+}
+
+std::vector<CommandParameter> run_parameters(std::vector<CommandParameter> own) {
+  own = session_parameters(std::move(own));
+  CommandParameter& output = *std::ranges::find(own, "-o,--output", &CommandParameter::name);
+  output.help =
+      "output format: auto, tree, plain, github, json (one event per line) or quiet; in a dry run "
+      "also markdown";
+  output.choices = "auto tree plain github json quiet markdown";
+  own.push_back({"--dry-run", "", "list the changes without making them, like `runbook plan`"});
+  return with_plan_parameters(std::move(own));
 }
 
 RunOptions session_options(const Arguments& arguments, const Project& project) {

@@ -13,7 +13,13 @@ struct RunReport;
 
 /// Returns a command's own parameters, and behind them those of all commands that drive a run.
 std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> own);
-/// Returns the same for cancel and undo, which only end a run: fewer of these, and --may-change.
+/// Returns `own` and only the session parameters with these names.
+std::vector<CommandParameter> with_session_parameters(std::vector<CommandParameter> own,
+                                                      const std::vector<std::string_view>& names);
+/// Returns session_parameters() for run and resume, which also offer a dry run.
+std::vector<CommandParameter> run_parameters(std::vector<CommandParameter> own);
+/// Returns session_parameters() for cancel and undo, which only end a run: fewer of these, and
+/// --may-change.
 std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> own);
 /// A parameter of commands that go on with a run: resume, cancel and undo.
 inline constexpr CommandParameter kMayChangeParameter{

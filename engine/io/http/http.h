@@ -79,6 +79,9 @@ class HttpClient {
   /// on.
   Task<HttpResponse> send(HttpRequest request, CancelPtr cancel);
 
+  /// Set in a dry run. JsonRpcClient then rejects every method that sends or changes something.
+  bool is_dry_run = false;
+
  private:
   struct Impl;
   std::unique_ptr<Impl> impl_;

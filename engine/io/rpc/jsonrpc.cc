@@ -218,6 +218,13 @@ std::vector<JsonRpcAnswer> take_answers(const Context& context, Json body, std::
   return answers;
 }
 
+void refuse_in_dry_run(const HttpClient& http, const std::string& method) {
+  if (http.is_dry_run && may_send(method)) {
+    refuse(Code::unknown_in_plan,
+           fmt::format("needs the response to {}, which a dry run does not send", method));
+  }
+}
+
 }  // namespace
 
 Error refusal_error(std::string_view method, const Json& error) {
@@ -238,6 +245,7 @@ Error refusal_error(std::string_view method, const Json& error) {
 
 Task<Json> JsonRpcClient::call(const JsonRpcEndpoint& endpoint, JsonRpcCall call,
                                CancelPtr cancel) {
+  refuse_in_dry_run(http_, call.method);
   const std::int64_t id = next_id_++;
   std::string body;
   append_call(body, call, id);
@@ -258,6 +266,7 @@ Task<std::vector<JsonRpcAnswer>> JsonRpcClient::batch(const JsonRpcEndpoint& end
   const std::int64_t first_id = next_id_;
   std::string body = "[";
   for (const JsonRpcCall& call : calls) {
+    refuse_in_dry_run(http_, call.method);
     body += body.size() > 1 ? "," : "";
     append_call(body, call, next_id_++);
   }

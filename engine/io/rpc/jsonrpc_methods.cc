@@ -5,7 +5,10 @@
 #include "engine/io/rpc/jsonrpc_methods.h"
 
 #include <algorithm>
+#include <array>
+#include <cctype>
 #include <iterator>
+#include <string>
 
 namespace runbook {
 
@@ -162,6 +165,26 @@ static_assert(std::is_sorted(std::begin(kReads), std::end(kReads)));
 
 bool is_read_method(std::string_view method) {
   return std::binary_search(std::begin(kReads), std::end(kReads), method);
+}
+
+bool may_send(std::string_view method) {
+  static constexpr std::array<std::string_view, 11> kNamespaces{
+      "admin_", "anvil_",   "clique_", "debug_",    "engine_", "eth_",
+      "evm_",   "hardhat_", "miner_",  "personal_", "wallet_"};
+  static constexpr std::array<std::string_view, 5> kVerbs{"broadcast", "generate", "send", "submit",
+                                                          "transfer"};
+  if (is_read_method(method)) {
+    return false;
+  }
+  std::string name(method);
+  std::ranges::transform(name, name.begin(),
+                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  const auto is_prefix = [&name](std::string_view prefix) { return name.starts_with(prefix); };
+  const auto is_in_name = [&name](std::string_view verb) {
+    return name.find(verb) != std::string::npos;
+  };
+  return std::ranges::any_of(kNamespaces, is_prefix) ||
+         (!name.starts_with("get") && std::ranges::any_of(kVerbs, is_in_name));
 }
 
 }  // namespace runbook

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <deque>
 #include <optional>
 #include <utility>
@@ -44,18 +45,36 @@ bool is_in_pcall(lua_State* L) {
   return found;
 }
 
-/// In a test: is the call made by a function in Lua that is made for real, or by its probe? Both
-/// are called by a function of this name (core/declared.lua, core/probe.lua).
-bool is_in_real_body(lua_State* L) {
+/// Returns whether a function of stdlib/core with this name is on the stack.
+bool is_called_by(lua_State* L, std::string_view marker) {
   lua_Debug record{};
   for (int level = 1; lua_getstack(L, level, &record) != 0; ++level) {
     lua_getinfo(L, "Sn", &record);
-    if (record.name != nullptr && std::string_view(record.name) == "for_real" &&
+    if (record.name != nullptr && record.name == marker &&
         std::string_view(record.source).starts_with("=stdlib/core/")) {
       return true;
     }
   }
   return false;
+}
+
+/// In a test: is the call made by a function in Lua that is made for real, or by its probe?
+bool is_in_real_body(lua_State* L) {
+  return is_called_by(L, "for_real");
+}
+
+/// In a dry run: is the call made by a function in Lua that has "Dry run: execute"?
+bool is_in_executed_body(lua_State* L) {
+  return is_called_by(L, "executed");
+}
+
+/// Returns whether an earlier attempt of the step finished a once call that this attempt has not
+/// made yet. It may belong to a function in Lua, whose body must then run to find it.
+bool has_unclaimed_call(const RunState& state, const Attempt& attempt) {
+  const StepState* step = state.find_step(attempt.path);
+  return step != nullptr && std::ranges::any_of(state.calls_of(*step), [&](const CallState* call) {
+           return call->end == CallState::End::ok && !attempt.claimed.contains(call->begun);
+         });
 }
 
 /// Where nothing is repeated, nobody asks who handles the error.
@@ -80,6 +99,10 @@ struct Adapter::Impl {
   static int call(lua_State* L);
   static int end_body(lua_State* L);
   void push_end_of_body(lua_State* L, ToldCall told);
+  static int skip_body(lua_State* L);
+  bool push_dry_run_rule(lua_State* L, const Primitive& primitive, const Json& options);
+  int await_call(lua_State* L, const Primitive& primitive, Json options, Caller caller,
+                 bool is_take);
   int invoke(lua_State* L, const Primitive& primitive);
   Json compute(Scope& scope, const Function& function, const Json& options);
   Task<Json> compute_apart(Scope& scope, const Function& function, Json options);
@@ -120,6 +143,41 @@ void Adapter::Impl::push_end_of_body(lua_State* L, ToldCall told) {
   scheduler.make_raising(L);
 }
 
+/// skip_body(options, preview?): plans a function in Lua as one call, without running its body.
+int Adapter::Impl::skip_body(lua_State* L) {
+  auto* impl = static_cast<Impl*>(lua_touserdata(L, lua_upvalueindex(1)));
+  const auto* primitive = static_cast<const Primitive*>(lua_touserdata(L, lua_upvalueindex(2)));
+  Caller caller{.site = where(L)};
+  if (lua_isfunction(L, 2)) {
+    caller.lua_preview = Ref(impl->scheduler.state().main(), L, 2);
+  }
+  return impl->await_call(L, *primitive, to_json(L, 1, primitive->name), std::move(caller), false);
+}
+
+/// Pushes the third and fourth result of `take` (core/declared.lua) for a function in Lua that a
+/// dry run executes or skips. Returns false, and pushes nothing, if its body runs as usual.
+bool Adapter::Impl::push_dry_run_rule(lua_State* L, const Primitive& primitive,
+                                      const Json& options) {
+  const Function& function = *primitive.function;
+  const Effect effect =
+      function.effect_of != nullptr ? function.effect_of(options) : function.effect;
+  if (function.executes_in_dry_run) {
+    lua_pushnil(L);
+    lua_pushboolean(L, 1);
+    return true;
+  }
+  if (effect == Effect::pure || effect == Effect::read || is_in_executed_body(L) ||
+      (effect == Effect::once && has_unclaimed_call(session.state(), *scheduler.scope().attempt))) {
+    return false;
+  }
+  lua_pushnil(L);
+  lua_pushlightuserdata(L, this);
+  lua_pushlightuserdata(L, const_cast<Primitive*>(&primitive));
+  lua_pushcclosure(L, guarded<skip_body>, 2);
+  scheduler.make_raising(L);
+  return true;
+}
+
 int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
   const Function& function = *primitive.function;
   Json options;
@@ -136,6 +194,9 @@ int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
     return scheduler.at_once(L, [&](lua_State* state) {
       lua_pushboolean(state, 0);
       push_result(state, options, Form::stored);
+      if (session.dry_run != nullptr && push_dry_run_rule(state, primitive, options)) {
+        return 4;
+      }
       if (answers == nullptr || !answers->makes_real(primitive.name)) {
         return 2;
       }
@@ -154,21 +215,30 @@ int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
       return 1;
     });
   }
-  const Caller caller{.handles_error = handles_error(L, scheduler.scope()), .is_real = is_real};
-  return scheduler.await(L,
-                         [this, &primitive, caller, options = std::move(options)](
-                             Scope& scope) mutable -> Task<Scheduler::Push> {
-                           const bool in_lua = primitive.function->in_lua;
-                           Json result =
-                               co_await wait_for(scope, primitive, std::move(options), caller);
-                           co_return [in_lua, result = std::move(result)](lua_State* state) {
-                             if (in_lua) {
-                               lua_pushboolean(state, 1);
-                             }
-                             push_result(state, result, Form::stored);
-                             return in_lua ? 2 : 1;
-                           };
-                         });
+  Caller caller{.handles_error = handles_error(L, scheduler.scope()), .is_real = is_real};
+  if (session.dry_run != nullptr) {
+    caller.is_executed = is_in_executed_body(L);
+    caller.site = where(L);
+  }
+  return await_call(L, primitive, std::move(options), std::move(caller), function.in_lua);
+}
+
+/// `is_take`: the caller is core/declared.lua, which expects `true` before the result.
+int Adapter::Impl::await_call(lua_State* L, const Primitive& primitive, Json options, Caller caller,
+                              bool is_take) {
+  return scheduler.await(
+      L,
+      [this, &primitive, is_take, caller = std::move(caller),
+       options = std::move(options)](Scope& scope) mutable -> Task<Scheduler::Push> {
+        Json result = co_await wait_for(scope, primitive, std::move(options), std::move(caller));
+        co_return [is_take, result = std::move(result)](lua_State* state) {
+          if (is_take) {
+            lua_pushboolean(state, 1);
+          }
+          push_result(state, result, Form::stored);
+          return is_take ? 2 : 1;
+        };
+      });
 }
 
 bool Adapter::Impl::has_secrets(const Json& options) const {
@@ -211,7 +281,7 @@ Task<Json> Adapter::Impl::wait_for(Scope& scope, const Primitive& primitive, Jso
   if (function.effect == Effect::pure && function.effect_of == nullptr) {
     return compute_apart(scope, function, std::move(options));
   }
-  return effects.perform(scope, primitive, std::move(options), caller);
+  return effects.perform(scope, primitive, std::move(options), std::move(caller));
 }
 
 Adapter::Adapter(Scheduler& scheduler, Session& session, Host& host, const ModuleList& modules,

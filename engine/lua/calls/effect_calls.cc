@@ -124,7 +124,8 @@ struct EffectCalls::Asked {
   bool has_failed = false;         ///< within this attempt
   CallAnswers* answers = nullptr;  ///< of a test that is told of it
   ToldCall told{};
-  Json with_numbers{};  ///< options with secret numbers, which `options` has as strings
+  Source source = Source::world;  ///< of its data, once it has run
+  Json with_numbers{};            ///< options with secret numbers, which `options` has as strings
 };
 
 EffectCalls::EffectCalls(Scheduler& scheduler, Session& session, Host& host, Primitives& primitives,
@@ -134,6 +135,7 @@ EffectCalls::EffectCalls(Scheduler& scheduler, Session& session, Host& host, Pri
       primitives_(primitives),
       secrets_(secrets),
       probes_(scheduler, session),
+      planned_(scheduler, session, host, secrets),
       leases_(session) {}
 
 Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json options,
@@ -161,6 +163,7 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
     spec.arguments.erase("remote");
   }
   Json with_numbers = options_with_numbers(vault, function, options);
+  Json concealed = session_.dry_run != nullptr ? options : Json();
   const auto asked = std::make_shared<Asked>(
       Asked{.scope = scope, .primitive = primitive, .options = vault.reveal(std::move(options))});
   asked->with_numbers = std::move(with_numbers);
@@ -172,8 +175,9 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
     LiveCall call(session_, &scope, host_, asked->options, scope.cancel, {}, {});
     try {
       spec.identity = recordable(vault, escape_keys(function.identity(call)));
-    } catch (const Error& error) {  // a test need not have the files that it reads
-      if (!asked->is_answered || error.code != Code::file_not_found) {
+    } catch (const Error& error) {  // in a test or a dry run the files may not exist
+      const bool may_lack_files = asked->is_answered || session_.dry_run != nullptr;
+      if (!may_lack_files || error.code != Code::file_not_found) {
         throw;
       }
     }
@@ -186,11 +190,30 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
     refuse_taken(name, primitives_);
     co_await probes_.watch(scope, spec, known);
   }
+  if (session_.dry_run != nullptr) {
+    plan(asked, spec, std::move(concealed), std::move(caller));
+  }
   record_rotations(session_, spec);
   Task<Json> call = make_call(session_, scope, std::move(spec));
   Json result = co_await with_plain_hint(vault, asked->options, std::move(call));
   throw_unusable(result);
   co_return result;
+}
+
+/// In a dry run: has the call skipped, or notes that it was executed.
+void EffectCalls::plan(const AskedPtr& asked, CallSpec& spec, Json options, Caller caller) {
+  const Primitive& primitive = asked->primitive;
+  planned_.adapt(spec,
+                 {.scope = asked->scope,
+                  .primitive = primitive,
+                  .effect = spec.effect,
+                  .options = std::move(options),
+                  .site = std::move(caller.site),
+                  .lua_preview = std::move(caller.lua_preview),
+                  .is_mocked = asked->is_answered,
+                  .must_execute = caller.is_executed || primitive.function->executes_in_dry_run,
+                  .net_check = net_check(primitive)},
+                 std::shared_ptr<const Source>(asked, &asked->source));
 }
 
 void EffectCalls::check_allowed(const Primitive& primitive, const Json& options) const {
@@ -293,6 +316,7 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
   call.set_leases(leases_);
   call.set_begun_before(std::exchange(asked->has_failed, true));  // called again only if it fails
   call.set_probed(asked->is_named);
+  call.keep_source_in(asked->source);
   Json result;
   try {
     if (asked->is_answered) {

@@ -13,6 +13,7 @@
 #include "engine/lua/calls/made_secrets.h"
 #include "engine/lua/calls/module_probes.h"
 #include "engine/lua/calls/permissions.h"
+#include "engine/lua/calls/planned_calls.h"
 #include "engine/lua/calls/primitive.h"
 #include "engine/step/calls.h"
 
@@ -22,6 +23,10 @@ namespace runbook::lua {
 struct Caller {
   bool handles_error = false;  ///< the recipe catches its error
   bool is_real = false;        ///< in a test: it is a function in Lua whose calls are all real
+  // In a dry run:
+  bool is_executed = false;  ///< it is a function in Lua whose calls are all executed
+  std::string site{};        ///< "file:line"
+  Ref lua_preview{};         ///< of the function in Lua that is called
 };
 
 class EffectCalls {
@@ -53,6 +58,7 @@ class EffectCalls {
 
   void check_allowed(const Primitive& primitive, const Json& options) const;
   void tell_test(Asked& asked, Effect effect, bool is_real) const;
+  void plan(const AskedPtr& asked, CallSpec& spec, Json options, Caller caller);
   decltype(CallSpec::prepare) preparation(const AskedPtr& asked, const CallSpec& spec);
   Task<Intent> prepare(AskedPtr asked, bool begun_before, std::string name, CancelPtr cancel);
   Task<Json> run(AskedPtr asked, CancelPtr cancel, std::vector<Json> intents,
@@ -65,6 +71,7 @@ class EffectCalls {
   Primitives& primitives_;
   MadeSecrets& secrets_;
   ModuleProbes probes_;
+  PlannedCalls planned_;
   Leases leases_;
   Permissions permissions_;
 };

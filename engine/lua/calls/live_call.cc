@@ -163,6 +163,13 @@ Task<void> LiveCall::lease(std::string name, std::chrono::milliseconds timeout) 
   held_.push_back(co_await holder_->hold(std::move(name), host().run_id, timeout, cancel()));
 }
 
+void LiveCall::set_source(Source source) {
+  if (source_ != nullptr) {
+    *source_ = source;
+  }
+}
+
+// A dry run has a copy of the project state, which was checked when it was made.
 Task<std::optional<Json>> LiveCall::state_get(std::string key) {
   const auto own = session_.state().state_puts.find(key);
   if (own != session_.state().state_puts.end()) {
@@ -173,7 +180,7 @@ Task<std::optional<Json>> LiveCall::state_get(std::string key) {
   StateCheck& check = host().of_session<StateCheck>();
   std::function<void(Store&)> read = [&](Store& store) {
     entry = store.read_state(key);
-    if (entry) {
+    if (entry && !is_dry_run()) {
       check.check(store, *entry);
     }
   };
@@ -193,7 +200,9 @@ Task<std::vector<StateEntry>> LiveCall::state_list(std::string prefix) {
   std::function<void(Store&)> read = [&](Store& store) {
     entries = store.list_state(prefix);
     for (const StateEntry& entry : entries) {
-      check.check(store, entry);
+      if (!is_dry_run()) {
+        check.check(store, entry);
+      }
     }
   };
   co_await session_.journal.on_store(std::move(read));

@@ -38,6 +38,9 @@ class LiveCall final : public Call {
   void set_probed(bool value) { probed_ = value; }
   bool is_probed() const override { return probed_; }
   CommandOrigin origin() const override;
+  /// Sets the variable that set_source() writes. It must outlive the call.
+  void keep_source_in(Source& source) { source_ = &source; }
+  void set_source(Source source) override;
   /// Sets what own_bytes() returns.
   void set_own_bytes(std::string bytes) { own_bytes_ = std::move(bytes); }
   std::string own_bytes() const override { return own_bytes_; }
@@ -71,6 +74,7 @@ class LiveCall final : public Call {
   bool begun_before_ = false;
   bool probed_ = false;
   std::string own_bytes_;
+  Source* source_ = nullptr;
   Leases* holder_ = nullptr;
   std::vector<std::shared_ptr<Leases::Held>> held_;
   Redactor::Stream out_, err_;  ///< secrets may go on from one line to the next

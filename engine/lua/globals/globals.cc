@@ -13,6 +13,7 @@
 #include "engine/lua/globals/value_globals.h"
 #include "engine/lua/loader.h"
 #include "engine/lua/state.h"
+#include "engine/lua/unknown.h"
 #include "engine/lua/values.h"
 
 namespace runbook::lua {
@@ -49,6 +50,11 @@ int Globals::call(lua_State* L) {
   const auto* function = static_cast<const HostFunction*>(lua_touserdata(L, lua_upvalueindex(2)));
   std::optional<Error> failure;
   try {
+    if (self->session.dry_run != nullptr && std::string_view(function->name) != "output") {
+      for (int index = 1; index <= lua_gettop(L); ++index) {
+        require_known(L, index);
+      }
+    }
     return function->call(*self, L);
   } catch (const Error& error) {
     failure = error;
@@ -77,6 +83,9 @@ void Globals::install() {
   lua_pop(L, 1);
   run_stdlib(state, "param", 0);
   state.set_global("param");
+  if (session.dry_run != nullptr) {
+    enable_unknown_values(state);
+  }
 }
 
 Ref Globals::ref(lua_State* L, int index) {
@@ -84,14 +93,14 @@ Ref Globals::ref(lua_State* L, int index) {
 }
 
 Json Globals::stored(lua_State* L, int index, const std::string& what) {
-  return recordable(session.vault, to_json(L, index, what));
+  return recordable(session.vault, to_json_keeping_unknown(L, index, what));
 }
 
 Task<Json> Globals::call_function(Ref function, Scope& scope, Scheduler::Push arguments) {
   Json result;
   Scheduler::Take take = [&result](lua_State* L, int count) {
     if (count > 0) {
-      result = to_json(L, lua_gettop(L) - count + 1, "result");
+      result = to_json_keeping_unknown(L, lua_gettop(L) - count + 1, "result");
     }
   };
   co_await scheduler.run(std::move(function), scope, std::move(arguments), std::move(take));

@@ -11,6 +11,7 @@
 #include "engine/lua/lazy.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
+#include "engine/step/dry_run.h"
 
 namespace runbook::lua {
 namespace {
@@ -170,6 +171,15 @@ int global_attach(Globals& globals, lua_State* L) {
         if (!added && globals.session.settings.replay_only) {
           throw RecordEnds();
         }
+        const DryRun* dry_run = globals.session.dry_run;
+        if (!added && dry_run != nullptr && dry_run->is_stale(Source::world)) {
+          // A skipped call may have been going to write the file.
+          const Json partial = partial_table("the result of attach", {{"name", name}}, false);
+          co_return [partial](lua_State* state) {
+            push(state, partial);
+            return 1;
+          };
+        }
         if (!added) {
           std::string content;
           std::function<void()> read = [&] {
@@ -304,6 +314,10 @@ int global_at_failure(Globals& globals, lua_State* L) {
 int global_situation(Globals& globals, lua_State* L) {
   return globals.scheduler.at_once(L, [&globals](lua_State* state) {
     push_situation(state, globals.scheduler.scope().situation.get());
+    if (globals.session.dry_run != nullptr) {
+      lua_pushboolean(state, 1);
+      lua_setfield(state, -2, "dry_run");
+    }
     return 1;
   });
 }

@@ -88,6 +88,9 @@ Task<void> check_target(Globals& globals, Target target) {
       globals.session.vault.from_references(globals.session.state().targets.at(target.name));
   const Json found = co_await globals.look(target.read, globals.session.root, target.arguments);
   Json same = found == recorded;
+  if (target.verify && globals.session.dry_run != nullptr) {
+    co_return;  // verify may have side effects, such as sending a lost transaction again
+  }
   if (target.verify) {
     same = co_await call_check(globals, target.verify, recorded);
   }

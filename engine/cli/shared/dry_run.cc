@@ -1,0 +1,148 @@
+#include "engine/cli/shared/dry_run.h"
+
+#include <fmt/core.h>
+
+#include "engine/base/shown_text.h"
+#include "engine/cli/shared/session.h"
+#include "engine/cli/shared/state_folder.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/plan/plan_json.h"
+#include "engine/plan/plan_text.h"
+#include "engine/plan/planner.h"
+#include "engine/session/admission.h"
+#include "engine/store/memory_store.h"
+#include "engine/testing/served_mocks.h"
+#include "engine/view/failure_card.h"
+
+namespace runbook {
+namespace {
+
+constexpr std::string_view kClearLine = "\r\x1b[K";
+
+bool is_output(const Arguments& arguments, std::string_view format) {
+  return arguments.has("output") && arguments.text("output") == format;
+}
+
+/// Returns the error, with the step that has it and the last lines that its command printed.
+std::string plan_failure_text(Error error, const StateOption& state_option) {
+  if (error.hint.empty()) {
+    error.hint = code_info(error.code).hint;
+  }
+  if (error.hint.find("resume") != std::string::npos) {  // there is no run to resume
+    error.hint = "correct the cause, then plan again";
+  }
+  if (!error.path.empty()) {
+    error.message = fmt::format("step \"{}\": {}", error.path, error.message);
+  }
+  if (error.detail.is_object()) {
+    for (const Json& line : error.detail.value("lines", Json::array())) {
+      error.message += "\n  " + value_text(line);
+    }
+  }
+  return error_lines(error, state_option);
+}
+
+void print_plan(Context& context, const Plan& plan) {
+  const Arguments& arguments = context.arguments;
+  if (is_output(arguments, "json")) {
+    context.out.write(json_line(plan_json(plan)));
+  } else if (is_output(arguments, "markdown")) {
+    context.out.write(plan_markdown(plan, arguments.has("verbose")));
+  } else if (!is_output(arguments, "quiet")) {
+    const OutputFormat format =
+        context.out.is_terminal() ? OutputFormat::tree : OutputFormat::plain;
+    context.out.write(plan_text(plan, screen_style(arguments, format), arguments.has("verbose")));
+  }
+  if (plan.failure && plan.failure->error) {
+    context.err.write(plan_failure_text(*plan.failure->error, context.state_option));
+  }
+}
+
+}  // namespace
+
+std::vector<CommandParameter> with_plan_parameters(std::vector<CommandParameter> own) {
+  using enum CommandParameter::Count;
+  const std::initializer_list<CommandParameter> of_plans{
+      {"--exit-code", "",
+       "in a dry run, exit 0 if there is nothing to do, 4 if there are changes, and 5 if there are "
+       "only unknowns",
+       optional},
+      {"--fork", "", "in a dry run, execute transactions on a local anvil fork of each chain",
+       optional},
+      {"--verbose", "",
+       "in a dry run, also show the recipe's log lines and the commands that were executed",
+       optional}};
+  own.insert(own.end(), of_plans);
+  return own;
+}
+
+void check_dry_run_options(const Arguments& arguments) {
+  if (arguments.has("dry-run")) {
+    for (const char* name : {"step", "until"}) {
+      if (arguments.has(name)) {
+        refuse(Code::usage, fmt::format("--{} cannot be used with --dry-run", name),
+               fmt::format("remove --{}; a dry run lists all steps", name));
+      }
+    }
+    return;
+  }
+  for (const char* name : {"exit-code", "fork", "verbose"}) {
+    if (arguments.has(name)) {
+      refuse(Code::usage, fmt::format("--{} applies only to a dry run", name), "add --dry-run");
+    }
+  }
+  if (is_output(arguments, "markdown")) {
+    refuse(Code::usage, "--output markdown applies only to a dry run", "add --dry-run");
+  }
+}
+
+int plan_new_run(Context& context) {
+  const Arguments& arguments = context.arguments;
+  const Project project = project_of(arguments);
+  RunOptions options = session_options(arguments, project);
+  options.recipe = find_recipe(project, std::filesystem::current_path(), arguments.text("recipe"),
+                               context.modules);
+  options.beside_others = arguments.has("fresh");
+  const std::unique_ptr<Store> store = has_store(project.state)
+                                           ? open_store(project.state, OpenMode::read_only)
+                                           : make_memory_store();
+  if (arguments.has("continue")) {
+    if (const auto unfinished = find_rival(*store, project, options.recorded_recipe())) {
+      go_on_with(options, project, *store, unfinished->run);
+    }
+  }
+  return report_plan(context, *store, std::move(options));
+}
+
+int report_plan(Context& context, Store& store, RunOptions options) {
+  const Arguments& arguments = context.arguments;
+  std::unique_ptr<CallAnswers> mocks;
+  if (arguments.has("mocks")) {
+    mocks = testing::connect_to_mocks(options.state_folder);
+    options.call_answers = mocks.get();
+  }
+  if (in_github()) {
+    context.out.guard_commands();
+    context.err.guard_commands();
+  }
+  PlanRequest request{context.clock, store, context.modules, std::move(options),
+                      arguments.has("fork")};
+  const bool shows_progress = output_format(Arguments(), true) == OutputFormat::tree;
+  if (shows_progress) {
+    request.on_step = [&context](const std::string& step) {
+      const std::size_t room = context.err.size().columns / 2;
+      context.err.write(fmt::format("{}planning: {}", kClearLine, one_line(step, room)));
+    };
+  }
+  const Plan plan = make_plan(std::move(request));
+  if (shows_progress) {
+    context.err.write(kClearLine);
+  }
+  print_plan(context, plan);
+  if (plan.failure) {
+    return plan.failure->exit;
+  }
+  return arguments.has("exit-code") ? plan.drift_exit_code() : 0;
+}
+
+}  // namespace runbook

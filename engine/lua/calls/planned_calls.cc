@@ -1,0 +1,232 @@
+#include "engine/lua/calls/planned_calls.h"
+
+#include <fmt/core.h>
+
+#include <optional>
+#include <utility>
+
+#include <lua.hpp>
+
+#include "engine/lua/calls/call_description.h"
+#include "engine/lua/calls/outside.h"
+#include "engine/lua/values.h"
+
+namespace runbook::lua {
+namespace {
+
+/// A once call has a side effect by definition. An idempotent call may find nothing to do.
+Preview without_preview(Effect effect) {
+  if (effect == Effect::once) {
+    return Preview::change();
+  }
+  return Preview::unknown("will run; it has no preview, so it may or may not change anything");
+}
+
+/// Reads the table that `M.preview.NAME` returned (docs/writing-a-module.md).
+Preview read_lua_preview(const std::string& name, const Json& table) {
+  const Json changes = table.is_object() ? table.value("changes", Json()) : Json();
+  if (!changes.is_boolean() && string_field(table, "unknown").empty()) {
+    refuse(Code::module_invalid,
+           fmt::format("the preview of {} must return {{ changes = true }}, {{ changes = false }} "
+                       "or {{ unknown = 'reason' }}",
+                       name));
+  }
+  Preview preview = Preview::unknown(string_field(table, "unknown"));
+  if (changes.is_boolean()) {
+    preview.verdict = changes == true ? Preview::Verdict::change : Preview::Verdict::unchanged;
+    preview.note = string_field(table, "note");
+  }
+  preview.text = string_field(table, "text");
+  preview.is_complete = table.contains("result");
+  preview.result = table.value(preview.is_complete ? "result" : "fields", Json());
+  for (const Json& diff : table.value("diffs", Json::array())) {
+    preview.differences.push_back(
+        {.name = string_field(diff, "name"),
+         .before = string_field(diff, "before"),
+         .after = string_field(diff, "after"),
+         .is_sensitive = diff.contains("sensitive") && diff.at("sensitive") == true});
+  }
+  return preview;
+}
+
+/// Returns the result of a skipped call that is not completely predicted.
+Json incomplete_result(const Primitive& primitive, Json fields, bool is_guess) {
+  const Result& declared = primitive.function->returns;
+  const std::string origin = "the result of " + primitive.name;
+  if (declared.type == "nil") {
+    return nullptr;
+  }
+  const bool is_inline_class = declared.type == "any" && declared.words.starts_with('{');
+  if (declared.type == "table" || is_inline_class) {
+    return partial_table(origin, fields.is_object() ? std::move(fields) : Json(), is_guess);
+  }
+  if (declared.type.ends_with("[]") || declared.type.starts_with("table<")) {
+    return unknown_value(origin);
+  }
+  abandon_step("needs " + origin);  // Lua cannot trap the use of a string, a number or nil
+}
+
+}  // namespace
+
+void PlannedCalls::adapt(CallSpec& spec, PlannedCall call, std::shared_ptr<const Source> source) {
+  if (call.effect != Effect::read && !call.must_execute) {
+    spec.skip = [this, call = std::move(call)] { return skip(call); };
+    return;
+  }
+  if (call.primitive.function->executes_in_dry_run) {
+    require_current_files(call);
+  }
+  spec.run = [this, call = std::move(call), source = std::move(source), run = std::move(spec.run)](
+                 CancelPtr cancel, std::vector<Json> intents, CallSpec::Amend amend) {
+    return execute(call, run(std::move(cancel), std::move(intents), std::move(amend)), source);
+  };
+}
+
+Task<Json> PlannedCalls::execute(PlannedCall call, Task<Json> work,
+                                 std::shared_ptr<const Source> source) {
+  try {
+    Json result = co_await std::move(work);
+    add_executed(call, *source);
+    co_return result;
+  } catch (const Error&) {
+    add_executed(call, *source);  // the recipe may catch the error and act on it
+    throw;
+  }
+}
+
+Task<Json> PlannedCalls::skip(PlannedCall call) {
+  DryRun& dry_run = *session_.dry_run;
+  Previewed found;
+  std::optional<Error> failure;
+  try {
+    found = co_await preview(call);
+  } catch (const Error& error) {
+    if (error.code == Code::unknown_in_plan) {
+      found.preview = Preview::unknown(error.message);
+    } else if (dry_run.is_caused_by_plan(error)) {
+      found.preview =
+          Preview::unknown(fmt::format("its preview fails without the changes above: {} {}",
+                                       code_text(error.code), error.message));
+    } else {
+      found.preview = Preview::unknown("would fail: " + error.message);
+      found.source = Source::run;  // a call that fails changes nothing
+      failure = error;
+    }
+  }
+  Json result = std::exchange(found.preview.result, nullptr);
+  const bool is_complete = found.preview.is_complete;
+  const bool is_stale = dry_run.is_stale(found.source);
+  if (found.preview.verdict != Preview::Verdict::scratch) {
+    std::string text = found.preview.text.empty() ? describe(call) : found.preview.text;
+    const bool is_stored = call.primitive.function->takes_tagged;
+    dry_run.add_call({.step = call.scope.attempt->path,
+                      .site = call.site,
+                      .text = std::move(text),
+                      .preview = std::move(found.preview),
+                      .primitive = call.primitive.name,
+                      .options = is_stored ? call.options : escape_keys(call.options)},
+                     found.source);
+  }
+  if (failure) {
+    throw *failure;
+  }
+  result = session_.vault.conceal(std::move(result));
+  co_return is_complete ? result : incomplete_result(call.primitive, std::move(result), is_stale);
+}
+
+Task<PlannedCalls::Previewed> PlannedCalls::preview(const PlannedCall& call) {
+  const Function& function = *call.primitive.function;
+  if (call.is_mocked || (function.preview == nullptr && !call.lua_preview)) {
+    co_return Previewed{.preview = without_preview(call.effect)};
+  }
+  require_current_files(call);
+  if (call.lua_preview) {
+    co_return co_await preview_in_lua(call);
+  }
+  co_return co_await preview_in_cpp(call);
+}
+
+Task<PlannedCalls::Previewed> PlannedCalls::preview_in_cpp(const PlannedCall& call) {
+  const Function& function = *call.primitive.function;
+  LiveCall live(session_, &call.scope, host_, session_.vault.reveal(call.options),
+                call.scope.cancel, {}, {});
+  Source source = Source::world;
+  live.set_net_check(call.net_check);
+  live.keep_source_in(source);
+  Task<Preview> work = function.preview(live);
+  Preview preview = co_await with_log(live, std::move(work));
+  preview.result = without_placeholders(session_.vault, std::move(preview.result));
+  if (live.keeps() && preview.is_complete) {
+    secrets_.keep_produced(live.options(), preview.result);
+  } else if (live.keeps()) {
+    preview.result = nullptr;  // any field may be a secret
+  }
+  if (!function.tagged) {
+    preview.result = escape_keys(std::move(preview.result));
+  }
+  co_return Previewed{.preview = std::move(preview), .source = source};
+}
+
+Task<PlannedCalls::Previewed> PlannedCalls::preview_in_lua(const PlannedCall& call) {
+  Scope scope = call.scope.looking();
+  scope.is_preview = true;
+  const std::string& name = call.primitive.name;
+  Json returned;
+  Scheduler::Take take = [&returned, &name](lua_State* L, int count) {
+    if (count > 0) {
+      returned = to_json(L, -count, "the preview of " + name);
+    }
+  };
+  co_await scheduler_.run(call.lua_preview, scope, {}, std::move(take));
+  co_return Previewed{.preview = read_lua_preview(name, returned)};
+}
+
+/// Returns an overlaid file that the call's options name, directly or by its directory.
+std::string PlannedCalls::overlaid_input(const PlannedCall& call) const {
+  const Simulation& simulation = session_.dry_run->simulation;
+  for (const Json& value : call.options) {
+    for (const Json& item : value.is_array() ? value : Json::array({value})) {
+      if (!item.is_string() || item.get_ref<const std::string&>().empty()) {
+        continue;
+      }
+      const std::filesystem::path changed =
+          simulation.changed_file_at(host_.root / item.get<std::string>());
+      if (!changed.empty()) {
+        return changed.lexically_proximate(host_.root).string();
+      }
+    }
+  }
+  return {};
+}
+
+/// Abandons the step if a tool would read an overlaid file from the disk.
+void PlannedCalls::require_current_files(const PlannedCall& call) const {
+  const Function& function = *call.primitive.function;
+  if (call.is_mocked || call.primitive.module->is_local || function.handles_overlay) {
+    return;
+  }
+  if (const std::string file = overlaid_input(call); !file.empty()) {
+    abandon_step(
+        fmt::format("{} would read {}, which a dry run does not write", call.primitive.name, file));
+  }
+}
+
+void PlannedCalls::add_executed(const PlannedCall& call, Source source) {
+  if (call.scope.is_preview) {
+    return;
+  }
+  DryRun& dry_run = *session_.dry_run;
+  const std::string& step = call.scope.attempt->path;
+  if (call.options.value("reads", Json()) == true) {
+    dry_run.add(
+        {.type = PlanItem::Type::command, .step = step, .site = call.site, .text = describe(call)});
+  }
+  dry_run.add_read(step, call.site, call.primitive.name, source);
+}
+
+std::string PlannedCalls::describe(const PlannedCall& call) {
+  LiveCall live(session_, nullptr, host_, call.options, call.scope.cancel, {}, {});
+  return describe_call(call.primitive, live);
+}
+
+}  // namespace runbook::lua

@@ -1,0 +1,62 @@
+#pragma once
+// The result of a dry run. Secrets are masked in all its strings.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/journal/run_observer.h"
+#include "engine/step/dry_run.h"
+
+namespace runbook {
+
+struct PlanEntry {
+  PlanItem item;                  ///< without the preview's differences
+  std::vector<std::string> diff;  ///< those differences, as the lines of a unified diff
+};
+
+struct PlanStep {
+  enum class State {
+    planned,    ///< the plan lists all its side effects
+    assumed,    ///< a real run may make other calls
+    abandoned,  ///< it was not planned to its end
+    kept,       ///< of a resume: it finished earlier, and does not run again
+    failed      ///< a real run would fail here
+  };
+  std::string path;
+  State state = State::planned;
+};
+
+struct PlanCounts {
+  std::size_t change = 0;
+  std::size_t unchanged = 0;
+  std::size_t unknown = 0;
+};
+
+struct Plan {
+  std::string recipe;
+  std::string resumed_run;         ///< empty for a new run
+  std::vector<PlanEntry> entries;  ///< in the order of the recipe
+  std::vector<PlanStep> steps;     ///< in the order in which they began
+  std::string assumption;          ///< why some calls are assumed; empty if all are certain
+  std::optional<PlanItem> stop;    ///< where and why the plan ended before the recipe did
+  std::string last_run;            ///< the successful run that `not_reached` is taken from
+  std::vector<std::string> not_reached;
+  std::size_t finally_count = 0;     ///< `finally` functions, which are not planned
+  std::vector<std::string> notes;    ///< paragraphs for the operator
+  std::optional<RunReport> failure;  ///< a real run would fail, or the dry run was interrupted
+
+  PlanCounts counts() const;
+  /// Returns whether a real run may have side effects that are not listed.
+  bool is_incomplete() const { return !assumption.empty() || stop.has_value(); }
+  /// Returns the exit code for --exit-code: 0, 4 for changes, or 5 for only unknowns.
+  int drift_exit_code() const;
+};
+
+/// Returns "change", "unchanged" or "unknown" for an item that counts in the summary; else empty.
+std::string_view verdict_name(const PlanItem& item);
+/// Returns the name that the JSON output has: "stale_read".
+std::string_view item_type_name(PlanItem::Type type);
+
+}  // namespace runbook

@@ -1,0 +1,101 @@
+#include "engine/plan/plan_session.h"
+
+#include "engine/journal/open_call.h"
+#include "engine/lua/session_end.h"
+#include "engine/operator/pending_questions.h"
+#include "engine/runner/resumption.h"
+#include "engine/session/endings.h"
+#include "engine/session/run_services.h"
+#include "engine/session/session_record.h"
+#include "engine/session/stops.h"
+
+namespace runbook {
+namespace {
+
+void end_with_error(const DryRun& dry_run, RunReport report, Plan& plan) {
+  if (dry_run.is_caused_by_plan(*report.error)) {
+    plan.stop = abandoned_item(report.error->path, *report.error);
+  } else {
+    plan.failure = std::move(report);
+  }
+}
+
+Task<void> plan_recipe(RunOptions& options, PreparedRun& run, const Stops& stops, Plan& plan) {
+  EngineParts& parts = run.parts;
+  const RunState& state = parts.journal.state();
+  try {
+    record_start(parts, run.opened, options, run.inputs);
+    record_reruns(parts, options.rerun);
+    lua::Ref recipe = run.loader.load_recipe();
+    co_await parts.scheduler.run(std::move(recipe), parts.session.root, {}, {});
+    if (!state.open_calls.empty()) {  // of a step that the recipe no longer has
+      abandon_step("a resume first checks whether " +
+                   open_call_text(state.calls[state.open_calls.front()]) + " took effect");
+    }
+  } catch (const Error& error) {
+    end_with_error(*options.dry_run, failed(error, state), plan);
+  } catch (const SessionStop& stop) {
+    end_with_error(*options.dry_run, stopped(stop), plan);
+  } catch (const Cancelled&) {
+    plan.failure = stops.ending();
+  }
+}
+
+/// Stops the tunnels that the dry run opened, and removes the scripts that it left on other hosts.
+Task<void> clean_up(EngineParts& parts, const Stops& stops) {
+  if (!stops.stopped() && parts.host.answers == nullptr) {
+    co_await lua::run_session_end_callbacks(parts.loop, parts.scheduler);
+  }
+  parts.session.notice = [](const std::string& /*sentence*/) {};
+  co_await end_services(parts);
+}
+
+PlanStep::State planned_state(const StepState& step, const RunState& state, const DryRun& dry_run) {
+  if (step.session != state.sessions) {
+    return PlanStep::State::kept;
+  }
+  if (dry_run.is_abandoned(step.path) || step.state == State::interrupted ||
+      step.state == State::cancelled) {
+    return PlanStep::State::abandoned;
+  }
+  if (step.state == State::failed) {
+    return PlanStep::State::failed;
+  }
+  return dry_run.is_assumed(step.path) ? PlanStep::State::assumed : PlanStep::State::planned;
+}
+
+Task<void> plan_and_clean_up(RunOptions& options, PreparedRun& run, const Stops& stops,
+                             Plan& plan) {
+  co_await plan_recipe(options, run, stops, plan);
+  const RunState& state = run.parts.journal.state();
+  for (const StepState& step : state.steps) {
+    if (!step.is_moved && (step.session == state.sessions || has_result(step.state))) {
+      plan.steps.push_back({step.path, planned_state(step, state, *options.dry_run)});
+    }
+  }
+  plan.finally_count = run.globals.finally.size();
+  options.dry_run->close();
+  co_await clean_up(run.parts, stops);
+  run.parts.loop.stop();
+}
+
+}  // namespace
+
+void run_plan_session(const RunContext& context, RunOptions& options, PreparedRun& run,
+                      Plan& plan) {
+  EngineParts& parts = run.parts;
+  OperatorDialog dialog(parts, context.reporter);
+  const PendingQuestions questions(dialog, options);
+  parts.session.before_first_action = [&run] { return check_targets(run); };
+  run.globals.hooks.log = [&options](const std::string& step, const std::string& line) {
+    options.dry_run->add({.type = PlanItem::Type::log, .step = step, .text = line});
+  };
+  {
+    const Stops stops(parts, context.reporter, options.timeout);
+    parts.loop.spawn(plan_and_clean_up(options, run, stops, plan));
+    parts.loop.run();
+  }
+  parts.journal.close();
+}
+
+}  // namespace runbook

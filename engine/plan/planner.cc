@@ -1,0 +1,236 @@
+#include "engine/plan/planner.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "engine/base/command_text.h"
+#include "engine/base/file_lock.h"
+#include "engine/base/path.h"
+#include "engine/base/temporary_directory.h"
+#include "engine/journal/damaged_run.h"
+#include "engine/journal/load.h"
+#include "engine/journal/shared_rows.h"
+#include "engine/journal/undo_order.h"
+#include "engine/operator/cancelling.h"
+#include "engine/operator/typed_secrets.h"
+#include "engine/plan/masked_diff.h"
+#include "engine/plan/plan_session.h"
+#include "engine/runner/resumption.h"
+#include "engine/session/admission.h"
+#include "engine/session/mocked_run.h"
+#include "engine/session/recipe_lock.h"
+#include "engine/store/memory_store.h"
+
+namespace runbook {
+namespace {
+
+/// Collects what a session says outside the recipe's steps.
+class PlanObserver final : public RunObserver {
+ public:
+  PlanObserver(const PlanRequest& request, DryRun& dry_run, Plan& plan)
+      : request_(request), dry_run_(dry_run), plan_(plan) {}
+
+  void event(const Event& event, const RunState& /*state*/) override {
+    if (request_.on_step && std::holds_alternative<event::StepStarted>(event.payload)) {
+      request_.on_step(redactor->redact(event.step));
+    }
+  }
+  void notice(const std::string& sentence) override { plan_.notes.push_back(sentence); }
+  void log(const std::string& step, const std::string& line) override {
+    dry_run_.add({.type = PlanItem::Type::log, .step = step, .text = line});
+  }
+
+ private:
+  const PlanRequest& request_;
+  DryRun& dry_run_;
+  Plan& plan_;
+};
+
+/// Throws Error if a real resume of the run would not execute its recipe now.
+void require_resumable(Store& store, const RunOptions& options) {
+  const std::string& run = options.run;
+  if (const int pid = store.driver_of(run).pid; pid != 0) {
+    refuse(Code::run_locked,
+           fmt::format("run {} is executing ({}), so it cannot be planned", run, process_text(pid)),
+           "follow it: " + command_text("logs", {run}, "-f"));
+  }
+  check_mocks(store, run, options.call_answers != nullptr, "resume");
+  const RunState state = read_run_state(store, run);
+  if (is_cancelled(state)) {
+    refuse(Code::run_finished,
+           fmt::format("run {} is being cancelled, and runs no more steps", run),
+           "finish the cancel: " + command_text("cancel", {run}));
+  }
+  if (undo_has_begun(state)) {
+    refuse(Code::undo_begun, fmt::format("run {} is being undone", run),
+           "continue the undo: " + command_text("undo", {run}));
+  }
+}
+
+/// Returns a store in memory with the project state, and with the journal of `run` if it is given.
+std::unique_ptr<Store> copy_for_plan(Store& store, const std::string& run) {
+  std::unique_ptr<Store> copy = make_memory_store(&store);
+  Append append{.run = run, .state = store.list_state("")};
+  StateCheck check;
+  for (const StateEntry& entry : append.state) {
+    check.check(store, entry);
+  }
+  if (!run.empty()) {
+    RunRow row = store.find_run(run).value();
+    append.head_hash = row.head_hash;
+    store.read_events(run, 0,
+                      [&append](StoredEvent& event) { append.events.push_back(std::move(event)); });
+    row.head = 0;
+    copy->create_run(row);
+  }
+  copy->append(append);
+  return copy;
+}
+
+/// Notes an unfinished run that would block the real one.
+void note_conflict(Store& store, const RunOptions& options, const RunRow& planned, Plan& plan) {
+  const Admission asked{.run = planned,
+                        .alone_of_recipe = options.run.empty() && !options.beside_others};
+  if (const std::optional<Rival> rival = find_rival(store, options.project(), asked)) {
+    plan.notes.push_back(
+        fmt::format("The unfinished run {} would block this run. To see its remaining steps: {}",
+                    rival->run.id, command_text("resume", {rival->run.id}, "--dry-run")));
+  }
+}
+
+void run_recipe_as_plan(const RunContext& context, PlanRequest& request, Plan& plan) {
+  RunOptions& options = request.options;
+  OpenedRun opened =
+      options.run.empty() ? begin_run(context, options) : open_run(context, options, nullptr);
+  note_conflict(request.store, options, context.store.find_run(opened.id).value(), plan);
+  if (opened.resumed) {
+    add_kept_secrets(*opened.vault, options.state_folder / "runs" / opened.id);
+  }
+  PreparedRun run(context, options, std::move(opened));
+  run.take_inputs();
+  for (const std::vector<std::string>& notices : {run.inputs.path_notices, run.inputs.notices}) {
+    plan.notes.insert(plan.notes.end(), notices.begin(), notices.end());
+  }
+  run_plan_session(context, options, run, plan);
+}
+
+/// Lists the steps of the last successful run that an incomplete plan did not get to.
+void add_steps_not_reached(Store& store, Plan& plan) {
+  const std::optional<RunRow> row = last_successful_run(store, plan.recipe);
+  const std::optional<RunState> last = row ? read_intact_run_state(store, row->id) : std::nullopt;
+  if (!last) {
+    return;
+  }
+  std::set<std::string_view> reached;
+  for (const PlanStep& step : plan.steps) {
+    reached.insert(step.path);
+  }
+  for (const StepState& step : last->steps) {
+    if (has_result(step.state) && !is_ending(step.path) && !reached.contains(step.path)) {
+      plan.not_reached.push_back(step.path);
+    }
+  }
+  plan.last_run = row->id;
+}
+
+PlanItem masked_item(PlanItem item, const Redactor& redactor) {
+  for (std::string* text : {&item.step, &item.text, &item.preview.note}) {
+    *text = redactor.redact(*text);
+  }
+  item.preview.differences.clear();
+  item.preview.text.clear();
+  item.options = redactor.redact(item.options);
+  return item;
+}
+
+/// Keeps the items of each step together, although concurrent steps add theirs in turns. An item
+/// that follows a nested step stays after it.
+std::vector<const PlanItem*> in_recipe_order(const DryRun& dry_run, const Plan& plan) {
+  std::map<std::string_view, std::size_t> ranks;
+  for (const PlanStep& step : plan.steps) {
+    ranks.emplace(step.path, ranks.size() + 1);
+  }
+  std::map<std::string_view, std::size_t> latest;  // by step: the highest rank in it or below it
+  std::vector<std::pair<std::size_t, const PlanItem*>> ranked;
+  for (const PlanItem& item : dry_run.items()) {
+    const std::size_t rank = std::max(ranks[item.step], latest[item.step]);
+    for (std::string_view above = item.step; !above.empty();) {
+      above = parent_path(above);
+      latest[above] = std::max(latest[above], rank);
+    }
+    ranked.emplace_back(rank, &item);
+  }
+  std::ranges::stable_sort(ranked, {}, &std::pair<std::size_t, const PlanItem*>::first);
+  std::vector<const PlanItem*> items;
+  items.reserve(ranked.size());
+  for (const auto& [rank, item] : ranked) {
+    items.push_back(item);
+  }
+  return items;
+}
+
+/// Runs last, when the redactor knows every secret of the run.
+void add_entries_and_mask(const DryRun& dry_run, const Redactor& redactor, Plan& plan) {
+  for (const PlanItem* item : in_recipe_order(dry_run, plan)) {
+    if (item->type == PlanItem::Type::stale_read && dry_run.is_abandoned(item->step)) {
+      continue;  // the step counts once
+    }
+    PlanEntry& entry = plan.entries.emplace_back(PlanEntry{masked_item(*item, redactor), {}});
+    for (const Difference& difference : item->preview.differences) {
+      const std::vector<std::string> lines = masked_diff(difference, redactor);
+      entry.diff.insert(entry.diff.end(), lines.begin(), lines.end());
+    }
+  }
+  plan.assumption = redactor.redact(dry_run.assumption());
+  for (const auto& [key, note] : dry_run.simulation.notes) {
+    plan.notes.push_back(note);
+  }
+  for (std::string& note : plan.notes) {
+    note = redactor.redact(note);
+  }
+  if (plan.stop) {
+    plan.stop = masked_item(*plan.stop, redactor);
+  }
+  if (plan.failure && plan.failure->error) {
+    plan.failure->error = Error::from_json(redactor.redact(plan.failure->error->to_json()));
+  }
+}
+
+}  // namespace
+
+Plan make_plan(PlanRequest request) {
+  RunOptions& options = request.options;
+  if (!options.run.empty()) {
+    require_resumable(request.store, options);
+  }
+  const std::unique_ptr<Store> copy = copy_for_plan(request.store, options.run);
+  const TemporaryDirectory scratch("runbook-plan");
+  DryRun dry_run(scratch.path());
+  dry_run.simulation.forks = request.forks;
+  options.dry_run = &dry_run;
+
+  Plan plan{.recipe = options.recorded_recipe(), .resumed_run = options.run};
+  PlanObserver observer(request, dry_run, plan);
+  RunReporter reporter(observer);
+  const JournalHooks no_hooks;
+  const RunContext context{request.clock, *copy,    request.modules,
+                           reporter,      no_hooks, Journal::Writer::on_loop};
+  try {
+    run_recipe_as_plan(context, request, plan);
+  } catch (const LockNotFound& not_found) {
+    plan.failure = not_found.report;
+  } catch (const Error& error) {
+    const int exit = code_info(error.code).exit;
+    plan.failure = RunReport{.exit = exit == 1 ? 3 : exit, .error = error};
+  }
+  add_entries_and_mask(dry_run, *observer.redactor, plan);
+  if (plan.is_incomplete() && !plan.failure) {
+    add_steps_not_reached(request.store, plan);
+  }
+  return plan;
+}
+
+}  // namespace runbook

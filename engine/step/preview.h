@@ -1,0 +1,74 @@
+#pragma once
+// The types through which modules take part in a dry run (docs/dry-runs.md).
+
+#include <filesystem>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "engine/base/json.h"
+
+namespace runbook {
+
+/// The content of a file or object before and after a change. The engine masks secrets in both
+/// strings and prints a unified diff.
+struct Difference {
+  std::string name;
+  std::string before;
+  std::string after;
+  bool is_sensitive = false;  ///< print only that the content changes
+};
+
+/// A primitive's prediction of one call.
+struct Preview {
+  enum class Verdict {
+    change,
+    unchanged,
+    unknown,
+    scratch  ///< the preview made the call, which affects only the dry run's own temporary files
+  };
+  Verdict verdict = Verdict::unknown;
+  std::string note{};  ///< details for the operator, or why the verdict is unknown; may have lines
+  std::vector<Difference> differences{};
+  /// The whole result if `is_complete`. Otherwise null, or an object with the predictable fields,
+  /// in which null means that the field is known to be absent.
+  Json result{};
+  bool is_complete = false;
+  bool is_simulated = false;  ///< later reads with Source::simulation see the change
+  std::string text{};         ///< replaces the description of the call if it is not empty
+
+  static Preview unchanged(Json result) {
+    return {.verdict = Verdict::unchanged, .result = std::move(result), .is_complete = true};
+  }
+  static Preview change(std::string note = {}) {
+    return {.verdict = Verdict::change, .note = std::move(note)};
+  }
+  static Preview unknown(std::string why) { return {.note = std::move(why)}; }
+};
+
+/// Where a read or a preview got its data. This decides whether skipped changes make it stale.
+enum class Source {
+  world,       ///< stale after any skipped change
+  simulation,  ///< the file overlay or a fork: stale after a change that was not simulated
+  run          ///< independent of external systems, such as the project state: never stale
+};
+
+/// The part of a dry run that all modules share. Loop thread only.
+struct Simulation {
+  bool forks = false;  ///< --fork
+  /// Absolute, normal paths that exist differently in the file overlay than on disk.
+  std::set<std::filesystem::path> changed_files;
+  /// Paragraphs for the end of the plan, sorted by key. A module may replace its own.
+  std::map<std::string, std::string> notes;
+
+  /// Returns a changed file that is `path`, is below it, or is a directory above it; or an empty
+  /// path. A tool that reads `path` would see outdated content. REQUIRES: `path` is absolute.
+  std::filesystem::path changed_file_at(const std::filesystem::path& path) const;
+};
+
+/// Throws Error(unknown_in_plan), which abandons the step and which the recipe cannot catch. `why`
+/// is shown to the operator: "the rollout has not finished yet".
+[[noreturn]] void abandon_step(std::string why);
+
+}  // namespace runbook
