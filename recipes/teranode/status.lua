@@ -3,6 +3,7 @@
 --
 --   runbook run recipes/teranode/status
 
+local hints = require 'hints'
 local looking = require 'looking'
 local node = require 'node'
 
@@ -15,7 +16,7 @@ local p = recipe {
     patience = param.duration { default = '30m', help = 'how long a node that is behind its peers can go without '
       .. 'progress before it is reported as stuck' },
   },
-  needs = { runbook = '*' }, -- no lock: it helps while `binary` waits
+  -- No lock, so that it can run while `binary` waits
 }
 
 local found = each('look at', node.find(p.folder, p.node), { key = 'name', jobs = 3 }, function(one)
@@ -32,5 +33,5 @@ output { nodes = table.concat(texts) }
 if #problems > 0 then
   log(table.concat(texts)) -- a run that fails shows no outputs
   table.sort(problems)
-  fail { table.concat(problems, '; '), hint = 'runbook run recipes/teranode/logs -p service=NAME', final = true }
+  fail { table.concat(problems, '; '), hint = hints.local_recipe(p.folder, 'logs -p service=NAME'), final = true }
 end
