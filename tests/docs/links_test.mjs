@@ -12,11 +12,12 @@ import { anchors, links, markdownFiles, parse, read } from './pages.mjs';
 /** The page that explains each term that readers search for. */
 const SEARCH_TERMS = {
   'approvals.md': ['approval'],
+  'dry-runs.md': ['dry run', 'preview', 'drift'],
   'recovery.md': ['rollback'],
   'retries.md': ['concurrent', 'in parallel', 'backoff', 'rate limit', 'polling', 'timeout'],
   'secrets.md': ['credentials', 'redact'],
   'steps.md': ['side effect', 'resumable', 'checkpoint'],
-  'testing.md': ['mock', 'stub', 'dry run', 'unit test', 'integration test', 'end to end'],
+  'testing.md': ['mock', 'stub', 'unit test', 'integration test', 'end to end'],
   'writing-recipes.md': ['directory', 'environment variable', 'LuaJIT', '5.1', 'allow'],
 };
 

@@ -12,6 +12,10 @@ namespace runbook {
 
 namespace {
 
+bool has_preview(const Function& function) {
+  return function.preview != nullptr || function.previewed_in_lua;
+}
+
 OrderedJson primitive_json(const Primitive& primitive) {
   const Function& function = *primitive.function;
   OrderedJson json;
@@ -20,6 +24,7 @@ OrderedJson primitive_json(const Primitive& primitive) {
   json["class"] = effect_name(function.effect);
   json["class_depends_on_options"] = function.effect_of != nullptr;
   json["probe"] = function.probe != nullptr || function.probed_in_lua;
+  json["preview"] = has_preview(function);
   json["summary"] = function.summary;
   json["options"] = OrderedJson::array();
   for (const Option& option : function.options) {

@@ -24,9 +24,8 @@ TEST_CASE("a recipe is started by the name that it gives itself, unless two have
 TEST_CASE("An option that would only look is not answered with one that acts", "[cli][names]") {
   const Folder folder;
   write_project(folder.path());
-  const Ran ran = run_runbook({"run", "deploy", "--dry-run"}, folder.path());
+  const Ran ran = run_runbook({"run", "deploy", "--check"}, folder.path());
   CHECK(ran.exit == 2);
   CHECK_THAT(ran.err, !ContainsSubstring("did you mean") && !ContainsSubstring("--rerun") &&
-                          ContainsSubstring("--step") &&
-                          ContainsSubstring("runbook doctor RECIPE"));
+                          ContainsSubstring("runbook plan RECIPE"));
 }

@@ -1,0 +1,200 @@
+// The engine's rules for a dry run. Each module's previews are tested in tests/modules.
+import assert from 'node:assert/strict';
+import { readFileSync, readdirSync } from 'node:fs';
+import { test } from 'node:test';
+import { Project, runbook, waitUntil } from '../../conformance/project.mjs';
+
+const HEAD = "local fs, json, process, state = require 'fs', require 'json', require 'process', require 'state'\n";
+const touch = (name) => `process.run { 'touch', '${name}' }`;
+
+function projectWith(t, recipe, env) {
+  const project = new Project(t, env);
+  project.write('r.lua', HEAD + recipe);
+  return project;
+}
+
+async function exits(project, code, ...args) {
+  const ran = await project.runbook(...args);
+  assert.equal(ran.code, code, `${args.join(' ')}\n${ran.output}`);
+  return ran;
+}
+
+async function plan(project, code = 0, args = ['plan', 'r.lua']) {
+  return JSON.parse((await exits(project, code, ...args, '-o', 'json')).stdout);
+}
+
+const calls = (planned) => planned.items.filter((item) => item.type === 'call').map((item) => `${item.text}${item.certain ? '' : '?'}`);
+const states = (planned) => planned.steps.map((step) => `${step.path}: ${step.state}`);
+
+test('a plan executes reads, skips side effects, and leaves no files', async (t) => {
+  const project = projectWith(t, `
+local name = step('read', function() return process.run { 'echo', 'made', reads = true }.text end)
+step('act', function() log 'acted' process.run { 'touch', name } end)
+on_fail(function() ${touch('failed')} end)
+finally(function() ${touch('ended')} end)`);
+  project.write('tmp/.keep', '');
+  project.env.TMPDIR = project.path('tmp');
+  const planned = await plan(project, 4, ['run', 'r.lua', '--dry-run', '--exit-code']);
+  assert.deepEqual([calls(planned), planned.complete, planned.finally], [['touch made'], true, 1]);
+  assert.doesNotMatch((await exits(project, 0, 'plan', 'r.lua')).stdout, /acted|echo/);
+  assert.match((await exits(project, 0, 'plan', 'r.lua', '--verbose')).stdout, /executed +echo made[^]*log +acted/);
+  assert.deepEqual([readdirSync(project.root).sort(), readdirSync(project.path('tmp'))], [['r.lua', 'tmp'], ['.keep']]);
+});
+
+test('every use of an unknown value abandons the step, and cannot be caught', async (t) => {
+  const uses = [
+    'r.stdout', 'pairs(r)', 'ipairs(r)', 'next(r)', 'json.encode(r)', "state.put('k', { r })", 'tostring(u)', "'' .. u", 'u + 1', '#u',
+    'u < 1', 'u()', 'u.x', 'type(u)', 'tonumber(u)', "('%s'):format(u)", "table.concat { u }", 'log(u)', "each('e', u, print)", 'math.max(u, 1)',
+  ];
+  const catchers = ['pcall(f)', 'xpcall(f, print)', 'coroutine.resume(coroutine.create(f))'];
+  const project = projectWith(t, `
+local r = step('skipped', function() return { inner = ${touch('a')} } end).inner
+local u = step('abandoned', function() return r.text end)
+${uses.map((use, index) => `step('${index}', function() local function f() return ${use} end ${catchers[index % 3]} ${touch('caught')} end)`).join('\n')}
+step('last', function() ${touch('z')} end)`);
+  const planned = await plan(project);
+  assert.deepEqual(calls(planned), ['touch a', 'touch z?']);
+  assert.deepEqual(states(planned), ['skipped: planned', 'abandoned: abandoned', ...uses.map((_, index) => `${index}: abandoned`), 'last: assumed']);
+  const { site, text } = planned.items.find((item) => item.type === 'abandoned');
+  assert.deepEqual([site, text], ['r.lua:4', 'needs "text" from the result of process.run']);
+});
+
+test('a plan that stops lists the remaining steps of the last successful run', async (t) => {
+  const project = projectWith(t, `
+local name = step('first', function() return process.run { 'echo', 'x' } end).text
+step('second ' .. name, function() end)`);
+  assert.match((await exits(project, 0, 'plan', 'r.lua')).stdout, /The plan stops: r\.lua:3: needs "text"[^]*no successful run yet/);
+  await exits(project, 0, 'run', 'r.lua');
+  const store = readFileSync(project.path('.runbook/state.db'));
+  assert.deepEqual((await plan(project)).not_reached, ['second x']);
+  assert.deepEqual(readFileSync(project.path('.runbook/state.db')), store);
+  assert.equal(readdirSync(project.path('.runbook/runs')).length, 1);
+});
+
+test('an error is a failure before the first skipped change, and abandons the step after it', async (t) => {
+  const read = "step('read', { retry = 5 }, function() process.run { 'sh', '-c', 'echo >>tries; cat made', reads = true } end)";
+  const project = projectWith(t, read);
+  assert.match((await exits(project, 1, 'plan', 'r.lua')).output, /would then fail[^]*step "read"[^]*No such file/);
+  assert.equal(project.read('tries'), '\n');
+  project.write('r.lua', `${HEAD}step('make', function() ${touch('made')} end)\n${read}`);
+  assert.equal((await plan(project)).items.find((item) => item.type === 'abandoned').text, 'depends on the changes above');
+});
+
+test('a read after an unknown change makes later calls assumed', async (t) => {
+  const project = projectWith(t, `
+step('sync', function() process.run { 'touch', 'a', idempotent = true } end)
+step('clean', function() if fs.exists 'a' then process.run { 'rm', 'a' } end end)
+step('sync again', function() process.run { 'true', idempotent = true } end)`);
+  const planned = await plan(project, 5, ['plan', 'r.lua', '--exit-code']);
+  assert.deepEqual(calls(planned), ['touch a', 'true?']);
+  assert.deepEqual([planned.summary, planned.complete], [{ change: 0, unchanged: 0, unknown: 3 }, false]);
+});
+
+test('nothing waits: gates are assumed, answers come from flags, and polling loops end', async (t) => {
+  const project = projectWith(t, `
+local approval = gate('go', { by = '@ops' })
+local where = ask('where', { region = param.enum { 'eu', 'us' } })
+sleep('pause', '24h')
+step('a', function() process.run { 'touch', where.region } end)
+step('b', function() process.run { 'touch', approval.by } end)
+wait_until('never', function() return false end)
+step('poll', function() for i = 1, math.huge do sleep('s' .. i, '1m') end end)`);
+  const planned = await plan(project, 0, ['plan', 'r.lua', '--answer', 'where.region=us']);
+  assert.deepEqual(calls(planned), ['touch us', "touch '(approver)'?"]);
+  assert.match(planned.items[0].text, /approval by @ops/);
+  assert.deepEqual(states(planned).filter((state) => state.endsWith('abandoned')), ['never: abandoned', 'poll: abandoned']);
+  assert.ok(states(await plan(project)).includes('a: abandoned'));
+});
+
+test('the project state is an overlay that starts from the stored values', async (t) => {
+  const project = projectWith(t, `
+local p = recipe { params = { v = param.string {} } }
+step('put', function() state.put('k', p.v) end)
+step('get', function() if state.get 'k' ~= p.v then fail 'not in the overlay' end end)`);
+  await exits(project, 0, 'run', 'r.lua', '-p', 'v=1');
+  assert.match((await exits(project, 0, 'plan', 'r.lua', '-p', 'v=1', '--exit-code')).stdout, /1 unchanged, 0 unknown. Nothing to do/);
+  const planned = await plan(project, 4, ['plan', 'r.lua', '-p', 'v=2', '--exit-code']);
+  assert.deepEqual([planned.items[0].diff.slice(3), planned.complete], [['-1', '+2'], true]);
+  assert.equal((await exits(project, 0, 'state', 'k')).stdout, '1\n');
+});
+
+test('a function in Lua is skipped as a whole, and its preview may only read', async (t) => {
+  const project = projectWith(t, `local shelf = require 'shelf'
+step('same', function() if shelf.put('old').place ~= 7 then fail 'wrong result' end end)
+step('new', function() process.run { 'touch', shelf.put('new').place } end)
+step('count', function() shelf.count() ${touch('after')} end)`);
+  project.write('lib/shelf.lua', `local M = { preview = {} }
+--- Effect: idempotent
+--- @param title string
+--- @return { place: integer }
+function M.put(title) require('process').run { 'touch', 'body' } end
+function M.preview.put(title)
+  if title == 'old' then return { changes = false, result = { place = 7 } } end
+  assert(not pcall(require('process').run, { 'touch', 'preview' }))
+  return { changes = true, fields = { place = 8 }, diffs = { { name = 'shelf', before = 'old\\n', after = 'old\\nnew\\n' } } }
+end
+--- Effect: once
+--- @return integer
+function M.count() return 1 end
+return M`);
+  const planned = await plan(project);
+  assert.deepEqual(calls(planned), ['shelf.put { title = "old" }', 'shelf.put { title = "new" }', 'touch 8', 'shelf.count {}']);
+  assert.deepEqual(planned.items[1].diff.slice(3), [' old', '+new']);
+  assert.deepEqual([states(planned).at(-1), project.exists('body'), project.exists('preview')], ['count: abandoned', false, false]);
+});
+
+test('no format shows a secret, and Markdown keeps text as text', async (t) => {
+  const project = projectWith(t, `
+local token = secret('token', { env = 'TOKEN' })
+step('a \`\`\` <b>', function()
+  fs.write('rotated', 'host = a\\n' .. token .. '\\n')
+  fs.write('named', 'db_password: second-pw\\nsecret:\\n  inner: second-pw\\nurl: pg://u:second-pw@h\\n- name: API_TOKEN\\n  value: second-pw\\nport: 2\\n')
+  fs.write('key', '-----BEGIN PRIVATE KEY-----\\nsecond-pw\\n')
+  process.run { 'login', env = { T = token } }
+end)`, { TOKEN: 'new-hunter2' });
+  project.write('rotated', 'host = a\nold-hunter2\n');
+  project.write('named', 'db_password: first-pw\nport: 1\n');
+  for (const format of ['plain', 'json', 'markdown']) {
+    const { output } = await exits(project, 0, 'plan', 'r.lua', '-o', format, '--verbose');
+    assert.doesNotMatch(output, /hunter2|-pw/);
+    assert.match(output, /\+port: 2/);
+    if (format === 'markdown') assert.match(output, /\n````text\na ``` <b>\n[^]*\n````\n$/);
+  }
+});
+
+test('a dry run of a resume keeps finished work, stops at an open call, and rejects a running run', async (t) => {
+  const project = projectWith(t, `
+step('done', function() ${touch('a')} end)
+step('half', function() ${touch('b')} if not fs.exists 'fixed' then fail 'no' end ${touch('c')} end)
+step('slow', function() process.run { 'sh', '-c', 'touch started; sleep 60' } end)`);
+  await exits(project, 1, 'run', 'r.lua');
+  project.write('fixed', '');
+  assert.match((await plan(project)).notes[0], /would block this run/);
+  const resumed = await plan(project, 0, ['resume', '--dry-run']);
+  assert.deepEqual([calls(resumed).length, calls(resumed)[0], states(resumed)[0]], [2, 'touch c', 'done: kept']);
+  assert.equal(calls(await plan(project, 0, ['resume', '--dry-run', '--rerun', 'done']))[0], 'touch a');
+  assert.ok(!project.exists('c'));
+
+  const running = project.start(runbook, 'resume');
+  assert.ok(await waitUntil(() => project.exists('started')));
+  assert.match((await exits(project, 20, 'resume', '--dry-run')).output, /is executing/);
+  running.child.kill('SIGKILL');
+  await running.ended;
+  const { stop } = await plan(project, 5, ['resume', '--dry-run', '--exit-code']);
+  assert.deepEqual([stop.step, /first checks whether/.test(stop.text)], ['slow', true]);
+});
+
+test('a sending method is rejected even if the recipe says that it reads', async (t) => {
+  const project = projectWith(t, `step('send', function()
+  require('jsonrpc').call { url = 'http://127.0.0.1:1', method = 'eth_sendRawTransaction', params = { '0x00' }, reads = true }
+end)`);
+  assert.match((await exits(project, 0, 'plan', 'r.lua')).stdout, /eth_sendRawTransaction, which a dry run does not send/);
+});
+
+test('options of a dry run are rejected without --dry-run, before anything runs', async (t) => {
+  const project = projectWith(t, `step('a', function() ${touch('a')} end)`);
+  for (const options of [['--fork'], ['--exit-code'], ['-o', 'markdown'], ['--dry-run', '--until', 'a'], ['--check']]) {
+    assert.match((await exits(project, 2, 'run', 'r.lua', ...options)).output, /dry.run/);
+  }
+  assert.ok(!project.exists('a'));
+});
