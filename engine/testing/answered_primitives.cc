@@ -43,7 +43,9 @@ Json outside_primitives(const std::vector<Module>& modules) {
       const bool is_pure = function.effect == Effect::pure && function.effect_of == nullptr;
       if (!is_pure && !module.is_local && !function.is_local) {
         primitives[fmt::format("{}.{}", module.name, function.name)] = {
-            {"example", example_of(function.returns)}, {"in_lua", function.in_lua}};
+            {"example", example_of(function.returns)},
+            {"in_lua", function.in_lua},
+            {"executes_in_dry_run", function.executes_in_dry_run}};
       }
     }
   }

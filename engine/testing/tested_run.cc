@@ -15,6 +15,8 @@
 #include "engine/journal/load.h"
 #include "engine/lua/calls/call_answers.h"
 #include "engine/lua/module.h"
+#include "engine/plan/plan_json.h"
+#include "engine/plan/planner.h"
 #include "engine/runner/runner.h"
 #include "engine/testing/call_message.h"
 #include "engine/testing/link.h"
@@ -204,6 +206,35 @@ Json ending(const RunReport& report, Store& store, const RunOptions& options, Cl
   return told;
 }
 
+/// Returns everything in the project that a plan must leave unchanged.
+Json project_snapshot(Store& store, const RunOptions& options) {
+  Json snapshot{{"files", files_in(options.files)}};
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(options.files)) {
+    const std::string path = entry.path().lexically_relative(options.files).generic_string();
+    snapshot["modes"][path] = static_cast<int>(entry.symlink_status().permissions());
+  }
+  for (const StateEntry& entry : store.list_state("")) {
+    snapshot["state"][entry.key] = Json::array({entry.value, entry.run, entry.time});
+  }
+  for (const RunRow& row : store.list_runs()) {
+    snapshot["runs"][row.id] = Json::array({row.head, row.state});
+  }
+  return snapshot;
+}
+
+/// Makes a plan in place of the session, for `runbook test --plan`. Returns the last message, with
+/// the `plan` or the `error` that prevented it, and with the project `before` and `after`.
+Json planned_ending(const PlanRequest& request) {
+  Json message{{"kind", "ended"}, {"before", project_snapshot(request.store, request.options)}};
+  try {
+    message["plan"] = Json(plan_json(make_plan(request), true));
+  } catch (const Error& error) {
+    message["error"] = error.to_json();
+  }
+  message["after"] = project_snapshot(request.store, request.options);
+  return message;
+}
+
 }  // namespace
 
 int tested_main(const std::vector<std::string>& arguments, const ModuleList& modules) {
@@ -216,6 +247,10 @@ int tested_main(const std::vector<std::string>& arguments, const ModuleList& mod
       open_store(told.at("state").get<std::string>(), OpenMode::create);
   RunOptions options = options_of(told, *store);
   options.call_answers = &answers;
+  if (told.value("plan", false)) {
+    link.say(planned_ending({clock, *store, modules, options}));
+    return 0;
+  }
   LinkedObserver observer(link);
   const RunReport report = drive(clock, *store, modules, options, observer,
                                  deadly_hooks(told.value("cut", Json())), Journal::Writer::on_loop);

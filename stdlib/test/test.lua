@@ -13,6 +13,8 @@ local recording = part 'recording'
 local may_ask = part 'may_ask'
 local tested_run = part('tested_run', raw, answers, failure, recording, may_ask)
 local crash = part('crash', compare, part('suspects', compare), may_ask, part 'varying_files')
+local plan_calls = part('plan_calls', compare)
+local plan = part('plan', plan_calls, part('plan_check', compare, plan_calls))
 
 -- What stand-ins are made of, and each other.
 local parts = {}
@@ -52,11 +54,17 @@ function M.run(recipe, options)
   if settings.crash and not trial then
     error('with --crash, call test.run directly in the test function, not inside a step', 2)
   end
+  local plan_trial = plan.trial()
+  if settings.plan and not plan_trial then
+    error('with --plan, call test.run directly in the test function, not inside a step', 2)
+  end
+  local timed = trial or plan_trial
   local folder = recipe_folder()
   local base = folder:find '^/' and folder or folder == '.' and settings.root or settings.root .. '/' .. folder
   local run = tested_run.new({
     recipe = recipe:find '^/' and recipe or base .. '/' .. recipe, root = settings.root, base = base,
-    home = settings.folder .. '/' .. count, at = settings.at + (trial and trial.later or 0), trial = trial,
+    home = settings.folder .. '/' .. count, at = settings.at + (timed and timed.later or 0), trial = trial,
+    plan_trial = plan_trial,
   }, options or {})
   table.insert(runs[coroutine.running()] or others, run)
   return run:start()
@@ -249,6 +257,8 @@ function M.run_all(given)
       local ends = end_of_share(ends_file, settings.jobs / waiting)
       waiting = waiting - 1
       return crash.test(perform, test.fn, settings, ends)
+    elseif settings.plan then
+      return plan.test(perform, test.fn, settings)
     end
     perform(test.fn)
   end)

@@ -145,7 +145,12 @@ end
 
 -- What the run is answered with. If the test's own answer fails, nobody is left to answer the run: it ends here.
 local function answer_to(run, said)
-  local is_answered, answer = pcall(reply[said.kind], run, said)
+  local is_answered, answer
+  if run.plan_trial then
+    is_answered, answer = pcall(run.plan_trial.answer, run.plan_trial, run, said, reply[said.kind])
+  else
+    is_answered, answer = pcall(reply[said.kind], run, said)
+  end
   if is_answered then
     return answer
   end
@@ -171,6 +176,9 @@ local function drive(run)
     cut = cut and cut.event and { point = cut.point, at = cut.event } or nil,
   }
   add_answers(told, options.answers)
+  if run.plan_trial then
+    run.plan_trial:begin_session(run, told)
+  end
   local env = { HOME = run.folder }
   for name, value in pairs(env_of(run)) do
     env[name] = value
@@ -224,6 +232,9 @@ local function finish(run)
     run.cut = nil
     drive(run)
   end
+  if run.plan_trial then
+    run.plan_trial:end_session(run)
+  end
   tell(run)
   if #run.missing > 0 then
     error(answers.advice(run.missing), 0)
@@ -244,8 +255,8 @@ function Run.world(run)
   return world
 end
 
---- @param place table { recipe, root, base, home, at, trial }: absolute paths, the time in milliseconds, and the crash
---- test that the run is part of, if it is
+--- @param place table { recipe, root, base, home, at, trial, plan_trial }: absolute paths, the time in milliseconds,
+--- and the crash test or plan test that the run is part of, if it is
 --- @param options table test.Options
 --- @return table test.Run, which start() begins
 function M.new(place, options)
@@ -263,6 +274,7 @@ function M.new(place, options)
     before = before, position = project.runs, home = project.home, folder = project.home .. '/files',
     options = options, purpose = 'run', calls = {}, log = {}, answered = {},
     answers = answers.of(options.calls or {}, before and before.answers), may_ask = options.may_ask,
+    plan_trial = place.plan_trial,
   }, Run)
 end
 

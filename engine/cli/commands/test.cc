@@ -1,4 +1,5 @@
-// runbook test [FILE…]: recipes are run as their tests say, and killed with --crash.
+// runbook test [FILE…]: recipes are run as their tests say, killed with --crash, and compared
+// with their plans with --plan.
 
 #include <fmt/format.h>
 #include <stdlib.h>
@@ -79,7 +80,7 @@ class TestReporter {
                                      : is_ok      ? "ok     "
                                                   : "FAILED ",
                                      file_, name, format_duration(std::chrono::milliseconds(ms)),
-                                     has_ended_well ? crash_lines(value) : message_lines(value)));
+                                     has_ended_well ? result_lines(value) : message_lines(value)));
     }
   }
 
@@ -115,11 +116,26 @@ class TestReporter {
     return lines;
   }
 
-  /// What --crash has to say of a test that passed.
-  static std::string crash_lines(const Json& result) {
+  /// Returns what --crash or --plan reports about a test that passed.
+  static std::string result_lines(const Json& result) {
     if (!result.is_object()) {
       return "";
     }
+    std::string text = result.contains("plans") ? plan_lines(result) : crash_lines(result);
+    for (const std::string& note : result.value("notes", std::vector<std::string>())) {
+      text += fmt::format("       note: {}\n", note);
+    }
+    return text;
+  }
+
+  static std::string plan_lines(const Json& result) {
+    return fmt::format(
+        "       plans: {}; certain calls confirmed: {}; side effects listed: {} of {}\n",
+        result.value("plans", 0), result.value("confirmed", 0), result.value("listed", 0),
+        result.value("effects", 0));
+  }
+
+  static std::string crash_lines(const Json& result) {
     if (result.value("untried", false)) {
       return "       no crash point was tested: the time limit was reached\n";
     }
@@ -137,9 +153,6 @@ class TestReporter {
     if (!ignored.empty()) {
       text +=
           fmt::format("       not compared (varies between runs): {}\n", fmt::join(ignored, ", "));
-    }
-    for (const std::string& note : result.value("notes", std::vector<std::string>())) {
-      text += fmt::format("       note: {}\n", note);
     }
     return text;
   }
@@ -179,6 +192,9 @@ int number_of(const Arguments& arguments, const char* name, int otherwise) {
 /// What the Lua of the tests is told (stdlib/test).
 Json settings_of(Context& context, const Project& project, const std::vector<Module>& modules) {
   const Arguments& arguments = context.arguments;
+  if (arguments.has("plan") && (arguments.has("crash") || arguments.has("record"))) {
+    refuse(Code::usage, "--plan cannot be used with --crash or --record", "run them separately");
+  }
   const Timestamp now = context.clock.now();
   const int cores = static_cast<int>(std::max(std::thread::hardware_concurrency(), 1U));
   Json settings{{"root", project.root.string()},
@@ -186,6 +202,7 @@ Json settings_of(Context& context, const Project& project, const std::vector<Mod
                 {"jobs", number_of(arguments, "jobs", cores)},
                 {"seed", number_of(arguments, "seed", 1)},
                 {"crash", arguments.has("crash")},
+                {"plan", arguments.has("plan")},
                 {"record", arguments.has("record")},
                 {"primitives", testing::answered_primitives(project, modules)}};
   if (arguments.has("filter")) {
@@ -347,6 +364,7 @@ Command test_command() {
        {"--cut", "N", "test only crash point number N", optional},
        {"--timeout", "DURATION", "time limit for --crash; default: 1m, or no limit with --cuts",
         optional},
+       {"--plan", "", "make a plan in place of each run, and compare it with the run", optional},
        {"--jobs", "N", "number of tests to run concurrently; default: one per CPU", optional},
        {"--record", "",
         "use the real tools for calls mocked with test.recorded(), and save the results", optional},
