@@ -11,3 +11,4 @@ runbook_library(runbook_io HOT
           rpc/chain_genesis.cc rpc/chain_resets.cc rpc/jsonrpc.cc rpc/jsonrpc_methods.cc rpc/node_answer.cc
   LINK runbook_base dependency_boost)
 target_link_libraries(runbook_io PRIVATE dependency_boost_process dependency_curl ${CMAKE_DL_LIBS})
+runbook_library(runbook_forks SOURCES rpc/chain_forks.cc rpc/read_relay.cc LINK runbook_io)

@@ -4,6 +4,7 @@
 
 #include "engine/io/http/http_headers.h"
 #include "engine/io/rpc/chain_resets.h"
+#include "modules/eth/chain/fork.h"
 #include "modules/eth/values/quantity.h"
 
 namespace runbook::eth {
@@ -22,15 +23,19 @@ void refuse_chain(const std::string& where, const std::string& found, const std:
   refuse(Code::chain_mismatch, fmt::format("{} serves {}, not {}", where, found, wanted));
 }
 
-/// Returns the session's client for the `url`, `headers` and timeouts of the call. A client waits
-/// for the highest block that it has seen, so a new one is used after a reset and for each
-/// `purpose`.
-ChainClient& client_of(Call& call, std::string_view purpose = {}) {
-  ChainClients& clients = call.host().of_session<ChainClients>();
+JsonRpcEndpoint node_endpoint(Call& call) {
   JsonRpcEndpoint endpoint;
   endpoint.url = call.text("url");
   endpoint.headers = read_http_headers(call.options());
   endpoint.timeout = call.duration_or("request_timeout", kRequestTimeout);
+  return endpoint;
+}
+
+/// Returns the session's client for the endpoint and the call's `patience`. A client waits
+/// for the highest block that it has seen, so a new one is used after a reset and for each
+/// `purpose`.
+ChainClient& client_of(Call& call, JsonRpcEndpoint endpoint, std::string_view purpose = {}) {
+  ChainClients& clients = call.host().of_session<ChainClients>();
   const std::chrono::milliseconds patience = call.duration_or("patience", kPatience);
   const std::uint64_t resets = count_chain_resets(call.host().run_folder, endpoint.url);
   const std::string key = Json{endpoint.url,     endpoint.headers, endpoint.timeout.count(),
@@ -44,15 +49,49 @@ ChainClient& client_of(Call& call, std::string_view purpose = {}) {
   return *client;
 }
 
+/// Starts the fork of the call's URL if necessary, and returns a client for it.
+Task<KnownChain> forked_chain(Call& call, ChainIdentity identity) {
+  Host& host = call.host();
+  ChainForks& forks = host.of_session<ChainForks>();
+  const JsonRpcEndpoint node = node_endpoint(call);
+  if (!forks.by_url.contains(node.url)) {
+    forks.by_url.emplace(
+        node.url, std::make_unique<ChainFork>(host.loop, host.processes, node, host.run_folder));
+  }
+  ChainFork& fork = *forks.by_url.at(node.url);
+  fork.chain_id = identity.chain_id;
+  co_await fork.wait_until_ready(call.cancel());
+  if (!forks.misses_transactions(fork)) {
+    call.set_source(Source::simulation);
+  }
+  KnownChain known{client_of(call, fork.endpoint()), std::move(identity)};
+  co_return known;
+}
+
 }  // namespace
 
+bool uses_fork(Call& call) {
+  return call.is_dry_run() && call.host().simulation->forks;
+}
+
+ChainFork& fork_of(Call& call) {
+  return *call.host().of_session<ChainForks>().by_url.at(call.text("url"));
+}
+
+ChainClient& real_client_of(Call& call) {
+  return client_of(call, node_endpoint(call));
+}
+
 Task<KnownChain> chain_of(Call& call) {
-  ChainClient& client = client_of(call);
+  ChainClient& client = real_client_of(call);
   const std::optional<std::uint64_t> wanted = count_option(call.options(), "chain_id");
   ChainIdentity identity = co_await client.identity(call.cancel());
   if (wanted && *wanted != identity.chain_id) {
     refuse_chain(client.shown_url(), fmt::format("chain {}", identity.chain_id),
                  fmt::format("chain {}", *wanted));
+  }
+  if (uses_fork(call)) {
+    co_return co_await forked_chain(call, std::move(identity));
   }
   call.host().of_session<ChainClients>().by_chain[identity] = &client;
   KnownChain known{client, std::move(identity)};
@@ -60,15 +99,15 @@ Task<KnownChain> chain_of(Call& call) {
 }
 
 Task<KnownChain> chain_for_final_check(Call& call) {
-  ChainClient& client = client_of(call, "final check");
+  ChainClient& client = client_of(call, node_endpoint(call), "final check");
   ChainIdentity identity = co_await client.identity(call.cancel());
   KnownChain known{client, std::move(identity)};
   co_return known;
 }
 
 Task<ChainClient*> checked_client(Call& call) {
-  if (!call.has("chain_id")) {
-    co_return &client_of(call);
+  if (!call.has("chain_id") && !uses_fork(call)) {
+    co_return &real_client_of(call);
   }
   const KnownChain known = co_await chain_of(call);
   co_return &known.client;

@@ -64,6 +64,10 @@ Task<Json> wait_for(Call& call) {
       const Json priced = co_await priced_receipt(*client, receipt, call.cancel());
       co_return settled(hash, priced);
     }
+    if (call.is_dry_run()) {
+      abandon_step(fmt::format("transaction {} does not have {} confirmation(s) yet: {}", hash,
+                               depth, seen(receipt, head.number)));
+    }
     if (clock.steady() >= deadline) {
       refuse(Code::wait_timed_out,
              fmt::format("transaction {} does not have {} confirmation(s): {}", hash, depth,

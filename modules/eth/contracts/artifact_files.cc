@@ -4,6 +4,24 @@
 
 namespace runbook::eth {
 
+namespace {
+
+/// Abandons the step if the options, or those of a read in a batch, name an overlaid ABI file.
+void require_abi_on_disk(const Host& host, const Json& options) {
+  if (!options.is_object()) {
+    return;
+  }
+  const std::string path = string_field(options, "abi");
+  if (!path.empty() && !host.simulation->changed_file_at(host.root / path).empty()) {
+    abandon_step("needs the ABI in " + path + ", which a dry run does not write");
+  }
+  for (const Json& read : options.value("reads", Json::array())) {
+    require_abi_on_disk(host, read);
+  }
+}
+
+}  // namespace
+
 std::shared_ptr<const Artifact> ArtifactFiles::read(const Json& artifact, AbiEntry::Kind kind) {
   if (!artifact.is_string()) {
     return std::make_shared<const Artifact>(read_artifact(root, artifact, kind));
@@ -23,6 +41,9 @@ std::shared_ptr<const Artifact> ArtifactFiles::read(const Json& artifact, AbiEnt
 }
 
 ArtifactFiles& artifact_files(Call& call) {
+  if (call.is_dry_run()) {
+    require_abi_on_disk(call.host(), call.options());
+  }
   ArtifactFiles& files = call.host().of_session<ArtifactFiles>();
   files.root = call.host().root;
   return files;

@@ -212,6 +212,10 @@ Task<std::optional<GoneCall>> first_gone(Call& call, KnownChain chain,
     co_return std::nullopt;
   }
   Missing missing = co_await missing_now(call, chain.client, calls);
+  if (call.is_dry_run() && !missing.calls.empty()) {
+    abandon_step("transaction " + missing.calls.front().hash +
+                 " is not on the chain; a real run waits for it or resends it");
+  }
   const auto deadline = loop.clock().steady() + call.duration_or("patience", kWaitsForNode);
   while (!missing.calls.empty() && missing.head < newest_of(calls).block &&
          loop.clock().steady() < deadline) {

@@ -46,7 +46,7 @@ Task<void> expect_contract(Call& call, KnownChain chain, const TransactionReques
       seen.all.insert(contract);
       co_return;
     }
-    if (call.host().loop.clock().steady() >= deadline) {
+    if (call.is_dry_run() || call.host().loop.clock().steady() >= deadline) {
       refuse(Code::transaction_refused,
              fmt::format("{}: there is no contract at this address on chain {}", request.subject,
                          chain.identity.chain_id),

@@ -81,6 +81,9 @@ Json gone_result(const GoneCall& gone) {
 }
 
 Task<Json> verify_finally(Call& call) {
+  if (call.is_dry_run()) {
+    abandon_step("the final check of eth.verify may resend transactions");
+  }
   ChainIdentity recorded = recorded_chain(call.options().at("recorded"));
   const bool wait = call.text("final") == "wait";
   const FinalCheck found = co_await check_finally(call, std::move(recorded), wait);

@@ -7,7 +7,9 @@
 #include "modules/eth/contracts/contract_call.h"
 #include "modules/eth/contracts/init_code.h"
 #include "modules/eth/sending/call.h"
+#include "modules/eth/sending/description.h"
 #include "modules/eth/sending/options.h"
+#include "modules/eth/sending/preview.h"
 #include "modules/eth/values/quantity.h"
 
 namespace runbook::eth {
@@ -62,7 +64,9 @@ Function deploy_declared() {
           .identity = request_identity<deploy_request>,
           .run = run_request<deploy_request>,
           .prepare = prepare_request<deploy_request>,
-          .probe = probe_deploy};
+          .probe = probe_deploy,
+          .describe = describe_deploy,
+          .preview = preview_request<deploy_request>};
 }
 
 }  // namespace

@@ -7,7 +7,9 @@
 #include "modules/eth/contracts/contract_call.h"
 #include "modules/eth/sending/call.h"
 #include "modules/eth/sending/called_contract.h"
+#include "modules/eth/sending/description.h"
 #include "modules/eth/sending/options.h"
+#include "modules/eth/sending/preview.h"
 #include "modules/eth/transactions/account.h"
 #include "modules/eth/values/address.h"
 #include "modules/eth/values/quantity.h"
@@ -95,7 +97,9 @@ Function send_declared() {
           .identity = request_identity<send_request>,
           .run = run_request<send_request>,
           .prepare = prepare_send,
-          .probe = probe_request<send_request>};
+          .probe = probe_request<send_request>,
+          .describe = describe_send,
+          .preview = preview_request<send_request>};
 }
 
 Function transfer_declared() {
@@ -113,7 +117,9 @@ Function transfer_declared() {
       .identity = request_identity<transfer_request>,
       .run = run_request<transfer_request>,
       .prepare = prepare_request<transfer_request>,
-      .probe = probe_request<transfer_request>};
+      .probe = probe_request<transfer_request>,
+      .describe = describe_transfer,
+      .preview = preview_request<transfer_request>};
 }
 
 }  // namespace

@@ -5,7 +5,9 @@
 #include "modules/eth/nonces/account_nonces.h"
 #include "modules/eth/nonces/take_nonce.h"
 #include "modules/eth/sending/call.h"
+#include "modules/eth/sending/description.h"
 #include "modules/eth/sending/options.h"
+#include "modules/eth/sending/preview.h"
 #include "modules/eth/values/address.h"
 #include "modules/eth/values/quantity.h"
 
@@ -186,6 +188,26 @@ Task<Outcome> probe_top_up(Call& call) {
   co_return outcome;
 }
 
+Task<Preview> preview_top_up(Call& call) {
+  const TopUp wanted = top_up_of(call);
+  const ForkTurn turn = co_await take_fork_turn(call);
+  const KnownChain chain = co_await chain_of(call);
+  const Bigint funds = co_await planned_balance(call, chain, wanted.to);
+  if (funds >= wanted.below) {
+    co_return Preview::unchanged(enough_result(enough(wanted, funds)));
+  }
+  const TransactionRequest request = request_for(wanted, wanted.target - funds);
+  Preview preview = co_await preview_transaction(call, chain, request);
+  preview.note = fmt::format("the balance is {}: sends {}\n{}", ether_text(funds),
+                             ether_text(request.value), preview.note);
+  preview.result["sent"] = true;
+  preview.result["value"] = stored(request.value);
+  if (!preview.is_complete) {
+    preview.result["balance"] = nullptr;
+  }
+  co_return preview;
+}
+
 Function top_up_declared() {
   return {.name = "top_up",
           .effect = Effect::once,
@@ -221,7 +243,9 @@ Function top_up_declared() {
           .identity = top_up_identity,
           .run = run_top_up,
           .prepare = prepare_top_up,
-          .probe = probe_top_up};
+          .probe = probe_top_up,
+          .describe = describe_top_up,
+          .preview = preview_top_up};
 }
 
 }  // namespace
