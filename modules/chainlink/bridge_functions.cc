@@ -6,6 +6,7 @@
 
 #include "modules/chainlink/document.h"
 #include "modules/chainlink/node_options.h"
+#include "modules/chainlink/preview.h"
 #include "modules/declaration.h"
 
 namespace runbook::chainlink {
@@ -89,6 +90,28 @@ Task<Json> put_bridge(Call& call) {
   co_return Json{{"name", name}, {"bridge_url", url}, {"changed", !is_same}};
 }
 
+std::string describe_put_bridge(Call& call) {
+  return action_on_node(call, "set the URL of bridge " + call.text("name"));
+}
+
+Task<Preview> preview_put_bridge(Call& call) {
+  const std::string name = bridge_name(call);
+  const std::string url = call.text("bridge_url");
+  Node node(call);
+  const std::optional<Resource> before = co_await find_bridge(node, name);
+  const bool is_same = before && text_of(node, before->attributes, "url") == url;
+  Preview preview =
+      Preview::unchanged({{"name", name}, {"bridge_url", url}, {"changed", !is_same}});
+  if (!is_same) {
+    preview.verdict = Preview::Verdict::change;
+    // The old URL may contain an API key that this run does not know.
+    preview.differences.push_back({.name = "bridge " + name,
+                                   .before = before ? "(previous URL)\n" : "",
+                                   .after = url + "\n"});
+  }
+  co_return preview;
+}
+
 Option name_option() {
   return {"name", Type::string, Required::yes, "bridge name"};
 }
@@ -122,7 +145,9 @@ std::vector<Function> bridge_functions() {
                            {"bridge_url", "string"},
                            {"changed", "boolean", "false if the bridge was already up to date"}}),
            .errors = with_connection_errors({Code::chainlink_not_found}),
-           .run = put_bridge}};
+           .run = put_bridge,
+           .describe = describe_put_bridge,
+           .preview = preview_put_bridge}};
 }
 
 }  // namespace runbook::chainlink

@@ -8,6 +8,7 @@
 #include "modules/chainlink/job_spec.h"
 #include "modules/chainlink/jobs.h"
 #include "modules/chainlink/node_options.h"
+#include "modules/chainlink/preview.h"
 #include "modules/chainlink/settle.h"
 #include "modules/declaration.h"
 
@@ -17,18 +18,6 @@ namespace {
 
 std::string quoted_name(const JobSpec& spec) {
   return spec.name.empty() ? "without a name" : fmt::format("\"{}\"", spec.name);
-}
-
-Error taken_by(const Node& node, const Resource& job, const std::string& what) {
-  const Json said = job_of(node, job);
-  return Error(Code::chainlink_name_taken,
-               fmt::format(
-                   "{} already has a job with this {}: job {}, \"{}\" of type {}", node.name(),
-                   what, job.id,
-                   said.value("name", Json()).is_string() ? said.at("name").get<std::string>() : "",
-                   said.at("type").get<std::string>()),
-               {}, {{"id", job.id}, {"external_id", said.at("external_id")}})
-      .with_effect(EffectDone::none);
 }
 
 Intent intent_of(Call& call, const Node& node, const JobSpec& spec, const char* verb) {
@@ -229,7 +218,9 @@ Function create_job_declared() {
           .identity = job_identity,
           .run = create_job,
           .prepare = prepare_create,
-          .probe = probe_create};
+          .probe = probe_create,
+          .describe = describe_create_job,
+          .preview = preview_create_job};
 }
 
 Function replace_job_declared() {
@@ -246,7 +237,9 @@ Function replace_job_declared() {
       .identity = job_identity,
       .run = replace_job,
       .prepare = prepare_replace,
-      .probe = probe_replace};
+      .probe = probe_replace,
+      .describe = describe_replace_job,
+      .preview = preview_replace_job};
 }
 
 Function delete_job_declared() {
@@ -266,7 +259,9 @@ Function delete_job_declared() {
                        {"workflow_owner", "string?"},
                        {"workflow_name", "string?"}}},
           .errors = with_connection_errors({}),
-          .run = delete_job};
+          .run = delete_job,
+          .describe = describe_delete_job,
+          .preview = preview_delete_job};
 }
 
 }  // namespace

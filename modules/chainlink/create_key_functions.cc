@@ -8,6 +8,7 @@
 
 #include "modules/chainlink/keys.h"
 #include "modules/chainlink/node_options.h"
+#include "modules/chainlink/preview.h"
 #include "modules/chainlink/settle.h"
 #include "modules/declaration.h"
 
@@ -124,6 +125,13 @@ Json key_identity(Call& call) {
   return {{"url", call.text("url")}, {"path", kind_of(call).path}};
 }
 
+std::string describe_create_key(Call& call) {
+  if (call.has("chain_type")) {
+    return action_on_node(call, "create an OCR2 key bundle of type " + call.text("chain_type"));
+  }
+  return action_on_node(call, "create an Aptos key");
+}
+
 template <KeyKind (*kind_of)(const Call&)>
 Function creating(Function function) {
   function.effect = Effect::once;  // each request makes a key more
@@ -132,6 +140,7 @@ Function creating(Function function) {
   function.run = create_key<kind_of>;
   function.prepare = prepare_key<kind_of>;
   function.probe = probe_key<kind_of>;
+  function.describe = describe_create_key;
   return function;
 }
 

@@ -104,6 +104,18 @@ std::string digest_of(const Resource& job) {
   return to_hex(sha256(job.id + lasting.dump(-1, ' ', false, Json::error_handler_t::replace)));
 }
 
+Error taken_by(const Node& node, const Resource& job, const std::string& what) {
+  const Json said = job_of(node, job);
+  return Error(Code::chainlink_name_taken,
+               fmt::format(
+                   "{} already has a job with this {}: job {}, \"{}\" of type {}", node.name(),
+                   what, job.id,
+                   said.value("name", Json()).is_string() ? said.at("name").get<std::string>() : "",
+                   said.at("type").get<std::string>()),
+               {}, {{"id", job.id}, {"external_id", said.at("external_id")}})
+      .with_effect(EffectDone::none);
+}
+
 std::string job_path(const std::string& id) {
   return fmt::format("{}/{}", kJobs, id);
 }

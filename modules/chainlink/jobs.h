@@ -22,6 +22,9 @@ std::vector<Field> whole_job_fields();
 /// from another one with the same id.
 std::string digest_of(const Resource& job);
 
+/// Returns the error for a spec whose `what` ("name" or "externalJobID") this job already has.
+Error taken_by(const Node& node, const Resource& job, const std::string& what);
+
 /// Returns "/v2/jobs/ID".
 std::string job_path(const std::string& id);
 /// Returns the job with this id, in digits, or externalJobID; or nullopt. Throws as Node::get().

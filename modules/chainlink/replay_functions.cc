@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include "engine/base/shown_text.h"
 #include "modules/chainlink/document.h"
 #include "modules/chainlink/node_options.h"
+#include "modules/chainlink/preview.h"
 #include "modules/declaration.h"
 
 namespace runbook::chainlink {
@@ -26,6 +28,12 @@ Task<Json> replay(Call& call) {
   co_return result;
 }
 
+std::string describe_replay(Call& call) {
+  return action_on_node(
+      call, fmt::format("replay chain {} from block {}", value_text(call.options().at("chain_id")),
+                        value_text(call.options().at("block"))));
+}
+
 }  // namespace
 
 std::vector<Function> replay_functions() {
@@ -42,7 +50,8 @@ std::vector<Function> replay_functions() {
                               {"chain_id", "string", "chain ID as a decimal string"},
                               {"message", "string?", "message from the node"}}),
        .errors = with_connection_errors({Code::chainlink_not_found}),
-       .run = replay}};
+       .run = replay,
+       .describe = describe_replay}};
 }
 
 }  // namespace runbook::chainlink

@@ -7,8 +7,10 @@
 
 #include "engine/base/bigint.h"
 #include "engine/base/eip55.h"
+#include "engine/base/shown_text.h"
 #include "modules/chainlink/document.h"
 #include "modules/chainlink/node_options.h"
+#include "modules/chainlink/preview.h"
 
 namespace runbook::chainlink {
 
@@ -241,6 +243,13 @@ Json transfer_identity(Call& call) {
           {"chain_id", transfer.chain}};
 }
 
+std::string describe_transfer(Call& call) {
+  const Json& options = call.options();
+  return action_on_node(
+      call, fmt::format("transfer {} from {} to {} (chain {})", value_text(options.at("value")),
+                        call.text("from"), call.text("to"), value_text(options.at("chain_id"))));
+}
+
 }  // namespace
 
 std::vector<Function> transfer_functions() {
@@ -271,7 +280,8 @@ std::vector<Function> transfer_functions() {
            .identity = transfer_identity,
            .run = send_transfer,
            .prepare = prepare_transfer,
-           .probe = probe_transfer}};
+           .probe = probe_transfer,
+           .describe = describe_transfer}};
 }
 
 }  // namespace runbook::chainlink
