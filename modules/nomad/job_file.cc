@@ -73,6 +73,9 @@ Task<bool> takes_variables(Call& call, Agent& agent) {
 
 /// Parses a job with the nomad program, because the API cannot for the reason `why`.
 Task<Json> job_of_program(Call& call, std::string source, std::string variables, std::string why) {
+  if (call.is_dry_run() && !call.host().simulation->changed_files.empty()) {
+    abandon_step(fmt::format("{} may read files that a dry run does not write", source_name(call)));
+  }
   std::filesystem::path folder = call.host().root;
   if (call.has("file")) {
     folder = std::filesystem::path(call.text("file")).parent_path();

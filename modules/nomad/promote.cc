@@ -8,6 +8,7 @@
 #include "modules/declaration.h"
 #include "modules/nomad/change.h"
 #include "modules/nomad/fields.h"
+#include "modules/nomad/preview.h"
 
 namespace runbook::nomad {
 
@@ -140,7 +141,8 @@ Function promote_function() {
           .identity = change_identity,
           .run = promote,
           .prepare = prepare_change<begin_promote>,
-          .probe = probe_promote};
+          .probe = probe_promote,
+          .describe = describe_promote};
 }
 
 }  // namespace runbook::nomad

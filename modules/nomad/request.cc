@@ -6,6 +6,7 @@
 #include "modules/declaration.h"
 #include "modules/nomad/agent.h"
 #include "modules/nomad/fields.h"
+#include "modules/nomad/preview.h"
 #include "modules/tool.h"
 
 namespace runbook::nomad {
@@ -41,6 +42,10 @@ std::string with_query(const Call& call, std::string path) {
 Task<Json> run_request(Call& call) {
   Agent agent(call);
   std::string path = with_query(call, call.text("path"));
+  const std::string endpoint = path.substr(0, path.find('?'));
+  if (call.is_dry_run() && endpoint.starts_with("/v1/client/") && endpoint.ends_with("/gc")) {
+    abandon_step(endpoint + " deletes allocation directories, even as a GET request");
+  }
   std::string body = call.has("json") ? dump_json(call.options().at("json")) : "";
   const HttpResponse response = co_await agent.ask(method_in(call.options()), std::move(path),
                                                    std::move(body), std::chrono::milliseconds{0});
@@ -78,7 +83,8 @@ Function run_function() {
                                  {"value", "any", "the decoded body; nil if it is not JSON"}}),
           .errors = with_agent_errors(
               {Code::nomad_job_invalid, Code::nomad_changed, Code::secret_missing}),
-          .run = run_request};
+          .run = run_request,
+          .describe = describe_api_request};
 }
 
 }  // namespace runbook::nomad

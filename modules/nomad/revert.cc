@@ -6,6 +6,7 @@
 #include "modules/nomad/change.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/job_file.h"
+#include "modules/nomad/preview.h"
 
 namespace runbook::nomad {
 
@@ -81,7 +82,8 @@ Function revert_function() {
           .identity = change_identity,
           .run = revert,
           .prepare = prepare_change<begin_revert>,
-          .probe = probe_change};
+          .probe = probe_change,
+          .describe = describe_revert};
 }
 
 }  // namespace runbook::nomad

@@ -8,6 +8,7 @@
 #include "modules/nomad/change.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/plan.h"
+#include "modules/nomad/preview.h"
 
 namespace runbook::nomad {
 
@@ -58,9 +59,7 @@ bool is_rescheduled(const Json& group) {
   return flag_in(policy, "Unlimited") || number_in(policy, "Attempts") > 0;
 }
 
-/// Nomad does nothing with a job that it has already, not even if it has failed. To scale a group
-/// to the count that it has makes a new version of the same job.
-ChangeRequest another_try(const Json& job, Json& intent) {
+void require_restartable(const Json& job) {
   const Json& groups = field(job, "TaskGroups");
   const std::string type = string_field(job, "Type");
   if (type != "batch" && (type != "service" || !std::ranges::all_of(groups, is_rescheduled))) {
@@ -72,6 +71,13 @@ ChangeRequest another_try(const Json& job, Json& intent) {
         "change a task in the job file, for example with meta { try = \"2\" }, then runbook "
         "resume");
   }
+}
+
+/// Nomad does nothing with a job that it has already, not even if it has failed. To scale a group
+/// to the count that it has makes a new version of the same job.
+ChangeRequest another_try(const Json& job, Json& intent) {
+  require_restartable(job);
+  const Json& groups = field(job, "TaskGroups");
   intent["sends"] = true;
   intent["digest"] = digest_of(job);
   return {"PUT",
@@ -95,10 +101,9 @@ Task<ChangeRequest> request_for(Agent& agent, const JobFile& file, const Plan& p
   co_return has_failed ? another_try(job, intent) : ChangeRequest{};
 }
 
-Task<Json> begin_run_job(Call& call, Agent& agent) {
-  const JobFile file = co_await read_job(call, agent);
+/// Returns the plan, and sets `versions` to the versions of the job that it is based on.
+Task<Plan> plan_with_versions(Agent& agent, const JobFile& file, Json& versions) {
   Plan plan;
-  Json versions;
   for (int looks = 1;; ++looks) {  // until nobody changes it between the two
     versions = co_await versions_of(agent, file.id);
     plan = co_await plan_of(agent, file);
@@ -113,13 +118,24 @@ Task<Json> begin_run_job(Call& call, Agent& agent) {
           .with_effect(EffectDone::none);
     }
   }
-  check_index(call, agent, file, plan.index);
+  co_return plan;
+}
+
+void require_placement(const Call& call, const JobFile& file, const Plan& plan) {
   if (!plan.unplaced.empty() && !call.has("wait_for_nodes")) {
     refuse(Code::nomad_unplaceable,
            fmt::format("job {} cannot be placed: {}", file.id, plan.unplaced),
            "add capacity (nomad node status lists the nodes), or set wait_for_nodes = \"10m\" if "
            "new nodes are starting; then runbook resume");
   }
+}
+
+Task<Json> begin_run_job(Call& call, Agent& agent) {
+  const JobFile file = co_await read_job(call, agent);
+  Json versions;
+  const Plan plan = co_await plan_with_versions(agent, file, versions);
+  check_index(call, agent, file, plan.index);
+  require_placement(call, file, plan);
   Json intent = intent_for(call, agent, file.id, versions, "run");
   intent["type"] = file.job.value("Type", Json("service"));
   ChangeRequest request = co_await request_for(agent, file, plan, versions, intent);
@@ -151,6 +167,35 @@ Task<Json> run_job(Call& call) {
   co_return result;
 }
 
+Task<Preview> preview_run_job(Call& call) {
+  Agent agent(call);
+  const JobFile file = co_await read_job(call, agent);
+  Json versions;
+  const Plan plan = co_await plan_with_versions(agent, file, versions);
+  if (call.integer_or("check_index", plan.index) != plan.index) {
+    co_return Preview::unknown(
+        fmt::format("job {} was modified after the approved plan; the call fails unless an earlier "
+                    "attempt made that change",
+                    file.id));
+  }
+  require_placement(call, file, plan);
+  if (!plan.differences.empty() || versions.empty()) {
+    co_return new_version_preview(call, agent, file, versions,
+                                  registration_note(call, file, plan, versions));
+  }
+  const JobVersion version{file.id, plan.index, number_in(versions.front(), "Version")};
+  const JobSnapshot now = co_await look_at(agent, file.id);
+  const Verdict verdict = judge(version, now);
+  if (verdict.kind == Verdict::Kind::failed && verdict.code == Code::nomad_failed) {
+    require_restartable(versions.front());
+    co_return new_version_preview(
+        call, agent, file, versions,
+        fmt::format("restarts job {}, which is unchanged but has failed: {}", file.id,
+                    verdict.why));
+  }
+  co_return current_version_preview(call, agent, plan, version, verdict);
+}
+
 }  // namespace
 
 Function run_job_function() {
@@ -172,7 +217,9 @@ Function run_job_function() {
       .identity = job_identity,
       .run = run_job,
       .prepare = prepare_change<begin_run_job>,
-      .probe = probe_change};
+      .probe = probe_change,
+      .describe = describe_run_job,
+      .preview = preview_run_job};
 }
 
 }  // namespace runbook::nomad

@@ -1,6 +1,6 @@
 // stop_job: stops a job, once, and waits until nothing of it runs.
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <limits>
 
@@ -9,6 +9,7 @@
 #include "modules/declaration.h"
 #include "modules/nomad/change.h"
 #include "modules/nomad/fields.h"
+#include "modules/nomad/preview.h"
 
 namespace runbook::nomad {
 
@@ -130,6 +131,34 @@ Task<Outcome> probe_stop(Call& call) {
   co_return co_await leave_to_next_attempt(call, std::move(intent));
 }
 
+Task<Preview> preview_stop(Call& call) {
+  Agent agent(call);
+  const std::string id = call.text("id");
+  const Json versions = co_await versions_of(agent, id);
+  std::vector<std::string> children = co_await running_children(agent, id);
+  const bool stops = !versions.empty() && !flag_in(versions.front(), "Stop");
+  std::vector<std::string> lines;
+  if (stops) {
+    lines.push_back(
+        fmt::format("stops version {} of job {}", number_in(versions.front(), "Version"), id));
+  }
+  if (!versions.empty() && call.flag("purge")) {
+    lines.push_back(fmt::format("removes job {} and its version history", id));
+  }
+  if (call.flag("children")) {
+    for (const std::string& child : children) {
+      lines.push_back("stops child job " + one_line(child));
+    }
+    children.clear();
+  }
+  Preview preview = Preview::unchanged({{"stopped", stops}, {"children", children}});
+  if (!lines.empty()) {
+    preview.verdict = Preview::Verdict::change;
+    preview.note = fmt::to_string(fmt::join(lines, "\n"));
+  }
+  co_return preview;
+}
+
 }  // namespace
 
 Function stop_job_function() {
@@ -150,7 +179,9 @@ Function stop_job_function() {
           .identity = change_identity,
           .run = stop,
           .prepare = prepare_change<begin_stop>,
-          .probe = probe_stop};
+          .probe = probe_stop,
+          .describe = describe_stop_job,
+          .preview = preview_stop};
 }
 
 }  // namespace runbook::nomad
