@@ -3,6 +3,8 @@
 local M, handles = ...
 local crypto, http = require 'crypto', require 'http'
 
+M.preview = {}
+
 --- @class consul.Access
 --- @field token? secret Consul ACL token
 --- @field datacenter? string datacenter to query; default: the agent's datacenter
@@ -122,6 +124,13 @@ function M.get(key, options)
   return get(options, key)
 end
 
+local function fail_changed(key, is_transient)
+  error({
+    code = 'RB0704', message = ('consul: %s was changed by another client'):format(key), transient = is_transient,
+    hint = "inspect the key's current value; then runbook resume", detail = { reason = 'changed' },
+  }, 0)
+end
+
 --- @class consul.put.Options: consul.Options
 --- @field check? integer write only if the key still has this index (see consul.get); 0: only if it does not exist
 
@@ -146,10 +155,30 @@ function M.put(key, value, options)
   if is_current and ask(options, 'PUT', path_of(key), call).value or look() then
     return
   end
-  error({
-    code = 'RB0704', message = ('consul: %s was changed by another client'):format(key), transient = is_current,
-    hint = "inspect the key's current value; then runbook resume", detail = { reason = 'changed' },
-  }, 0)
+  fail_changed(key, is_current)
+end
+
+function M.preview.put(key, value, options)
+  local text = 'consul kv put ' .. key
+  local there = get(options, key)
+  if there and crypto.sha256(there.value) == crypto.sha256(value) then
+    return { changes = false, text = text }
+  end
+  local index, note = 0, 'creates the key'
+  if there then
+    index, note = there.index, 'replaces the value (not shown: sensitive)'
+  end
+  if options.check and options.check ~= index then
+    fail_changed(key, false)
+  end
+  return { changes = true, text = text, note = note }
+end
+
+local function require_key(key)
+  if key == '' then
+    handles.refuse('RB0306', 'consul.delete: the key is empty, and an empty prefix would match every key',
+      'specify a key or prefix, such as "web/"')
+  end
 end
 
 --- @class consul.delete.Options: consul.Options
@@ -161,11 +190,43 @@ end
 --- @param key string key, such as "web/config"; with below = true, a prefix such as "web/"
 --- @param options consul.delete.Options
 function M.delete(key, options)
-  if key == '' then
-    handles.refuse('RB0306', 'consul.delete: the key is empty, and an empty prefix would match every key',
-      'specify a key or prefix, such as "web/"')
-  end
+  require_key(key)
   ask(options, 'DELETE', path_of(key), { query = options.below and { recurse = true }, idempotent = true })
+end
+
+local function list(options, prefix)
+  local path = path_of(prefix)
+  local answer = ask(options, 'GET', path, { query = { keys = true }, expect = { 200, 404 } })
+  return whole(options, answer, path).value or {}
+end
+
+local function keys_to_delete(options, key)
+  if options.below then
+    return list(options, key)
+  elseif get(options, key) then
+    return { key }
+  end
+  return {}
+end
+
+function M.preview.delete(key, options)
+  require_key(key)
+  local text = 'consul kv delete ' .. key
+  if options.below then
+    text = 'consul kv delete -recurse ' .. key
+  end
+  local is_read, keys = pcall(keys_to_delete, options, key)
+  if not is_read then
+    if type(keys) ~= 'table' or (keys.detail or {}).reason ~= 'right' then
+      error(keys, 0)
+    end
+    return { unknown = 'the token may not read these keys', text = text }
+  end
+  local lines = {}
+  for position, name in ipairs(keys) do
+    lines[position] = '- ' .. name
+  end
+  return { changes = #keys > 0, text = text, note = table.concat(lines, '\n') }
 end
 
 --- Lists the keys with a given prefix, without reading their values.
@@ -175,9 +236,7 @@ end
 --- @param options consul.Options
 --- @return string[]
 function M.list(prefix, options)
-  local path = path_of(prefix)
-  local answer = ask(options, 'GET', path, { query = { keys = true }, expect = { 200, 404 } })
-  return whole(options, answer, path).value or {}
+  return list(options, prefix)
 end
 
 --- @class consul.Token
@@ -212,15 +271,7 @@ end
 --- @field status integer HTTP status; 404 is not an error for GET
 --- @field value any the decoded response; its strings are secrets unless the public option is set
 
---- Sends any other API request. GET is treated as read-only. Requests with other methods are sent at most once,
---- unless the `idempotent` or `reads` option is set.
---- Effect: once
---- Errors: RB0704 · RB0701 · RB0702 · RB0703 · RB0706
---- @param method string HTTP method: "GET", "PUT", "DELETE" …
---- @param path string API path, such as "/v1/agent/members"
---- @param options consul.run.Options
---- @return consul.Answer
-function M.run(method, path, options)
+local function run(method, path, options)
   local answer = ask(options, method, path, {
     query = options.query, json = options.json, reads = options.reads, idempotent = options.idempotent,
     expect = method == 'GET' and { 200, 404 } or nil, keep = not options.public and { '' } or nil,
@@ -230,6 +281,28 @@ function M.run(method, path, options)
     return nil -- after `mark call-done` without a result
   end
   return { status = answer.status, value = whole(options, answer, path).value }
+end
+
+--- Sends any other API request. GET is treated as read-only. Requests with other methods are sent at most once,
+--- unless the `idempotent` or `reads` option is set.
+--- Effect: once
+--- Errors: RB0704 · RB0701 · RB0702 · RB0703 · RB0706
+--- @param method string HTTP method: "GET", "PUT", "DELETE" …
+--- @param path string API path, such as "/v1/agent/members"
+--- @param options consul.run.Options
+--- @return consul.Answer
+function M.run(method, path, options)
+  return run(method, path, options)
+end
+
+function M.preview.run(method, path, options)
+  local text = ('consul: %s %s'):format(method, path)
+  if method == 'GET' then
+    return { changes = false, text = text, result = run(method, path, options) }
+  elseif options.idempotent then
+    return { unknown = 'the request may or may not change anything', text = text }
+  end
+  return { changes = true, text = text }
 end
 
 --- @class consul.ClusterOptions: consul.Access
