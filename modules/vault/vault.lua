@@ -2,7 +2,12 @@
 --- Program: vault version (https://developer.hashicorp.com/vault/install)
 --- @class vault
 local M, handles = ...
-local crypto, http, json, process = require 'crypto', require 'http', require 'json', require 'process'
+-- luacheck: read globals situation
+local process = require 'process'
+local client, previews = require 'runbook.vault.client', require 'runbook.vault.preview'
+local ask, fail, places, read, print_of = client.ask, client.fail, client.places, client.read, client.print_of
+
+M.preview = {}
 
 --- @class vault.Access
 --- @field token? secret Vault token
@@ -12,85 +17,6 @@ local crypto, http, json, process = require 'crypto', require 'http', require 'j
 
 --- @class vault.Options: vault.Access
 --- @field address? url server URL, such as "https://vault.example"; required unless called on a handle
-
---- One request, as http.request takes it.
---- @param path string what people typed stays text in it
-local function request(options, method, path, call)
-  if not options.address then
-    handles.refuse('RB0308', 'vault: address is missing', 'vault.server { address = "…" }')
-  end
-  return http.request(handles.over({
-    method = method, url = options.address:gsub('/+$', '') .. '/v1/' .. handles.api_path('vault', path),
-    ca_file = options.ca_file, timeout = options.timeout, headers = {
-      ['X-Vault-Request'] = 'true', ['X-Vault-Token'] = options.token, ['X-Vault-Namespace'] = options.namespace,
-    },
-  }, call))
-end
-
-local NEEDS = { GET = '"read"', LIST = '"list"', DELETE = '"delete"' }
-
-local MOUNTS = 'sys/internal/ui/mounts'
-
---- Explains a 403, which Vault returns for an expired token, a missing permission and a missing mount alike.
---- @param operation? table { method, path } of the request for which the mount of the path was looked up
-local function refused(options, method, path, operation)
-  if not options.token then
-    return 'a Vault token is required', 'token = secret("VAULT_TOKEN", { env = "VAULT_TOKEN" })', 'token'
-  end
-  local own = request(options, 'GET', 'auth/token/lookup-self', { expect = { 200, 403 }, keep = { '/data/id' } })
-  -- Only the policy "default" allows that lookup. Any valid token may list the mounts that it can use.
-  if own.status == 403 and request(options, 'GET', MOUNTS, { expect = { 200, 403 } }).status == 403 then
-    return 'the token has expired or was revoked', 'get a new token (vault login); then runbook resume', 'token'
-  end
-  local token = own.status == 200 and own.value.data or {}
-  local who = token.display_name and 'the token of ' .. token.display_name or 'the token'
-  local function rule(of_path, of_method)
-    return ('path "%s" { capabilities = [%s] }'):format(of_path, NEEDS[of_method] or '"create", "update"')
-  end
-  if not operation then
-    return who .. ' lacks the permission', 'add this rule to a policy of the token: ' .. rule(path, method), 'right'
-  end
-  local mount, name = operation.path:match '^([^/]*)/?(.*)'
-  for _, policy in ipairs(token.policies or {}) do
-    if policy == 'root' then
-      return 'no secrets engine is mounted at this path', 'to list the mounts, run: vault secrets list', 'right'
-    end
-  end
-  local place = ('%s/%s/%s'):format(mount, operation.method == 'LIST' and 'metadata' or 'data', name)
-  return ('%s lacks the permission, or no secrets engine is mounted at this path'):format(who),
-    ('check the path (vault secrets list). If %s/ is a KV version 2 mount, '
-      .. 'a policy of the token needs this rule: %s'):format(mount, rule(place, operation.method)), 'right'
-end
-
---- Asks, and says in plain words why there is no answer; the error's detail.reason is "token", "right" or "sealed".
---- @param operation? table as `refused` takes it
-local function ask(options, method, path, call, operation)
-  local wire = method
-  if method == 'LIST' then
-    wire, call.query = 'GET', handles.over(call.query or {}, { list = true })
-  end
-  local is_answered, answer = pcall(request, options, wire, path, call)
-  if is_answered then
-    return answer
-  end
-  local detail = type(answer) == 'table' and answer.code == 'RB0704' and answer.detail or {}
-  local is_json, said = pcall(json.decode, detail.body or '')
-  local why = is_json and type(said) == 'table' and said.errors and table.concat(said.errors, '; ')
-  if detail.status == 403 and not path:find '/login' then
-    why, answer.hint, detail.reason = refused(options, method, path, operation)
-  elseif detail.status == 503 and (why or ''):find 'sealed' then
-    why, answer.hint, detail.reason = 'the server is sealed', 'vault operator unseal; then runbook resume', 'sealed'
-  end
-  if operation then
-    method, path = operation.method, operation.path
-  end
-  answer.message = why and ('vault, %s %s: %s'):format(method, path, why) or answer.message
-  error(answer, 0)
-end
-
-local function fail(message, hint, reason, transient)
-  error({ code = 'RB0704', message = message, hint = hint, detail = { reason = reason }, transient = transient }, 0)
-end
 
 --- @class vault.Health
 --- @field state string "active", "standby", "sealed", "not initialised", "disconnected" or "removed" (from the cluster)
@@ -146,29 +72,6 @@ function M.connect(options)
   return { cluster = found.cluster_id, name = found.cluster_name }
 end
 
---- Where the values of a path are, and its metadata; the latter only in version 2 of the engine.
-local function places(options, path, method)
-  path = path:gsub('^/+', '')
-  local found = ask(options, 'GET', MOUNTS .. '/' .. path, {}, { method = method, path = path }).value.data
-  if (found.options or {}).version ~= '2' then
-    return path
-  end
-  local name = path:sub(#found.path + 1)
-  return found.path .. 'data/' .. name, found.path .. 'metadata/' .. name
-end
-
---- What is there: its values, and the version that a write has to name.
-local function read(options, place, metadata)
-  local answer = ask(options, 'GET', place, {
-    expect = { 200, 404 }, keep = { metadata and '/data/data' or '/data' }, plain = options.plain,
-  })
-  local found = answer.value.data or {}
-  if not metadata then
-    return answer.status == 200 and found or nil, 0
-  end
-  return found.data, found.metadata and found.metadata.version or 0
-end
-
 --- @class vault.Secret
 --- @field data table the fields; strings are secrets (comparable with ==) unless listed in the plain option
 --- @field version integer version to pass as the check option of vault.put; 0 if the engine is not versioned
@@ -187,25 +90,10 @@ function M.get(path, options)
   return data and { data = data, version = version }
 end
 
---- A text that is the same for the same values, whether they are secrets or not.
-local function print_of(value)
-  if type(value) ~= 'table' then
-    return crypto.sha256(json.encode { value }) -- as JSON, a secret number equals the plain one
-  end
-  local prints = {}
-  for name, part in pairs(value) do
-    prints[name] = print_of(part)
-  end
-  return json.encode(prints)
-end
-
 --- Writes for a token that may not read the secret. Only Vault can check the version then.
 local function put_unread(options, path, place, metadata, data)
   if not metadata then
-    if options.check then
-      fail(('vault: the check option requires permission to read %s: its secrets engine is not versioned'):format(path),
-        ('remove the check option, or add to a policy: path "%s" { capabilities = ["read"] }'):format(place), 'right')
-    end
+    client.reject_check(options, path, place)
     ask(options, 'PUT', place, { json = data, idempotent = true })
     return 0
   end
@@ -241,12 +129,9 @@ function M.put(path, data, options)
   end
   if there and print_of(there) == print_of(data) then
     return version -- also where a session that was cut off has written it
-  elseif options.check == 0 and there then -- an engine that keeps no versions has only this to say
-    fail(('vault: %s already exists'):format(path), 'inspect the existing secret', 'changed')
-  elseif options.check and options.check ~= version and (there or options.check ~= 0) then -- 0 also if it was deleted
-    fail(('vault: %s was changed by another client: its version is %d, not %d'):format(path, version, options.check),
-      'inspect the secret; then runbook resume --rerun STEP (STEP is the step that read the secret)', 'changed')
-  elseif not metadata then
+  end
+  client.require_version(options, path, there, version)
+  if not metadata then
     ask(options, 'PUT', place, { json = data, idempotent = true })
     return version
   end
@@ -265,6 +150,8 @@ function M.put(path, data, options)
     'inspect the secret; then runbook resume', 'changed', true)
 end
 
+M.preview.put = previews.put
+
 --- Deletes the latest version of a secret. Succeeds if the secret does not exist.
 --- Effect: idempotent
 --- Errors: RB0704 · RB0701 · RB0702 · RB0703
@@ -273,6 +160,8 @@ end
 function M.delete(path, options)
   ask(options, 'DELETE', (places(options, path, 'DELETE')), { idempotent = true })
 end
+
+M.preview.delete = previews.delete
 
 --- Lists the keys under a path. A key that ends with "/" contains further keys.
 --- Effect: read
@@ -311,6 +200,7 @@ end
 --- @field json? table login parameters of the auth method: { token = secret }, or for aws { role = "ada" }
 --- @field program? string vault executable for the aws method; default: vault on PATH
 --- @field env? table environment variables for the vault executable, such as AWS_PROFILE or PATH
+--- @field reusable? boolean the credentials can be used any number of times, so a dry run may log in with them
 
 --- Logs in and returns a Vault token. Tokens expire, so log in inside setup(function() … end), which runs in every
 --- session. The "aws" method runs the vault CLI with the environment's AWS credentials; other methods use HTTP.
@@ -321,6 +211,9 @@ end
 --- @return string token a secret of the run
 function M.login(method, options)
   local path, fields = options.path or method, options.json or {}
+  if situation().dry_run and not options.reusable then
+    previews.require_reusable_login(method, fields)
+  end
   if method ~= 'aws' then
     local place = ('auth/%s/login%s'):format(path, fields.username and '/' .. fields.username or '')
     local call = { json = fields, reads = true, keep = { '/auth/client_token' } }
@@ -362,6 +255,15 @@ local SECRETS = {
 --- @field status integer HTTP status; 404 is not an error for GET and LIST
 --- @field value any the decoded response; strings in its data are secrets unless the public option is set
 
+local function run(method, path, options)
+  local looks = method == 'GET' or method == 'LIST'
+  local answer = ask(options, method, path, {
+    query = options.query, json = options.json, reads = options.reads, idempotent = options.idempotent,
+    expect = looks and { 200, 204, 404 } or nil, keep = not options.public and SECRETS or nil, plain = options.plain,
+  })
+  return answer and { status = answer.status, value = answer.value } -- nil after `mark call-done` without a result
+end
+
 --- Sends any other API request. GET and LIST are reads; other methods are non-idempotent by default.
 --- Effect: once
 --- Errors: RB0704 · RB0701 · RB0702 · RB0703 · RB0706
@@ -370,12 +272,17 @@ local SECRETS = {
 --- @param options vault.run.Options
 --- @return vault.Answer
 function M.run(method, path, options)
-  local looks = method == 'GET' or method == 'LIST'
-  local answer = ask(options, method, path, {
-    query = options.query, json = options.json, reads = options.reads, idempotent = options.idempotent,
-    expect = looks and { 200, 204, 404 } or nil, keep = not options.public and SECRETS or nil, plain = options.plain,
-  })
-  return answer and { status = answer.status, value = answer.value } -- nil after `mark call-done` without a result
+  return run(method, path, options)
+end
+
+function M.preview.run(method, path, options)
+  local text = ('vault: %s %s'):format(method, path)
+  if method == 'GET' or method == 'LIST' then
+    return { changes = false, text = text, result = run(method, path, options) }
+  elseif options.idempotent then
+    return { unknown = 'the request may or may not change anything', text = text }
+  end
+  return { changes = true, text = text }
 end
 
 --- @class vault.ServerOptions: vault.Access
