@@ -15,8 +15,11 @@ local p = recipe {
 local cluster = helm.cluster { context = p.context, namespace = 'shop' }
 
 -- If the pods do not become ready, the error gives the reason, and helm rolls back automatically.
+-- force_conflicts lets helm 4 revert manual changes, such as the ones that `runbook plan` reports.
 local new = step('upgrade', function()
-  return cluster:upgrade { 'shop', 'charts/shop', values = { image = p.image }, rollback_on_failure = true }
+  return cluster:upgrade {
+    'shop', 'charts/shop', values = { image = p.image }, rollback_on_failure = true, force_conflicts = true,
+  }
 end)
 
 local is_reached, problem = pcall(wait_until, 'the shop answers', { timeout = '2m' }, function()

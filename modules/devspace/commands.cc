@@ -67,8 +67,7 @@ Task<Json> run_command(Call& call) {
 }
 
 // Without --pick=false devspace would ask which of several pods.
-Task<Json> enter_container(Call& call) {
-  require_cluster(call);
+std::vector<std::string> enter_arguments(const Call& call) {
   std::vector<std::string> arguments{"enter", "--pick=false"};
   for (const auto& [option, flag] :
        {std::pair{"selector", "label-selector"}, std::pair{"image", "image-selector"},
@@ -83,7 +82,26 @@ Task<Json> enter_container(Call& call) {
   }
   arguments.emplace_back("--");
   append_words(arguments, call, "argv");
-  co_return co_await pass_through(call, std::move(arguments), "enter");
+  return arguments;
+}
+
+Task<Json> enter_container(Call& call) {
+  require_cluster(call);
+  co_return co_await pass_through(call, enter_arguments(call), "enter");
+}
+
+std::string describe_run(Call& call) {
+  std::vector<std::string> arguments{"run", call.text("command")};
+  append_words(arguments, call, "args");
+  return describe_project_command(call, arguments);
+}
+
+std::string describe_enter(Call& call) {
+  return describe_project_command(call, enter_arguments(call));
+}
+
+std::string describe_other(Call& call) {
+  return describe_project_command(call, call.options().at("argv").get<std::vector<std::string>>());
 }
 
 Task<Json> run_other(Call& call) {
@@ -119,7 +137,8 @@ Function run_function() {
                kKeepOption}),
           .returns = output(),
           .errors = project_errors({Code::process_signalled}),
-          .run = run_command};
+          .run = run_command,
+          .describe = describe_run};
 }
 
 Function enter_function() {
@@ -146,7 +165,8 @@ Function enter_function() {
                kKeepOption}),
           .returns = output(),
           .errors = project_errors({Code::process_signalled}),
-          .run = enter_container};
+          .run = enter_container,
+          .describe = describe_enter};
 }
 
 /// `run` of the other families: here that is a command of devspace.yaml.
@@ -158,6 +178,7 @@ Function other_function() {
   function.name = "command";
   function.summary = "Runs any other devspace command against the same cluster and namespace.";
   function.run = run_other;
+  function.describe = describe_other;
   return function;
 }
 

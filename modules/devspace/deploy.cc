@@ -22,7 +22,8 @@ namespace runbook::devspace {
 
 namespace {
 
-std::vector<std::string> deploy_arguments(const Call& call) {
+/// Returns the arguments without those of the option `flags`.
+std::vector<std::string> pipeline_arguments(const Call& call) {
   std::vector<std::string> arguments{"deploy"};
   if (call.has("pipeline")) {
     arguments = {"run-pipeline", call.text("pipeline")};
@@ -33,6 +34,15 @@ std::vector<std::string> deploy_arguments(const Call& call) {
   if (call.flag("clean")) {
     arguments.emplace_back("--clean");
   }
+  return arguments;
+}
+
+std::string describe_deploy(Call& call) {
+  return describe_project_command(call, pipeline_arguments(call));
+}
+
+std::vector<std::string> deploy_arguments(const Call& call) {
+  std::vector<std::string> arguments = pipeline_arguments(call);
   const Json flags = call.options().value("flags", Json::object());
   for (const auto& [name, value] : flags.items()) {
     arguments.push_back(helm::flag_of(name, value));
@@ -304,7 +314,8 @@ std::vector<Function> deploy_functions() {
                   .errors = project_errors({Code::devspace_pending}),
                   .run = run_deploy,
                   .prepare = prepare_deploy,
-                  .probe = probe_deploy};
+                  .probe = probe_deploy,
+                  .describe = describe_deploy};
   return {std::move(deploy)};
 }
 

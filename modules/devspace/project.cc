@@ -8,6 +8,7 @@
 #include "modules/helm/connection.h"
 #include "modules/helm/flags.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/describe.h"
 
 namespace runbook::devspace {
 
@@ -90,6 +91,24 @@ tool::Tool looking_kubectl() {
   return kubectl;
 }
 
+/// Even `devspace print` runs the commands that define variables, and writes to .devspace/.
+void require_harmless_in_dry_run(Call& call) {
+  if (!call.is_dry_run()) {
+    return;
+  }
+  if (!call.flag("reads")) {
+    abandon_step(
+        "a dry run does not start devspace, which would run the commands that define the variables "
+        "of devspace.yaml and write to .devspace/");
+  }
+  const Host& host = call.host();
+  const auto changed = host.simulation->changed_file_at(host.root / call.text_or("cwd", ""));
+  if (!changed.empty()) {
+    abandon_step(fmt::format("devspace may read {}, which a dry run does not write",
+                             changed.lexically_proximate(host.root).string()));
+  }
+}
+
 }  // namespace
 
 const ToolProgram& program() {
@@ -151,7 +170,24 @@ tool::Command project_command(Call& call, std::vector<std::string> arguments) {
   return command;
 }
 
+std::string describe_project_command(const Call& call, const std::vector<std::string>& arguments) {
+  kubectl::ShownCommand line(call, "devspace");
+  line.option("context", "--kube-context=").option("namespace", "--namespace=");
+  for (const std::string& profile : call.options().value("profiles", std::vector<std::string>())) {
+    line.word("--profile=" + profile);
+  }
+  const Json variables = call.options().value("vars", Json::object());
+  for (const auto& [name, value] : variables.items()) {
+    line.word(fmt::format("--var={}=...", name));
+  }
+  for (const std::string& argument : arguments) {
+    line.word(argument);
+  }
+  return line.flags().text();
+}
+
 tool::Tool project_tool(Call& call) {
+  require_harmless_in_dry_run(call);
   return {
       .program = program(),
       .diagnose = [place = place_of(call)](

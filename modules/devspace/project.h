@@ -24,7 +24,10 @@ void require_cluster(const Call& call);
 /// Error(Code::option_invalid) for a value in `vars` or `env` that is neither text, number nor
 /// boolean. REQUIRES: `arguments` begins with the name of the command.
 tool::Command project_command(Call& call, std::vector<std::string> arguments);
-/// Returns devspace as modules/tool.h runs it, with the errors of diagnosis.h.
+/// Returns the command line of project_command() for a plan, without the values of `vars`.
+std::string describe_project_command(const Call& call, const std::vector<std::string>& arguments);
+/// Returns devspace as modules/tool.h runs it, with the errors of diagnosis.h. In a dry run,
+/// abandons the step unless the recipe set `reads = true`: loading devspace.yaml has side effects.
 tool::Tool project_tool(Call& call);
 /// Runs project_command(), and throws as that and as tool::run(). The step's log has its lines.
 Task<tool::Output> run_devspace(Call& call, std::vector<std::string> arguments);

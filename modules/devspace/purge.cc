@@ -165,6 +165,14 @@ Task<Json> use_namespace(Call& call) {
   co_return Json{{"context", call.text("context")}, {"namespace", space}};
 }
 
+std::string describe_purge(Call& call) {
+  return describe_project_command(call, {"purge"});
+}
+
+std::string describe_use_namespace(Call& call) {
+  return describe_project_command(call, {"use", "namespace", call.text_or("namespace", "")});
+}
+
 Function purge_function() {
   return {.name = "purge",
           .effect = Effect::idempotent,
@@ -178,7 +186,8 @@ Function purge_function() {
                 "names of the deployments that were kept because another project uses them"},
                {"ms", "integer", "duration in milliseconds"}}),
           .errors = project_errors({}),
-          .run = run_purge};
+          .run = run_purge,
+          .describe = describe_purge};
 }
 
 Function use_namespace_function() {
@@ -190,7 +199,8 @@ Function use_namespace_function() {
           .options = project_options({}),
           .returns = table_with({{"context", "string"}, {"namespace", "string"}}),
           .errors = project_errors({}),
-          .run = use_namespace};
+          .run = use_namespace,
+          .describe = describe_use_namespace};
 }
 
 }  // namespace

@@ -151,6 +151,9 @@ void add_flags(const Call& call, std::vector<std::string>& words, bool is_fetchi
                          name),
              "to list the options, run: runbook explain helm.upgrade");
     }
+    if (call.is_dry_run() && name.starts_with("dependency-update") && value != Json(false)) {
+      abandon_step("helm would write to the chart's directory because of --dependency-update");
+    }
     if (is_among(kFetchFlags, name) == is_fetching) {
       words.push_back(flag_of(name, value));
     }

@@ -1,5 +1,7 @@
 // What an upgrade would change, without a plug-in and without secrets.
 
+#include "modules/helm/diff.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -24,30 +26,6 @@ namespace runbook::helm {
 namespace {
 
 using kubectl::text_at;
-
-/// "pre-upgrade Job/migrate": those that the upgrade would run.
-Json hooks_of(const Json& planned, bool is_installed) {
-  Json hooks = Json::array();
-  for (const Json& hook : kubectl::at_path(planned, "/hooks")) {
-    for (const Json& event : kubectl::at_path(hook, "/events")) {
-      const std::string name = event.is_string() ? event.get<std::string>() : "";
-      if (name.ends_with(is_installed ? "-upgrade" : "-install")) {
-        hooks.push_back(
-            fmt::format("{} {}/{}", name, text_at(hook, "/kind"), text_at(hook, "/name")));
-      }
-    }
-  }
-  return hooks;
-}
-
-/// The effect of the upgrade on the chart's CRDs.
-struct CrdPlan {
-  std::string manifests;
-  std::vector<std::string> changes;   ///< lines of the diff
-  std::vector<std::string> warnings;  ///< lines about differences that remain
-  std::vector<std::string> outdated;  ///< names of the CRDs with such differences
-  bool may_change = false;
-};
 
 Task<CrdPlan> plan_crds(Call& call, bool is_install) {
   const int version = co_await major_version(call);
@@ -77,6 +55,9 @@ Task<CrdPlan> plan_crds(Call& call, bool is_install) {
 
 Task<Json> dry_run(Call& call) {
   tool::Command command = upgrade_command(call, {"--dry-run=server", "--output=json"});
+  if (call.flag("take_ownership")) {
+    command.arguments.emplace_back("--take-ownership");
+  }
   const tool::Tool helm = tool_of(call);
   tool::expect_json(command);
   tool::Output ran = co_await tool::run(call, helm, std::move(command));
@@ -146,24 +127,14 @@ Task<Json> planned_record(Call& call, const CrdPlan& crds, bool is_install) {
 }
 
 Task<Json> diff(Call& call) {
-  upgrade_command(call, {});  // validates the options
-  const std::vector<Revision> history = co_await history_of(call);
-  const bool is_install = history.empty() || history.back().status == "uninstalled";
-  const CrdPlan crds = co_await plan_crds(call, is_install);
-  const Json planned = co_await planned_record(call, crds, is_install);
-  Json deployed;
-  for (auto release = history.rbegin(); release != history.rend(); ++release) {
-    if (release->status == "deployed") {
-      deployed = co_await record_of(call, *release);
-      break;
-    }
-  }
+  const UpgradePlan plan = co_await plan_upgrade(call);
+  const auto& [history, is_install, crds, planned, deployed] = plan;
   std::vector<std::string> lines = crds.changes;
   std::ranges::move(
       manifest_changes(objects_of(deployed), objects_of(planned), call.text("namespace")),
       std::back_inserter(lines));
   Json result{{"changed", !lines.empty()},
-              {"hooks", hooks_of(planned, !deployed.is_null())},
+              {"hooks", hooks_of(planned, deployed.is_null() ? "-install" : "-upgrade")},
               {"chart", chart_of(planned)},
               {"version", text_at(planned, "/chart/metadata/version")}};
   lines.insert(lines.end(), crds.warnings.begin(), crds.warnings.end());
@@ -175,6 +146,36 @@ Task<Json> diff(Call& call) {
 }
 
 }  // namespace
+
+std::vector<std::string> hooks_of(const Json& record, std::string_view event_suffix) {
+  std::vector<std::string> hooks;
+  for (const Json& hook : kubectl::at_path(record, "/hooks")) {
+    for (const Json& event : kubectl::at_path(hook, "/events")) {
+      const std::string name = event.is_string() ? event.get<std::string>() : "";
+      if (name.ends_with(event_suffix)) {
+        hooks.push_back(
+            fmt::format("{} {}/{}", name, text_at(hook, "/kind"), text_at(hook, "/name")));
+      }
+    }
+  }
+  return hooks;
+}
+
+Task<UpgradePlan> plan_upgrade(Call& call) {
+  upgrade_command(call, {});  // validates the options
+  UpgradePlan plan;
+  plan.history = co_await history_of(call);
+  plan.is_install = plan.history.empty() || plan.history.back().status == "uninstalled";
+  plan.crds = co_await plan_crds(call, plan.is_install);
+  plan.planned = co_await planned_record(call, plan.crds, plan.is_install);
+  for (auto release = plan.history.rbegin(); release != plan.history.rend(); ++release) {
+    if (release->status == "deployed") {
+      plan.deployed = co_await record_of(call, *release);
+      break;
+    }
+  }
+  co_return plan;
+}
 
 Function diff_function() {
   return {

@@ -9,6 +9,7 @@
 #include "modules/declaration.h"
 #include "modules/helm/change.h"
 #include "modules/helm/connection.h"
+#include "modules/helm/describe.h"
 #include "modules/helm/record.h"
 #include "modules/helm/settle.h"
 #include "modules/kubectl/connection.h"
@@ -143,7 +144,8 @@ Function rollback_function() {
           .identity = change_identity,
           .run = rollback,
           .prepare = prepare_rollback,
-          .probe = probe_change};
+          .probe = probe_change,
+          .describe = describe_rollback};
 }
 
 }  // namespace runbook::helm

@@ -1,6 +1,7 @@
 // Any other command of helm.
 
 #include "modules/helm/connection.h"
+#include "modules/helm/describe.h"
 #include "modules/kubectl/connection.h"
 #include "modules/passed_command.h"
 
@@ -23,6 +24,7 @@ Function run_function() {
       with_errors({Code::helm_chart, Code::helm_values, Code::helm_not_found, Code::helm_pending}));
   function.summary = "Runs any other helm command against the same cluster and namespace.";
   function.run = run_other;
+  function.describe = describe_run;
   return function;
 }
 

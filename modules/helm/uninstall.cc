@@ -10,10 +10,13 @@
 #include "modules/helm/change.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/crds.h"
+#include "modules/helm/describe.h"
 #include "modules/helm/leftovers.h"
+#include "modules/helm/preview.h"
 #include "modules/helm/record.h"
 #include "modules/helm/settle.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/preview.h"
 #include "modules/kubectl/workload.h"
 
 namespace runbook::helm {
@@ -255,7 +258,9 @@ Function uninstall_function() {
           .identity = change_identity,
           .run = uninstall,
           .prepare = prepare_uninstall,
-          .probe = probe_uninstall};
+          .probe = probe_uninstall,
+          .describe = describe_uninstall,
+          .preview = kubectl::if_permitted<preview_uninstall>};
 }
 
 }  // namespace runbook::helm

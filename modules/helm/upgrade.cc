@@ -10,8 +10,11 @@
 #include "modules/helm/connection.h"
 #include "modules/helm/crd_changes.h"
 #include "modules/helm/crds.h"
+#include "modules/helm/describe.h"
+#include "modules/helm/preview.h"
 #include "modules/helm/settle.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/preview.h"
 
 namespace runbook::helm {
 
@@ -137,7 +140,9 @@ Function upgrade_function() {
           .identity = change_identity,
           .run = upgrade,
           .prepare = prepare_upgrade,
-          .probe = probe_change};
+          .probe = probe_change,
+          .describe = describe_upgrade,
+          .preview = kubectl::if_permitted<preview_upgrade>};
 }
 
 }  // namespace runbook::helm

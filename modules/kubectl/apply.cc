@@ -3,9 +3,11 @@
 #include <fmt/core.h>
 
 #include "modules/declaration.h"
+#include "modules/kubectl/describe.h"
 #include "modules/kubectl/diagnosis.h"
 #include "modules/kubectl/manifests.h"
 #include "modules/kubectl/outcome.h"
+#include "modules/kubectl/preview.h"
 
 namespace runbook::kubectl {
 
@@ -26,7 +28,7 @@ Error partly_applied(const Call& call, const tool::Failure& failure) {
   return error;
 }
 
-Task<Json> apply(Call& call) {
+Task<tool::Command> apply_command(Call& call) {
   tool::Command command = command_of(
       call, {.name = "apply", .words = {"apply"}, .is_namespaced = is_namespaced(call, "")});
   for (const auto& [option, argument] : {std::pair{"server_side", "--server-side"},
@@ -40,12 +42,25 @@ Task<Json> apply(Call& call) {
     command.arguments.push_back("--field-manager=" + call.text("field_manager"));
   }
   co_await add_manifests(call, command);
+  co_return command;
+}
+
+Task<Json> apply(Call& call) {
+  tool::Command command = co_await apply_command(call);
   command.accepted = {0, 1};
   const tool::Output ran = co_await run(call, std::move(command));
   if (ran.exit != 0) {
     throw partly_applied(call, {"kubectl apply", ran.out, ran.err, ran.exit});
   }
   co_return outcomes_of(call, ran.out);
+}
+
+Task<Preview> preview_apply(Call& call) {
+  if (call.flag("dry_run")) {  // the call itself changes nothing
+    co_return Preview::unchanged(co_await apply(call));
+  }
+  tool::Command command = co_await apply_command(call);
+  co_return co_await preview_manifests(call, std::move(command));
 }
 
 /// Whether what is deleted is waited for, and how long.
@@ -84,7 +99,7 @@ Json deleted_of(const Call& call, const std::string& out) {
   return outcomes_of(call, lines);
 }
 
-Task<Json> remove(Call& call) {
+Task<tool::Command> delete_command(Call& call) {
   const std::string kind =
       call.has("object") ? kind_of(call.text("object")) : call.text_or("kind", "");
   tool::Command command = command_of(call, {.name = "delete",
@@ -100,8 +115,26 @@ Task<Json> remove(Call& call) {
   } else {
     add_chosen(call, command);
   }
+  co_return command;
+}
+
+Task<Json> remove(Call& call) {
+  tool::Command command = co_await delete_command(call);
   const tool::Output ran = co_await run(call, std::move(command));
   co_return deleted_of(call, ran.out);
+}
+
+Task<Preview> preview_delete(Call& call) {
+  tool::Command command = co_await delete_command(call);
+  command.timeout = call.duration_or("timeout", std::chrono::minutes{10});
+  const tool::Output ran = co_await run(call, on_server_only(std::move(command)));
+  Preview preview = Preview::unchanged(deleted_of(call, ran.out));
+  for (const Json& object : preview.result) {
+    preview.verdict = Preview::Verdict::change;
+    add_note(preview, fmt::format("deletes {}/{}", string_field(object, "kind"),
+                                  string_field(object, "name")));
+  }
+  co_return preview;
 }
 
 Function apply_function() {
@@ -127,7 +160,9 @@ Function apply_function() {
                                  Code::kubernetes_type_unknown, Code::kubernetes_terminating,
                                  Code::kubernetes_not_found, Code::file_not_found,
                                  Code::encoding_invalid}),
-          .run = apply};
+          .run = apply,
+          .describe = describe_apply,
+          .preview = if_permitted<preview_apply>};
 }
 
 Function delete_function() {
@@ -153,7 +188,9 @@ Function delete_function() {
           .errors =
               with_errors({Code::kubernetes_not_ready, Code::kubernetes_type_unknown,
                            Code::kubernetes_invalid, Code::file_not_found, Code::encoding_invalid}),
-          .run = remove};
+          .run = remove,
+          .describe = describe_delete,
+          .preview = if_permitted<preview_delete>};
 }
 
 }  // namespace

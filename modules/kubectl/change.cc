@@ -4,7 +4,10 @@
 
 #include "modules/declaration.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/describe.h"
 #include "modules/kubectl/outcome.h"
+#include "modules/kubectl/preview.h"
+#include "modules/kubectl/workload.h"
 
 namespace runbook::kubectl {
 
@@ -58,7 +61,8 @@ std::vector<std::string> marks_of(const Call& call, const char* option) {
   return marks;
 }
 
-Task<Json> mark(Call& call, std::string verb, const char* option) {
+/// Returns the command kubectl VERB for the objects that the call selects.
+tool::Command selecting_command(Call& call, const std::string& verb) {
   tool::Command command = command_of(
       call,
       {.name = verb, .words = {verb}, .is_namespaced = is_namespaced(call, chosen_kind(call))});
@@ -68,14 +72,52 @@ Task<Json> mark(Call& call, std::string verb, const char* option) {
   if (call.flag("all_namespaces")) {
     command.arguments.emplace_back("--all-namespaces");
   }
+  return command;
+}
+
+tool::Command mark_command(Call& call, const std::string& verb, const char* option) {
+  tool::Command command = selecting_command(call, verb);
   if (call.flag("overwrite")) {
     command.arguments.emplace_back("--overwrite");
   }
   for (std::string& argument : marks_of(call, option)) {
     command.arguments.push_back(std::move(argument));
   }
-  const tool::Output ran = co_await run(call, std::move(command));
+  return command;
+}
+
+Task<Json> mark(Call& call, std::string verb, const char* option) {
+  const tool::Output ran = co_await run(call, mark_command(call, verb, option));
   co_return outcomes_of(call, ran.out);
+}
+
+Json with_marks(const Call& call, Json object, const char* option) {
+  for (const auto& [key, value] : call.options().at(option).items()) {
+    if (value != Json(false)) {
+      object["metadata"][option][key] = value_of(key, value);
+    } else if (object.at("metadata").contains(option)) {
+      object.at("metadata").at(option).erase(key);
+    }
+  }
+  return object;
+}
+
+Task<Preview> preview_marks(Call& call, std::string verb, const char* option) {
+  const tool::Output ran = co_await run(call, on_server_only(mark_command(call, verb, option)));
+  const ObjectsByName live = co_await read_objects(call, selecting_command(call, "get"));
+  Preview preview = Preview::unchanged(outcomes_of(call, ran.out));
+  for (const auto& [name, object] : live) {
+    add_difference(call, name, object, with_marks(call, object, option), preview);
+  }
+  co_return preview;
+}
+
+Task<Preview> preview_label(Call& call) {
+  return preview_marks(call, "label", "labels");
+}
+
+Task<Preview> preview_annotate(Call& call) {
+  return preview_marks(call, "annotate", "annotations");
 }
 
 Task<Json> label(Call& call) {
@@ -86,15 +128,33 @@ Task<Json> annotate(Call& call) {
   return mark(call, "annotate", "annotations");
 }
 
-Task<Json> scale(Call& call) {
+tool::Command scale_command(Call& call) {
   const std::string object = object_of(call);
-  tool::Command command = command_of(
-      call,
-      {.name = "scale",
-       .words = {"scale", object, fmt::format("--replicas={}", call.integer_or("replicas", 0))},
-       .is_namespaced = is_namespaced(call, kind_of(object))});
-  const tool::Output ran = co_await run(call, std::move(command));
+  return command_of(call, {.name = "scale",
+                           .words = {"scale", object,
+                                     fmt::format("--replicas={}", call.integer_or("replicas", 0))},
+                           .is_namespaced = is_namespaced(call, kind_of(object))});
+}
+
+Task<Json> scale(Call& call) {
+  const tool::Output ran = co_await run(call, scale_command(call));
   co_return outcome_of(call, ran.out);
+}
+
+Task<Preview> preview_scale(Call& call) {
+  const tool::Output ran = co_await run(call, on_server_only(scale_command(call)));
+  tool::Command get = selecting_command(call, "get");
+  get.arguments.emplace_back("--subresource=scale");  // custom resources keep the count anywhere
+  get.arguments.emplace_back("--output=json");
+  const Json live = co_await read_json(call, std::move(get));
+  const std::int64_t before = number_at(live, "/spec/replicas");
+  const std::int64_t after = call.integer_or("replicas", 0);
+  Preview preview = Preview::unchanged(outcome_of(call, ran.out));
+  if (before != after) {
+    preview.verdict = Preview::Verdict::change;
+    preview.note = fmt::format("replicas: {} -> {}", before, after);
+  }
+  co_return preview;
 }
 
 std::vector<Option> marking_options(const char* option, std::string_view help) {
@@ -121,7 +181,9 @@ Function label_function() {
                       {{"outcome", "string", "\"labeled\", \"unlabeled\" or \"not labeled\""}})},
       .errors = with_errors({Code::kubernetes_not_found, Code::kubernetes_conflict,
                              Code::kubernetes_invalid, Code::kubernetes_type_unknown}),
-      .run = label};
+      .run = label,
+      .describe = describe_label,
+      .preview = if_permitted<preview_label>};
 }
 
 Function annotate_function() {
@@ -135,7 +197,9 @@ Function annotate_function() {
       .returns = {"table[]", "", object_fields({{"outcome", "string", "annotated"}})},
       .errors = with_errors({Code::kubernetes_not_found, Code::kubernetes_conflict,
                              Code::kubernetes_invalid, Code::kubernetes_type_unknown}),
-      .run = annotate};
+      .run = annotate,
+      .describe = describe_annotate,
+      .preview = if_permitted<preview_annotate>};
 }
 
 Function scale_function() {
@@ -148,7 +212,9 @@ Function scale_function() {
           .returns = table_with(object_fields({{"outcome", "string", "scaled"}})),
           .errors = with_errors(
               {Code::kubernetes_not_found, Code::kubernetes_type_unknown, Code::tool_output}),
-          .run = scale};
+          .run = scale,
+          .describe = describe_scale,
+          .preview = if_permitted<preview_scale>};
 }
 
 }  // namespace

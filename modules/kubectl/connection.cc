@@ -38,6 +38,9 @@ std::string version_in(const std::string& out) {
 }
 
 void add_kubeconfig(Call& call, tool::Command& command) {
+  if (call.is_dry_run()) {  // instead of ~/.kube/cache
+    command.env.emplace_back("KUBECACHEDIR", (call.host().run_folder / "kube-cache").string());
+  }
   if (!call.has("kubeconfig")) {
     return;
   }

@@ -4,6 +4,7 @@
 
 #include "modules/declaration.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/describe.h"
 
 namespace runbook::kubectl {
 
@@ -113,7 +114,8 @@ Function cp_function() {
       .errors = with_errors({Code::file_not_found, Code::kubernetes_not_found,
                              Code::kubernetes_exec_failed, Code::process_timed_out,
                              Code::secret_in_arguments}),
-      .run = copy};
+      .run = copy,
+      .describe = describe_cp};
 }
 
 }  // namespace runbook::kubectl

@@ -3,8 +3,10 @@
 #include <fmt/core.h>
 
 #include "modules/declaration.h"
+#include "modules/kubectl/describe.h"
 #include "modules/kubectl/manifests.h"
 #include "modules/kubectl/outcome.h"
+#include "modules/kubectl/preview.h"
 
 namespace runbook::kubectl {
 
@@ -32,7 +34,7 @@ Json encoded(const Json& data) {
 }
 
 // The cluster merges it: the other way of applying keeps a copy of the data in an annotation.
-Task<Json> create_secret(Call& call) {
+tool::Command secret_command(Call& call) {
   tool::Command command = command_of(call, {.name = "apply", .words = {"apply", "--server-side"}});
   if (call.flag("force_conflicts")) {
     command.arguments.emplace_back("--force-conflicts");
@@ -43,8 +45,18 @@ Task<Json> create_secret(Call& call) {
               {"type", call.text("type")},
               {"data", encoded(call.options().at("data"))}},
              command);
-  const tool::Output ran = co_await run(call, std::move(command));
+  return command;
+}
+
+Task<Json> create_secret(Call& call) {
+  const tool::Output ran = co_await run(call, secret_command(call));
   co_return outcome_of(call, ran.out);
+}
+
+Task<Preview> preview_secret(Call& call) {
+  Preview preview = co_await preview_manifests(call, secret_command(call));
+  preview.result = Json(preview.result.at(0));
+  co_return preview;
 }
 
 Task<Json> existing_namespace(Call& call) {
@@ -76,24 +88,50 @@ tool::Command command_with(Call& call, std::vector<std::string> words, const Jso
   return command;
 }
 
-Task<Json> create_namespace(Call& call) {
+struct NamespaceChange {
+  Json result;
+  std::optional<tool::Command> command{};  ///< none if the namespace is already as requested
+};
+
+NamespaceChange namespace_change(Call& call, const Json& found) {
   const std::string name = call.text("name");
   const Json metadata = metadata_of(call);
-  const Json found = co_await existing_namespace(call);
-  Json result{{"kind", "namespace"}, {"name", name}, {"outcome", "unchanged"}};
+  NamespaceChange change{
+      .result = {{"kind", "namespace"}, {"name", name}, {"outcome", "unchanged"}}};
   if (found.is_null()) {
     const Json object{{"apiVersion", "v1"}, {"kind", "Namespace"}, {"metadata", metadata}};
-    tool::Command command = command_with(call, {"create", "--filename=-"}, object);
-    co_await run(call, std::move(command));
-    result["outcome"] = "created";
+    change.command = command_with(call, {"create", "--filename=-"}, object);
+    change.result["outcome"] = "created";
   } else if (!has_all(found.at("metadata"), metadata)) {
     const Json patch{{"metadata", metadata}};
-    tool::Command command = command_with(
+    change.command = command_with(
         call, {"patch", "namespace/" + name, "--type=merge", "--patch-file=/dev/stdin"}, patch);
-    co_await run(call, std::move(command));
-    result["outcome"] = "configured";
+    change.result["outcome"] = "configured";
   }
-  co_return result;
+  return change;
+}
+
+Task<Json> create_namespace(Call& call) {
+  const Json found = co_await existing_namespace(call);
+  NamespaceChange change = namespace_change(call, found);
+  if (change.command) {
+    co_await run(call, std::move(*change.command));
+  }
+  co_return std::move(change.result);
+}
+
+Task<Preview> preview_namespace(Call& call) {
+  const Json found = co_await existing_namespace(call);
+  NamespaceChange change = namespace_change(call, found);
+  Preview preview = Preview::unchanged(std::move(change.result));
+  if (change.command) {
+    const ObjectsByName changed =
+        co_await read_objects(call, on_server_only(std::move(*change.command)));
+    for (const auto& [name, object] : changed) {
+      add_difference(call, name, found, object, preview);
+    }
+  }
+  co_return preview;
 }
 
 const Option kNameOption = positional({"name", Type::string, Required::yes, "name of the object"});
@@ -120,7 +158,9 @@ Function create_secret_function() {
           .errors = with_errors({Code::kubernetes_invalid, Code::kubernetes_conflict,
                                  Code::kubernetes_terminating, Code::kubernetes_not_found,
                                  Code::tool_output}),
-          .run = create_secret};
+          .run = create_secret,
+          .describe = describe_create_secret,
+          .preview = if_permitted<preview_secret>};
 }
 
 Function create_namespace_function() {
@@ -134,7 +174,9 @@ Function create_namespace_function() {
                                  {"name", "string"},
                                  {"outcome", "string", "created, configured or unchanged"}}),
           .errors = with_errors({Code::kubernetes_terminating, Code::kubernetes_invalid}),
-          .run = create_namespace};
+          .run = create_namespace,
+          .describe = describe_create_namespace,
+          .preview = if_permitted<preview_namespace>};
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "engine/io/process/last_lines.h"
 #include "modules/declaration.h"
 #include "modules/interruption.h"
+#include "modules/kubectl/describe.h"
 #include "modules/kubectl/diagnosis.h"
 #include "modules/kubectl/waiting.h"
 #include "modules/kubectl/words.h"
@@ -197,7 +198,8 @@ Function exec_function() {
            Code::secret_in_arguments, Code::tool_output, Code::json_invalid, Code::yaml_invalid}),
       .run = exec,
       .prepare = prepare_exec,
-      .probe = probe_exec};
+      .probe = probe_exec,
+      .describe = describe_exec};
 }
 
 }  // namespace runbook::kubectl

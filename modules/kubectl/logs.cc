@@ -126,6 +126,29 @@ Task<AttemptResult> follow_once(Call& call, Lines& lines,
   co_return AttemptResult{lines.result(ended), !found || *found || !lines.is_empty()};
 }
 
+/// A dry run does not follow a log: it only searches the existing lines for `until_line`.
+Task<Json> search_existing_lines(Call& call, Lines& lines) {
+  if (!lines.has_end()) {
+    abandon_step("would follow the logs until the containers exit or the timeout expires");
+  }
+  tool::Command command = logs_command(call, lines);
+  std::erase(command.arguments, "--follow");
+  command.timeout = call.duration_or("request_timeout", std::chrono::seconds{30});
+  std::optional<bool> found;
+  try {
+    found = co_await follow(call, std::move(command));
+  } catch (const Error& error) {
+    if (error.code != Code::kubernetes_not_ready && error.code != Code::kubernetes_not_found) {
+      throw;
+    }
+    abandon_step("would wait for the container to start: " + error.message);
+  }
+  if (!found.value_or(false)) {
+    abandon_step(fmt::format("no log line contains \"{}\" yet", call.text("until_line")));
+  }
+  co_return lines.result("line");
+}
+
 Task<Json> logs(Call& call) {
   if (call.has("until_line") && !call.flag("follow")) {
     refuse(Code::option_missing, "kubectl logs: until_line requires follow = true");
@@ -134,6 +157,9 @@ Task<Json> logs(Call& call) {
   if (!call.flag("follow")) {
     co_await tool::run(call, program(), logs_command(call, lines));
     co_return lines.result("end");
+  }
+  if (call.is_dry_run()) {
+    co_return co_await search_existing_lines(call, lines);
   }
   const auto timeout = call.duration_or("timeout", std::chrono::minutes{10});
   const auto deadline = call.host().loop.clock().steady() + timeout;

@@ -9,7 +9,9 @@
 #include "engine/base/id.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/describe.h"
 #include "modules/kubectl/outcome.h"
+#include "modules/kubectl/preview.h"
 #include "modules/kubectl/workload.h"
 
 namespace runbook::kubectl {
@@ -87,15 +89,31 @@ Json bound(Json patch, const Json& intent) {
   return patch;
 }
 
-Task<Json> patch(Call& call) {
+tool::Command patch_command(Call& call) {
   const std::string object = object_of(call);
   const std::string type = type_of(call.options());
+  return command_of(call, {.name = "patch",
+                           .words = {"patch", object, "--type=" + type, "--patch-file=/dev/stdin"},
+                           .is_namespaced = is_namespaced(call, kind_of(object))});
+}
+
+Task<Preview> preview_patch(Call& call) {
+  tool::Command command = on_server_only(patch_command(call));
+  command.input = dump_json(patch_of(call));
+  command.arguments.emplace_back("--output=json");
+  const Json live = co_await object_to_patch(call);
+  const Json patched = co_await read_json(call, std::move(command));
+  Preview preview = Preview::unchanged(identity_of(patched));
+  add_difference(call, full_name_of(patched), live, patched, preview);
+  preview.result["outcome"] = "patched";
+  preview.result["changed"] = preview.verdict == Preview::Verdict::change;
+  co_return preview;
+}
+
+Task<Json> patch(Call& call) {
   Json content = patch_of(call);
-  tool::Command command =
-      command_of(call, {.name = "patch",
-                        .words = {"patch", object, "--type=" + type, "--patch-file=/dev/stdin"},
-                        .is_namespaced = is_namespaced(call, kind_of(object))});
-  if (type == "json") {
+  tool::Command command = patch_command(call);
+  if (type_of(call.options()) == "json") {
     command.arguments.push_back("--field-manager=" +
                                 call.intent().at("manager").get<std::string>());
     content = bound(std::move(content), call.intent());
@@ -163,7 +181,9 @@ Function patch_function() {
                              Code::json_invalid, Code::tool_output}),
       .run = patch,
       .prepare = prepare_patch,
-      .probe = probe_patch};
+      .probe = probe_patch,
+      .describe = describe_patch,
+      .preview = if_permitted<preview_patch>};
 }
 
 }  // namespace runbook::kubectl

@@ -214,7 +214,8 @@ Function port_forward_function() {
                                  Code::secret_in_arguments}),
           .run = forward,
           .prepare = prepare_forward,
-          .probe = probe_forward};
+          .probe = probe_forward,
+          .executes_in_dry_run = true};
 }
 
 }  // namespace runbook::kubectl

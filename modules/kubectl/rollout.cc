@@ -5,6 +5,7 @@
 
 #include "modules/declaration.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/describe.h"
 #include "modules/kubectl/outcome.h"
 #include "modules/kubectl/progress.h"
 #include "modules/kubectl/revisions.h"
@@ -165,7 +166,8 @@ Function restart_function() {
       .identity = rollout_identity,
       .run = restart,
       .prepare = prepare_restart,
-      .probe = probe_restart};
+      .probe = probe_restart,
+      .describe = describe_restart};
 }
 
 Function undo_function() {
@@ -185,7 +187,8 @@ Function undo_function() {
           .identity = rollout_identity,
           .run = undo,
           .prepare = prepare_undo,
-          .probe = probe_undo};
+          .probe = probe_undo,
+          .describe = describe_undo};
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // Any other command of kubectl.
 
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/describe.h"
 #include "modules/passed_command.h"
 
 namespace runbook::kubectl {
@@ -22,6 +23,7 @@ Function run_function() {
   Function function = tool::run_function(with_namespace({}), with_errors({}));
   function.summary = "Runs any other kubectl command against the same cluster.";
   function.run = run_other;
+  function.describe = describe_run;
   return function;
 }
 

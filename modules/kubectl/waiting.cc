@@ -90,6 +90,10 @@ class Wait {
 
   /// Until the next look; throws where there will be none.
   Task<void> rest(Looked looked) {
+    if (call_.is_dry_run() && !looked.is_hopeless()) {
+      const std::string why = co_await why_of(looked);
+      abandon_step(fmt::format("would wait for {}: {}", goal_.aim, why));
+    }
     if (looked.is_hopeless() || clock_.steady() >= deadline_) {
       const Error error = co_await given_up(std::move(looked));
       throw error;

@@ -1,0 +1,315 @@
+#include "modules/helm/preview.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <sstream>
+#include <utility>
+
+#include "modules/declaration.h"
+#include "modules/helm/chart.h"
+#include "modules/helm/connection.h"
+#include "modules/helm/diff.h"
+#include "modules/helm/hiding.h"
+#include "modules/helm/record.h"
+#include "modules/kubectl/preview.h"
+#include "modules/kubectl/workload.h"
+
+namespace runbook::helm {
+
+namespace {
+
+using kubectl::add_note;
+using kubectl::ObjectsByName;
+using kubectl::text_at;
+
+/// The objects of a release in the cluster, before and after the upgrade.
+struct LiveComparison {
+  ObjectsByName before;
+  ObjectsByName after;
+  std::string conflict;  ///< why helm would reject the upgrade; empty if it would not
+};
+
+void note_change(Preview& preview, const std::string& line) {
+  preview.verdict = Preview::Verdict::change;
+  add_note(preview, line);
+}
+
+bool is_kept_by_policy(const Json& object) {
+  return text_at(object, "/metadata/annotations/helm.sh~1resource-policy") == "keep";
+}
+
+bool uses_server_side_apply(const Json& record) {
+  return text_at(record, "/apply_method") == "ssa";
+}
+
+/// Returns a kubectl command that reads `input`. Each object names its own namespace.
+tool::Command kubectl_with_input(Call& call, std::vector<std::string> words, std::string input) {
+  words.emplace_back("--filename=-");
+  tool::Command command =
+      kubectl::command_of(call, {.name = words.front(), .words = words, .is_namespaced = false});
+  command.input = std::move(input);
+  command.logged = tool::Logged::nothing;
+  return command;
+}
+
+/// Returns the record's objects as helm sends them: with its ownership metadata, and with the
+/// release's namespace as the default. kubectl parses them, because it reads YAML 1.1 as helm does.
+Task<std::vector<Json>> objects_as_sent(Call& call, Json record) {
+  std::vector<Json> objects;
+  if (objects_of(record).empty()) {
+    co_return objects;
+  }
+  std::vector<std::string> words{"annotate",
+                                 "--local",
+                                 "--overwrite",
+                                 "--output=json",
+                                 "meta.helm.sh/release-name=" + call.text("release"),
+                                 "meta.helm.sh/release-namespace=" + call.text("namespace")};
+  tool::Command command = kubectl_with_input(call, std::move(words), text_at(record, "/manifest"));
+  tool::expect_json(command);
+  const tool::Output ran = co_await kubectl::run(call, std::move(command));
+  std::istringstream lines(ran.out);
+  std::string document;
+  for (std::string line; std::getline(lines, line);) {
+    document += line;
+    if (line != "}") {  // kubectl prints one indented document per object
+      continue;
+    }
+    Json object = parse_json(std::exchange(document, {}), "the output of kubectl annotate");
+    object["metadata"]["labels"]["app.kubernetes.io/managed-by"] = "Helm";
+    if (text_at(object, "/metadata/namespace").empty()) {
+      object["metadata"]["namespace"] = call.text("namespace");
+    }
+    objects.push_back(std::move(object));
+  }
+  if (objects.empty() || !document.empty()) {
+    refuse(Code::tool_output, "kubectl annotate did not print the objects of the release");
+  }
+  co_return objects;
+}
+
+/// Passes the objects to kubectl, and returns those that it prints.
+Task<ObjectsByName> ask_about(Call& call, std::vector<std::string> words,
+                              std::vector<Json> objects) {
+  if (objects.empty()) {
+    co_return ObjectsByName();
+  }
+  const Json list{{"apiVersion", "v1"}, {"kind", "List"}, {"items", std::move(objects)}};
+  tool::Command command = kubectl_with_input(call, std::move(words), dump_json(list));
+  co_return co_await kubectl::read_objects(call, std::move(command));
+}
+
+Task<ObjectsByName> apply_as_helm(Call& call, std::vector<Json> objects, bool forces) {
+  std::vector<std::string> words{"apply", "--dry-run=server", "--server-side",
+                                 "--field-manager=helm"};
+  if (forces) {
+    words.emplace_back("--force-conflicts");
+  }
+  return ask_about(call, std::move(words), std::move(objects));
+}
+
+/// The cluster drops the namespace that objects_as_sent() gives to a cluster-scoped object.
+bool is_live(const ObjectsByName& live, Json object) {
+  if (live.contains(kubectl::full_name_of(object))) {
+    return true;
+  }
+  object.at("metadata").erase("namespace");
+  return live.contains(kubectl::full_name_of(object));
+}
+
+Task<LiveComparison> compare_with_cluster(Call& call, const UpgradePlan& plan) {
+  const std::vector<Json> wanted = co_await objects_as_sent(call, plan.planned);
+  std::vector<Json> all = co_await objects_as_sent(call, plan.deployed);
+  all.insert(all.end(), wanted.begin(), wanted.end());
+  ObjectsByName distinct;
+  std::erase_if(all, [&distinct](const Json& object) {
+    return !distinct.emplace(kubectl::full_name_of(object), nullptr).second;
+  });
+  std::vector<std::string> get{"get", "--ignore-not-found"};
+  LiveComparison comparison;
+  comparison.before = co_await ask_about(call, std::move(get), std::move(all));
+  std::vector<Json> existing;
+  for (const Json& object : wanted) {
+    if (is_live(comparison.before, object)) {
+      existing.push_back(object);
+    } else {  // its namespace may be missing too, so the cluster cannot be asked
+      comparison.after[kubectl::full_name_of(object)] = object;
+    }
+  }
+  const bool may_conflict = uses_server_side_apply(plan.deployed) && !call.flag("force_conflicts");
+  ObjectsByName applied;
+  try {
+    applied = co_await apply_as_helm(call, existing, !may_conflict);
+  } catch (const Error& error) {
+    if (error.code != Code::kubernetes_conflict || error.transient) {
+      throw;
+    }
+    comparison.conflict = error.message;
+  }
+  if (!comparison.conflict.empty()) {
+    applied = co_await apply_as_helm(call, existing, true);
+  }
+  comparison.after.merge(applied);
+  std::erase_if(comparison.before, [&comparison](const auto& entry) {
+    return !comparison.after.contains(entry.first) && is_kept_by_policy(entry.second);
+  });
+  co_return comparison;
+}
+
+ObjectsByName recorded_objects(const Json& record) {
+  ObjectsByName objects;
+  for (const Json& object : objects_of(record)) {
+    objects[kubectl::full_name_of(object)] = object;
+  }
+  return objects;
+}
+
+void add_differences(const Call& call, const UpgradePlan& plan, ObjectsByName before,
+                     ObjectsByName after, Preview& preview) {
+  std::vector<Json> all = joined(objects_of(plan.deployed, true), objects_of(plan.planned, true));
+  for (const auto& [name, object] : before) {
+    all.push_back(object);
+    after.try_emplace(name);
+  }
+  const HiddenSecrets hidden(all);
+  const auto hide = [&hidden](const Json& object) { return hidden.in_object(object); };
+  for (const auto& [name, object] : after) {
+    kubectl::add_difference(call, name, before[name], object, preview, hide);
+  }
+}
+
+/// Returns whether the new revision omits a field of an object in the deployed one.
+bool drops_fields(const ObjectsByName& before, const ObjectsByName& after) {
+  return std::ranges::any_of(before, [&after](const auto& entry) {
+    const auto now = after.find(entry.first);
+    return now != after.end() &&
+           std::ranges::any_of(Json::diff(entry.second, now->second),
+                               [](const Json& change) { return change.at("op") == "remove"; });
+  });
+}
+
+/// Adds the changes to the release's objects. If the live objects cannot be compared and nothing
+/// else changes, the verdict becomes unknown.
+Task<void> add_object_changes(Call& call, const UpgradePlan& plan, Preview& preview) {
+  std::optional<LiveComparison> live;
+  try {
+    live = co_await compare_with_cluster(call, plan);
+  } catch (const Error& error) {  // helm's own requests may still succeed
+    add_note(preview, "cannot compare with the live objects: " + error.message);
+    if (preview.verdict == Preview::Verdict::unchanged) {
+      preview.verdict = Preview::Verdict::unknown;
+    }
+  }
+  if (live) {
+    add_differences(call, plan, std::move(live->before), std::move(live->after), preview);
+  }
+  if (live && !live->conflict.empty()) {
+    note_change(preview, "warning: helm will reject this upgrade unless force_conflicts = true: " +
+                             live->conflict);
+  }
+  ObjectsByName before = recorded_objects(plan.deployed);
+  ObjectsByName after = recorded_objects(plan.planned);
+  // A server-side dry run does not remove the fields that a client-side apply has set.
+  const bool is_incomplete = !uses_server_side_apply(plan.deployed) && drops_fields(before, after);
+  if (before == after) {
+    co_return;
+  }
+  if (!live || is_incomplete) {
+    note_change(preview, "the diff includes a comparison with the last deployed revision");
+    add_differences(call, plan, std::move(before), std::move(after), preview);
+  } else if (preview.verdict == Preview::Verdict::unchanged) {
+    note_change(preview, "the release's manifest changes, but the live objects already match it");
+  }
+}
+
+Json recorded_values(const Json& record) {
+  const Json values = kubectl::at_path(record, "/config");
+  return values.is_null() ? Json::object() : values;
+}
+
+/// Adds the changes to the release itself, to its CRDs, and the hooks.
+void add_release_changes(const Call& call, const UpgradePlan& plan, Preview& preview) {
+  if (plan.is_install) {
+    note_change(preview, "installs " + chart_of(plan.planned));
+  } else if (plan.history.back().status != "deployed") {
+    note_change(preview, "the latest revision is " + plan.history.back().status);
+  } else if (chart_of(plan.deployed) != chart_of(plan.planned)) {
+    note_change(preview,
+                fmt::format("chart: {} -> {}", chart_of(plan.deployed), chart_of(plan.planned)));
+  } else if (recorded_values(plan.deployed) != recorded_values(plan.planned)) {
+    note_change(preview, "the release's values change");
+  }
+  for (const std::string& line : plan.crds.changes) {
+    note_change(preview, line);
+  }
+  for (const std::string& line : plan.crds.warnings) {
+    add_note(preview, line);
+  }
+  if (!flag_is(call, "no-hooks", true)) {
+    for (const std::string& hook :
+         hooks_of(plan.planned, plan.is_install ? "-install" : "-upgrade")) {
+      note_change(preview, "runs the hook " + hook);
+    }
+  }
+}
+
+Json predicted_upgrade(const Call& call, const UpgradePlan& plan) {
+  const bool is_first = std::ranges::none_of(plan.history, [](const Revision& release) {
+    return release.status == "deployed" || release.status == "superseded";
+  });
+  Json result{{"release", call.text("release")},
+              {"namespace", call.text("namespace")},
+              {"revision", plan.history.empty() ? 1 : plan.history.back().revision + 1},
+              {"status", "deployed"},
+              {"chart", chart_of(plan.planned)},
+              {"app_version", app_version_of(plan.planned)},
+              {"installed", is_first}};
+  if (!plan.crds.outdated.empty()) {
+    result["outdated_crds"] = plan.crds.outdated;
+  }
+  return result;
+}
+
+}  // namespace
+
+Task<Preview> preview_upgrade(Call& call) {
+  const UpgradePlan plan = co_await plan_upgrade(call);
+  Preview preview = Preview::unchanged(predicted_upgrade(call, plan));
+  add_release_changes(call, plan, preview);
+  co_await add_object_changes(call, plan, preview);
+  co_return preview;
+}
+
+Task<Preview> preview_uninstall(Call& call) {
+  const std::vector<Revision> history = co_await history_of(call);
+  const Revision newest = history.empty() ? Revision() : history.back();
+  if (newest.is_pending()) {
+    throw pending_error(call, Code::helm_pending, newest).with_transient();
+  }
+  const bool is_uninstalled = newest.status == "uninstalled";
+  const bool is_gone = history.empty() || (is_uninstalled && call.flag("keep_history"));
+  Json result{{"release", call.text("release")},
+              {"namespace", call.text("namespace")},
+              {"was_there", !is_gone}};
+  if (is_gone) {
+    co_return Preview::unchanged(std::move(result));
+  }
+  Preview preview = Preview::change();
+  preview.result = std::move(result);
+  if (!is_uninstalled) {
+    const Json record = co_await record_of(call, newest);
+    for (const Json& object : objects_of(record)) {
+      add_note(preview, (is_kept_by_policy(object) ? "keeps " : "deletes ") + object_name(object));
+    }
+    for (const std::string& hook : hooks_of(record, "-delete")) {
+      add_note(preview, "runs the hook " + hook);
+    }
+  }
+  if (!call.flag("keep_history")) {
+    add_note(preview, "deletes the release's history");
+  }
+  co_return preview;
+}
+
+}  // namespace runbook::helm
