@@ -49,7 +49,7 @@ test('vault in a dry run', async (t) => {
   });
 
   await t.test('run executes only reads', async () => {
-    await plan(0, `assert(server:run('GET', 'secret/data/web').value.data.data.dsn == old)`);
+    await plan(0, `assert(server:run('GET', 'secret/data/web').value.data.data.dsn == server:get('secret/web').data.dsn)`);
     await plan(4, `server:run('POST', 'secret/data/web', { json = { data = { dsn = new } } })`);
   });
 
