@@ -66,4 +66,11 @@ end
 
 globals.type = type_of_known
 globals.pcall = uncatching(pcall)
+local raw_xpcall = xpcall
+globals.xpcall = function(fn, handler, ...)
+  return raw_xpcall(fn, function(problem)
+    unless_unknown(false, problem)
+    return handler(problem)
+  end, ...)
+end
 writable(coroutine).resume = uncatching(coroutine.resume)
