@@ -10,11 +10,13 @@
 #include "engine/base/file.h"
 #include "engine/base/shown_text.h"
 #include "modules/declaration.h"
+#include "modules/terraform/apply_intent.h"
 #include "modules/terraform/approval.h"
 #include "modules/terraform/doubt.h"
 #include "modules/terraform/plan.h"
 #include "modules/terraform/plan_changes.h"
 #include "modules/terraform/plan_variables.h"
+#include "modules/terraform/preview.h"
 #include "modules/terraform/progress.h"
 #include "modules/terraform/state.h"
 #include "modules/terraform/unsaved_state.h"
@@ -226,19 +228,6 @@ Task<Json> apply_plan(Call& call, const SavedPlan& plan) {
       .with_effect(EffectDone::none);
 }
 
-Json result_of(const Json& intent) {
-  return {{"add", intent.at("add")},
-          {"change", intent.at("change")},
-          {"destroy", intent.at("destroy")},
-          {"plan", intent.at("plan")},
-          {"left", intent.value("left", Json())}};
-}
-
-std::optional<SavedPlan> applied_plan(Call& call, const Json& intent) {
-  const Json& id = intent.at("applied");
-  return id.is_null() ? std::nullopt : find_plan(call, id.get<std::string>());
-}
-
 /// Plans that were begun are no longer needed once the whole is applied, and they hold secrets.
 void forget_plans(Call& call, const Json& intent) {
   const std::optional<SavedPlan> asked = find_plan(call, intent.at("plan").get<std::string>());
@@ -248,13 +237,6 @@ void forget_plans(Call& call, const Json& intent) {
       std::filesystem::remove(plan.file());
     }
   }
-}
-
-Json planned_warnings(Call& call, const Json& intent) {
-  const std::optional<SavedPlan> asked = find_plan(call, intent.at("plan").get<std::string>());
-  const Json shown = asked ? asked->shown() : Json::object();
-  return {{"failed_checks", shown.value("failed_checks", Json::array())},
-          {"warnings", shown.value("warnings", Json::array())}};
 }
 
 Task<Json> run_apply(Call& call) {
@@ -368,7 +350,9 @@ Function apply_function() {
           .identity = apply_identity,
           .run = run_apply,
           .prepare = prepare_apply,
-          .probe = probe_apply};
+          .probe = probe_apply,
+          .describe = [](Call& call) { return describe_command(call, {"apply"}); },
+          .preview = [](Call& call) { return preview_apply(call, prepare_apply); }};
 }
 
 Function destroy_function() {
@@ -383,7 +367,9 @@ Function destroy_function() {
           .identity = apply_identity,
           .run = run_apply,
           .prepare = prepare_destroy,
-          .probe = probe_apply};
+          .probe = probe_apply,
+          .describe = [](Call& call) { return describe_command(call, {"destroy"}); },
+          .preview = [](Call& call) { return preview_apply(call, prepare_destroy); }};
 }
 
 }  // namespace runbook::terraform

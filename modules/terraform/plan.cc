@@ -163,7 +163,8 @@ Function plan_function() {
            {"destroy", "integer", "number of resources to destroy, including replacements"},
            {"empty", "boolean", "true if the plan has no changes"}}),
       .errors = with_errors({Code::terraform_locked, Code::terraform_state_unsaved}),
-      .run = plan};
+      .run = plan,
+      .executes_in_dry_run = true};
 }
 
 }  // namespace runbook::terraform

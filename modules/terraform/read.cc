@@ -13,7 +13,7 @@ namespace runbook::terraform {
 namespace {
 
 Task<Json> connect(Call& call) {
-  co_await make_ready(call);
+  co_await initialise_once(call);
   co_return Json{{"program", call.text("program")},
                  {"backend", backend_of(call)},
                  {"workspace", call.text("workspace")}};

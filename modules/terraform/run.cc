@@ -4,6 +4,7 @@
 
 #include "modules/passed_command.h"
 #include "modules/terraform/diagnosis.h"
+#include "modules/terraform/preview.h"
 #include "modules/terraform/unsaved_state.h"
 #include "modules/terraform/variables.h"
 #include "modules/terraform/workspace.h"
@@ -44,6 +45,9 @@ Function run_function() {
   Function function = tool::run_function(with_variables({}), with_errors({Code::option_missing}));
   function.summary = "Runs any other terraform command in the same workspace.";
   function.run = run_other;
+  function.describe = [](Call& call) {
+    return describe_command(call, call.options().at("argv").get<std::vector<std::string>>());
+  };
   return function;
 }
 

@@ -20,6 +20,15 @@ fs::path plans_folder(Call& call) {
   return call.host().run_folder / "files" / "terraform";
 }
 
+/// A resumed dry run also reads the plans of the real run.
+std::vector<fs::path> readable_plans_folders(Call& call) {
+  std::vector<fs::path> folders{plans_folder(call)};
+  if (call.is_dry_run()) {
+    folders.push_back(call.host().runs_folder / call.host().run_id / "files" / "terraform");
+  }
+  return folders;
+}
+
 /// The same for all attempts: "FINGERPRINT.ATTEMPT STEP" without the attempt.
 std::string own_name(const Call& call) {
   std::string name = call.origin().call;
@@ -73,7 +82,7 @@ bool SavedPlan::was_killed() const {
 SavedPlan new_plan(Call& call) {
   const std::string name = own_name(call);
   for (const SavedPlan& plan : saved_plans(call)) {
-    if (plan.about.at("call") == name) {
+    if (!call.is_dry_run() && plan.about.at("call") == name) {
       fs::remove(plan.file());
     }
   }
@@ -92,6 +101,9 @@ SavedPlan keep_plan(Call& call, const SavedPlan& made, Json about) {
   make_private_directory(kept.folder);
   write_file_atomically(kept.folder / "about.json", dump_json(kept.about));
   fs::rename(made.file(), kept.file());
+  if (call.is_dry_run()) {
+    return kept;  // older plans belong to real runs, and run_folder is not among those
+  }
   for (const SavedPlan& plan : saved_plans(call)) {
     if (is_stale(plan, kept)) {
       fs::remove(plan.file());
@@ -102,19 +114,26 @@ SavedPlan keep_plan(Call& call, const SavedPlan& made, Json about) {
 }
 
 std::optional<SavedPlan> find_plan(Call& call, const std::string& id) {
-  const fs::path folder = plans_folder(call) / id;
-  if (id.empty() || id.find('/') != std::string::npos || !fs::exists(folder / "about.json")) {
+  if (id.empty() || id.find('/') != std::string::npos) {
     return std::nullopt;
   }
-  return SavedPlan{folder, parse_json(read_file(folder / "about.json"), "about.json of a plan")};
+  for (const fs::path& plans : readable_plans_folders(call)) {
+    const fs::path about = plans / id / "about.json";
+    if (fs::exists(about)) {
+      return SavedPlan{plans / id, parse_json(read_file(about), "about.json of a plan")};
+    }
+  }
+  return std::nullopt;
 }
 
 std::vector<SavedPlan> saved_plans(Call& call) {
   std::vector<SavedPlan> plans;
   std::error_code absent;
-  for (const auto& entry : fs::directory_iterator(plans_folder(call), absent)) {
-    if (auto plan = find_plan(call, entry.path().filename())) {
-      plans.push_back(std::move(*plan));
+  for (const fs::path& folder : readable_plans_folders(call)) {
+    for (const auto& entry : fs::directory_iterator(folder, absent)) {
+      if (auto plan = find_plan(call, entry.path().filename())) {
+        plans.push_back(std::move(*plan));
+      }
     }
   }
   return plans;

@@ -1,5 +1,5 @@
 -- Beside the primitives: a handle for a workspace, which declares its state as a target of the run, and approves plans.
--- luacheck: read globals gate log
+-- luacheck: read globals gate log situation
 local M, handles = ...
 
 --- @class terraform.WorkspaceOptions
@@ -79,6 +79,8 @@ for _, name in ipairs { 'plan', 'apply', 'destroy' } do
     local result = primitive(...)
     if not result then -- marked as done by the operator
       return nil
+    elseif situation().dry_run then -- the preview lists them; those of a skipped apply are unknown
+      return result
     end
     for _, line in ipairs(result.failed_checks or {}) do
       log('warning: failed ' .. line)
@@ -106,6 +108,9 @@ function Workspace.approve(infra, planned, options)
     text = options.text,
     show = shown(planned),
   })
+  if situation().dry_run then -- reading an assumed answer would make all later calls uncertain
+    answer = { by = '(approver)', at = planned.at }
+  end
   return handles.over(planned, { approved = { by = answer.by, at = answer.at, plan = planned.id }, asked = options })
 end
 

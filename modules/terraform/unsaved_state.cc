@@ -15,8 +15,16 @@ namespace {
 
 constexpr std::size_t kLargestState = std::size_t{1} << 30;
 
+/// A plan without the state in `file` would be wrong, and a dry run must not push or move it.
+void abandon_if_dry_run(const Call& call, const fs::path& file) {
+  if (call.is_dry_run()) {
+    abandon_step(fmt::format("the run would first recover the unsaved state in {}", file.string()));
+  }
+}
+
 /// Stores the state that stands in `file`, which goes then.
 Task<void> push_state(Call& call, fs::path file) {
+  abandon_if_dry_run(call, file);
   tool::Command command = command_of(call, {"state", "push", file.string()});
   try {
     co_await run_with_variables(call, std::move(command));
@@ -79,6 +87,7 @@ Task<void> store_unsaved_state(Call& call) {
       was_printed = true;
     }
     if (fs::exists(file) && may_have_left(plan, file)) {
+      abandon_if_dry_run(call, file);
       applied = plan;
       restrict_to_owner(file);  // the shell around terraform may have been killed first
     }

@@ -4,16 +4,14 @@
 
 #include <algorithm>
 #include <map>
-#include <sstream>
 
 #include "engine/base/file.h"
 #include "engine/base/shown_text.h"
-#include "engine/base/suggestion.h"
 #include "engine/io/http/http_url.h"
 #include "modules/declaration.h"
-#include "modules/terraform/configuration.h"
 #include "modules/terraform/diagnosis.h"
 #include "modules/terraform/hints.h"
+#include "modules/terraform/sandbox.h"
 #include "modules/terraform/variables.h"
 
 namespace runbook::terraform {
@@ -21,8 +19,6 @@ namespace runbook::terraform {
 namespace fs = std::filesystem;
 
 namespace {
-
-constexpr std::string_view kDefault = "default";
 
 std::string version_in(const std::string& out) {
   const std::size_t at = out.find(" v");  // Terraform v1.5.7, OpenTofu v1.9.1
@@ -39,49 +35,6 @@ tool::Tool tool_called(std::string_view name, std::string_view install) {
           // Options of the person's own; a log that prints secrets.
           .unset = tool::inherited({"TF_CLI_ARGS", "TF_LOG"}),
           .grace = std::chrono::minutes(10)};
-}
-
-const Json& backend_options(const Call& call) {
-  static const Json none = Json::object();
-  return call.has("backend") ? call.options().at("backend") : none;
-}
-
-tool::Command command_in(Call& call, std::string_view workspace, std::vector<std::string> words) {
-  tool::Command command{.name = words.front(), .cwd = folder_of(call)};
-  command.arguments = std::move(words);
-  tool::add_environment(call, command);
-  command.env.emplace_back("TF_WORKSPACE", workspace);
-  if (call.has("backend")) {
-    command.env.emplace_back("TF_DATA_DIR", data_folder(call).string());
-  }
-  command.timeout = call.duration_or("timeout", std::chrono::milliseconds{0});
-  return command;
-}
-
-std::vector<std::string> workspaces_in(const std::string& out) {
-  std::vector<std::string> names;
-  std::istringstream lines(out);
-  for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with("* ") || line.starts_with("  ")) {
-      names.push_back(line.substr(2));
-    }
-  }
-  return names;
-}
-
-// Any command in a workspace that does not exist creates it: so it is looked for from `default`.
-Task<void> require_workspace(Call& call) {
-  const std::string wanted = call.text("workspace");
-  tool::Command command = command_in(call, kDefault, {"workspace", "list"});
-  command.logged = tool::Logged::nothing;
-  const tool::Output ran = co_await run_with_variables(call, std::move(command));
-  const std::vector<std::string> there = workspaces_in(ran.out);
-  if (std::ranges::find(there, wanted) == there.end()) {
-    refuse(Code::terraform_workspace,
-           fmt::format("workspace \"{}\" does not exist in {}; available workspaces: {}{}", wanted,
-                       backend_of(call), fmt::join(there, ", "), did_you_mean(wanted, there)),
-           "correct the workspace or backend option; to create the workspace, set create = true");
-  }
 }
 
 /// A URL without its user and its query; what is none, as consul's "host:8500", as it is.
@@ -113,41 +66,6 @@ std::string place_of(const Json& config) {
   }
   return place;
 }
-
-/// Runs init. Returns false if `tolerates_absence` and the backend has no such workspace; the
-/// backend is configured by then, so its workspaces can be listed.
-Task<bool> init_in(Call& call, std::string workspace, bool tolerates_absence) {
-  std::vector<std::string> words{"init", "-input=false", "-no-color"};
-  for (const auto& [key, value] : backend_options(call).items()) {
-    if (value.is_structured()) {
-      refuse(Code::option_invalid,
-             fmt::format("backend: {} must be a string, a number or a boolean", key));
-    }
-    const std::string text = value.is_string() ? value.get<std::string>() : value.dump();
-    words.push_back(fmt::format("-backend-config={}={}", key, text));
-  }
-  tool::Command command = command_in(call, workspace, std::move(words));
-  command.logged = tool::Logged::nothing;
-  command.accepted = {0, 1};
-  // A provider cache that several directories share supports only one init at a time.
-  co_await call.lease("terraform/init", std::chrono::minutes(10));
-  const tool::Output ran = co_await run_with_variables(call, std::move(command));
-  call.give_back_leases();
-  if (ran.exit != 0 && !(tolerates_absence && lacks_workspace(ran.err))) {
-    throw tool_of(call).diagnose({call.text("program") + " init", ran.out, ran.err, ran.exit});
-  }
-  if (!backend_options(call).empty() && !fs::exists(data_folder(call) / "terraform.tfstate")) {
-    refuse(Code::terraform_backend,  // terraform only warns, and keeps the state in the folder
-           "the recipe sets the backend option, but the .tf files have no backend block",
-           "add a block such as terraform { backend \"s3\" {} }, or remove the backend option");
-  }
-  co_return ran.exit == 0;
-}
-
-struct Initialised {
-  /// By program, data directory and workspace: a digest of the variables that init was given.
-  std::map<std::string, std::string> variables;
-};
 
 struct Versions {
   std::map<std::string, std::string> by_program_and_path;
@@ -222,6 +140,11 @@ std::vector<Code> with_errors(std::vector<Code> own) {
        Code::process_timed_out, Code::secret_in_arguments, Code::option_invalid});
 }
 
+const Json& backend_options(const Call& call) {
+  static const Json none = Json::object();
+  return call.has("backend") ? call.options().at("backend") : none;
+}
+
 fs::path folder_of(Call& call) {
   return call.has("cwd") ? fs::path(call.text("cwd")) : call.host().root;
 }
@@ -236,8 +159,37 @@ fs::path data_folder(Call& call) {
   return folder_of(call) / (own == nullptr ? ".terraform" : own);
 }
 
+fs::path active_data_folder(Call& call) {
+  return call.is_dry_run() ? sandbox_of(call).data() : data_folder(call);
+}
+
+tool::Command command_in(Call& call, std::string_view workspace, std::vector<std::string> words) {
+  tool::Command command{.name = words.front(), .cwd = folder_of(call)};
+  command.arguments = std::move(words);
+  tool::add_environment(call, command);
+  command.env.emplace_back("TF_WORKSPACE", workspace);
+  if (call.has("backend") || call.is_dry_run()) {
+    command.env.emplace_back("TF_DATA_DIR", active_data_folder(call).string());
+  }
+  if (call.is_dry_run()) {
+    std::erase_if(command.unset, [](const std::string& name) {
+      return name == "TF_DATA_DIR" || name == "TF_WORKSPACE";
+    });
+    if (const fs::path& mirror = sandbox_of(call).mirror; !mirror.empty()) {
+      command.cwd = mirror;
+    }
+  }
+  command.timeout = call.duration_or("timeout", std::chrono::milliseconds{0});
+  return command;
+}
+
 tool::Command command_of(Call& call, std::vector<std::string> words) {
-  return command_in(call, call.text("workspace"), std::move(words));
+  const std::string workspace = call.text("workspace");
+  if (call.is_dry_run() && sandbox_of(call).missing_workspaces.contains(workspace)) {
+    abandon_step(fmt::format(
+        "workspace \"{}\" does not exist yet, and a dry run does not create it", workspace));
+  }
+  return command_in(call, workspace, std::move(words));
 }
 
 std::string typed(Call& call) {
@@ -273,7 +225,7 @@ Task<bool> has_version(Call& call, std::string_view range) {
       call.text("program") + call.options().value(Json::json_pointer("/env/PATH"), Json()).dump();
   auto& known = call.host().of_session<Versions>().by_program_and_path;
   if (!known.contains(key)) {
-    tool::Command command = command_of(call, {"version"});
+    tool::Command command = command_in(call, call.text("workspace"), {"version"});
     command.logged = tool::Logged::nothing;
     const tool::Output ran = co_await run(call, std::move(command));
     known[key] = version_in(ran.out);
@@ -283,42 +235,15 @@ Task<bool> has_version(Call& call, std::string_view range) {
 }
 
 std::string lock_timeout(const Call& call) {
+  if (call.is_dry_run()) {
+    return "-lock=false";
+  }
   const auto timeout = call.duration_or("lock_timeout", std::chrono::minutes(1));
   return fmt::format("-lock-timeout={}ms", timeout.count());
 }
 
-Task<void> initialise(Call& call) {
-  const std::string wanted = call.text("workspace");
-  // A `cloud` block rejects any other workspace, and checks TF_WORKSPACE itself.
-  if (wanted == kDefault || call.flag("create") ||
-      read_configuration(folder_of(call)).has_cloud_block) {
-    co_await init_in(call, wanted, false);
-    co_return;
-  }
-  // Init creates a missing workspace, so it starts in `default`. The `remote` backend with a prefix
-  // has none.
-  const bool has_default = co_await init_in(call, std::string(kDefault), true);
-  co_await require_workspace(call);
-  if (!has_default) {
-    co_await init_in(call, wanted, false);
-  }
-}
-
-Task<void> make_ready(Call& call) {
-  const std::string key = fmt::format("{}\n{}\n{}", call.text("program"),
-                                      data_folder(call).string(), call.text("workspace"));
-  const std::vector<std::string> init{"init"};
-  const Variables variables = co_await variables_for(call, init);
-  const std::string digest = to_hex(sha256(Json(variables.files).dump() + variables.assignments));
-  auto& done = call.host().of_session<Initialised>().variables;
-  if (!done.contains(key) || done.at(key) != digest) {
-    co_await initialise(call);
-    done[key] = digest;
-  }
-}
-
 std::string backend_of(Call& call) {
-  const fs::path found = data_folder(call) / "terraform.tfstate";
+  const fs::path found = active_data_folder(call) / "terraform.tfstate";
   if (!fs::exists(found)) {
     const fs::path state = folder_of(call).lexically_relative(call.host().root);
     return "local " + (state / "terraform.tfstate").lexically_normal().string();

@@ -6,6 +6,9 @@
 
 namespace runbook::terraform {
 
+/// The workspace that most backends always have.
+constexpr std::string_view kDefault = "default";
+
 /// Returns terraform as modules/tool.h runs it.
 const tool::Tool& terraform();
 /// Returns OpenTofu as modules/tool.h runs it.
@@ -21,14 +24,21 @@ std::vector<Option> with_variables(std::vector<Option> own);
 /// Returns `own` and the errors with which every command may end.
 std::vector<Code> with_errors(std::vector<Code> own);
 
+/// Returns the option `backend`, or an empty object.
+const Json& backend_options(const Call& call);
 /// Returns the folder of the configuration: `cwd`, else the project root.
 std::filesystem::path folder_of(Call& call);
 
 /// Returns terraform's data directory. Each value of the option `backend` has its own, so the
 /// user's .terraform stays as it is.
 std::filesystem::path data_folder(Call& call);
+/// Returns the data directory that commands use: in a dry run, a temporary copy (sandbox.h).
+std::filesystem::path active_data_folder(Call& call);
 
-/// Returns terraform COMMAND WORDS… in that folder and workspace. Throws as add_environment().
+/// Returns terraform WORDS… in the given workspace. Throws as add_environment().
+tool::Command command_in(Call& call, std::string_view workspace, std::vector<std::string> words);
+/// Returns terraform COMMAND WORDS… in that folder and workspace. Throws as add_environment(). In a
+/// dry run, abandons the step if the command would create the workspace.
 tool::Command command_of(Call& call, std::vector<std::string> words);
 /// Runs the command as tool::run() does.
 Task<tool::Output> run(Call& call, tool::Command command);
@@ -39,7 +49,8 @@ Task<bool> has_version(Call& call, std::string_view range);
 /// Returns what people type before a command in this workspace: "cd infra && TF_WORKSPACE=staging
 /// terraform".
 std::string typed(Call& call);
-/// Returns the flag for the option `lock_timeout`: "-lock-timeout=60000ms".
+/// Returns the flag for the option `lock_timeout`: "-lock-timeout=60000ms". A dry run takes no
+/// lock.
 std::string lock_timeout(const Call& call);
 
 /// Runs terraform init, and verifies that the workspace exists. It never moves or abandons a state.
@@ -48,6 +59,8 @@ std::string lock_timeout(const Call& call);
 /// and `create` is not set; and as run() and Call::lease().
 Task<void> initialise(Call& call);
 /// Calls initialise() once per session, and again if the variables that init reads have changed.
+Task<void> initialise_once(Call& call);
+/// Calls initialise_once() and require_current_configuration().
 Task<void> make_ready(Call& call);
 
 /// Returns the backend and its place, without credentials: "s3 states/infra.tfstate". REQUIRES:

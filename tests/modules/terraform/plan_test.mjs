@@ -1,0 +1,112 @@
+// Dry runs with the real terraform and its local provider. Run it in a network namespace with only loopback.
+import assert from 'node:assert/strict';
+import * as fs from 'node:fs';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Project, cache, top } from '../../conformance/project.mjs';
+
+const GATE = ['--approve', 'approve infrastructure'];
+const CONFIGURATION = `
+variable "servers" { type = number }
+resource "local_file" "hosts" {
+  filename = "\${abspath(path.module)}/hosts"
+  content  = "servers: \${var.servers}\\n"
+}
+resource "terraform_data" "login" { input = sensitive("hidden-\${var.servers}-value") }
+output "address" { value = "192.0.2.7" }
+`;
+
+function projectWith(t, configuration, recipe = fs.readFileSync(join(top, 'examples/22_terraform.lua'))) {
+  const project = new Project(t, { PATH: `${cache}/bin:${process.env.PATH}`, TF_CLI_CONFIG_FILE: `${cache}/providers/config` });
+  for (const name of ['HOME', 'TMPDIR']) project.env[name] = new Project(t).root;
+  project.write('infra/main.tf', configuration);
+  project.write('r.lua', recipe);
+  return project;
+}
+
+async function exits(project, code, ...args) {
+  const ran = await project.runbook(...args);
+  assert.equal(ran.code, code, `${args.join(' ')}\n${ran.output}`);
+  return ran.output;
+}
+
+/** Makes a dry run, and checks that it leaves every file of the project as it was. */
+async function dryRun(project, code, ...args) {
+  const snapshot = () => project.sh("find . -printf '%p %y %m\\n' | sort; find . -type f -exec sha256sum {} + | sort");
+  const before = await snapshot();
+  const output = await exits(project, code, ...args, '--exit-code');
+  assert.equal(await snapshot(), before);
+  return output;
+}
+
+test('example 22 is planned before its first run, after it, and after changes', async (t) => {
+  const project = projectWith(t, CONFIGURATION);
+  const oldPlan = join(project.env.TMPDIR, 'other/until_end/terraform-old');
+  await project.sh(`mkdir -p $(dirname ${oldPlan}); touch -d 2001-01-01 ${oldPlan}`);
+  assert.match(await dryRun(project, 4, 'plan', 'r.lua', '-p', 'create=true'), /create local_file\.hosts[^]*temporary mirror/);
+  assert.ok(fs.existsSync(oldPlan));
+
+  await exits(project, 0, 'run', 'r.lua', '-p', 'create=true', ...GATE);
+  await dryRun(project, 0, 'plan', 'r.lua');
+
+  const scaled = await dryRun(project, 4, 'plan', 'r.lua', '-p', 'servers=3');
+  assert.match(scaled, /replace local_file\.hosts[^]*-content = servers: 2[^]*\+content = servers: 3/);
+  assert.match(scaled, /\+input = \(sensitive value\)/);
+  assert.doesNotMatch(scaled, /hidden-/);
+
+  project.write('infra/hosts', 'edited\n');
+  const { items } = JSON.parse(await dryRun(project, 4, 'plan', 'r.lua', '-o', 'json'));
+  const apply = items.find((item) => item.text === 'cd infra && terraform apply');
+  assert.ok(apply.certain);
+  assert.match(JSON.stringify(apply), /create local_file\.hosts.*servers: 2/);
+});
+
+test('a resumed dry run previews the saved plan and keeps it', async (t) => {
+  const project = projectWith(t, 'variable "servers" {}\nresource "terraform_data" "web" {}');
+  await exits(project, 10, 'run', 'r.lua', '-p', 'create=true');
+  assert.match(await dryRun(project, 4, 'resume', '--dry-run'), /create terraform_data\.web/);
+  await exits(project, 0, 'resume', ...GATE);
+});
+
+test('a local workspace is not created, losses are checked, and skipped writes make a preview unknown', async (t) => {
+  const head = "local infra = require('terraform').workspace { cwd = 'infra', workspace = 'staging', create = true }\n";
+  const project = projectWith(t, 'module "web" { source = "../web" }', `${head}step('a', function() infra:apply() end)`);
+  project.write('web/main.tf', 'resource "terraform_data" "web" {}');
+  project.write('destroy.lua', `${head}step('d', function() infra:destroy { may_lose = { 'module.web.*' } } end)`);
+  project.write('refused.lua', `${head}step('d', function() infra:destroy { may_lose = { 'other' } } end)`);
+  project.write('written.lua', `${head}step('a', function() require('fs').write('web/more.tf', '') infra:apply() end)`);
+  assert.match(await dryRun(project, 4, 'plan', 'r.lua'), /create module\.web\.terraform_data\.web/);
+  await exits(project, 0, 'run', 'r.lua');
+  assert.match(await dryRun(project, 4, 'plan', 'destroy.lua'), /terraform destroy[^]*delete module\.web/);
+  assert.match(await dryRun(project, 1, 'plan', 'refused.lua'), /has not been approved/);
+  assert.match(await dryRun(project, 4, 'plan', 'written.lua'), /would read web\/more\.tf/);
+});
+
+test('a remote state is neither locked nor written', async (t) => {
+  const methods = new Set();
+  const server = createServer((request, response) => {
+    methods.add(request.method);
+    response.writeHead(404).end();
+  });
+  await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+  t.after(() => server.close());
+  const url = `http://127.0.0.1:${server.address().port}/state`;
+  const project = projectWith(t, `
+terraform {
+  backend "http" {}
+}
+resource "terraform_data" "web" {}`, `
+local backend = { address = '${url}', lock_address = '${url}' }
+local infra = require('terraform').workspace { cwd = 'infra', create = true, backend = backend }
+step('a', function() infra:apply() end)`);
+  assert.match(await dryRun(project, 4, 'plan', 'r.lua'), /create terraform_data\.web/);
+  assert.deepEqual([...methods], ['GET']);
+});
+
+test('a workspace of a backend is not created', async (t) => {
+  const project = projectWith(t, 'terraform {\n  backend "local" { workspace_dir = "states" }\n}', `
+local infra = require('terraform').workspace { cwd = 'infra', workspace = 'staging', create = true }
+step('a', function() infra:apply() end)`);
+  assert.match(await dryRun(project, 5, 'plan', 'r.lua'), /workspace "staging" does not exist yet/);
+});
