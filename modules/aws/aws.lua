@@ -3,11 +3,13 @@
 --- Check login: aws sts get-caller-identity --profile={profile} (aws configure list-profiles; aws sso login)
 --- @class aws
 local M, handles = ...
-M.probe = {}
+M.probe, M.preview = {}, {}
+-- luacheck: read globals situation
 local json, time = require 'json', require 'time'
 local command = require 'runbook.aws.command'
 local buckets, images = require 'runbook.aws.buckets', require 'runbook.aws.images'
 local calls, keys = require 'runbook.aws.call', require 'runbook.aws.keys'
+local preview, zones = require 'runbook.aws.preview', require 'runbook.aws.zones'
 local ask, refuse = command.ask, command.refuse
 
 --- @class aws.Options
@@ -62,6 +64,9 @@ end
 --- @param options aws.call.Options
 --- @return aws.Output
 function M.call(options)
+  if situation().dry_run and select(2, command.name_in(options)) == 'wait' then
+    error({ code = 'RB1230', message = 'a dry run does not run the waiters of the AWS CLI' }, 0)
+  end
   local result = command.run(options, calls.prepare(options))
   if not result then
     return { text = '' }
@@ -122,16 +127,14 @@ function M.key(alias, options)
   if not there and not keys.create_alias(options, alias, key.KeyId) then
     key = ask(options, { 'kms', 'describe-key' }, { KeyId = alias }).KeyMetadata
   end
-  if not key.Enabled then
-    refuse(('the KMS key %s is not enabled: %s'):format(alias, key.KeyState),
-      ('to restore the key, run: aws kms cancel-key-deletion --key-id %s; aws kms enable-key --key-id '
-        .. '%s'):format(key.KeyId, key.KeyId))
-  end
+  keys.require_enabled(alias, key)
   if options.policy then
     keys.complete_policy(options, key.KeyId, options.policy)
   end
   return { id = key.KeyId, arn = key.Arn }
 end
+
+M.preview.key = preview.key
 
 function M.probe.key(call)
   local intent = call.intent
@@ -223,6 +226,15 @@ function M.probe.access_key(call)
   return command.not_there(call, 30)
 end
 
+--- @param options aws.Options
+--- @return { id: string, region: string }
+local function login_of(options)
+  if options.id and options.region then
+    return { id = options.id, region = options.region }
+  end
+  return M.connect(options)
+end
+
 --- @class aws.Bucket
 --- @field name string
 --- @field region string
@@ -234,7 +246,7 @@ end
 --- @param options? aws.Options
 --- @return aws.Bucket
 function M.bucket(name, options)
-  local login = options.id and options.region and options or M.connect(options)
+  local login = login_of(options)
   local owned = { Bucket = name, ExpectedBucketOwner = login.id }
   local is_new = false
   if not buckets.is_there(options, owned) then
@@ -246,32 +258,18 @@ function M.bucket(name, options)
     end
   end
   local region = is_new and login.region or buckets.region(options, owned)
-  if region ~= login.region then
-    refuse(('the bucket %s is in %s, not in %s'):format(name, region, login.region),
-      "choose another bucket name, or use the bucket's region")
-  end
+  buckets.require_region(name, region, login.region)
   buckets.close(options, owned, is_new)
   return { name = name, region = region }
+end
+
+function M.preview.bucket(name, options)
+  return preview.bucket(name, options, login_of(options))
 end
 
 --- @class aws.Zone
 --- @field id string
 --- @field name_servers string[] name servers for the NS record in the parent zone
-
---- The public zone of exactly this name.
-local function zone_of(options, domain)
-  local found = {}
-  for _, zone in ipairs(ask(options, { 'route53', 'list-hosted-zones-by-name' }, { DNSName = domain }).HostedZones) do
-    if zone.Name == domain .. '.' and not (zone.Config or {}).PrivateZone then
-      found[#found + 1] = zone.Id:match '[^/]+$'
-    end
-  end
-  if found[2] then
-    refuse(('found %d hosted zones named %s: %s'):format(#found, domain, table.concat(found, ', ')),
-      'delete the unused zone: aws route53 delete-hosted-zone --id …')
-  end
-  return found[1]
-end
 
 --- @class aws.zone.Options: aws.Options
 --- @field create? boolean if false, only look up the zone, and return nil if it does not exist
@@ -285,21 +283,22 @@ end
 function M.zone(domain, options)
   domain = domain:lower():gsub('%.$', '')
   local reference = uuid('aws.zone ' .. domain)
-  local id = zone_of(options, domain)
+  local id = zones.find(options, domain)
   if not id and options.create == false then
     return nil
   elseif not id then
     -- With this reference AWS makes one zone, however often it is asked.
     local made = ask(options, { 'route53', 'create-hosted-zone', idempotent = true },
       { Name = domain, CallerReference = reference }, 'HostedZoneAlreadyExists')
-    id = made and made.HostedZone.Id:match '[^/]+$' or zone_of(options, domain)
+    id = made and made.HostedZone.Id:match '[^/]+$' or zones.find(options, domain)
   end
   if not id then
     refuse(('the new hosted zone %s is not visible yet'):format(domain), 'wait a minute; then runbook resume')
   end
-  local found = ask(options, { 'route53', 'get-hosted-zone' }, { Id = id })
-  return { id = id, name_servers = found.DelegationSet.NameServers }
+  return zones.get(options, id)
 end
+
+M.preview.zone = preview.zone
 
 --- @class aws.copy_image.Options: aws.Options
 --- @field from string source region
@@ -326,6 +325,8 @@ function M.copy_image(image, options)
   images.wait(options, copy, image)
   return { id = copy }
 end
+
+M.preview.copy_image = preview.copy_image
 
 --- @class aws.AccountOptions: aws.Options
 --- @field profile? string profile in ~/.aws/config; default: from the environment

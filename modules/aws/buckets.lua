@@ -37,11 +37,26 @@ function buckets.region(options, owned)
   return LEGACY_LOCATIONS[location] or location
 end
 
+--- Fails if a bucket is not in the expected region.
+--- @param name string
+--- @param region string
+--- @param expected string
+function buckets.require_region(name, region, expected)
+  if region ~= expected then
+    refuse(('the bucket %s is in %s, not in %s'):format(name, region, expected),
+      "choose another bucket name, or use the bucket's region")
+  end
+end
+
 local BLOCK = {
   BlockPublicAcls = true, IgnorePublicAcls = true, BlockPublicPolicy = true, RestrictPublicBuckets = true,
 }
 
-local function is_closed(options, owned)
+--- Returns whether all public access to a bucket is blocked.
+--- @param options aws.Options
+--- @param owned { Bucket: string, ExpectedBucketOwner: string }
+--- @return boolean?
+function buckets.is_closed(options, owned)
   local found = ask(options, { 's3api', 'get-public-access-block' }, owned, 'NoSuchPublicAccessBlockConfiguration')
   return found and json.encode(found.PublicAccessBlockConfiguration) == json.encode(BLOCK)
 end
@@ -51,10 +66,10 @@ end
 --- @param owned { Bucket: string, ExpectedBucketOwner: string }
 --- @param is_new boolean
 function buckets.close(options, owned, is_new)
-  if is_new or not is_closed(options, owned) then
+  if is_new or not buckets.is_closed(options, owned) then
     ask(options, { 's3api', 'put-public-access-block', idempotent = true },
       handles.over(owned, { PublicAccessBlockConfiguration = BLOCK }))
-    if not is_closed(options, owned) then
+    if not buckets.is_closed(options, owned) then
       refuse(('public access to the bucket %s is not blocked yet'):format(owned.Bucket),
         'wait a minute; then runbook resume')
     end

@@ -10,6 +10,17 @@ keys.TAG = 'alias'
 --- Seconds after which a new key is taken to be visible. KMS is eventually consistent, at times over several minutes.
 keys.VISIBLE_AFTER = 300
 
+--- Fails if a key is disabled or pending deletion.
+--- @param alias string
+--- @param key table its KeyMetadata
+function keys.require_enabled(alias, key)
+  if not key.Enabled then
+    command.refuse(('the KMS key %s is not enabled: %s'):format(alias, key.KeyState),
+      ('to restore the key, run: aws kms cancel-key-deletion --key-id %s; aws kms enable-key --key-id '
+        .. '%s'):format(key.KeyId, key.KeyId))
+  end
+end
+
 --- Gives a key an alias. Returns false if the alias exists already.
 --- @param options aws.Options
 --- @param alias string
@@ -137,17 +148,30 @@ local function put_policy(options, key, policy)
   error(problem, 0)
 end
 
+--- Returns the policy of a key with the wanted statements merged in, or nil if it has them already.
+--- @param options aws.Options
+--- @param key string its id
+--- @param wanted table[] statements
+--- @return table?
+function keys.completed_policy(options, key, wanted)
+  local input = { KeyId = key, PolicyName = 'default' }
+  local policy = json.decode(ask(options, { 'kms', 'get-key-policy' }, input).Policy)
+  local statements = merged(policy.Statement, wanted)
+  if not statements then
+    return nil
+  end
+  policy.Statement = statements
+  return policy
+end
+
 --- Makes sure that the policy of a key has some statements: each takes the place of the one of its Sid, and all others
 --- stay.
 --- @param options aws.Options
 --- @param key string its id
 --- @param wanted table[] statements
 function keys.complete_policy(options, key, wanted)
-  local input = { KeyId = key, PolicyName = 'default' }
-  local policy = json.decode(ask(options, { 'kms', 'get-key-policy' }, input).Policy)
-  local statements = merged(policy.Statement, wanted)
-  if statements then
-    policy.Statement = statements
+  local policy = keys.completed_policy(options, key, wanted)
+  if policy then
     put_policy(options, key, policy)
   end
 end

@@ -2,6 +2,7 @@
 --- Program: nix --version (https://nixos.org/download)
 --- @class nix
 local M, handles = ...
+-- luacheck: read globals situation
 local process = require 'process'
 local joined = handles.joined
 
@@ -158,6 +159,9 @@ local OF_BUILD = { NIX_BUILD_TOP = 1, TMP = 1, TMPDIR = 1, TEMP = 1, TEMPDIR = 1
 --- @return table variables keyed by name
 function M.shell(options)
   local script = nix(options, 'print-dev-env', { reads = true, quiet = true }).stdout
+  if situation().dry_run and (script:match '\nshellHook=([^\n]*)' or "''") ~= "''" then
+    error({ code = 'RB1230', message = "nix.shell would run the dev shell's shellHook, which may change files" }, 0)
+  end
   local before, after, variables = {}, {}, {}
   local said = process.sh { SHELL, stdin = script, cwd = options.folder, env = options.env, reads = true, quiet = true }
   local seen = before

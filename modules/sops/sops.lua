@@ -2,6 +2,7 @@
 --- Program: sops --version --disable-version-check (https://github.com/getsops/sops/releases)
 --- @class sops
 local M, handles = ...
+M.preview = {}
 local crypto, fs, process = require 'crypto', require 'fs', require 'process'
 local joined = handles.joined
 
@@ -216,6 +217,18 @@ function M.encrypt(file, data, options)
   joined(call, has_keys and { '--config', '/dev/null' } or { '--filename-override', file }, { '/dev/stdin' })
   fs.write(file, sops(options, file, call).stdout)
   return file
+end
+
+--- sops generates a new data key each time, so the file changes even if its plaintext does not.
+--- @param file string
+--- @return table
+function M.preview.encrypt(file)
+  local note = 'creates the file; its content is not shown'
+  if fs.exists(file) then
+    note = 'replaces the file; its content is not shown'
+  end
+  local text = handles.shell_line { 'sops', '--encrypt', '--output', file }
+  return { changes = true, text = text, note = note, result = file }
 end
 
 return M
