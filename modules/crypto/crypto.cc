@@ -55,6 +55,7 @@ Json hex_decode(Call& call) {
 
 Task<Json> random(Call& call) {
   constexpr std::int64_t kMost = 1024;
+  call.set_source(Source::run);
   const std::int64_t size = call.integer_or("bytes", 32);
   const std::string encoding = call.text_or("encoding", "hex");
   if (size < 1 || size > kMost) {

@@ -22,16 +22,6 @@ Error invalid(std::string message) {
   return Error(Code::option_invalid, std::move(message)).with_effect(EffectDone::none);
 }
 
-int octal(std::string_view text) {
-  int mode = -1;
-  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), mode, 8);
-  if (failed != std::errc() || end != text.data() + text.size() || mode < 0 || mode > 07777) {
-    throw invalid(
-        fmt::format("fs.write: mode = \"{}\"; expected an octal string such as \"0644\"", text));
-  }
-  return mode;
-}
-
 /// The umask of this process. umask(2) can only be read by changing it, for all threads.
 int read_umask() {
   const std::string status = read_file("/proc/self/status");
@@ -45,13 +35,12 @@ int read_umask() {
 }
 
 int mode_for(const fs::path& path, const std::string& wanted) {
-  static const int umask_of_process = read_umask();  // nobody changes it
   if (!wanted.empty()) {
-    return octal(wanted);
+    return parse_mode(wanted);
   }
   struct stat status {};
   return ::stat(path.c_str(), &status) == 0 ? static_cast<int>(status.st_mode & 07777U)
-                                            : kNewFile & ~umask_of_process;
+                                            : without_umask(kNewFile);
 }
 
 /// Content and mode of a regular file are these already. False for one that cannot be read.
@@ -71,6 +60,35 @@ bool holds(const fs::path& path, const std::string& content, int mode) {
 
 }  // namespace
 
+int parse_mode(std::string_view text) {
+  int mode = -1;
+  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), mode, 8);
+  if (failed != std::errc() || end != text.data() + text.size() || mode < 0 || mode > 07777) {
+    throw invalid(
+        fmt::format("fs.write: mode = \"{}\"; expected an octal string such as \"0644\"", text));
+  }
+  return mode;
+}
+
+int without_umask(int mode) {
+  static const int umask_of_process = read_umask();  // nobody changes it
+  return mode & ~umask_of_process;
+}
+
+void refuse_project_removal(const fs::path& path, const fs::path& root) {
+  const fs::path normal = path.lexically_normal();
+  const fs::path inside = root.lexically_relative(normal);
+  if (!inside.empty() && *inside.begin() != "..") {
+    throw invalid(
+        fmt::format("fs.remove: {} is the project directory or contains it", path.string()));
+  }
+}
+
+void refuse_directory_removal(const fs::path& path) {
+  throw invalid(fmt::format("fs.remove: {} is a directory", path.string()) +
+                "; set recursive = true to remove it with its contents");
+}
+
 Json write(const fs::path& path, const std::string& content, const WriteOptions& options) {
   const int mode = mode_for(path, options.mode);  // a wrong one is refused before anything is made
   if (options.parents) {
@@ -84,20 +102,14 @@ Json write(const fs::path& path, const std::string& content, const WriteOptions&
 }
 
 bool remove_path(const fs::path& path, bool recursive, const fs::path& root) {
-  const fs::path normal = path.lexically_normal();
-  const fs::path inside = root.lexically_relative(normal);
-  if (!inside.empty() && *inside.begin() != "..") {
-    throw invalid(
-        fmt::format("fs.remove: {} is the project directory or contains it", path.string()));
-  }
+  refuse_project_removal(path, root);
   std::error_code failed;
   const fs::file_status status = fs::symlink_status(path, failed);
   if (status.type() == fs::file_type::not_found) {
     return false;
   }
   if (!failed && status.type() == fs::file_type::directory && !recursive) {
-    throw invalid(fmt::format("fs.remove: {} is a directory", path.string()) +
-                  "; set recursive = true to remove it with its contents");
+    refuse_directory_removal(path);
   }
   const std::uintmax_t removed = failed ? 0 : fs::remove_all(path, failed);
   if (failed) {

@@ -3,6 +3,7 @@
 // be done again, and throw Error(Code::file_unwritable).
 
 #include <filesystem>
+#include <string_view>
 
 #include "engine/base/json.h"
 
@@ -25,5 +26,14 @@ bool remove_path(const std::filesystem::path& path, bool recursive,
                  const std::filesystem::path& root);
 /// Makes a folder and those around it, if they are missing.
 void make_directory(const std::filesystem::path& path);
+
+/// Parses the mode option of fs.write. Throws Error(Code::option_invalid).
+int parse_mode(std::string_view text);
+/// Returns the permissions that the umask leaves of `mode`.
+int without_umask(int mode);
+/// Throws the error of remove_path() if `path` is `root` or contains it.
+void refuse_project_removal(const std::filesystem::path& path, const std::filesystem::path& root);
+/// Throws the error of remove_path() for a directory without `recursive`.
+[[noreturn]] void refuse_directory_removal(const std::filesystem::path& path);
 
 }  // namespace runbook::files

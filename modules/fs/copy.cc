@@ -73,16 +73,12 @@ bool copy_content(int from, int to) {
   }
 }
 
-/// The mode of a copy. A file that is replaced never becomes more readable or writable, and takes
-/// the source's execute bits for each class of users that may read it.
 mode_t mode_of_copy(mode_t source, const fs::path& to) {
   struct stat old {};
   if (::stat(to.c_str(), &old) != 0 || !S_ISREG(old.st_mode)) {
     return source & 07777U;
   }
-  const mode_t read_write = old.st_mode & source & 0666U;
-  const mode_t may_execute = (old.st_mode & 0444U) >> 2U | (old.st_mode & 0111U);
-  return read_write | (source & may_execute) | (old.st_mode & source & 07000U);
+  return mode_of_replacement(source, old.st_mode);
 }
 
 // The copy is private until it is complete.
@@ -153,6 +149,20 @@ void place_folder(const fs::path& from, const fs::path& to) {
 
 }  // namespace
 
+mode_t mode_of_replacement(mode_t source, mode_t old) {
+  const mode_t read_write = old & source & 0666U;
+  const mode_t may_execute = (old & 0444U) >> 2U | (old & 0111U);
+  return read_write | (source & may_execute) | (old & source & 07000U);
+}
+
+void refuse_copy_into_itself(const fs::path& from, const fs::path& to) {
+  const fs::path inside = to.lexically_normal().lexically_relative(from.lexically_normal());
+  if (!inside.empty() && *inside.begin() != "..") {
+    refuse(Code::option_invalid, fmt::format("fs.copy: {} is inside {}, or is the same path",
+                                             to.string(), from.string()));
+  }
+}
+
 // What cannot be copied is refused before any folder is made.
 void copy_tree(const fs::path& from, const fs::path& to, bool parents) {
   std::error_code failed;
@@ -162,10 +172,8 @@ void copy_tree(const fs::path& from, const fs::path& to, bool parents) {
     const int why = failed ? failed.value() : EINVAL;
     fail(Code::file_unreadable, from, "copying", type == fs::file_type::not_found ? ENOENT : why);
   }
-  const fs::path inside = to.lexically_normal().lexically_relative(from.lexically_normal());
-  if (is_folder && !inside.empty() && *inside.begin() != "..") {
-    refuse(Code::option_invalid, fmt::format("fs.copy: {} is inside {}, or is the same path",
-                                             to.string(), from.string()));
+  if (is_folder) {
+    refuse_copy_into_itself(from, to);
   }
   if (parents) {
     make_directory(to.parent_path());

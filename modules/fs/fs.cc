@@ -9,6 +9,8 @@
 #include "modules/fs/change.h"
 #include "modules/fs/copy.h"
 #include "modules/fs/look.h"
+#include "modules/fs/overlay.h"
+#include "modules/fs/preview.h"
 #include "modules/modules.h"
 
 namespace runbook {
@@ -22,30 +24,61 @@ Task<Json> blocking(Call& call, std::function<Json()> work) {
   co_return result;
 }
 
+/// Runs a read on the blocking pool. `work` gets the overlay in a dry run, and null otherwise.
+Task<Json> inspect(Call& call, std::function<Json(const files::Overlay*)> work) {
+  Json result;
+  if (call.is_dry_run()) {
+    co_await files::with_overlay(
+        call, [&result, &work](files::Overlay& overlay) { result = work(&overlay); });
+  } else {
+    co_await call.host().loop.blocking([&result, &work] { result = work(nullptr); });
+  }
+  co_return result;
+}
+
+std::string content_of(const files::Overlay* overlay, const std::string& path) {
+  return overlay != nullptr ? overlay->read(path) : read_file(path);
+}
+
+Json status_of(const files::Overlay* overlay, const std::string& path) {
+  return overlay != nullptr ? overlay->stat(path) : files::look(path);
+}
+
 Task<Json> read(Call& call) {
-  return blocking(call, [path = call.text("path"), bytes = call.flag("bytes")] {
-    return files::read_text(path, bytes);
-  });
+  return inspect(
+      call, [path = call.text("path"), bytes = call.flag("bytes")](const files::Overlay* overlay) {
+        return files::content_value(content_of(overlay, path), path, bytes);
+      });
 }
 
 Task<Json> rows(Call& call) {
-  return blocking(call, [path = call.text("path")] { return files::read_rows(path); });
+  return inspect(call, [path = call.text("path")](const files::Overlay* overlay) {
+    return files::split_rows(clean_text(content_of(overlay, path), path));
+  });
 }
 
 Task<Json> stat(Call& call) {
-  return blocking(call, [path = call.text("path")] { return files::look(path); });
+  return inspect(call, [path = call.text("path")](const files::Overlay* overlay) {
+    return status_of(overlay, path);
+  });
 }
 
 Task<Json> exists(Call& call) {
-  return blocking(call, [path = call.text("path")] { return !files::look(path).is_null(); });
+  return inspect(call, [path = call.text("path")](const files::Overlay* overlay) {
+    return !status_of(overlay, path).is_null();
+  });
 }
 
 Task<Json> list(Call& call) {
-  return blocking(call, [path = call.text("path")] { return files::list_folder(path); });
+  return inspect(call, [path = call.text("path")](const files::Overlay* overlay) {
+    return overlay != nullptr ? Json(overlay->list(path)) : files::list_folder(path);
+  });
 }
 
 Task<Json> text(Call& call) {
-  return blocking(call, [path = call.text("path")] { return read_text_file(path); });
+  return inspect(call, [path = call.text("path")](const files::Overlay* overlay) {
+    return clean_text(content_of(overlay, path), path);
+  });
 }
 
 Task<Json> csv(Call& call) {
@@ -53,8 +86,9 @@ Task<Json> csv(Call& call) {
   if (separator.size() > 1) {
     refuse(Code::option_invalid, "fs.csv: separator must be a single character");
   }
-  return blocking(call, [path = call.text("path"), separator] {
-    return parse_csv(read_text_file(path), path, separator.empty() ? '\0' : separator.front());
+  return inspect(call, [path = call.text("path"), separator](const files::Overlay* overlay) {
+    return parse_csv(clean_text(content_of(overlay, path), path), path,
+                     separator.empty() ? '\0' : separator.front());
   });
 }
 
@@ -65,14 +99,15 @@ Task<Json> glob(Call& call) {
     refuse(Code::option_invalid, "fs.glob: the root option cannot be used with an absolute pattern",
            "remove the root option, or use a relative pattern");
   }
-  return blocking(call,
-                  [pattern, is_absolute, root = call.text_or("root", call.host().root.string())] {
-                    std::vector<std::string> found = glob_files(is_absolute ? "/" : root, pattern);
-                    for (std::string& path : found) {
-                      path.insert(0, is_absolute ? "/" : "");
-                    }
-                    return Json(std::move(found));
-                  });
+  const std::string root = is_absolute ? "/" : call.text_or("root", call.host().root.string());
+  return inspect(call, [pattern, is_absolute, root](const files::Overlay* overlay) {
+    std::vector<std::string> found =
+        overlay != nullptr ? overlay->glob(root, pattern) : glob_files(root, pattern);
+    for (std::string& path : found) {
+      path.insert(0, is_absolute ? "/" : "");
+    }
+    return Json(std::move(found));
+  });
 }
 
 Task<Json> write(Call& call) {
@@ -107,6 +142,7 @@ Task<Json> make_directory(Call& call) {
 }
 
 Task<Json> temp(Call& call) {
+  call.set_source(Source::run);
   return blocking(call, [folder = call.host().run_folder / "files" / ("tmp-" + new_uuid())] {
     make_private_directory(folder);
     return Json(folder.string());
@@ -256,7 +292,9 @@ Function write_function() {
                              {"changed", "boolean", "false if the file was already up to date"}}),
       .errors = {Code::file_unwritable, Code::file_not_found, Code::option_invalid,
                  Code::encoding_invalid},
-      .run = write};
+      .run = write,
+      .describe = files::describe_write,
+      .preview = files::preview_write};
 }
 
 Function copy_function() {
@@ -271,7 +309,9 @@ Function copy_function() {
                   kParents},
       .returns = table_with({{"path", "string", "the destination path"}}),
       .errors = {Code::file_not_found, Code::file_unwritable, Code::option_invalid},
-      .run = copy};
+      .run = copy,
+      .describe = files::describe_copy,
+      .preview = files::preview_copy};
 }
 
 Function remove_function() {
@@ -285,7 +325,9 @@ Function remove_function() {
                        "true: allow removing a directory with all its contents"}},
           .returns = table_with({{"removed", "boolean", "false if the path did not exist"}}),
           .errors = {Code::file_unwritable, Code::option_invalid},
-          .run = remove};
+          .run = remove,
+          .describe = files::describe_remove,
+          .preview = files::preview_remove};
 }
 
 Function make_directory_function() {
@@ -295,7 +337,9 @@ Function make_directory_function() {
           .options = {path_option("path", "the directory")},
           .returns = table_with({{"path", "string"}}),
           .errors = {Code::file_unwritable, Code::file_not_found},
-          .run = make_directory};
+          .run = make_directory,
+          .describe = files::describe_make_directory,
+          .preview = files::preview_make_directory};
 }
 
 Function temp_function() {
@@ -305,7 +349,8 @@ Function temp_function() {
           .options = {},
           .returns = {"string", "the directory's absolute path"},
           .errors = {Code::file_unwritable},
-          .run = temp};
+          .run = temp,
+          .executes_in_dry_run = true};
 }
 
 }  // namespace

@@ -8,9 +8,7 @@
 #include <sstream>
 #include <system_error>
 
-#include "engine/base/file.h"
 #include "engine/base/hash.h"
-#include "engine/base/text_file.h"
 #include "engine/base/utf8.h"
 
 namespace runbook::files {
@@ -83,8 +81,7 @@ Json list_folder(const fs::path& path) {
   return names;
 }
 
-Json read_text(const fs::path& path, bool bytes) {
-  std::string content = read_file(path);
+Json content_value(std::string content, const fs::path& path, bool bytes) {
   if (bytes) {
     return to_base64(content);
   }
@@ -96,9 +93,8 @@ Json read_text(const fs::path& path, bool bytes) {
   return content;
 }
 
-Json read_rows(const fs::path& path) {
+Json split_rows(std::string text) {
   constexpr std::string_view kNoBreakBlank = "\xC2\xA0";  // what is copied from a page has them
-  std::string text = read_text_file(path);
   for (std::size_t at = text.find(kNoBreakBlank); at != std::string::npos;
        at = text.find(kNoBreakBlank, at)) {
     text.replace(at, kNoBreakBlank.size(), " ");

@@ -14,11 +14,11 @@ namespace runbook::files {
 Json look(const std::filesystem::path& path);
 /// Returns the names in a folder, sorted.
 Json list_folder(const std::filesystem::path& path);
-/// Returns the text of a file, or with `bytes` its bytes as base64. Throws also
-/// Error(Code::file_too_large), and Error(Code::encoding_invalid) for text that is not UTF-8.
-Json read_text(const std::filesystem::path& path, bool bytes);
-/// Returns a list of words for each line that has any. Fails also as read_text_file() does.
-Json read_rows(const std::filesystem::path& path);
+/// Returns the content of the file `path` as text, or with `bytes` as base64. Throws
+/// Error(Code::encoding_invalid) for text that is not UTF-8.
+Json content_value(std::string content, const std::filesystem::path& path, bool bytes);
+/// Returns a list of words for each line that has any.
+Json split_rows(std::string text);
 
 /// Throws Error(code), "doing path: why", where `number` is the errno. Its effect is none for
 /// file_unreadable, which becomes file_not_found if nothing is there, and unknown for others.

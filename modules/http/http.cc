@@ -1,6 +1,7 @@
 // HTTP requests: the declarations.
 
 #include "modules/declaration.h"
+#include "modules/http/description.h"
 #include "modules/http/exchange.h"
 #include "modules/modules.h"
 #include "modules/plain_option.h"
@@ -54,6 +55,22 @@ Task<Json> remove(Call& call) {
 }
 Task<Json> request(Call& call) {
   return exchange(call, upper_case(call.text("method")));
+}
+
+std::string describe_post(Call& call) {
+  return http::describe_request(call, "POST");
+}
+std::string describe_put(Call& call) {
+  return http::describe_request(call, "PUT");
+}
+std::string describe_patch(Call& call) {
+  return http::describe_request(call, "PATCH");
+}
+std::string describe_delete(Call& call) {
+  return http::describe_request(call, "DELETE");
+}
+std::string describe_any_method(Call& call) {
+  return http::describe_request(call, upper_case(call.text("method")));
 }
 
 std::vector<Option> common_options() {
@@ -141,7 +158,8 @@ Function reading(std::string_view name, std::string_view summary, Task<Json> (*r
           .run = run};
 }
 
-Function acting(std::string_view name, std::string_view summary, Task<Json> (*run)(Call&)) {
+Function acting(std::string_view name, std::string_view summary, Task<Json> (*run)(Call&),
+                std::string (*describe)(Call&)) {
   return {.name = name,
           .effect = Effect::once,
           .effect_of = effect_of_acting,
@@ -149,7 +167,8 @@ Function acting(std::string_view name, std::string_view summary, Task<Json> (*ru
           .options = joined(joined(common_options(), body_options()), effect_options()),
           .returns = response(),
           .errors = errors(),
-          .run = run};
+          .run = run,
+          .describe = describe};
 }
 
 Function request_function() {
@@ -157,7 +176,7 @@ Function request_function() {
       acting("request",
              "Sends a request with any method. GET and HEAD are read-only. Other methods are sent "
              "at most once, unless the `reads` or `idempotent` option is set.",
-             request);
+             request, describe_any_method);
   function.effect_of = effect_of_request;
   function.options =
       joined({{"method", Type::string, Required::yes, "the HTTP method: GET, POST, …"}},
@@ -176,19 +195,19 @@ Module http_module() {
                     acting("post",
                            "Sends a POST request. It is sent at most once, even if no response "
                            "arrives, unless the `reads` or `idempotent` option is set.",
-                           post),
+                           post, describe_post),
                     acting("put",
                            "Sends a PUT request. It is sent at most once, unless the `idempotent` "
                            "option is set.",
-                           put),
+                           put, describe_put),
                     acting("patch",
                            "Sends a PATCH request. It is sent at most once, unless the "
                            "`idempotent` option is set.",
-                           patch),
+                           patch, describe_patch),
                     acting("delete",
                            "Sends a DELETE request. It is sent at most once, unless the "
                            "`idempotent` option is set.",
-                           remove),
+                           remove, describe_delete),
                     request_function()}};
 }
 

@@ -9,6 +9,7 @@
 #include "modules/modules.h"
 #include "modules/plain_option.h"
 #include "modules/process/command.h"
+#include "modules/process/preview.h"
 
 namespace runbook {
 
@@ -19,9 +20,12 @@ bool exists(const std::string& path) {
   return std::filesystem::exists(std::filesystem::symlink_status(path, ignored));
 }
 
+std::string mark_name(const Call& call) {
+  return "until_end/creates-" + to_hex(sha256(call.text_or("creates", ""))).substr(0, 12);
+}
+
 std::filesystem::path mark_of(Call& call) {
-  const std::string name = to_hex(sha256(call.text("creates"))).substr(0, 12);
-  return call.host().run_folder / "until_end" / ("creates-" + name);
+  return call.host().run_folder / mark_name(call);
 }
 
 /// Marks what a command `creates` until that has succeeded, or has failed and left nothing. Only of
@@ -88,10 +92,18 @@ bool is_to_be_skipped(Call& call) {
   return is_once ? call.intent().contains("exists") : is_created_already(call);
 }
 
-Json skipped(Call& call) {
-  call.log(Stream::out, fmt::format("skipped: {} exists", call.text("creates")));
+Json skipped_result() {
   return {{"code", 0},        {"stdout", ""},    {"stderr", ""},
           {"value", nullptr}, {"skipped", true}, {"ms", 0}};
+}
+
+Json skipped(Call& call) {
+  call.log(Stream::out, fmt::format("skipped: {} exists", call.text("creates")));
+  return skipped_result();
+}
+
+Task<Preview> preview_command(Call& call) {
+  return command::preview(call, mark_name(call), skipped_result());
 }
 
 Task<Json> execute_marked(Call& call, ProcessSpec spec, std::string shown,
@@ -293,7 +305,10 @@ Module process_module() {
            .errors = run_errors,
            .run = run,
            .prepare = prepare,
-           .probe = probe},
+           .probe = probe,
+           .describe = command::describe,
+           .preview = preview_command,
+           .handles_overlay = true},
           {.name = "sh",
            .effect = Effect::once,
            .effect_of = effect_by_options,
@@ -327,7 +342,10 @@ Module process_module() {
            .errors = errors(),
            .run = sh,
            .prepare = prepare,
-           .probe = probe},
+           .probe = probe,
+           .describe = command::describe,
+           .preview = preview_command,
+           .handles_overlay = true},
           {.name = "quote",
            .summary = "Quotes a string as one argument for a POSIX shell. The quoted form of a "
                       "secret is a secret.",

@@ -32,6 +32,10 @@ Services& owner_of(Call& call) {
     refuse(Code::option_invalid, fmt::format(R"(option "run" is not a full run ID: "{}")", run),
            "pass an ID such as 7f3a-lucky-heron; state.list returns the run that saved each key");
   }
+  return services_in_runs_folder(host, run);
+}
+
+Services& services_in_runs_folder(Host& host, const std::string& run) {
   return host.of_session<OtherRuns>()
       .by_id.try_emplace(run, host.loop, host.runs_folder / run, run)
       .first->second;

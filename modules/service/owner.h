@@ -11,4 +11,7 @@ namespace runbook::service {
 /// option is not a full run ID.
 Services& owner_of(Call& call);
 
+/// Returns the services whose files are in the directory of this run. REQUIRES: a full run ID.
+Services& services_in_runs_folder(Host& host, const std::string& run);
+
 }  // namespace runbook::service

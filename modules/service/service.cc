@@ -10,6 +10,7 @@
 #include "modules/modules.h"
 #include "modules/service/owner.h"
 #include "modules/service/port.h"
+#include "modules/service/preview.h"
 #include "modules/service/ready.h"
 
 namespace runbook {
@@ -176,16 +177,17 @@ Task<Outcome> probe_start(Call& call) {
 
 ServiceStatus known_status(Call& call) {
   const std::string name = call.text("name");
-  const std::vector<std::string> names = services_of(call).names();
+  const std::vector<std::string> names = service::observed_owner(call).names();
   if (std::ranges::find(names, name) == names.end()) {
     refuse(Code::service_not_found, fmt::format("the run has no service {}", name));
   }
-  return services_of(call).status(name);
+  return service::observed_owner(call).status(name);
 }
 
 Task<Json> status(Call& call) {
-  const ServiceStatus found =
-      call.has("run") ? service::owner_of(call).status(call.text("name")) : known_status(call);
+  const ServiceStatus found = call.has("run")
+                                  ? service::observed_owner(call).status(call.text("name"))
+                                  : known_status(call);
   Json result = ending(found);
   result["running"] = found.running;
   result["supervised"] = found.supervised;
@@ -198,7 +200,7 @@ Task<Json> logs(Call& call) {
   if (!call.has("run")) {
     known_status(call);
   }
-  co_return service::owner_of(call).last_lines(
+  co_return service::observed_owner(call).last_lines(
       call.text("name"),
       static_cast<std::size_t>(std::max<std::int64_t>(call.integer_or("lines", 100), 0)));
 }
@@ -213,8 +215,27 @@ Task<Json> stop(Call& call) {
   co_return result;
 }
 
+Task<Preview> preview_start(Call& call) {
+  const int port = chosen_port(call);
+  rule_of(call, port);
+  refuse_secrets(call, spec_of(call, port).argv);
+  co_return service::skip_start(call, port);
+}
+
+Task<Preview> preview_stop(Call& call) {
+  if (!service::is_started_by_dry_run(call)) {
+    co_return service::skip_stop(call);
+  }
+  call.set_source(Source::run);
+  Json result = co_await stop(call);
+  co_return Preview::unchanged(std::move(result));
+}
+
 // One turn of waiting for a ready rule that is a function of the recipe (service.lua).
 Task<Json> wait(Call& call) {
+  if (call.is_dry_run() && !service::is_started_by_dry_run(call)) {
+    abandon_step(fmt::format("service {} is not ready yet", call.text("name")));
+  }
   const auto waited = milliseconds{call.integer_or("waited", 0)};
   const milliseconds timeout = call.duration_or("timeout", milliseconds{60'000});
   const milliseconds every = call.duration_or("every", milliseconds{500});
@@ -285,7 +306,10 @@ Function start_function() {
                      Code::option_invalid, Code::option_missing},
           .run = start,
           .prepare = prepare,
-          .probe = probe_start};
+          .probe = probe_start,
+          .describe = service::describe_start,
+          .preview = preview_start,
+          .handles_overlay = true};
 }
 
 Function stop_function() {
@@ -304,7 +328,10 @@ Function stop_function() {
                           {"exit", "integer?", "the exit status, if the service exited"},
                           {"signal", "integer?", "the signal number, if the service was killed"}}),
           .errors = {Code::option_invalid},
-          .run = stop};
+          .run = stop,
+          .describe = service::describe_stop,
+          .preview = preview_stop,
+          .handles_overlay = true};
 }
 
 std::vector<Function> looking_functions() {

@@ -1,8 +1,8 @@
 // Mustache templates.
 
-#include "engine/base/file.h"
 #include "engine/base/text_file.h"
 #include "modules/declaration.h"
+#include "modules/fs/overlay.h"
 #include "modules/modules.h"
 #include "modules/template/mustache.h"
 
@@ -28,8 +28,8 @@ Json render(Call& call) {
 Task<Json> render_file(Call& call) {
   const std::string file = call.text("file");
   const templates::MustacheOptions options = read_options(call);
-  std::string text;
-  co_await call.host().loop.blocking([&] { text = decoded_text(read_file(file), file); });
+  std::string content = co_await files::current_content(call, file);
+  const std::string text = decoded_text(std::move(content), file);
   co_return templates::render_mustache(text, file, values_of(call), options);
 }
 
