@@ -34,6 +34,15 @@ std::string argument_list(const Json& arguments) {
   return fmt::to_string(fmt::join(parts, ", "));
 }
 
+std::string named_call_text(const AbiEntry& function, const Json& values) {
+  std::vector<std::string> parts;
+  for (const AbiType& input : function.inputs.parts) {
+    const std::string value = argument_text(values.at(parts.size()));
+    parts.push_back(input.name.empty() ? value : input.name + " = " + value);
+  }
+  return fmt::format("{}({})", function.name, fmt::join(parts, ", "));
+}
+
 std::string option_text(const Call& call, const char* name) {
   return argument_text(call.options().value(name, Json()));
 }
@@ -119,8 +128,7 @@ std::string decoded_data(const Call& call, const TransactionRequest& request) {
     }
     try {
       const std::string encoded = request.data.substr(selector(entry).size());
-      const Json values = named_values(entry.inputs, abi_decode(entry.inputs, encoded, entry.name));
-      return fmt::format("{}({})", entry.name, argument_list(values));
+      return named_call_text(entry, abi_decode(entry.inputs, encoded, entry.name));
     } catch (const Error& error) {
       return error.message;  // a contract may accept data that the strict decoder rejects
     }

@@ -207,6 +207,23 @@ Task<Preview> execute_on_fork(Call& call, ChainClient& client, TransactionIntent
   co_return preview;
 }
 
+/// After a change, the engine would blame a thrown error on skipped calls, but a fork has made
+/// them.
+Task<Preview> rehearse(Call& call, ChainClient& client, const TransactionIntent& intent,
+                       const TransactionRequest& request) {
+  const bool follows_changes = fork_of(call).has_transactions;
+  try {
+    co_return co_await execute_on_fork(call, client, intent, request);
+  } catch (const Error& error) {
+    const bool is_rejected =
+        error.code == Code::transaction_reverted || error.code == Code::transaction_refused;
+    if (!is_rejected || !follows_changes) {
+      throw;
+    }
+    co_return Preview::unknown("fails on the fork, after the transactions above: " + error.message);
+  }
+}
+
 }  // namespace
 
 Task<ForkTurn> take_fork_turn(Call& call) {
@@ -240,7 +257,7 @@ Task<Preview> preview_transaction(Call& call, KnownChain chain, TransactionReque
   intent.data = request.data;
   Preview preview;
   if (uses_fork(call)) {
-    preview = co_await execute_on_fork(call, chain.client, intent, request);
+    preview = co_await rehearse(call, chain.client, intent, request);
   } else {
     preview = co_await estimate_on_node(call, chain.client, intent, request);
   }

@@ -95,4 +95,8 @@ test('with --fork, later reads see the transactions', async (t) => {
 
   const tooMuch = await plan(`step('pay', function() chain:transfer { to = '${TO}', value = '2 ether' } end)`, '--fork');
   assert.match(tooMuch.error.message, /insufficient funds/i);
+  const twice = await plan(`for _, name in ipairs { 'a', 'b' } do
+    step(name, function() chain:transfer { to = '${TO}', value = '0.6 ether' } end)
+  end`, '--fork');
+  assert.match(twice.calls[1].note, /^fails on the fork.*insufficient funds/i);
 });
