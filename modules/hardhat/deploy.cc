@@ -335,7 +335,8 @@ Function deploy_function() {
       .identity = identity,
       .run = deploy,
       .prepare = prepare,
-      .probe = probe};
+      .probe = probe,
+      .describe = [](Call& call) { return describe_task(call, task_of(call)); }};
 }
 
 }  // namespace runbook::hardhat

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include "engine/base/shown_text.h"
 #include "engine/io/process/last_lines.h"
 #include "modules/hardhat/diagnosis.h"
 
@@ -120,7 +121,33 @@ Task<Output> run_program(Call& call, Program program) {
   co_return ran;
 }
 
+std::string describe_task(Call& call, const std::vector<std::string>& task) {
+  std::string text = "hardhat";
+  for (const char* option : {"network", "config"}) {
+    if (call.has(option)) {
+      text += fmt::format(" --{} {}", option, shell_word(call.text(option)));
+    }
+  }
+  for (const std::string& argument : task) {
+    text += " " + shell_word(argument);
+  }
+  const std::string directory = project_of(call).lexically_proximate(call.host().root).string();
+  return directory == "." ? text : fmt::format("cd {} && {}", shell_word(directory), text);
+}
+
+void require_files_on_disk(Call& call, const std::filesystem::path& directory) {
+  if (!call.is_dry_run()) {
+    return;
+  }
+  const std::filesystem::path changed = call.host().simulation->changed_file_at(directory);
+  if (!changed.empty()) {
+    abandon_step(fmt::format("may read {}, which a dry run does not write",
+                             changed.lexically_proximate(call.host().root).string()));
+  }
+}
+
 Task<Output> run_task(Call& call, std::vector<std::string> task) {
+  require_files_on_disk(call, project_of(call));
   std::vector<std::string> argv{hardhat_of(call)};
   for (const char* option : {"network", "config"}) {
     if (call.has(option)) {

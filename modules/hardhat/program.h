@@ -31,6 +31,10 @@ void set_environment(Call& call, ProcessSpec& spec);
 /// tool::run(), with the error that Hardhat's words mean, and Error(Code::hardhat_prompted) if it
 /// has asked a question. REQUIRES: `task` begins with its name.
 Task<Output> run_task(Call& call, std::vector<std::string> task);
+/// Returns the command that run_task() would execute, for a plan.
+std::string describe_task(Call& call, const std::vector<std::string>& task);
+/// In a dry run, abandons the step if the plan has changed a file in `directory`.
+void require_files_on_disk(Call& call, const std::filesystem::path& directory);
 /// Runs any program of the project in the same environment, with nothing on stdin. Throws likewise.
 Task<Output> run_program(Call& call, Program program);
 

@@ -15,6 +15,7 @@ namespace {
 
 Task<Json> deployments(Call& call) {
   const DeploymentsFolder folder(deployments_of(call));
+  require_files_on_disk(call, folder.path());
   if (!std::filesystem::is_directory(folder.path())) {
     refuse(Code::file_not_found, fmt::format("{} does not exist", folder.path().string()),
            "set the cwd option to the directory that contains hardhat.config. If nothing is "
@@ -42,6 +43,7 @@ Task<Json> deployments(Call& call) {
 /// The deployment's id, or that of the only one.
 std::filesystem::path ignition_folder(Call& call) {
   const std::filesystem::path all = project_of(call) / "ignition/deployments";
+  require_files_on_disk(call, all);
   if (call.has("deployment")) {
     return all / call.text("deployment");
   }

@@ -33,11 +33,39 @@ std::optional<std::int64_t> number_before(std::string_view text, std::string_vie
   return read.ec == std::errc() ? std::optional(number) : std::nullopt;
 }
 
-Task<Json> compile(Call& call) {
+std::vector<std::string> compile_task(const Call& call) {
   std::vector<std::string> task{"compile"};
   if (call.flag("force")) {
     task.emplace_back("--force");
   }
+  return task;
+}
+
+std::vector<std::string> named_task(const Call& call) {
+  std::vector<std::string> task{call.text("name")};
+  append(task, strings_of(call, "args"));
+  return task;
+}
+
+std::vector<std::string> test_task(const Call& call) {
+  std::vector<std::string> task{"test"};
+  if (call.has("grep")) {
+    task.emplace_back("--grep");
+    task.push_back(call.text("grep"));
+  }
+  append(task, strings_of(call, "files"));
+  return task;
+}
+
+std::string describe_script(Call& call) {
+  if (call.flag("compile")) {
+    return describe_task(call, {"run", call.text("script")});
+  }
+  return describe_task(call, {"run", "--no-compile", call.text("script")});
+}
+
+Task<Json> compile(Call& call) {
+  std::vector<std::string> task = compile_task(call);
   const Output ran = co_await run_task(call, std::move(task));
   constexpr std::string_view kCompiled = "Compiled ";
   const std::size_t at = ran.out.find(kCompiled);
@@ -70,6 +98,11 @@ Json output_of(const Call& call, const Output& ran) {
 // Compiled by a task of its own, so that only the script's words are its output.
 Task<Json> run_script(Call& call) {
   if (call.flag("compile")) {
+    if (call.is_dry_run()) {
+      abandon_step(
+          "hardhat.run compiles first, which writes files; to run the script in a dry run, set "
+          "compile = false");
+    }
     std::vector<std::string> first{"compile"};
     co_await run_task(call, std::move(first));
   }
@@ -79,8 +112,7 @@ Task<Json> run_script(Call& call) {
 }
 
 Task<Json> run_any(Call& call) {
-  std::vector<std::string> task{call.text("name")};
-  append(task, strings_of(call, "args"));
+  std::vector<std::string> task = named_task(call);
   const Output ran = co_await run_task(call, std::move(task));
   co_return output_of(call, ran);
 }
@@ -95,12 +127,7 @@ Json counts_of(std::string_view out) {
 
 // Failed tests are named by mocha on stdout, so its last lines are the error's detail.
 Task<Json> test(Call& call) {
-  std::vector<std::string> task{"test"};
-  if (call.has("grep")) {
-    task.emplace_back("--grep");
-    task.push_back(call.text("grep"));
-  }
-  append(task, strings_of(call, "files"));
+  std::vector<std::string> task = test_task(call);
   const Output ran = co_await run_task(call, std::move(task));
   Json result = counts_of(ran.out);
   result["ms"] = ran.duration.count();
@@ -135,7 +162,8 @@ Function compile_function() {
               {{"compiled", "integer", "number of files compiled; 0 if nothing had changed"},
                {"ms", "integer", "duration in milliseconds"}}),
           .errors = task_errors(),
-          .run = compile};
+          .run = compile,
+          .describe = [](Call& call) { return describe_task(call, compile_task(call)); }};
 }
 
 Function run_function() {
@@ -155,7 +183,8 @@ Function run_function() {
                   kConfigOption, kTimeoutOption},
       .returns = printed(),
       .errors = task_errors(),
-      .run = run_script};
+      .run = run_script,
+      .describe = describe_script};
 }
 
 Function test_function() {
@@ -180,7 +209,8 @@ Function test_function() {
                    {"pending", "integer"},
                    {"ms", "integer", "duration in milliseconds"}}},
       .errors = task_errors(),
-      .run = test};
+      .run = test,
+      .describe = [](Call& call) { return describe_task(call, test_task(call)); }};
 }
 
 Function task_function() {
@@ -202,7 +232,8 @@ Function task_function() {
                       kTimeoutOption},
           .returns = printed(),
           .errors = task_errors(),
-          .run = run_any};
+          .run = run_any,
+          .describe = [](Call& call) { return describe_task(call, named_task(call)); }};
 }
 
 }  // namespace
