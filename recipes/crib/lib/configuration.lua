@@ -9,7 +9,9 @@ local configuration = {}
 local DETAILS = 'latestConfigDetails() returns (uint32 configCount, uint32 blockNumber, bytes32 configDigest)'
 local CONFIG_SET = 'ConfigSet(uint32 previousConfigBlockNumber, bytes32 configDigest, uint64 configCount, %s signers, '
   .. 'address[] transmitters, uint8 f, bytes onchainConfig, uint64 offchainConfigVersion, bytes offchainConfig)'
-local REFUSALS = { 'error InvalidConfig(string message)' }
+local SET_CONFIG = 'function setConfig(%s signers, address[] transmitters, uint8 f, bytes onchainConfig, '
+  .. 'uint64 offchainConfigVersion, bytes offchainConfig)'
+local INVALID_CONFIG = 'error InvalidConfig(string message)'
 
 --- @param hint string with %s for the contract's era
 local function check_era(chain, contract, multichain, hint)
@@ -83,7 +85,8 @@ function configuration.send(chain, options)
   -- The keys were read for this run's era, so a resume cannot change it any more.
   check_era(chain, options.contract, options.multichain,
     'run "runbook cancel @last", then crib/01_deploy_contracts with -p era=%s')
-  chain:send { to = options.contract, data = options.set_config.calldata, abi = REFUSALS }
+  local abi = { SET_CONFIG:format(bytes_or_addresses[options.multichain]), INVALID_CONFIG } -- for plans and errors
+  chain:send { to = options.contract, data = options.set_config.calldata, abi = abi }
   local on_chain = configuration.on_chain(chain, options.contract, options.multichain)
   if on_chain.count == 0 or digest_of(options, on_chain.count) ~= on_chain.digest then
     fail {
