@@ -3,6 +3,7 @@
 --- Check daemon: docker -c={context} version --format {{.Server.Version}} (systemctl start docker; docker context ls)
 --- @class compose
 local M, handles = ...
+-- luacheck: read globals situation
 local fs, process = require 'fs', require 'process'
 local client, containers = require 'runbook.docker.client', require 'runbook.docker.containers'
 local joined, refuse = handles.joined, handles.refuse
@@ -246,6 +247,10 @@ local STARTS_CONTAINERS = { create = true, run = true, scale = true, up = true }
 --- @return compose.Output
 function M.run(options)
   if STARTS_CONTAINERS[options[1]] then
+    if options.reads and situation().dry_run then
+      refuse('RB1230', ('compose %s may pull images, create networks and start services, so a dry run skips it')
+        :format(options[1]))
+    end
     check_project(options)
   else
     containers_of(options)

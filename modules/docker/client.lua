@@ -1,5 +1,6 @@
 -- Runs the program docker, and says in our words what it could not do.
 local client, handles = ...
+-- luacheck: read globals situation
 local fs, json, process = require 'fs', require 'json', require 'process'
 local joined = handles.joined
 
@@ -144,7 +145,11 @@ function client.logged_in(options, fn)
   end
   fs.write(folder .. '/config.json', json.encode(config))
   fs.write(folder .. '/docker-credential-runbook', HELPER, { mode = '0700' })
-  process.run { 'ln', '-s', own .. '/contexts', own .. '/cli-plugins', folder, idempotent = true }
+  local link = { 'ln', '-s', own .. '/contexts', own .. '/cli-plugins', folder, idempotent = true }
+  if situation().dry_run then -- it must execute, and changes only the temporary directory
+    link.idempotent, link.reads = nil, true
+  end
+  process.run(link)
   local ended, result = pcall(fn, {
     DOCKER_CONFIG = folder, PATH = folder .. ':' .. path, RUNBOOK_LOGINS = table.concat(logins, '\n'),
     RUNBOOK_OVERRIDDEN = auth_config == 'set' and table.concat(registries, ' ') or nil,

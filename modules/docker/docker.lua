@@ -3,7 +3,9 @@
 --- Check daemon: docker -c={context} version --format {{.Server.Version}} (systemctl start docker; docker context ls)
 --- @class docker
 local M, handles = ...
+-- luacheck: read globals situation
 M.probe = {}
+M.preview = {}
 local crypto, fs, json = require 'crypto', require 'fs', require 'json'
 local client, containers = require 'runbook.docker.client', require 'runbook.docker.containers'
 local flags, recovery = require 'runbook.docker.flags', require 'runbook.docker.recovery'
@@ -63,6 +65,16 @@ end
 -- With these nothing would be left to tell what became of the command.
 local NOT_ONCE = { ['--rm'] = true, ['--detach'] = true, ['-d'] = true }
 
+--- Abandons the step of a dry run if docker would pull the image.
+--- @param options docker.run.Options
+local function require_local_image(options)
+  local call = { 'image', 'inspect', '--format', '{{.Id}}', options[1], reads = true, quiet = true, check = false }
+  local found = client.run(options, call)
+  if found.code ~= 0 and found.stderr:lower():find 'no such image' then
+    refuse('RB1230', ('needs the image %s, which a dry run does not pull'):format(options[1]))
+  end
+end
+
 --- Runs a command in a new container, waits for it to exit, and removes the container.
 --- Effect: once
 --- Errors: RB0612 · RB0611 · RB0613 · RB0614
@@ -77,6 +89,9 @@ function M.run(options)
         stdin = options.stdin, env = handles.over(env, login),
       }), words))
     end)
+  end
+  if options.reads and situation().dry_run then
+    require_local_image(options)
   end
   if options.reads or options.idempotent then
     local mark = 'runbook.call=' .. uuid 'docker.run'
@@ -125,13 +140,10 @@ end
 --- @field name string
 --- @field image string image ID
 
---- Starts a long-running container and waits until it is healthy. An existing container with the same options, env
---- files and image is reused.
---- Effect: idempotent
---- Errors: RB0901 · RB0612 · RB0611 · RB0613 · RB0306
+--- Returns the arguments, variables and labels of the container of docker.up, and a test for an existing container.
 --- @param options docker.up.Options
---- @return docker.Container
-function M.up(options)
+--- @return table { words, env, hash, env_files, is_same }
+local function wanted_container(options)
   if not options.name then
     refuse('RB0308', 'docker.up: the name is missing', 'set the container name: name = "web"')
   end
@@ -140,34 +152,74 @@ function M.up(options)
   for _, variable in pairs(env) do
     made_of = made_of .. variable
   end
-  local print = crypto.sha256(made_of)
+  local hash = crypto.sha256(made_of)
   local env_files = flags.env_files(options.flags)
   local function is_same(one)
     local newest = client.run(options, {
       'image', 'inspect', '--format', '{{.Id}}', options[1], reads = true, quiet = true, check = false,
     })
-    return one.labels['runbook.words'] == print and (newest.code ~= 0 or newest.text == one.image)
+    return one.labels['runbook.words'] == hash and (newest.code ~= 0 or newest.text == one.image)
       and flags.has_env_files(options, one, env_files)
   end
+  return { words = words, env = env, hash = hash, env_files = env_files, is_same = is_same }
+end
+
+--- @param name string of a container that differs from the wanted one
+local function reject_existing(name)
+  refuse('RB0905', ('container %s already exists with different options or a different image'):format(name),
+    'set replace = true to replace the container')
+end
+
+--- Starts a long-running container and waits until it is healthy. An existing container with the same options, env
+--- files and image is reused.
+--- Effect: idempotent
+--- Errors: RB0901 · RB0612 · RB0611 · RB0613 · RB0306
+--- @param options docker.up.Options
+--- @return docker.Container
+function M.up(options)
+  local wanted = wanted_container(options)
   client.logged_in(options, function(login)
     if options.pull then
       client.run(options, { 'pull', options[1], env = login, idempotent = true })
     end
     local there = containers.inspect(options, containers.named(options, options.name))[1]
-    if there and is_same(there) then
+    if there and wanted.is_same(there) then
       return client.run(options, { 'start', there.id, idempotent = true })
     elseif there and not options.replace then
-      refuse('RB0905', ('container %s already exists with different options or a different image'):format(there.name),
-        'set replace = true to replace the container')
+      reject_existing(there.name)
     end
     containers.remove(options, there and { there.id } or {})
     return client.run(options, joined({
-      'run', '--detach', '--label', 'runbook.words=' .. print, env = handles.over(env, login), idempotent = true,
-    }, env_files and { '--label', env_files.label }, words))
+      'run', '--detach', '--label', 'runbook.words=' .. wanted.hash, env = handles.over(wanted.env, login),
+      idempotent = true,
+    }, wanted.env_files and { '--label', wanted.env_files.label }, wanted.words))
   end)
   local list = containers.wait(options, containers.named(options, options.name))
   containers.refuse_ill(options, list, false)
   return { id = list[1].id, name = list[1].name, image = list[1].image }
+end
+
+function M.preview.up(options)
+  local wanted, fields = wanted_container(options), { name = options.name }
+  local there = containers.inspect(options, containers.named(options, options.name))[1]
+  if not there then
+    return { changes = true, note = 'creates the container', fields = fields }
+  elseif options.pull and there.labels['runbook.words'] == wanted.hash then
+    return { unknown = 'a dry run does not pull the image, which may have changed', fields = fields }
+  elseif not wanted.is_same(there) then
+    if not options.replace then
+      reject_existing(there.name)
+    end
+    return { changes = true, note = 'replaces the container, whose options or image differ', fields = fields }
+  end
+  local result, ailment = { id = there.id, name = there.name, image = there.image }, containers.ailment(there)
+  if not there.state.Running then
+    return { changes = true, note = 'starts the stopped container', result = result }
+  elseif ailment then
+    return { unknown = ('the container is up to date, but its state is "%s" and it is not healthy'):format(
+      there.state.Status), fields = result }
+  end
+  return { changes = false, result = result }
 end
 
 --- @class docker.build.Options: docker.Options
@@ -219,6 +271,19 @@ function M.remove(options)
   for _, name in ipairs(options) do
     containers.remove(options, containers.named(options, name))
   end
+end
+
+function M.preview.remove(options)
+  local existing = {}
+  for _, name in ipairs(options) do
+    if #containers.named(options, name) > 0 then
+      existing[#existing + 1] = name
+    end
+  end
+  if #existing == 0 then
+    return { changes = false }
+  end
+  return { changes = true, note = 'removes ' .. table.concat(existing, ', ') }
 end
 
 --- @class docker.command.Options: docker.Options

@@ -1,5 +1,6 @@
 -- Runs git without a terminal, translates its errors, and keeps credentials out of them.
 local client, handles = ...
+-- luacheck: read globals situation
 local process = require 'process'
 local joined = handles.joined
 
@@ -126,6 +127,9 @@ git "${with[@]}" %s]]
 --- @return git.Output
 function client.run(options, call, url)
   local given = { cwd = options.folder, env = handles.over(QUIET, options.env), timeout = options.timeout }
+  if situation().dry_run then
+    given.env.GIT_OPTIONAL_LOCKS = '0' -- otherwise git status rewrites the index
+  end
   for option, value in pairs(call) do
     if type(option) == 'string' then
       given[option] = value

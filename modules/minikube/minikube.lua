@@ -2,6 +2,7 @@
 --- Program: minikube version --short (https://minikube.sigs.k8s.io/docs/start)
 --- @class minikube
 local M, handles = ...
+M.preview = {}
 local json, process, service = require 'json', require 'process', require 'service'
 local joined = handles.joined
 
@@ -99,6 +100,16 @@ function M.start(options)
     minikube(options, { 'addons', 'enable', addon, idempotent = true })
   end
   return { context = options.profile or 'minikube' }
+end
+
+function M.preview.start(options)
+  local result = { context = options.profile or 'minikube' }
+  if not is_running(options) then
+    return { changes = true, note = 'starts the cluster, and creates it if it does not exist', result = result }
+  elseif #(options.addons or {}) > 0 then
+    return { unknown = 'the cluster is running; its addons are not compared', result = result }
+  end
+  return { changes = false, result = result }
 end
 
 --- As people type it: `minikube image ls` says docker.io/library/web:1 for "web:1", or localhost/web:1 with CRI-O.

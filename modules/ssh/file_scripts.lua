@@ -89,4 +89,32 @@ else
   merge "$staged" "$to"
 fi]]
 
+-- compare PATH: prints "same", "different" or "missing" for a file and the input, then the file's mode and size.
+files.COMPARE = [[set -eu
+file=$1
+case $file in /*) ;; *) file=./$file ;; esac
+[ -e "$file" ] || { echo missing 0 0; exit; }
+[ -f "$file" ] || { echo 'it is not a regular file' >&2; exit 1; }
+new=$(sha256sum)
+old=$(sha256sum <"$file")
+state=different
+[ "$new" != "$old" ] || state=same
+stat -L -c "$state %a %s" "$file"]]
+
+-- describe ROOT NAME: prints the user id, the umask and the root, then the attributes, checksums and link targets of
+-- the paths in its input ("." and "./a/b") that exist. If NAME is given and ROOT is a directory, the root is ROOT/NAME.
+files.DESCRIBE = [[set -eu
+root=$1 names=$(cat)
+case $root in /*) ;; *) root=./$root ;; esac
+[ -z "$2" ] || [ ! -d "$root" ] || root=$root/$2
+printf '%s %s %s\n' "$(id -u)" "$(umask)" "$root"
+matching() {
+  printf '%s\n' "$names" | while IFS= read -r name; do
+    if test "$1" "$root${name#.}"; then printf "$2" "$root${name#.}"; fi
+  done
+}
+matching -e '%s\0' | xargs -0 -r stat -L -c 'stat %f %s %u:%g:%U:%G:%n'
+matching -f '%s\0' | xargs -0 -r sha256sum
+matching -L '%s\n' | while IFS= read -r path; do printf 'link %s\n%s\n' "$path" "$(readlink "$path")"; done]]
+
 return files

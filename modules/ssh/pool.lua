@@ -1,5 +1,6 @@
 -- The shared connections of this session, and the directory that each has on its host.
 local pool, handles = ...
+-- luacheck: read globals situation
 local crypto, fs, process = require 'crypto', require 'fs', require 'process'
 local connection, SCRIPT = require 'runbook.ssh.connection', require 'runbook.ssh.host_script'
 local QUIET, shell_line = connection.QUIET, handles.shell_line
@@ -230,7 +231,9 @@ end
 function pool.new_record(link)
   record_count = record_count + 1
   local record = ('%s/%d.'):format(link.directory, record_count)
-  open_records[record] = true
+  if not situation().dry_run then -- a dry run starts no such command, and may abandon the step before pool.settle
+    open_records[record] = true
+  end
   return record
 end
 

@@ -4,9 +4,11 @@
 --- @class ssh
 local M, handles = ...
 M.probe = {}
+M.preview = {}
 local fs, service = require 'fs', require 'service'
 local command, connection = require 'runbook.ssh.remote_command', require 'runbook.ssh.connection'
 local files, pool = require 'runbook.ssh.file_scripts', require 'runbook.ssh.pool'
+local preview = require 'runbook.ssh.preview'
 local QUIET, refuse = connection.QUIET, handles.refuse
 
 --- @class ssh.HostOptions
@@ -61,6 +63,17 @@ end
 --- @field as? string a custom probe to run after an interruption; as = "MODULE.NAME" calls MODULE.probe.NAME
 --- @field intent? table data for the `as` probe. To get the result, the probe can pass intent.command to ssh.probe.run
 
+--- Returns a line that describes a call in a dry run.
+--- @param options ssh.HostOptions
+--- @param action string
+--- @return string
+local function described(options, action)
+  if options.sudo then
+    return ('on %s, as root: %s'):format(options.host, action)
+  end
+  return ('on %s: %s'):format(options.host, action)
+end
+
 --- @class ssh.run.Options: ssh.CommandOptions
 --- @field [integer] string the program and its arguments, without a shell
 
@@ -76,6 +89,14 @@ function M.run(options)
     refuse('RB0308', 'ssh.run: the command is missing', "web:run { 'uptime', reads = true }")
   end
   return command.run(options, words, handles.shell_line(words))
+end
+
+function M.preview.run(options)
+  local text = described(options, handles.shell_line { unpack(options) })
+  if options.idempotent then
+    return { unknown = 'will run; it may or may not change anything', text = text }
+  end
+  return { changes = true, text = text }
 end
 
 function M.probe.run(call)
@@ -163,9 +184,25 @@ function M.write(path, content, options)
   return path
 end
 
+function M.preview.write(path, content, options)
+  return handles.over(preview.write(path, remote_path(path), content, options),
+    { result = path, text = described(options, 'write ' .. path) })
+end
+
 --- @class ssh.copy_to.Options: ssh.HostOptions
 --- @field mode? string such as "0640"; default: the source's mode (a replaced file gains no read or write access)
 --- @field owner? string "user:group" for each copy and new directory; default: the existing owner, or the remote user
+
+--- @param from string
+--- @param options ssh.copy_to.Options
+local function check_copy(from, options)
+  if not fs.exists(from) then
+    refuse('RB0801', 'no such file or directory: ' .. from, 'relative paths are resolved from the project root')
+  end
+  if options.mode and not options.mode:find '^0?[0-7]?[0-7][0-7][0-7]$' then
+    refuse('RB0306', ('ssh.copy_to: mode "%s" is not an octal mode'):format(options.mode), "mode = '0640'")
+  end
+end
 
 --- Copies a file or directory to a host. Symbolic links are preserved; other files at the destination are kept.
 --- Effect: idempotent
@@ -175,18 +212,18 @@ end
 --- @param options? ssh.copy_to.Options
 --- @return string to
 function M.copy_to(from, to, options)
-  if not fs.exists(from) then
-    refuse('RB0801', 'no such file or directory: ' .. from, 'relative paths are resolved from the project root')
-  end
-  if options.mode and not options.mode:find '^0?[0-7]?[0-7][0-7][0-7]$' then
-    refuse('RB0306', ('ssh.copy_to: mode "%s" is not an octal mode'):format(options.mode), "mode = '0640'")
-  end
+  check_copy(from, options)
   options.idempotent = true
   local place = { 'sh', '-c', files.PLACE, 'place', pool.STATE, remote_path(to) }
   handles.joined(place, { options.mode or '', options.owner or '' })
   command.pipe(options, place, ('copy %s to %s'):format(from, to),
     { source = handles.shell_line { 'sh', '-c', files.PACK, 'pack', from } })
   return to
+end
+
+function M.preview.copy_to(from, to, options)
+  check_copy(from, options)
+  return handles.over(preview.copy_to(from, remote_path(to), options), { result = to })
 end
 
 --- Copies a file or directory from a host. Symbolic links are preserved; other files at the destination are kept.
@@ -209,6 +246,10 @@ function M.copy_from(from, to, options)
   return to
 end
 
+function M.preview.copy_from(_, to)
+  return { unknown = 'a dry run does not download the files, so it cannot compare them', result = to }
+end
+
 --- @class ssh.forward.Options: ssh.HostOptions
 --- @field to? string the destination host, as resolved on the remote host; default: "localhost"
 --- @field local_port? any the port on 127.0.0.1; default: a free port
@@ -224,6 +265,7 @@ end
 --- Forwards a local port to a remote port, like ssh -L, and waits until it accepts connections. The tunnel runs as a
 --- service and uses its own SSH connection. Close it with service.stop.
 --- Effect: idempotent
+--- Dry run: execute
 --- Errors: RB0901 · RB0903 · RB0905 · RB1404 the host cannot be reached
 --- @param remote_port integer the destination port
 --- @param options? ssh.forward.Options

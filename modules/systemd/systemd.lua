@@ -6,7 +6,8 @@
 --- @class systemd
 local M, handles = ...
 M.probe = {}
-local process = require 'process'
+M.preview = {}
+local preview, process = require 'runbook.systemd.preview', require 'process'
 local restart_identity, ssh = require 'runbook.systemd.restart_identity', require 'runbook.ssh'
 
 -- All scripts begin with: the unit, --system or --user. `steady` waits a second, since a service of the usual type has
@@ -221,6 +222,30 @@ end
 --- @field start? boolean false: do not start the unit; default: true
 --- @field verify? boolean false: skip the check with systemd-analyze; default: true
 
+--- @param name string
+--- @param text string
+--- @param options systemd.unit.Options
+local function reject_secrets(name, text, options)
+  if text:find 'rbsecret%-%x' then
+    handles.refuse('RB0306', ('%s contains a secret, but unit files are readable by all users'):format(name),
+      (options.host and 'host:write' or 'fs.write')
+        .. "('/etc/web.env', 'TOKEN=' .. json.encode(token), { mode = '0600' }), "
+        .. 'and in the unit EnvironmentFile=/etc/web.env')
+  end
+end
+
+--- Returns a line that describes a call in a dry run.
+--- @param options systemd.PlaceOptions
+--- @param action string
+--- @return string
+local function described(options, action)
+  resolve_host(options)
+  if options.host then
+    return ('on %s: %s'):format(options.host.name, action)
+  end
+  return action
+end
+
 --- Verifies, installs, enables and starts a unit, and restarts it if the unit file has changed. Does nothing if the
 --- unit is up to date. The call fails if the service exits within a second.
 --- Effect: idempotent
@@ -231,16 +256,21 @@ end
 --- @return systemd.unit.Result
 function M.unit(name, text, options)
   name = full_name(name)
-  if text:find 'rbsecret%-%x' then
-    handles.refuse('RB0306', ('%s contains a secret, but unit files are readable by all users'):format(name),
-      (options.host and 'host:write' or 'fs.write')
-        .. "('/etc/web.env', 'TOKEN=' .. json.encode(token), { mode = '0600' }), "
-        .. 'and in the unit EnvironmentFile=/etc/web.env')
-  end
+  reject_secrets(name, text, options)
   local enable, start = options.enable == false and 'no' or 'yes', options.start == false and 'no' or 'yes'
   local verify = options.verify == false and 'no' or 'yes'
   local result = run(options, name, UNIT, { enable, start, verify, stdin = text, idempotent = true })
   return (read_status(name, result.stdout))
+end
+
+function M.preview.unit(name, text, options)
+  name = full_name(name)
+  reject_secrets(name, text, options)
+  local output = run(options, name, COMMON .. preview.SCRIPT, { stdin = text, reads = true }).stdout
+  local head, installed = output:match '^(.-\n)\n(.*)$'
+  local status, properties = read_status(name, head)
+  return handles.over(preview.unit(text, installed, status, properties, options),
+    { text = described(options, 'install the systemd unit ' .. name) })
 end
 
 --- Restarts a unit, or starts it if it is stopped. The restart happens at most once. The call fails
@@ -268,6 +298,11 @@ function M.restart(name, options)
     result = run(options, name, STATUS, { reads = true })
   end
   return (read_status(name, result.stdout))
+end
+
+function M.preview.restart(name, options)
+  name = full_name(name)
+  return { changes = true, text = described(options, 'restart the systemd unit ' .. name), fields = { name = name } }
 end
 
 --- Settles a restart of a unit that has no invocation id. systemd unloads a unit that has ended, id and all, so only
