@@ -8,9 +8,11 @@
 
 #include "engine/base/id.h"
 #include "engine/io/http/http_headers.h"
+#include "engine/io/rpc/chain_forks.h"
 #include "engine/io/rpc/chain_resets.h"
 #include "engine/io/rpc/jsonrpc_methods.h"
 #include "modules/declaration.h"
+#include "modules/jsonrpc/description.h"
 #include "modules/modules.h"
 
 namespace runbook {
@@ -154,9 +156,22 @@ void note_chain_reset(Call& call, const std::string& method, const Json& result)
   }
 }
 
+/// Under `plan --fork`, the state of a chain is read from the fork that the eth module has started.
+JsonRpcEndpoint endpoint_for(Call& call, const std::vector<JsonRpcCall>& requests) {
+  const ChainForks& forks = call.host().of_session<ChainForks>();
+  const ChainFork* fork = forks.find(call.text("url"));
+  if (fork == nullptr || !std::ranges::all_of(requests, reads_chain_state, &JsonRpcCall::method)) {
+    return read_endpoint(call);
+  }
+  if (!forks.misses_transactions(*fork)) {
+    call.set_source(Source::simulation);
+  }
+  return fork->endpoint();
+}
+
 Task<Json> call_one(Call& call) {
-  const JsonRpcEndpoint endpoint = read_endpoint(call);
   const JsonRpcCall request{call.text("method"), read_params(call.options())};
+  const JsonRpcEndpoint endpoint = endpoint_for(call, {request});
   const int retries = read_retries(call, effect_of_call(call.options()));
   std::function<Task<Json>()> attempt = [&] {
     return send_call(call.host().http, endpoint, request, call.cancel());
@@ -167,8 +182,8 @@ Task<Json> call_one(Call& call) {
 }
 
 Task<Json> call_batch(Call& call) {
-  const JsonRpcEndpoint endpoint = read_endpoint(call);
   const std::vector<JsonRpcCall> requests = read_calls(call.options().at("calls"));
+  const JsonRpcEndpoint endpoint = endpoint_for(call, requests);
   const int retries = read_retries(call, effect_of_batch(call.options()));
   std::function<Task<Json>()> attempt = [&] {
     return send_batch(call.host().http, endpoint, requests, call.cancel());
@@ -231,7 +246,8 @@ Function call_function() {
               {"any",
                "the result as returned by the node; quantities are hex strings such as \"0x10\""},
           .errors = errors(),
-          .run = call_one};
+          .run = call_one,
+          .describe = describe_jsonrpc_request};
 }
 
 Function batch_function() {
@@ -249,7 +265,8 @@ Function batch_function() {
                       {{"result", "any", "the result, if the call succeeded"},
                        {"error", "table?", "{ code, message, data }, if the call was rejected"}}},
           .errors = errors(),
-          .run = call_batch};
+          .run = call_batch,
+          .describe = describe_jsonrpc_request};
 }
 
 }  // namespace
