@@ -58,6 +58,8 @@ std::string describe_call(const Primitive& primitive, Call& call) {
       for (const Json& item : *value) {
         parts.push_back(option_value_text(item, root));
       }
+    } else if (option.name == "data") {  // a payload, such as the plaintext of sops.encrypt
+      parts.emplace_back("data = ...");
     } else {
       parts.push_back(fmt::format("{} = {}", option.name, option_value_text(*value, root)));
     }
