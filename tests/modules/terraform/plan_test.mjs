@@ -31,9 +31,9 @@ async function exits(project, code, ...args) {
   return ran.output;
 }
 
-/** Makes a dry run, and checks that it leaves every file of the project as it was. */
+/** Makes a dry run, and checks that it leaves every file of the project as it was, except SQLite's index for readers. */
 async function dryRun(project, code, ...args) {
-  const snapshot = () => project.sh("find . -printf '%p %y %m\\n' | sort; find . -type f -exec sha256sum {} + | sort");
+  const snapshot = () => project.sh("find . -printf '%p %y %m\\n' | sort; find . -type f ! -name state.db-shm -exec sha256sum {} + | sort");
   const before = await snapshot();
   const output = await exits(project, code, ...args, '--exit-code');
   assert.equal(await snapshot(), before);
