@@ -12,6 +12,7 @@
 #include "modules/helm/diff.h"
 #include "modules/helm/hiding.h"
 #include "modules/helm/record.h"
+#include "modules/kubectl/kinds.h"
 #include "modules/kubectl/preview.h"
 #include "modules/kubectl/workload.h"
 
@@ -78,7 +79,8 @@ Task<std::vector<Json>> objects_as_sent(Call& call, Json record) {
     }
     Json object = parse_json(std::exchange(document, {}), "the output of kubectl annotate");
     object["metadata"]["labels"]["app.kubernetes.io/managed-by"] = "Helm";
-    if (text_at(object, "/metadata/namespace").empty()) {
+    if (text_at(object, "/metadata/namespace").empty() &&
+        !kubectl::is_cluster_kind(kubectl::kind_name_of(object))) {
       object["metadata"]["namespace"] = call.text("namespace");
     }
     objects.push_back(std::move(object));
@@ -109,7 +111,8 @@ Task<ObjectsByName> apply_as_helm(Call& call, std::vector<Json> objects, bool fo
   return ask_about(call, std::move(words), std::move(objects));
 }
 
-/// The cluster drops the namespace that objects_as_sent() gives to a cluster-scoped object.
+/// The cluster drops the namespace that objects_as_sent() gives to a cluster-scoped custom
+/// resource.
 bool is_live(const ObjectsByName& live, Json object) {
   if (live.contains(kubectl::full_name_of(object))) {
     return true;

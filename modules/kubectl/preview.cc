@@ -215,7 +215,10 @@ Task<Preview> unknown_if_denied(Task<Preview> preview) {
     co_return co_await std::move(preview);
   } catch (const Error& error) {
     const bool is_unsupported = error.message.find("does not support dry run") != std::string::npos;
-    if (error.code != Code::kubernetes_forbidden && !is_unsupported) {
+    // kubectl scale reports a denial as missing input.
+    const bool is_denied = error.code == Code::kubernetes_forbidden ||
+                           error.message.find("is forbidden: User") != std::string::npos;
+    if (!is_denied && !is_unsupported) {
       throw;
     }
     co_return Preview::unknown("the cluster denied the dry run: " + error.message);
