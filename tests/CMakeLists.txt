@@ -67,6 +67,13 @@ foreach(suite once secrets resumed_secrets limits replay)
   set_tests_properties("conformance: ${suite}" PROPERTIES TIMEOUT 600 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
 endforeach()
 
+# Dry runs of the modules that need no real tool. The others are in tests/real.
+foreach(suite modules/local_plan modules/chainlink/plan modules/eth/plan modules/git/plan modules/hardhat/plan
+    modules/minikube/plan recipes/crib/plan_jobs)
+  add_test(NAME "plan: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
+  set_tests_properties("plan: ${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
+endforeach()
+
 # The manual.
 foreach(suite examples links reference)
   add_test(NAME "docs: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/docs/${suite}_test.mjs)

@@ -4,7 +4,6 @@
 --- @class aws
 local M, handles = ...
 M.probe, M.preview = {}, {}
--- luacheck: read globals situation
 local json, time = require 'json', require 'time'
 local command = require 'runbook.aws.command'
 local buckets, images = require 'runbook.aws.buckets', require 'runbook.aws.images'

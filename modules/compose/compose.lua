@@ -3,7 +3,6 @@
 --- Check daemon: docker -c={context} version --format {{.Server.Version}} (systemctl start docker; docker context ls)
 --- @class compose
 local M, handles = ...
--- luacheck: read globals situation
 local fs, process = require 'fs', require 'process'
 local client, containers = require 'runbook.docker.client', require 'runbook.docker.containers'
 local joined, refuse = handles.joined, handles.refuse

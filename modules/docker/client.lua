@@ -1,6 +1,5 @@
 -- Runs the program docker, and says in our words what it could not do.
 local client, handles = ...
--- luacheck: read globals situation
 local fs, json, process = require 'fs', require 'json', require 'process'
 local joined = handles.joined
 

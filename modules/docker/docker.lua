@@ -3,7 +3,6 @@
 --- Check daemon: docker -c={context} version --format {{.Server.Version}} (systemctl start docker; docker context ls)
 --- @class docker
 local M, handles = ...
--- luacheck: read globals situation
 M.probe = {}
 M.preview = {}
 local crypto, fs, json = require 'crypto', require 'fs', require 'json'

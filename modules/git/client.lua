@@ -1,6 +1,5 @@
 -- Runs git without a terminal, translates its errors, and keeps credentials out of them.
 local client, handles = ...
--- luacheck: read globals situation
 local process = require 'process'
 local joined = handles.joined
 

@@ -2,7 +2,6 @@
 --- Program: nix --version (https://nixos.org/download)
 --- @class nix
 local M, handles = ...
--- luacheck: read globals situation
 local process = require 'process'
 local joined = handles.joined
 

@@ -1,6 +1,5 @@
 -- The shared connections of this session, and the directory that each has on its host.
 local pool, handles = ...
--- luacheck: read globals situation
 local crypto, fs, process = require 'crypto', require 'fs', require 'process'
 local connection, SCRIPT = require 'runbook.ssh.connection', require 'runbook.ssh.host_script'
 local QUIET, shell_line = connection.QUIET, handles.shell_line

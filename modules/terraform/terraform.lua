@@ -1,5 +1,5 @@
 -- Beside the primitives: a handle for a workspace, which declares its state as a target of the run, and approves plans.
--- luacheck: read globals gate log situation
+-- luacheck: read globals gate log
 local M, handles = ...
 
 --- @class terraform.WorkspaceOptions

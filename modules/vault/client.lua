@@ -1,6 +1,5 @@
 -- Sends requests to Vault, explains its errors, and reads from KV engines.
 local client, handles = ...
--- luacheck: read globals situation
 local crypto, http, json = require 'crypto', require 'http', require 'json'
 
 --- One request, as http.request takes it.

@@ -2,7 +2,6 @@
 --- Program: vault version (https://developer.hashicorp.com/vault/install)
 --- @class vault
 local M, handles = ...
--- luacheck: read globals situation
 local process = require 'process'
 local client, previews = require 'runbook.vault.client', require 'runbook.vault.preview'
 local ask, fail, places, read, print_of = client.ask, client.fail, client.places, client.read, client.print_of

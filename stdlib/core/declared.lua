@@ -45,8 +45,8 @@ end
 --- Puts into the module, in the place of each such function, one that checks its arguments.
 --- @param module table what the source returned
 --- @param primitives table<string, table> of each its parameters by position, and `take`, which returns whether the
---- call is answered, the result or the options, and in a test that has it made for real what the result is told to. In a
---- dry run its fourth result is true if the body must execute, or a function to call in place of the body
+--- call is answered, the result or the options, and in a test that has it made for real what the result is told to. In
+--- a dry run its fourth result is true if the body must execute, or a function to call in place of the body
 return function(module, primitives)
   for name, primitive in pairs(primitives) do
     local body = module[name]

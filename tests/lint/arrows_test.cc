@@ -39,7 +39,7 @@ const std::map<std::string, Folders> kInnerArrows = {
     {"engine/io/terminal", {"engine/io"}},
     {"engine/io/process", {"engine/io/terminal"}},
     {"engine/io/http", {"engine/io"}},
-    {"engine/io/rpc", {"engine/io/http"}},
+    {"engine/io/rpc", {"engine/io/http", "engine/io/process"}},
     {"engine/lua/calls", {"engine/lua"}},
     {"engine/lua/globals", {"engine/lua/calls"}},
     {"engine/cli/shared", {}},
@@ -71,11 +71,9 @@ const std::map<std::string, Folders> kLibraries = {
 };
 
 /// Families of modules that build on others; all others stand alone.
-const std::map<std::string, Folders> kModuleArrows = {{"compose", {"docker"}},
-                                                      {"devspace", {"helm"}},
-                                                      {"hardhat", {"eth"}},
-                                                      {"helm", {"kubectl"}},
-                                                      {"systemd", {"ssh"}}};
+const std::map<std::string, Folders> kModuleArrows = {
+    {"compose", {"docker"}}, {"devspace", {"helm"}}, {"hardhat", {"eth"}}, {"helm", {"kubectl"}},
+    {"process", {"fs"}},     {"systemd", {"ssh"}},   {"template", {"fs"}}};
 
 /// What every module in Lua may require by its bare name: no library of a project replaces these.
 const Folders kForAll = {"crypto",  "data",    "fs",   "http", "json",
