@@ -144,7 +144,11 @@ function client.logged_in(options, fn)
   end
   fs.write(folder .. '/config.json', json.encode(config))
   fs.write(folder .. '/docker-credential-runbook', HELPER, { mode = '0700' })
-  process.run { 'ln', '-s', own .. '/contexts', own .. '/cli-plugins', folder, idempotent = true }
+  local link = { 'ln', '-s', own .. '/contexts', own .. '/cli-plugins', folder, idempotent = true }
+  if situation().dry_run then -- it must execute, and changes only the temporary directory
+    link.idempotent, link.reads = nil, true
+  end
+  process.run(link)
   local ended, result = pcall(fn, {
     DOCKER_CONFIG = folder, PATH = folder .. ':' .. path, RUNBOOK_LOGINS = table.concat(logins, '\n'),
     RUNBOOK_OVERRIDDEN = auth_config == 'set' and table.concat(registries, ' ') or nil,

@@ -230,7 +230,9 @@ end
 function pool.new_record(link)
   record_count = record_count + 1
   local record = ('%s/%d.'):format(link.directory, record_count)
-  open_records[record] = true
+  if not situation().dry_run then -- a dry run starts no such command, and may abandon the step before pool.settle
+    open_records[record] = true
+  end
   return record
 end
 
