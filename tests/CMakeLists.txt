@@ -68,8 +68,8 @@ foreach(suite once secrets resumed_secrets limits replay)
 endforeach()
 
 # Dry runs of the modules that need no real tool. The others are in tests/real.
-foreach(suite modules/local_plan modules/chainlink/plan modules/eth/plan modules/git/plan modules/hardhat/plan
-    modules/minikube/plan recipes/crib/plan_jobs)
+foreach(suite modules/local_plan modules/chainlink/plan modules/devspace/plan modules/eth/plan modules/git/plan
+    modules/hardhat/plan modules/minikube/plan recipes/crib/plan_jobs engine/testing/plan)
   add_test(NAME "plan: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
   set_tests_properties("plan: ${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
 endforeach()

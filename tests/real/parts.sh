@@ -12,18 +12,18 @@ conformance | 420 | 140 | conformance | modules stdlib/core tests/conformance
 campaign | 240 | 60 | | modules/eth tests/modules/eth
 geth | 45 | 45 | geth | modules/eth tests/modules/eth tests/support/contracts
 random_kills | 240 | 30 | | tests/crash examples
-terraform | 240 | 140 | infrastructure | modules/terraform tests/modules/terraform modules/process modules/tool.cc modules/tool.h tests/engine/cli/test_terraform.cc
+terraform | 270 | 170 | infrastructure | modules/terraform tests/modules/terraform modules/process modules/tool.cc modules/tool.h tests/engine/cli/test_terraform.cc
 kubernetes | 100 | 100 | kubernetes | modules/kubectl tests/modules/kubectl tests/real/kubernetes
 hardhat | 240 | 240 | hardhat | modules/hardhat tests/modules/hardhat tests/real/package.json
 coophive | 60 | 60 | hardhat | tests/fakes/coophive examples/demo/coophive tests/real/package.json
 kaleido | 90 | 40 | chains | recipes/kaleido modules/minikube tests/fakes/minikube tests/fakes/quorum tests/recipes/kaleido
 coophive_stack | 300 | 240 | docker | recipes/coophive tests/recipes/coophive tests/fakes/coophive examples/demo/coophive tests/real/docker_daemon.sh tests/real/package.json
 coophive_daily_loop | 110 | 110 | docker | recipes/coophive tests/recipes/coophive tests/fakes/coophive examples/demo/coophive
-crib_published_contracts | 30 | 30 | keystone_contracts | recipes/crib tests/recipes/crib
+crib_published_contracts | 45 | 45 | keystone_contracts | recipes/crib modules/eth tests/recipes/crib
 hardhat_node | 30 | 30 | hardhat | modules/eth tests/modules/eth tests/real/package.json
 crib_on_geth | 45 | 45 | geth | recipes/crib modules/eth modules/chainlink tests/recipes/crib
 crib_in_kubernetes | 160 | 100 | kubernetes | recipes/crib modules/kubectl tests/recipes/crib
-ssh | 140 | 140 | ssh | modules/ssh modules/systemd tests/modules/ssh tests/modules/systemd
+ssh | 165 | 165 | ssh | modules/ssh modules/systemd tests/modules/ssh tests/modules/systemd
 coophive_production | 100 | 100 | hosts | recipes/coophive tests/recipes/coophive tests/fakes/coophive examples/demo/coophive modules/systemd
 helm_releases | 30 | 30 | kubernetes | modules/devspace modules/helm modules/kubectl tests/modules/devspace
 threads | 200 | 200 | clang | tests/engine/journal
@@ -37,14 +37,14 @@ docker_current | 60 | 60 | containers | modules/docker modules/compose tests/mod
 git | 20 | 20 | git | modules/git tests/modules/git
 nomad | 300 | 300 | nomad | modules/nomad tests/modules/nomad tests/real/nomad_agent.sh
 nomad_oldest | 90 | 90 | nomad16 | modules/nomad tests/modules/nomad tests/real/nomad_agent.sh
-helm | 800 | 180 | releases | modules/helm modules/kubectl tests/modules/helm
+helm | 850 | 230 | releases | modules/helm modules/kubectl tests/modules/helm
 nix | 15 | 15 | nix | modules/nix tests/modules/nix
 sops | 15 | 15 | secrets | modules/sops tests/modules/sops
 vault | 50 | 50 | tokens | modules/vault tests/modules/vault tests/real/vault_server.sh
 consul | 40 | 40 | consul | modules/consul tests/modules/consul tests/real/consul_agent.sh
 bitte_bootstrap | 600 | 300 | clusters | recipes/bitte modules/nix modules/sops modules/vault modules/terraform modules/ssh tests/fakes/bitte tests/recipes/bitte tests/fakes/aws tests/fakes/hashicorp_cloud tests/fakes/stand_in.mjs tests/fakes/started.mjs
 packages | 240 | 240 | packages | engine/packages examples/demo tests/real/packages.sh
-aws_stand_in | 180 | 60 | accounts | modules/aws tests/fakes/aws tests/fakes/stand_in.mjs tests/fakes/started.mjs
+aws_stand_in | 240 | 120 | accounts | modules/aws tests/fakes/aws tests/fakes/stand_in.mjs tests/fakes/started.mjs
 END
 }
 
@@ -77,6 +77,11 @@ program() {
 
 # offline COMMAND…: in a network namespace with only loopback, for tools that call update servers or metadata addresses.
 offline() { unshare --net sh -c 'ip link set lo up && exec "$@"' - "$@"; }
+
+# plans MODULE…: their dry runs with the real tools.
+plans() {
+  for module in "$@"; do offline node --test "tests/modules/$module/plan_test.mjs" || return; done
+}
 
 # some_cases PATH TAG: as many of its cases as there is time for, others each time.
 some_cases() {
@@ -114,12 +119,12 @@ prove_campaign() {
 prove_random_kills() { program crash/test_crash '[.random]'; }
 prove_terraform() {
   offline build/tests/engine/cli/test_outliving '[.terraform]' &&
-    offline build/tests/modules/terraform/test_modules_terraform '[.terraform]'
+    offline build/tests/modules/terraform/test_modules_terraform '[.terraform]' && plans terraform
 }
 prove_geth() { program modules/test_chains '[.geth]'; }
 # From a git URL, too, is a build of its own: packages.sh git.
 prove_packages() { sh tests/real/packages.sh deb tarball container; }
-prove_docker() { program modules/docker/test_modules_docker '[.docker]'; }
+prove_docker() { program modules/docker/test_modules_docker '[.docker]' && node --test tests/modules/docker/plan_test.mjs; }
 prove_docker_current() {
   RUNBOOK_TEST_DOCKER=current program modules/docker/test_modules_docker -# \
     '[#interruption_test],logins override*,A missing compose*,What goes wrong with containers*'
@@ -129,12 +134,13 @@ prove_coophive() { node --test tests/fakes/coophive/chain_test.mjs; }
 prove_kaleido() { node --test tests/recipes/kaleido/cluster_test.mjs; }
 prove_coophive_stack() { sh tests/real/setup.sh geth hardhat && node --test tests/recipes/coophive/stack_test.mjs; }
 prove_coophive_daily_loop() { sh tests/real/setup.sh geth hardhat && node --test tests/recipes/coophive/daily_loop_test.mjs; }
-prove_crib_published_contracts() { node --test tests/recipes/crib/published_contracts_test.mjs; }
+prove_crib_published_contracts() { node --test tests/recipes/crib/published_contracts_test.mjs tests/recipes/crib/plan_test.mjs; }
 prove_hardhat_node() { program modules/test_chains '[.hardhat]'; }
 prove_hardhat() { program modules/test_modules_hardhat '[.hardhat]'; }
 prove_kubernetes() { program modules/kubectl/test_modules_kubectl '[.kubernetes]'; }
 prove_ssh() {
-  program modules/ssh/test_modules_ssh '[.ssh]' && program modules/systemd/test_modules_systemd '[.systemd]'
+  program modules/ssh/test_modules_ssh '[.ssh]' && program modules/systemd/test_modules_systemd '[.systemd]' &&
+    node --test tests/modules/ssh/plan_test.mjs tests/modules/systemd/plan_test.mjs
 }
 
 # alone COMMAND…: with processes and a network of its own, where only this machine answers and the usual ports are free.
@@ -156,7 +162,8 @@ apart() {
 prove_aws_stand_in() {
   apart tests/fakes/aws/aws_test.mjs 'profile|principal|caller' 'client token|have little|zones' 'ours|file|organisation|answers' &&
     apart tests/fakes/aws/module_test.mjs 'server fault|errors are' 'secrets|binary|new key' &&
-    RUNBOOK_TEST_AWS=aws1 apart tests/fakes/aws/module_test.mjs 'server fault|errors are' 'secrets|binary|new key'
+    RUNBOOK_TEST_AWS=aws1 apart tests/fakes/aws/module_test.mjs 'server fault|errors are' 'secrets|binary|new key' &&
+    plans aws
 }
 prove_bitte_stand_ins() {
   apart tests/fakes/hashicorp_cloud/terraform_test.mjs . &&
@@ -193,16 +200,16 @@ prove_upgrade_plutus() { sh tests/real/setup.sh deployments && apart tests/recip
 prove_upgrade_teranode() { sh tests/real/setup.sh containers releases && node --test tests/recipes/teranode/upgrade_test.mjs; }
 
 prove_helm_releases() { program modules/devspace/test_modules_devspace '[.kubernetes]'; }
-prove_nomad() { offline env RUNBOOK_TEST_NOMAD=real build/tests/modules/nomad/test_modules_nomad '[cluster],[.nomad]'; }
+prove_nomad() { offline env RUNBOOK_TEST_NOMAD=real build/tests/modules/nomad/test_modules_nomad '[cluster],[.nomad]' && plans nomad; }
 prove_nomad_oldest() {
   offline env RUNBOOK_TEST_NOMAD=real RUNBOOK_TEST_NOMAD_PROGRAM=nomad-1.6 build/tests/modules/nomad/test_modules_nomad \
     "A job is deployed*,A change that*,A plan reports*,A system job with*,Nomad's API and*"
 }
-prove_nix() { program modules/nix/test_modules_nix '[.nix]'; }
-prove_sops() { offline build/tests/modules/sops/test_modules_sops '[.sops]'; }
-prove_vault() { offline env RUNBOOK_TEST_VAULT=real build/tests/modules/vault/test_modules_vault '[vault],[.aws]'; }
-prove_consul() { offline env RUNBOOK_TEST_CONSUL=real build/tests/modules/consul/test_modules_consul; }
-prove_helm() { some_cases modules/helm/test_modules_helm '[.releases]'; }
+prove_nix() { program modules/nix/test_modules_nix '[.nix]' && plans nix; }
+prove_sops() { offline build/tests/modules/sops/test_modules_sops '[.sops]' && plans sops; }
+prove_vault() { offline env RUNBOOK_TEST_VAULT=real build/tests/modules/vault/test_modules_vault '[vault],[.aws]' && plans vault; }
+prove_consul() { offline env RUNBOOK_TEST_CONSUL=real build/tests/modules/consul/test_modules_consul && plans consul; }
+prove_helm() { some_cases modules/helm/test_modules_helm '[.releases]' && plans kubectl; }
 prove_crib_on_geth() { program recipes/crib/test_crib '[.geth]'; }
 prove_crib_in_kubernetes() { program recipes/crib/test_crib '[.kubernetes]'; }
 prove_crib_kills() { kill_recipes 180 recipes/crib/01_deploy_contracts_test.lua recipes/crib/02_deploy_jobspecs_test.lua; }
