@@ -17,6 +17,10 @@ local M = {}
 --- Replaces the directory of fs.temp, which has a random name and another parent in a plan.
 M.TEMPORARY = '[temp]'
 
+--- Stands for the operator who approves a gate. A plan presumes the approval, but cannot know who gives it.
+local APPROVER = '(approver)'
+local TIMESTAMP = '^%d+%-%d+%-%d+T[%d:.]+Z$'
+
 local function add_fields(fields, path, value)
   if type(value) == 'table' then
     for key, field in pairs(value) do
@@ -96,7 +100,7 @@ local function differs_only_where_runs_do(planned, made, made_again)
     return false
   end
   local found, first, second = split_words(planned), split_words(made), split_words(made_again)
-  if #first ~= #second then
+  if #first ~= #second or made:find(TIMESTAMP) then
     return true
   end
   for index, word in ipairs(first) do
@@ -115,7 +119,7 @@ end
 function M.different_option(planned, made, made_again)
   for _, options in ipairs { planned, made } do
     for path in pairs(options) do
-      if planned[path] ~= made[path]
+      if planned[path] ~= made[path] and not (planned[path] == APPROVER and made[path])
         and not (made_again and differs_only_where_runs_do(planned[path], made[path], made_again[path])) then
         return path
       end

@@ -28,7 +28,7 @@ end
 
 function Check:executes_in_dry_run(call)
   local primitive = self.primitives[call.name]
-  return primitive ~= nil and primitive.executes_in_dry_run
+  return call.name == 'fs.temp' or primitive ~= nil and primitive.executes_in_dry_run -- fs has no entry: it is local
 end
 
 function Check:check_no_side_effects(session)
@@ -132,7 +132,7 @@ end
 -- Returns whether the call affects only the run's temporary directories, which a plan has too.
 local function is_temporary(call)
   local target = call.options.to or call.options.path or ''
-  return call.name == 'fs.temp' or call.is_local and target:sub(1, #plan_calls.TEMPORARY) == plan_calls.TEMPORARY
+  return call.is_local and target:sub(1, #plan_calls.TEMPORARY) == plan_calls.TEMPORARY
 end
 
 function Check:is_listed(call)
