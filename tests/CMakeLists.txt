@@ -23,6 +23,7 @@ endfunction()
 foreach(file ${recipe_tests})
   recipe_test(${file} ${file})
 endforeach()
+recipe_test("the examples against their plans" --plan examples)
 recipe_test("a release through crashes" --crash --cuts 6 examples/20_release_test.lua)
 recipe_test("a tool of one's own through crashes" --crash --cuts 6 examples/25_own_tool_test.lua)
 recipe_test("releases, infrastructure, jobs and hosts through crashes" --crash --cuts 3

@@ -59,6 +59,7 @@ teranode_containers | 2100 | 1300 | containers | recipes/teranode tests/recipes/
 teranode_kubernetes | 1200 | 1200 | releases | recipes/teranode tests/recipes/teranode modules/kubectl modules/helm tests/fakes/teranode tests/real/control_plane.sh
 teranode_infrastructure | 60 | 60 | terraform | recipes/teranode/infrastructure.lua modules/terraform tests/recipes/teranode/infrastructure_test.mjs
 teranode_release | 1500 | 240 | images | recipes/teranode tests/recipes/teranode tests/fakes/teranode tests/fakes/github tests/real/registry.sh
+recipe_plans | 600 | 600 | | recipes stdlib/test
 upgrade_bitte | 450 | 450 | released | recipes/bitte tests/recipes/bitte
 upgrade_coophive | 280 | 280 | released | recipes/coophive tests/recipes/coophive
 upgrade_crib | 230 | 230 | released | recipes/crib tests/recipes/crib
@@ -212,6 +213,7 @@ prove_consul() { offline env RUNBOOK_TEST_CONSUL=real build/tests/modules/consul
 prove_helm() { some_cases modules/helm/test_modules_helm '[.releases]' && plans kubectl; }
 prove_crib_on_geth() { program recipes/crib/test_crib '[.geth]'; }
 prove_crib_in_kubernetes() { program recipes/crib/test_crib '[.kubernetes]'; }
+prove_recipe_plans() { build/runbook test --plan recipes; }
 prove_crib_kills() { kill_recipes 180 recipes/crib/01_deploy_contracts_test.lua recipes/crib/02_deploy_jobspecs_test.lua; }
 prove_crib_provisioning_kills() { kill_recipes 240 recipes/crib/provision_test.lua; }
 

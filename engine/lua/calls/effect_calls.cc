@@ -9,13 +9,13 @@
 #include "engine/base/hash.h"
 #include "engine/base/id.h"
 #include "engine/base/secrets/secret.h"
-#include "engine/io/passing_clock.h"
 #include "engine/lua/calls/kept_secrets.h"
 #include "engine/lua/calls/outside.h"
 #include "engine/lua/calls/plain_hint.h"
 #include "engine/lua/calls/probed_options.h"
 #include "engine/lua/calls/resumed_secrets.h"
 #include "engine/lua/calls/secret_numbers.h"
+#include "engine/lua/calls/told_calls.h"
 #include "engine/lua/calls/unusable.h"
 #include "engine/lua/values.h"
 
@@ -36,35 +36,6 @@ std::string token_in(const std::vector<Json>& intents) {
 bool is_probed_in_lua(const std::vector<Json>& intents) {
   return intents.empty() || intents.front().value(kProbed, true);
 }
-
-/// As a test is told it: stored form, with secrets masked.
-Json masked(const SecretVault& vault, Json value) {
-  quote_secret_numbers(vault, value);
-  Redactor::Stream stream = vault.masked_stream();
-  const std::string text = stream.write(value.dump(-1, ' ', false, Json::error_handler_t::replace));
-  return parse_json(text + stream.finish(), "a value without secrets");
-}
-
-/// A test is told of a call that is made for real, and its clock waits for it.
-class MadeForReal {
- public:
-  MadeForReal(CallAnswers* answers, const ToldCall& told, Clock& clock)
-      : answers_(answers), told_(told), hold_(clock) {
-    if (answers_ != nullptr) {
-      answers_->begins(told_);
-    }
-  }
-  void ends(const SecretVault& vault, const Json& result) const {
-    if (answers_ != nullptr) {
-      answers_->ends(told_, masked(vault, result));
-    }
-  }
-
- private:
-  CallAnswers* answers_;
-  const ToldCall& told_;
-  ClockHold hold_;
-};
 
 /// The step's calls that the state knows.
 std::vector<const CallState*> calls_of(const Session& session, const std::string& path) {
@@ -237,8 +208,8 @@ void EffectCalls::tell_test(Asked& asked, Effect effect, bool is_real) const {
   asked.told = {
       .name = asked.primitive.name,
       .step = asked.scope.path,
-      .options = masked(session_.vault,
-                        function.takes_tagged ? asked.options : escape_keys(asked.options)),
+      .options = masked_for_test(
+          session_.vault, function.takes_tagged ? asked.options : escape_keys(asked.options)),
       .effect = effect,
       .is_local = is_local,
       .is_within = is_real};
@@ -254,7 +225,7 @@ ToldCall EffectCalls::begin_body(const Scope& scope, const Primitive& primitive,
   ToldCall told{
       .name = primitive.name,
       .step = scope.path,
-      .options = masked(vault, vault.reveal(options)),
+      .options = masked_for_test(vault, vault.reveal(options)),
       .effect = function.effect_of != nullptr ? function.effect_of(options) : function.effect,
       .is_body = true};
   host_.answers->begins(told);
@@ -262,7 +233,7 @@ ToldCall EffectCalls::begin_body(const Scope& scope, const Primitive& primitive,
 }
 
 void EffectCalls::end_body(const ToldCall& told, const Json& result) const {
-  host_.answers->ends(told, masked(session_.vault, result));
+  host_.answers->ends(told, masked_for_test(session_.vault, result));
 }
 
 /// Empty if nothing has to be found out before the call.
