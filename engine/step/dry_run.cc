@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <utility>
 
 namespace runbook {
@@ -20,6 +22,18 @@ std::string position_of(const Error& error) {
     return {};
   }
   return fmt::format("{}:{}", string_field(detail, "file"), detail.at("line").dump());
+}
+
+/// Returns whether the error is a mistake in the recipe's code, or comes from a preview that saw
+/// all earlier changes. Lua reports some uses of an unknown value as a misuse of a userdata.
+bool is_independent_of_changes(const Error& error) {
+  constexpr std::array kMistakes{Code::lua_error,        Code::unknown_global,
+                                 Code::option_unknown,   Code::option_missing,
+                                 Code::duration_invalid, Code::cannot_wait_here,
+                                 Code::step_name_taken,  Code::effect_outside_step};
+  const bool is_mistake = std::ranges::find(kMistakes, error.code) != kMistakes.end();
+  return error.detail.contains("previewed") ||
+         (is_mistake && error.message.find("userdata") == std::string::npos);
 }
 
 }  // namespace
@@ -134,7 +148,10 @@ bool DryRun::is_caused_by_plan(const Error& error) const {
   if (failed_steps_.contains(error.path)) {
     return false;  // the step failed before anything was skipped, and the recipe raised it again
   }
-  return error.code == Code::unknown_in_plan || has_changed_world_ || !assumption_.empty();
+  if (error.code == Code::unknown_in_plan || !assumption_.empty()) {
+    return true;
+  }
+  return has_changed_world_ && !is_independent_of_changes(error);
 }
 
 Json DryRun::abandon(const std::string& step, const Error& error) {

@@ -96,36 +96,39 @@ Task<Json> PlannedCalls::execute(PlannedCall call, Task<Json> work,
 
 Task<Json> PlannedCalls::skip(PlannedCall call) {
   DryRun& dry_run = *session_.dry_run;
-  Previewed found;
+  Preview found;
+  Source source = Source::world;
   std::optional<Error> failure;
   try {
-    found = co_await preview(call);
+    found = co_await preview(call, source);
   } catch (const Error& error) {
     if (error.code == Code::unknown_in_plan) {
-      found.preview = Preview::unknown(error.message);
-    } else if (dry_run.is_caused_by_plan(error)) {
-      found.preview =
-          Preview::unknown(fmt::format("its preview fails without the changes above: {} {}",
-                                       code_text(error.code), error.message));
+      found = Preview::unknown(error.message);
+    } else if (dry_run.is_stale(source) || !dry_run.assumption().empty()) {
+      found = Preview::unknown(fmt::format("its preview fails without the changes above: {} {}",
+                                           code_text(error.code), error.message));
     } else {
-      found.preview = Preview::unknown("would fail: " + error.message);
-      found.source = Source::run;  // a call that fails changes nothing
+      found = Preview::unknown("would fail: " + error.message);
+      source = Source::run;  // a call that fails changes nothing
       failure = error;
+      if (failure->detail.is_null() || failure->detail.is_object()) {
+        failure->detail["previewed"] = true;
+      }
     }
   }
-  Json result = std::exchange(found.preview.result, nullptr);
-  const bool is_complete = found.preview.is_complete;
-  const bool is_stale = dry_run.is_stale(found.source);
-  if (found.preview.verdict != Preview::Verdict::scratch) {
-    std::string text = found.preview.text.empty() ? describe(call) : found.preview.text;
+  Json result = std::exchange(found.result, nullptr);
+  const bool is_complete = found.is_complete;
+  const bool is_stale = dry_run.is_stale(source);
+  if (found.verdict != Preview::Verdict::scratch) {
+    std::string text = found.text.empty() ? describe(call) : found.text;
     const bool is_stored = call.primitive.function->takes_tagged;
     dry_run.add_call({.step = call.scope.attempt->path,
                       .site = call.site,
                       .text = std::move(text),
-                      .preview = std::move(found.preview),
+                      .preview = std::move(found),
                       .primitive = call.primitive.name,
                       .options = is_stored ? call.options : escape_keys(call.options)},
-                     found.source);
+                     source);
   }
   if (failure) {
     throw *failure;
@@ -134,23 +137,23 @@ Task<Json> PlannedCalls::skip(PlannedCall call) {
   co_return is_complete ? result : incomplete_result(call.primitive, std::move(result), is_stale);
 }
 
-Task<PlannedCalls::Previewed> PlannedCalls::preview(const PlannedCall& call) {
+/// Sets `source` even if the preview throws.
+Task<Preview> PlannedCalls::preview(const PlannedCall& call, Source& source) {
   const Function& function = *call.primitive.function;
   if (call.is_mocked || (function.preview == nullptr && !call.lua_preview)) {
-    co_return Previewed{.preview = without_preview(call.effect)};
+    co_return without_preview(call.effect);
   }
   require_current_files(call);
   if (call.lua_preview) {
     co_return co_await preview_in_lua(call);
   }
-  co_return co_await preview_in_cpp(call);
+  co_return co_await preview_in_cpp(call, source);
 }
 
-Task<PlannedCalls::Previewed> PlannedCalls::preview_in_cpp(const PlannedCall& call) {
+Task<Preview> PlannedCalls::preview_in_cpp(const PlannedCall& call, Source& source) {
   const Function& function = *call.primitive.function;
   LiveCall live(session_, &call.scope, host_, session_.vault.reveal(call.options),
                 call.scope.cancel, {}, {});
-  Source source = Source::world;
   live.set_net_check(call.net_check);
   live.keep_source_in(source);
   Task<Preview> work = function.preview(live);
@@ -164,10 +167,10 @@ Task<PlannedCalls::Previewed> PlannedCalls::preview_in_cpp(const PlannedCall& ca
   if (!function.tagged) {
     preview.result = escape_keys(std::move(preview.result));
   }
-  co_return Previewed{.preview = std::move(preview), .source = source};
+  co_return preview;
 }
 
-Task<PlannedCalls::Previewed> PlannedCalls::preview_in_lua(const PlannedCall& call) {
+Task<Preview> PlannedCalls::preview_in_lua(const PlannedCall& call) {
   Scope scope = call.scope.looking();
   scope.is_preview = true;
   const std::string& name = call.primitive.name;
@@ -178,7 +181,7 @@ Task<PlannedCalls::Previewed> PlannedCalls::preview_in_lua(const PlannedCall& ca
     }
   };
   co_await scheduler_.run(call.lua_preview, scope, {}, std::move(take));
-  co_return Previewed{.preview = read_lua_preview(name, returned)};
+  co_return read_lua_preview(name, returned);
 }
 
 /// Returns an overlaid file that the call's options name, directly or by its directory.

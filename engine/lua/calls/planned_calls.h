@@ -37,10 +37,6 @@ class PlannedCalls {
   void adapt(CallSpec& spec, PlannedCall call, std::shared_ptr<const Source> source);
 
  private:
-  struct Previewed {
-    Preview preview;
-    Source source = Source::world;
-  };
   /// Previews and lists the call, and returns its predicted result in stored form. Throws the
   /// preview's error if no skipped change can explain it, and Error(unknown_in_plan) if the result
   /// is neither predicted nor a table.
@@ -48,9 +44,9 @@ class PlannedCalls {
   Task<Json> execute(PlannedCall call, Task<Json> work, std::shared_ptr<const Source> source);
   void require_current_files(const PlannedCall& call) const;
   void add_executed(const PlannedCall& call, Source source);
-  Task<Previewed> preview(const PlannedCall& call);
-  Task<Previewed> preview_in_cpp(const PlannedCall& call);
-  Task<Previewed> preview_in_lua(const PlannedCall& call);
+  Task<Preview> preview(const PlannedCall& call, Source& source);
+  Task<Preview> preview_in_cpp(const PlannedCall& call, Source& source);
+  Task<Preview> preview_in_lua(const PlannedCall& call);
   std::string overlaid_input(const PlannedCall& call) const;
   std::string describe(const PlannedCall& call);
 

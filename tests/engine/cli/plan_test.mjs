@@ -80,6 +80,14 @@ test('an error is a failure before the first skipped change, and abandons the st
   assert.equal((await plan(project)).items.find((item) => item.type === 'abandoned').text, 'depends on the changes above');
 });
 
+test('a failure that no skipped change can explain is a real failure', async (t) => {
+  for (const [code, mistake] of [[1, "fs.write('missing/x', '1')"], [2, "sleep '1s'"], [1, 'return nil + 1']]) {
+    const project = projectWith(t, `step('a', function() fs.write('y', '1') ${mistake} end)`);
+    assert.deepEqual(states(await plan(project, code)), ['a: failed']);
+    await exits(project, code, 'run', 'r.lua');
+  }
+});
+
 test('a read after an unknown change makes later calls assumed', async (t) => {
   const project = projectWith(t, `
 step('sync', function() process.run { 'touch', 'a', idempotent = true } end)
