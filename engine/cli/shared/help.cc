@@ -36,6 +36,8 @@ const std::vector<ExitCode>& exit_codes() {
                                               {"1", "a step failed"},
                                               {"2", "invalid usage or parameters"},
                                               {"3", "the recipe failed to load"},
+                                              {"4", "plan --exit-code: there are changes"},
+                                              {"5", "plan --exit-code: there are only unknowns"},
                                               {"10", "waiting for input"},
                                               {"11", "unknown outcome, decision required"},
                                               {"12", "operator choice required"},
