@@ -127,6 +127,47 @@ std::string reason_to_hide(const std::string& text, const Redactor& redactor) {
   return has_private_key || has_multiline_secret(text, redactor) ? "sensitive" : "";
 }
 
+/// If the new content has a known secret, any removed line may hold its predecessor.
+Lines shown_removed_lines(const Lines& before, const std::string& after, const Redactor& redactor) {
+  Lines shown = shown_lines(before, redactor);
+  if (redactor.redact(after) != after) {
+    std::ranges::replace_if(
+        shown, [](const std::string& line) { return !line.ends_with(kHidden); }, kHidden);
+  }
+  return shown;
+}
+
+Lines unified_diff(const std::string& name, const Difference& difference,
+                   const Redactor& redactor) {
+  const Lines before = split_lines(difference.before);
+  const Lines after = split_lines(difference.after);
+  const Lines shown_before = shown_removed_lines(before, difference.after, redactor);
+  const Lines shown_after = shown_lines(after, redactor);
+  dtl::Diff<std::string> comparison(before, after);
+  comparison.onHuge();
+  comparison.compose();
+  comparison.composeUnifiedHunks();
+
+  Lines lines{"--- " + name, "+++ " + name};
+  for (const auto& hunk : comparison.getUniHunks()) {
+    lines.push_back(fmt::format("@@ -{},{} +{},{} @@", hunk.a, hunk.b, hunk.c, hunk.d));
+    for (const auto* part : {&hunk.common[0], &hunk.change, &hunk.common[1]}) {
+      for (const auto& [line, place] : *part) {
+        if (place.type == dtl::SES_DELETE) {
+          lines.push_back("-" + shown_before.at(static_cast<std::size_t>(place.beforeIdx - 1)));
+        } else {
+          lines.push_back((place.type == dtl::SES_ADD ? "+" : " ") +
+                          shown_after.at(static_cast<std::size_t>(place.afterIdx - 1)));
+        }
+        if (!line.ends_with('\n')) {
+          lines.emplace_back("\\ No newline at end of file");
+        }
+      }
+    }
+  }
+  return lines;
+}
+
 }  // namespace
 
 std::vector<std::string> masked_diff(const Difference& difference, const Redactor& redactor) {
@@ -143,36 +184,7 @@ std::vector<std::string> masked_diff(const Difference& difference, const Redacto
     return {fmt::format("{}: the content changes (not shown: {})", name, reason)};
   }
 
-  const Lines before = split_lines(difference.before);
-  const Lines after = split_lines(difference.after);
-  const Lines shown_before = shown_lines(before, redactor);
-  const Lines shown_after = shown_lines(after, redactor);
-  const bool hides_removed = redactor.redact(difference.after) != difference.after;
-  dtl::Diff<std::string> comparison(before, after);
-  comparison.onHuge();
-  comparison.compose();
-  comparison.composeUnifiedHunks();
-
-  Lines lines{"--- " + name, "+++ " + name};
-  for (const auto& hunk : comparison.getUniHunks()) {
-    lines.push_back(fmt::format("@@ -{},{} +{},{} @@", hunk.a, hunk.b, hunk.c, hunk.d));
-    for (const auto* part : {&hunk.common[0], &hunk.change, &hunk.common[1]}) {
-      for (const auto& [line, place] : *part) {
-        if (place.type == dtl::SES_DELETE) {
-          const std::string& shown = shown_before.at(static_cast<std::size_t>(place.beforeIdx - 1));
-          lines.push_back(
-              "-" + (hides_removed && !shown.ends_with(kHidden) ? std::string(kHidden) : shown));
-        } else {
-          lines.push_back((place.type == dtl::SES_ADD ? "+" : " ") +
-                          shown_after.at(static_cast<std::size_t>(place.afterIdx - 1)));
-        }
-        if (!line.ends_with('\n')) {
-          lines.emplace_back("\\ No newline at end of file");
-        }
-      }
-    }
-  }
-  return lines;
+  return unified_diff(name, difference, redactor);
 }
 
 }  // namespace runbook

@@ -106,7 +106,7 @@ function preview.write(name, path, content, options)
     elseif state == 'missing' then
       diff = text_diff(name, '', content)
     else
-      diff = text_diff(name, text_of(options, { path = path, size = tonumber(size) }), content)
+      diff = text_diff(name, text_of(options, { path = path, size = assert(tonumber(size)) }), content)
     end
   end
   return { changes = #notes > 0, note = table.concat(notes, '; '), diffs = diff and { diff } }

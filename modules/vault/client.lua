@@ -93,8 +93,10 @@ local function ask(options, method, path, call, operation)
   if is_answered then
     return answer
   end
+  --- @cast answer any
   local detail = type(answer) == 'table' and answer.code == 'RB0704' and answer.detail or {}
   local is_json, said = pcall(json.decode, detail.body or '')
+  --- @type any
   local why = is_json and type(said) == 'table' and said.errors and table.concat(said.errors, '; ')
   if detail.status == 403 and not path:find '/login' then
     why, answer.hint, detail.reason = refused(options, method, path, operation)

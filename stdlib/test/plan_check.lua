@@ -19,6 +19,13 @@ local ENDINGS = { finally = true, on_fail = true, undo = true }
 --- @field confirmed integer certain calls that the run made
 --- @field effects integer side effects of the run
 --- @field listed integer those of them that the plan lists
+--- @field reference table the real run
+--- @field primitives table<string, table> declarations by name
+--- @field steps table<string, table> the run's steps by path
+--- @field positions table<table, integer> the order in which the run's steps began
+--- @field planned_steps table<string, string> the state of each step in the plan
+--- @field matched table calls of the run that a planned call accounts for
+--- @field opaque_steps table steps with a function in Lua that has no mock
 local Check = {}
 Check.__index = Check
 

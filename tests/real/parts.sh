@@ -213,7 +213,7 @@ prove_consul() { offline env RUNBOOK_TEST_CONSUL=real build/tests/modules/consul
 prove_helm() { some_cases modules/helm/test_modules_helm '[.releases]' && plans kubectl; }
 prove_crib_on_geth() { program recipes/crib/test_crib '[.geth]'; }
 prove_crib_in_kubernetes() { program recipes/crib/test_crib '[.kubernetes]'; }
-prove_recipe_plans() { build/runbook test --plan recipes; }
+prove_recipe_plans() { build/runbook test --plan recipes/*/*_test.lua; }
 prove_crib_kills() { kill_recipes 180 recipes/crib/01_deploy_contracts_test.lua recipes/crib/02_deploy_jobspecs_test.lua; }
 prove_crib_provisioning_kills() { kill_recipes 240 recipes/crib/provision_test.lua; }
 
