@@ -239,3 +239,18 @@ TEST_CASE("Only methods that look are reads", "[jsonrpc]") {
                              "personal_unlockAccount", "debug_setHead", "eth_cal", "eth_callx", "");
   CHECK_FALSE(is_read_method(act));
 }
+
+TEST_CASE("In a dry run no sending method reaches the node", "[jsonrpc]") {
+  HttpServer server = node([](const Json& request) { return result(request, "0x1"); });
+  RpcClient client(server);
+  client.http.is_dry_run = true;
+  for (const char* method : {"eth_sendRawTransaction", "eth_sign", "anvil_setBalance",
+                             "sendrawtransaction", "generatetoaddress", "SendTransaction"}) {
+    INFO(method);
+    CHECK(client.failure(method).code == Code::unknown_in_plan);
+  }
+  CHECK_THROWS_AS(client.batch({{"eth_chainId"}, {"eth_sendTransaction"}}), Error);
+  CHECK(server.seen().empty());
+  CHECK(client.call("eth_chainId") == "0x1");
+  CHECK(client.call("getblockcount") == "0x1");
+}
