@@ -20,6 +20,7 @@ M.TEMPORARY = '[temp]'
 --- Stands for the operator who approves a gate. A plan presumes the approval, but cannot know who gives it.
 local APPROVER = '(approver)'
 local TIMESTAMP = '^%d+%-%d+%-%d+T[%d:.]+Z$'
+local UNIX_TIME = '^%d%d%d%d%d%d%d%d%d%d%.?%d*$'
 
 local function add_fields(fields, path, value)
   if type(value) == 'table' then
@@ -32,7 +33,8 @@ local function add_fields(fields, path, value)
   if text:find('/files/tmp-', 1, true) then
     text = text:gsub('/[%w_./-]-/files/tmp%-[%x-]+', M.TEMPORARY)
   end
-  fields[path:sub(2)] = text
+  -- A generated secret is named after its random value, or after another secret that a mock gave the same value.
+  fields[path:sub(2)] = text:gsub('%[secret [^%]]*%]', '[secret]')
 end
 
 --- Returns the options as strings by path, without the paths and secret placeholders that differ in every run.
@@ -100,7 +102,7 @@ local function differs_only_where_runs_do(planned, made, made_again)
     return false
   end
   local found, first, second = split_words(planned), split_words(made), split_words(made_again)
-  if #first ~= #second or made:find(TIMESTAMP) then
+  if #first ~= #second or made:find(TIMESTAMP) or made:find(UNIX_TIME) then
     return true
   end
   for index, word in ipairs(first) do

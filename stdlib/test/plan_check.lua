@@ -115,6 +115,11 @@ function Check:find_call(item, folder)
     return step ~= nil, has_failed or step ~= nil and step.state == 'failed', 'the step did not begin'
   end
   local call, difference = self:match(item, folder)
+  -- A call that is rejected while it is prepared never reaches the test. Its preview must have found the same error.
+  local step = self.steps[item.step]
+  if not call and step and step.state == 'failed' and (item.note or ''):find(step.error.message, 1, true) then
+    return true, true, ''
+  end
   return call ~= nil, call ~= nil and not call.has_succeeded, difference or 'the run made no such call'
 end
 

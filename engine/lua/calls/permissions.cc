@@ -63,7 +63,8 @@ void check_changed_files(const std::string& name, const Function& function, cons
     const auto value = options.find(std::string(option.name));
     if (option.type == Type::path && option.name != kSource && value != options.end() &&
         !is_inside(value->get<std::string>(), host.root) &&
-        !is_inside(value->get<std::string>(), host.run_folder)) {
+        !is_inside(value->get<std::string>(), host.run_folder) &&
+        !is_inside(value->get<std::string>(), host.runs_folder / host.run_id)) {  // of a dry run
       refuse(Code::permission_refused,
              fmt::format("{} would change {}, which is outside the test's directory", name,
                          value->get<std::string>()),
