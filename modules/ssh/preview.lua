@@ -31,10 +31,10 @@ local function problem_of(result)
   end
 end
 
---- @param mode integer
+--- @param mode number? nil if it is not known
 --- @return boolean
 local function is_public(mode)
-  return bit.band(mode, OTHERS_READ) ~= 0
+  return mode ~= nil and bit.band(mode, OTHERS_READ) ~= 0
 end
 
 --- Returns a difference whose content is not shown.
@@ -164,7 +164,7 @@ end
 --- @return integer
 local function copied_mode(source, existing, host, options)
   if options.mode then
-    return tonumber(options.mode, 8)
+    return tonumber(options.mode, 8) --[[@as integer]]
   end
   local mode = source.mode
   if not host.is_root_user then -- tar applies the umask
