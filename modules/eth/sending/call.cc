@@ -164,15 +164,21 @@ Task<Intent> prepare_transaction(Call& call, TransactionRequest request) {
   co_return co_await prepare_transaction(call, chain, ticket, std::move(request));
 }
 
-Task<Intent> prepare_transaction(Call& call, KnownChain chain, SenderQueue::Ticket& ticket,
-                                 TransactionRequest request) {
-  const Account account = co_await account_of(call);
+TransactionIntent intent_of_request(const TransactionRequest& request, const KnownChain& chain,
+                                    const std::string& sender) {
   TransactionIntent intent;
   intent.chain = chain.identity;
-  intent.sender = account.address;
+  intent.sender = sender;
   intent.to = request.to;
   intent.value = request.value;
   intent.data = request.data;
+  return intent;
+}
+
+Task<Intent> prepare_transaction(Call& call, KnownChain chain, SenderQueue::Ticket& ticket,
+                                 TransactionRequest request) {
+  const Account account = co_await account_of(call);
+  TransactionIntent intent = intent_of_request(request, chain, account.address);
   bind_to_url(call, chain.client, intent);
   intent.own = call.own_bytes();
   std::optional<TransactionIntent> made = co_await take_replaced(call, chain, intent);

@@ -53,4 +53,8 @@ Task<Json> run_request(Call& call) {
   co_return co_await run_transaction(call, std::move(request));
 }
 
+/// Returns the intent of a request before its nonce, gas and fees are chosen.
+TransactionIntent intent_of_request(const TransactionRequest& request, const KnownChain& chain,
+                                    const std::string& sender);
+
 }  // namespace runbook::eth

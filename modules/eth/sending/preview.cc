@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::int64_t kMostBlocksMined = 256;  ///< for the confirmations of one transaction
 
-/// What the plan has done with an account so far.
+/// An account's planned transactions and transfers so far.
 struct PlannedAccount {
   std::uint64_t transactions = 0;
   Bigint received;                     ///< from skipped transactions; a fork counts that itself
@@ -249,12 +249,7 @@ Task<Bigint> planned_balance(Call& call, KnownChain chain, std::string address) 
 
 Task<Preview> preview_transaction(Call& call, KnownChain chain, TransactionRequest request) {
   const Account account = co_await account_of(call);  // checks the key, which is not used
-  TransactionIntent intent;
-  intent.chain = chain.identity;
-  intent.sender = account.address;
-  intent.to = request.to;
-  intent.value = request.value;
-  intent.data = request.data;
+  TransactionIntent intent = intent_of_request(request, chain, account.address);
   Preview preview;
   if (uses_fork(call)) {
     preview = co_await rehearse(call, chain.client, intent, request);
