@@ -328,7 +328,7 @@ struct Function {
   /// have. Null: a once call counts as a change, and an idempotent call as unknown.
   Task<Preview> (*preview)(Call& call) = nullptr;
   bool previewed_in_lua = false;  ///< the module's Lua has `preview.NAME`
-  /// A dry run makes the call although it is no read, because later reads need its result.
+  /// A dry run makes the call although it is not a read, because later reads need its result.
   bool executes_in_dry_run = false;
   /// The primitive checks Simulation::changed_files itself. Otherwise the engine neither previews
   /// nor executes a call whose options name an overlaid file.

@@ -73,7 +73,7 @@ class DryRun {
   /// Notes a read or a wait. `text` describes it.
   void add_read(const std::string& step, const std::string& site, const std::string& text,
                 Source source);
-  /// Adds a question, and returns its stand-in result in stored form.
+  /// Adds a question, and returns its placeholder result in stored form.
   Json add_question(const std::string& step, Kind kind, const event::GateOpened& asked,
                     bool is_answered);
   /// Adds a sleep inside `parent`. Abandons that step if it seems to poll in a loop.

@@ -13,7 +13,7 @@
 
 namespace runbook::files {
 
-/// What exists at a path, on the disk or in the overlay.
+/// The entry at a path, on the disk or in the overlay.
 struct Node {
   enum class Type { absent, file, directory, link, other };
   Type type = Type::absent;

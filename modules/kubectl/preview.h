@@ -1,5 +1,5 @@
 #pragma once
-// What the previews of kubectl and helm share: server-side dry runs, and diffs between objects.
+// Shared by the previews of kubectl and helm: server-side dry runs, and diffs between objects.
 
 #include <map>
 

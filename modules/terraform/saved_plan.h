@@ -3,7 +3,7 @@
 // to apply the plan, `end`; and `printed.tfstate` as long as a state that terraform could only
 // print is not stored. The plan itself has secrets in plain text. It stands in RUN/until_end, which
 // the engine removes when the run has ended, and is removed before that when it is applied, stale
-// or made anew. A dry run removes no plan, and also finds those of the run that it resumes.
+// or replaced. A dry run removes no plan, and also finds those of the run that it resumes.
 
 #include "engine/lua/module.h"
 

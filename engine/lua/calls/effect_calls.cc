@@ -171,7 +171,7 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   co_return result;
 }
 
-/// In a dry run: has the call skipped, or notes that it was executed.
+/// In a dry run: sets `spec` up to skip the call, or to record that it was executed.
 void EffectCalls::plan(const AskedPtr& asked, CallSpec& spec, Json options, Caller caller) {
   const Primitive& primitive = asked->primitive;
   planned_.adapt(spec,

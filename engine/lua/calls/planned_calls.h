@@ -21,7 +21,7 @@ struct PlannedCall {
   std::string site;           ///< "file:line"
   Ref lua_preview;            ///< of a function in Lua; takes no arguments. May be empty
   bool is_mocked = false;     ///< a test answers the call, so no preview can look at its target
-  bool must_execute = false;  ///< although it is no read
+  bool must_execute = false;  ///< although it is not a read
   LiveCall::NetCheck net_check;
 };
 
