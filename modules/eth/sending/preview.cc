@@ -7,6 +7,7 @@
 #include "engine/io/rpc/node_answer.h"
 #include "modules/eth/chain/fork.h"
 #include "modules/eth/chain/revert_error.h"
+#include "modules/eth/sending/call.h"
 #include "modules/eth/sending/called_contract.h"
 #include "modules/eth/sending/description.h"
 #include "modules/eth/sending/gas.h"
