@@ -102,10 +102,13 @@ struct RunCreated {
   Json parameters, sources, limits;
   Json secrets;  ///< HMAC fingerprints of the secret parameters, by name
   std::string user, host;
-  Json mocked{};  ///< true if mocks answer its calls; otherwise null, so that no output shows it
+  Json mocked{};    ///< true if mocks answer its calls; otherwise null, so that no output shows it
+  Json profile{};   ///< the name given with --profile, or null
+  Json once_for{};  ///< the value given with --once-for, or null
+  Json item_limit{};  ///< the pattern given with --limit, or null
 };
 RB_EVENT(RunCreated, "run.created", recipe, name, root, parameters, sources, limits, secrets, user,
-         host, mocked);
+         host, mocked, profile, once_for, item_limit);
 
 struct SessionStarted {
   bool resumed = false;

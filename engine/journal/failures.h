@@ -20,6 +20,9 @@ enum class Progress { began, recorded };
 /// failed before in the same scope, and in those around it, was handled.
 void note_progress(RunState& state, std::string_view path, Progress progress);
 
+/// Notes a value.recorded event in the scope `path`. Most of them count as progress.
+void note_value(RunState& state, std::string_view path, std::string_view function);
+
 /// Notes that a step has failed, after note_end() for it. REQUIRES: its state has the error.
 void note_failure(RunState& state, const StepState& step);
 /// Notes that an attempt has ended, with this error or with null: what failed inside it is settled

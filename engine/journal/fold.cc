@@ -219,9 +219,7 @@ class Fold {
   }
 
   void operator()(event::ValueRecorded& recorded) {
-    if (recorded.function != "secret") {  // that is of the run, wherever it is declared
-      note_progress(state_, event_.step, Progress::recorded);
-    }
+    note_value(state_, event_.step, recorded.function);
     if (recorded.function == kMovedCall) {
       if (!move_call(state_, begun_step(), recorded)) {
         contradicts("the moved call never began");

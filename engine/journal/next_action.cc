@@ -9,6 +9,7 @@
 #include "engine/base/suggestion.h"
 #include "engine/journal/failures.h"
 #include "engine/journal/former_steps.h"
+#include "engine/journal/tolerated_items.h"
 
 namespace runbook {
 namespace {
@@ -175,7 +176,7 @@ bool is_new_call(const RunState& state, std::string_view path) {
 
 Action next_action(const RunState& state, const SessionView& view, const StepRequest& request) {
   const StepState* step = state.find_step(request.path);
-  if (step != nullptr && (has_result(step->state) ||
+  if (step != nullptr && (has_result(step->state) || is_tolerated(state, *step) ||
                           (step->state == State::failed && (step->handled || step->marked)))) {
     return Replay{step};
   }

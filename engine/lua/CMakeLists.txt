@@ -1,6 +1,6 @@
 # Lua itself: what needs neither steps nor the loop, and is tested without them.
 runbook_library(runbook_sandbox HOT
-  SOURCES base_functions.cc bigint.cc comments.cc declared_module.cc error_value.cc lazy.cc lexer.cc library_search.cc
+  SOURCES base_functions.cc bigint.cc comments.cc declared_module.cc environment.cc error_value.cc lazy.cc lexer.cc library_search.cc
           loader.cc markers.cc missing_function.cc module.cc module_list.cc nulls.cc order.cc output_text.cc ref.cc
           sandbox.cc source.cc state.cc syntax_hints.cc unknown.cc value_builder.cc values.cc watchdog.cc
           globals/global_names.cc
@@ -17,5 +17,5 @@ runbook_library(runbook_lua HOT
           calls/secret_numbers.cc calls/unusable.cc calls/call_description.cc calls/planned_calls.cc
           globals/globals.cc globals/question_globals.cc globals/run_globals.cc globals/secret_sources.cc
           globals/situation.cc globals/step_arguments.cc globals/step_globals.cc globals/targets.cc
-          globals/value_globals.cc
+          globals/value_globals.cc globals/rollout_globals.cc globals/child_globals.cc calls/child_recipe.cc
   LINK runbook_sandbox runbook_step)

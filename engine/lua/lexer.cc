@@ -192,6 +192,34 @@ std::vector<NamePlace> find_names(std::string_view source) {
   return places;
 }
 
+std::vector<RequiredModule> find_recipe_calls(std::string_view source) {
+  std::vector<RequiredModule> calls;
+  Lexer lexer(source);
+  for (auto word = lexer.next_word(); !word.empty(); word = lexer.next_word()) {
+    if (word == "run_recipe") {
+      const int line = lexer.line();
+      const std::optional<NamePlace> place = lexer.argument();
+      calls.push_back({line, place && place->is_whole ? place->texts.front() : std::string()});
+    }
+  }
+  return calls;
+}
+
+bool assigns_name(std::string_view source, std::string_view name) {
+  Lexer lexer(source);
+  for (auto word = lexer.next_word(); !word.empty(); word = lexer.next_word()) {
+    if (word != name) {
+      continue;
+    }
+    const std::size_t next = source.find_first_not_of(" \t\r\n", lexer.position());
+    const std::string_view rest = source.substr(std::min(next, source.size()));
+    if (rest.starts_with('=') && !rest.starts_with("==")) {
+      return true;
+    }
+  }
+  return false;
+}
+
 std::string find_literals(std::string_view source) {
   return Lexer(source).literals();
 }

@@ -27,6 +27,13 @@ struct RequiredModule {
 /// Returns them in order, also those inside functions. REQUIRES: the source compiles.
 std::vector<RequiredModule> find_required(std::string_view source);
 
+/// Returns the calls of run_recipe in order, also pcall(run_recipe, …). The name is empty unless it
+/// is a single string literal. REQUIRES: the source compiles.
+std::vector<RequiredModule> find_recipe_calls(std::string_view source);
+
+/// Returns whether the source has `name = …`, as an option in a table does. REQUIRES: it compiles.
+bool assigns_name(std::string_view source, std::string_view name);
+
 /// Returns whether the source reads `data.null`, or a field `null` of anything else. REQUIRES: it
 /// compiles.
 bool names_null(std::string_view source);

@@ -13,6 +13,7 @@
 #include "engine/base/installed.h"
 #include "engine/base/suggestion.h"
 #include "engine/lua/declared_module.h"
+#include "engine/lua/environment.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/lexer.h"
 #include "engine/lua/library_search.h"
@@ -114,19 +115,18 @@ Loader::Loader(State& state, std::filesystem::path root, const std::filesystem::
     lua_pushlightuserdata(L, this);
     lua_pushcclosure(L, native, 1);
   }
-  run_stdlib(state_, "core/handles", 0);
-  run_stdlib(state_, "core/declared", 0);
-  lua_newtable(L);
-  lua_pushvalue(L, -1);
-  lua_setfield(L, LUA_REGISTRYINDEX, kSessionEndCallbacks);
-  run_stdlib(state_, "core/require", 5);
-  state_.set_global("require");
+  lua_pushlstring(L, host_.recipe_path.data(), host_.recipe_path.size());
+  run_stdlib(state_, "core/handles", 1, host_.environment);
+  run_stdlib(state_, "core/declared", 0, host_.environment);
+  luaL_newmetatable(L, kSessionEndCallbacks);  // one list for all recipes of the session
+  run_stdlib(state_, "core/require", 5, host_.environment);
+  define_global(state_, host_.environment, "require");
   lua_pushlightuserdata(L, this);
   lua_pushcclosure(L, guarded<&Natives::recipe_folder>, 1);
-  state_.set_global("recipe_folder");
+  define_global(state_, host_.environment, "recipe_folder");
   lua_pushlightuserdata(L, this);
   lua_pushcclosure(L, guarded<&Natives::recipe_file>, 1);
-  state_.set_global("recipe_file");
+  define_global(state_, host_.environment, "recipe_file");
   push_slot(L, kModules);
   for (const std::string& name : host_.modules.names()) {
     lua_pushboolean(L, 1);
@@ -142,14 +142,14 @@ void Loader::push_recipe(lua_State* L) {
   if (!source) {
     refuse(Code::recipe_not_found, fmt::format("file {} not found", recipe_));
   }
-  state_.compile(L, *source, "@" + recipe_);
+  compile(L, *source, "@" + recipe_);
   report(recipe_, *source);  // what does not compile is no source of the run
   std::set<std::string> seen;
   std::vector<std::string> libraries;
   collect_required(*source, seen, libraries);
-  // The whole run has one rule for null, so the libraries count, too.
+  // A recipe has one rule for null, so the libraries count, too.
   const bool compares_null = names_null(*source) || std::ranges::any_of(libraries, names_null);
-  state_.hide_null_fields(host_.hides_null_fields && !compares_null);
+  hide_null_fields(host_.hides_null_fields && !compares_null);
   for (std::string& library : libraries) {
     state_.sources().add_required(std::move(library));
   }
@@ -260,7 +260,7 @@ int Loader::push_builtin(lua_State* L, const std::string& name) {
   if (source->empty()) {
     lua_pushcfunction(L, argument_of);
   } else {
-    state_.compile(L, *source, "=" + (module == nullptr ? name : std::string(module->name)));
+    compile(L, *source, "=" + (module == nullptr ? name : std::string(module->name)));
   }
   return 1 + push_functions(L, module == nullptr ? kWithoutPrimitives : *module);
 }
@@ -270,7 +270,7 @@ int Loader::push_embedded(lua_State* L, const std::string& name) {
   if (!source) {
     return 0;
   }
-  state_.compile(L, *source, "=" + name);
+  compile(L, *source, "=" + name);
   return 1;
 }
 
@@ -279,16 +279,31 @@ int Loader::push_library(lua_State* L, const std::string& name) {
   if (!library) {
     return 0;
   }
-  state_.compile(L, library->source, "@" + library->path);
+  compile(L, library->source, "@" + library->path);
   report(library->path, library->source);
   if (names_null(library->source)) {
-    state_.hide_null_fields(false);  // its name was made up while the recipe ran
+    hide_null_fields(false);  // its name was made up while the recipe ran
   }
   if (!declares_primitives(library->source)) {
     return 1;
   }
   declared_.push_back(declared_module(name, library->source));
   return 1 + push_functions(L, declared_.back());
+}
+
+void Loader::compile(lua_State* L, std::string_view source, const std::string& chunk_name) {
+  state_.compile(L, source, chunk_name);
+  if (host_.environment != nullptr) {
+    host_.environment->apply(L);
+  }
+}
+
+void Loader::hide_null_fields(bool hide) {
+  if (host_.environment != nullptr) {
+    host_.environment->hide_null_fields(hide);
+  } else {
+    state_.hide_null_fields(hide);
+  }
 }
 
 void Loader::report(const std::string& path, const std::string& content) {
@@ -313,12 +328,24 @@ std::optional<std::string_view> stdlib_source(std::string_view name) {
   return text_of(stdlib_files(), fmt::format("{}.lua", name));
 }
 
-void run_stdlib(State& state, std::string_view name, int arguments) {
+void run_stdlib(State& state, std::string_view name, int arguments,
+                const Environment* environment) {
   lua_State* L = state.main();
   const std::optional<std::string_view> code = text_of(stdlib_bytecode(), name);
   RB_CHECK(code && luaL_loadbufferx(L, code->data(), code->size(), "=stdlib", "b") == 0);
+  if (environment != nullptr) {
+    environment->apply(L);
+  }
   lua_insert(L, -(arguments + 1));
   state.call(L, arguments, 1);
+}
+
+void define_global(State& state, Environment* environment, const char* name) {
+  if (environment != nullptr) {
+    environment->set(name);
+  } else {
+    state.set_global(name);
+  }
 }
 
 }  // namespace runbook::lua

@@ -25,6 +25,7 @@ struct lua_State;
 
 namespace runbook::lua {
 
+class Environment;
 class State;
 
 struct LoaderHost {
@@ -39,6 +40,9 @@ struct LoaderHost {
   std::function<void(const std::string& path, const std::string& content)> loaded;
   /// Lets null fields read as nil, unless the recipe or a library of it compares with `data.null`.
   bool hides_null_fields = true;
+  /// The globals of a called recipe, which must outlive the loader. Null: the sandbox's.
+  Environment* environment = nullptr;
+  std::string recipe_path{};  ///< the group of a called recipe, for handles.unique_name
 };
 
 class Loader {
@@ -73,6 +77,8 @@ class Loader {
   int push_builtin(lua_State* L, const std::string& name);
   int push_embedded(lua_State* L, const std::string& name);
   int push_library(lua_State* L, const std::string& name);
+  void compile(lua_State* L, std::string_view source, const std::string& chunk_name);
+  void hide_null_fields(bool hide);
   void report(const std::string& path, const std::string& content);
   [[noreturn]] int refuse_module(lua_State* L, const std::string& name);
 
@@ -90,6 +96,10 @@ std::optional<std::string_view> stdlib_source(std::string_view name);
 /// Runs a module of the standard library with the `arguments` values on top of State::main(), and
 /// leaves the first value that it returns in their place. Throws as State::call(). REQUIRES: it is
 /// "param" or lies in core/, and it does not wait.
-void run_stdlib(State& state, std::string_view name, int arguments);
+void run_stdlib(State& state, std::string_view name, int arguments,
+                const Environment* environment = nullptr);
+/// Pops the value on top of State::main(), and makes it a global of `environment`, or of the
+/// sandbox if that is null.
+void define_global(State& state, Environment* environment, const char* name);
 
 }  // namespace runbook::lua

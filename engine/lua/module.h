@@ -19,6 +19,7 @@
 #include "engine/io/loop.h"
 #include "engine/io/process/process.h"
 #include "engine/io/process/tool_program.h"
+#include "engine/journal/progress.h"
 #include "engine/step/effect.h"
 #include "engine/step/preview.h"
 #include "engine/store/store.h"
@@ -216,6 +217,10 @@ class Call {
   /// Shows why the call is not done yet, and when it gives up (0: nobody knows), until the next
   /// call of this. waits({}, 0) says that it goes on. It is recorded, if it is new.
   virtual void waits(const std::string& /*why*/, Timestamp /*until*/) {}
+
+  /// Shows how far a transfer has come. WorkProgress::path is ignored. Call it as often as the
+  /// numbers change, and once with `has_ended`.
+  virtual void report_progress(WorkProgress /*progress*/) {}
 
   /// Returns the newest intent of a once call. REQUIRES: in run or probe.
   const Json& intent() const { return intents_.back(); }

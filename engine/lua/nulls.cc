@@ -2,6 +2,7 @@
 
 #include <string_view>
 
+#include "engine/lua/environment.h"
 #include "engine/lua/markers.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/state.h"
@@ -9,22 +10,22 @@
 namespace runbook::lua {
 namespace {
 
-/// Is the Lua that asks a file of the project? Ours is named "=terraform"; what a recipe loads from
-/// a text is named "=(load)".
-bool is_asked_by_project(lua_State* L) {
+/// Returns whether the innermost Lua function reads null fields as `data.null`. Our own Lua, which
+/// is named like "=terraform", never does; text that a recipe loads is named "=(load)".
+bool shows_nulls(lua_State* L) {
+  const bool run_hides_them = State::of(L).hides_null_fields();
   lua_Debug record{};
   for (int level = 0; lua_getstack(L, level, &record) != 0; ++level) {
-    lua_getinfo(L, "S", &record);
+    lua_getinfo(L, "Sf", &record);
+    const std::optional<bool> recipe_hides_them = own_null_rule(L, -1);
+    lua_pop(L, 1);
     const std::string_view source = record.source;
     if (source != "=[C]") {
-      return !source.starts_with('=') || source.starts_with("=(load)");
+      const bool is_of_project = !source.starts_with('=') || source.starts_with("=(load)");
+      return is_of_project && !recipe_hides_them.value_or(run_hides_them);
     }
   }
-  return true;
-}
-
-bool shows_nulls(lua_State* L) {
-  return !State::of(L).hides_null_fields() && is_asked_by_project(L);
+  return !run_hides_them;
 }
 
 int read(lua_State* L) {
@@ -98,7 +99,7 @@ bool push_null_fields(lua_State* L, int index) {
 }
 
 void push_absent_field(lua_State* L) {
-  if (!shows_nulls(L) || !push_null_fields(L, 1)) {
+  if (!push_null_fields(L, 1)) {
     lua_pushnil(L);
     return;
   }
@@ -106,7 +107,7 @@ void push_absent_field(lua_State* L) {
   lua_rawget(L, -2);
   const bool is_null = !lua_isnil(L, -1);
   lua_pop(L, 2);
-  if (is_null) {
+  if (is_null && shows_nulls(L)) {
     push_null(L);
   } else {
     lua_pushnil(L);

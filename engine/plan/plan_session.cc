@@ -5,6 +5,7 @@
 #include "engine/operator/pending_questions.h"
 #include "engine/runner/resumption.h"
 #include "engine/session/endings.h"
+#include "engine/session/loop_options.h"
 #include "engine/session/run_services.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stops.h"
@@ -26,6 +27,9 @@ Task<void> plan_recipe(RunOptions& options, PreparedRun& run, const Stops& stops
   try {
     record_start(parts, run.opened, options, run.inputs);
     record_reruns(parts, options.rerun);
+    if (options.retry_failed) {
+      record_retries(parts.journal);
+    }
     lua::Ref recipe = run.loader.load_recipe();
     co_await parts.scheduler.run(std::move(recipe), parts.session.root, {}, {});
     if (!state.open_calls.empty()) {  // of a step that the recipe no longer has
@@ -73,7 +77,7 @@ Task<void> plan_and_clean_up(RunOptions& options, PreparedRun& run, const Stops&
       plan.steps.push_back({step.path, planned_state(step, state, *options.dry_run)});
     }
   }
-  plan.finally_count = run.globals.finally.size();
+  plan.finally_count = run.globals.finally.size() + run.globals.child_finally.size();
   options.dry_run->close();
   co_await clean_up(run.parts, stops);
   run.parts.loop.stop();

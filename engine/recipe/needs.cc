@@ -192,10 +192,30 @@ std::vector<FoundNeed> look_at_needs(const std::vector<Need>& needs,
 void check_needs(const std::vector<Need>& needs, const std::vector<Module>& modules,
                  const std::filesystem::path& root, const std::string& recipe,
                  const std::string& again) {
-  if (needs.empty()) {
-    return;
+  if (!needs.empty()) {
+    refuse_unmet_needs(look_at_needs(needs, modules, root), recipe, again);
   }
-  std::vector<FoundNeed> missing = look_at_needs(needs, modules, root);
+}
+
+Task<std::vector<FoundNeed>> look_at_needs(Processes& processes, std::vector<Need> needs,
+                                           std::vector<Module> modules,
+                                           std::filesystem::path root) {
+  const KnownTools tools = known_tools(modules);
+  const char* path_variable = std::getenv("PATH");
+  const std::string path = path_variable == nullptr ? "" : path_variable;
+  std::vector<FoundNeed> all;
+  for (const Need& need : needs) {
+    FoundNeed& found = all.emplace_back(declared_need(need, tools));
+    co_await look_at_need(processes, path, root, found);
+    if (found.problem) {
+      found.problem->hint = advice(found, tools);
+    }
+  }
+  co_return all;
+}
+
+void refuse_unmet_needs(std::vector<FoundNeed> missing, const std::string& recipe,
+                        const std::string& again) {
   std::erase_if(missing, [](const FoundNeed& found) { return !found.problem; });
   if (missing.empty()) {
     return;

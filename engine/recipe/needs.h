@@ -10,10 +10,12 @@
 
 #include "engine/base/error.h"
 #include "engine/io/process/tool_program.h"
+#include "engine/io/task.h"
 #include "engine/recipe/header.h"
 
 namespace runbook {
 
+class Processes;
 struct Module;
 
 /// A need, and what was found of it.
@@ -42,6 +44,13 @@ std::vector<Need> needs_with(const std::vector<Need>& needs, const Json& paramet
 std::vector<FoundNeed> look_at_needs(const std::vector<Need>& needs,
                                      const std::vector<Module>& modules,
                                      const std::filesystem::path& root);
+
+/// Does the same within a session, one need after the other.
+Task<std::vector<FoundNeed>> look_at_needs(Processes& processes, std::vector<Need> needs,
+                                           std::vector<Module> modules, std::filesystem::path root);
+/// Throws as check_needs() does if one of them has a problem.
+void refuse_unmet_needs(std::vector<FoundNeed> missing, const std::string& recipe,
+                        const std::string& again);
 
 /// Throws Error(tool_missing | tool_version) if a tool is missing or has another version: it lists
 /// all, and says to type `again` then. `needs` are of needs_with(), `recipe` is as it is typed.

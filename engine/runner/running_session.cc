@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "engine/journal/tolerated_items.h"
 #include "engine/lua/session_end.h"
 #include "engine/operator/cancelling.h"
 #include "engine/operator/prompts.h"
@@ -12,6 +13,7 @@
 #include "engine/runner/replaced_runs.h"
 #include "engine/runner/resumption.h"
 #include "engine/session/endings.h"
+#include "engine/session/loop_options.h"
 #include "engine/session/session_record.h"
 #include "engine/step/examination.h"
 
@@ -29,7 +31,7 @@ bool is_final(const RunReport& report) {
 const StepState* find_failure(const RunState& state) {
   const auto failed = std::ranges::find_if(state.steps, [&state](const StepState& step) {
     return step.state == State::failed && !step.handled && !step.marked &&
-           step.session == state.sessions;
+           step.session == state.sessions && !is_tolerated(state, step);
   });
   return failed == state.steps.end() ? nullptr : &*failed;
 }
@@ -121,6 +123,9 @@ Task<void> RunningSession::drive_recipe() {
     context_.reporter.notice(sentence);
   }
   former_results_ = record_reruns(parts_, std::exchange(options_.rerun, {}));
+  if (options_.retry_failed) {
+    record_retries(parts_.journal);
+  }
   if (run_->opened.resumed) {
     co_await inbox_->take_messages();  // what was said when nobody drove the run any more
   }
@@ -138,6 +143,7 @@ Task<void> RunningSession::run_recipe() {
     co_await look_before_done(*run_);
     co_await settle_calls(parts_.session, OpenCalls::before_finally);
     co_await run_final_checks(*run_);
+    check_items_done(parts_);
   } catch (const Error& error) {
     result_.report = failed(error, parts_.journal.state());
   }

@@ -13,19 +13,39 @@
 namespace runbook {
 namespace {
 
+std::vector<std::string> locks_of(const RunRow& run) {
+  std::vector<std::string> locks = run.child_locks;
+  if (!run.lock.empty()) {
+    locks.insert(locks.begin(), run.lock);
+  }
+  return locks;
+}
+
+/// Returns the first lock of `other` that is also in `wanted`; empty if there is none.
+std::string shared_lock(const RunRow& other, const std::vector<std::string>& wanted) {
+  for (const std::string& lock : wanted) {
+    for (const std::string& held : locks_of(other)) {
+      if (shared_spelling(held) == shared_spelling(lock)) {
+        return held;
+      }
+    }
+  }
+  return {};
+}
+
 /// Compares what is asked with the other runs of the store, the newest first.
 class Comparison {
  public:
   Comparison(Store& store, const Project& project, const Admission& asked)
-      : store_(store), project_(project), asked_(asked) {}
+      : store_(store), project_(project), asked_(asked), locks_(locks_of(asked.run)) {}
 
   bool keeps_out(const RunRow& other) {
     const bool has_ended = is_for_good(static_cast<RunPhase>(other.state));
     if (has_ended && recipe_is_done_) {
       return false;
     }
-    const bool same_lock =
-        !asked_.run.lock.empty() && shared_spelling(other.lock) == shared_spelling(asked_.run.lock);
+    const std::string lock = shared_lock(other, locks_);
+    const bool same_lock = !lock.empty();
     const bool same_recipe =
         asked_.alone_of_recipe && is_run_of(project_, store_, other, asked_.run.recipe);
     if (!same_lock && !same_recipe) {
@@ -36,7 +56,7 @@ class Comparison {
       return false;
     }
     const int driver = store_.driver_of(other.id).pid;
-    Rival found{.run = other, .driver = driver, .lock = same_lock ? other.lock : std::string()};
+    Rival found{.run = other, .driver = driver, .lock = lock};
     if (driver == 0) {
       const bool counts = same_lock || !recipe_is_done_;
       const RunState state = counts ? read_run_state(store_, other.id) : RunState();
@@ -56,6 +76,7 @@ class Comparison {
   Store& store_;
   const Project& project_;
   const Admission& asked_;
+  const std::vector<std::string> locks_;
   bool recipe_is_done_ = false;  ///< a newer run has ended: older ones are left as they are
   std::optional<Rival> rival_;
 };

@@ -2,9 +2,12 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <cstdint>
+#include <tuple>
 #include <utility>
 
+#include "engine/base/path.h"
 #include "engine/lua/globals/situation.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/run_services.h"
@@ -37,16 +40,35 @@ Task<std::optional<Error>> run_ending(Session& session, std::string prefix, Kind
   co_return error;
 }
 
+/// Returns the `finally` functions of the recipe, whose path is empty, and of its children: the
+/// last one that was registered comes first.
+std::vector<lua::ChildEnding> finally_order(const lua::Globals& globals) {
+  std::vector<lua::ChildEnding> all = globals.child_finally;
+  for (std::size_t number = 1; number <= globals.finally.size(); ++number) {
+    all.push_back({.number = number, .after = number, .function = globals.finally[number - 1]});
+  }
+  std::ranges::sort(all, std::greater(), [](const lua::ChildEnding& ending) {
+    return std::tie(ending.after, ending.order, ending.path, ending.number);
+  });
+  return all;
+}
+
+std::string ending_prefix(const std::string& first, const lua::ChildEnding& ending) {
+  return ending.path.empty() ? first : join_path(first, ending.path);
+}
+
 Task<void> run_finally(EngineParts& parts, lua::Globals& globals, RunReport& report) {
   const bool is_ok = report.phase == RunPhase::ok;
   Situation situation =
       globals.situation_of(is_ok || report.error ? report.error : last_failure(parts.session));
   situation.ended = phase_name(report.phase);
   const auto told = std::make_shared<const Situation>(std::move(situation));
-  for (std::size_t number = globals.finally.size(); number > 0; --number) {
-    Body body = globals.body(globals.finally[number - 1]);
-    const std::optional<Error> error =
-        co_await run_ending(parts.session, "finally", Kind::finally, number, std::move(body), told);
+  co_await globals.hooks.replay_children();
+  for (const lua::ChildEnding& ending : finally_order(globals)) {
+    Body body = globals.body(ending.function);
+    std::string prefix = ending_prefix("finally", ending);
+    const std::optional<Error> error = co_await run_ending(
+        parts.session, std::move(prefix), Kind::finally, ending.number, std::move(body), told);
     if (error) {
       report = failed(*error, parts.journal.state());
     }
@@ -62,9 +84,15 @@ Task<void> run_finally(EngineParts& parts, lua::Globals& globals, RunReport& rep
 Task<void> run_on_fail(EngineParts& parts, lua::Globals& globals, const RunReport& report) {
   const auto told = std::make_shared<const Situation>(globals.situation_of(report.error));
   const std::string prefix = fmt::format("on_fail/{}", parts.journal.state().sessions);
+  std::vector<lua::ChildEnding> all = globals.child_on_fail;
   for (std::size_t number = 1; number <= globals.on_fail.size(); ++number) {
-    Body body = globals.body(globals.on_fail[number - 1]);
-    co_await run_ending(parts.session, prefix, Kind::on_fail, number, std::move(body), told);
+    all.push_back({.number = number, .function = globals.on_fail[number - 1]});
+  }
+  for (const lua::ChildEnding& ending : all) {
+    Body body = globals.body(ending.function);
+    std::string own = ending_prefix(prefix, ending);
+    co_await run_ending(parts.session, std::move(own), Kind::on_fail, ending.number,
+                        std::move(body), told);
   }
 }
 

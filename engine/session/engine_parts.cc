@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/lua/source.h"
+#include "engine/recipe/profile.h"
 #include "engine/step/dry_run.h"
 
 namespace runbook {
@@ -119,6 +120,11 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
     host.simulation = &options.dry_run->simulation;
     http.is_dry_run = true;
     services.end_with_this_process = true;
+  }
+  if (options.profile != nullptr) {
+    session.profile_secret = [profile = options.profile](const std::string& name) {
+      return profile->secret(name);
+    };
   }
   connect(*this, context.reporter);
 }

@@ -16,6 +16,7 @@
 #include "engine/recipe/libraries.h"
 #include "engine/recipe/needs.h"
 #include "engine/session/admission.h"
+#include "engine/session/loop_options.h"
 #include "engine/session/recipe_lock.h"
 #include "engine/session/start_command.h"
 
@@ -36,6 +37,7 @@ void check_tools(const RunContext& context, const RunOptions& options, const Hea
 
 /// Checks the parameters of a run that has no events, and the tools that it needs.
 void check_beginning(const RunContext& context, const RunOptions& options, OpenedRun& run) {
+  check_limit_applies(options, context.modules);
   if (run.file.header) {
     const Header& header = *run.file.header;
     run.inputs = first_inputs(header, options, *run.vault);
@@ -212,6 +214,7 @@ RunRow new_row(Clock& clock, const OpenedRun& run, const RunOptions& options) {
   row.id = run.id;
   row.recipe = options.recorded_recipe();
   row.name = run_name(options, run.file);
+  row.once_for = options.once_for;
   row.created = row.updated = clock.now();
   row.state = static_cast<int>(RunPhase::running);
   return row;

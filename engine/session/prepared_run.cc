@@ -9,22 +9,12 @@
 
 #include "engine/base/command_text.h"
 #include "engine/lua/source.h"
+#include "engine/session/loop_options.h"
 #include "engine/session/run_services.h"
 #include "engine/session/session_record.h"
 
 namespace runbook {
 namespace {
-
-lua::Permissions permissions_of(const Header& header) {
-  lua::Permissions permissions;
-  if (header.allow) {
-    permissions.limited = true;
-    permissions.run = header.allow->run.value_or(std::vector<std::string>{});
-    permissions.net = header.allow->net.value_or(std::vector<std::string>{});
-    permissions.write = header.allow->write.value_or(std::vector<std::string>{});
-  }
-  return permissions;
-}
 
 lua::Limits limits_of(const Header& header) {
   lua::Limits limits;
@@ -40,8 +30,7 @@ constexpr std::string_view kPrefix = "params.";  // how a header names them
 }
 
 [[noreturn]] void refuse_late_header(bool is_second) {
-  const std::string nested =
-      "a recipe cannot require another recipe: put the shared steps into a function in lib/";
+  const std::string nested = "a recipe cannot require another recipe: call it with run_recipe";
   if (is_second) {
     refuse(Code::recipe_too_late, "recipe{} is called a second time", nested);
   }
@@ -76,6 +65,7 @@ PreparedRun::PreparedRun(const RunContext& context, RunOptions& options, OpenedR
       parts(context, options, opened),
       globals(parts.scheduler, parts.session, global_hooks(context.reporter)),
       loader(parts.state, options.root, options.recipe, loader_host()),
+      children(parts, options, globals, loader_host()),
       options_(options) {
   globals.install();
   record_services(parts);
@@ -101,7 +91,8 @@ lua::Globals::Hooks PreparedRun::global_hooks(RunReporter& reporter) {
   hooks.check_fields = check_asked_fields;
   hooks.may_change = [this](const std::string& name) {
     const RunState& state = parts.journal.state();
-    return changes_allowed(state, options_).contains(name) || !was_used(state, parts.vault, name);
+    return changes_allowed(state, options_).contains(name) || children.may_change(name) ||
+           !was_used(state, parts.vault, name);
   };
   hooks.root = parts.host.root;
   hooks.has_old_lists = !hides_null_fields(parts.journal.state());
@@ -159,6 +150,7 @@ bool PreparedRun::allow_corrections(Error& error) {
 }
 
 void PreparedRun::take_inputs() {
+  check_limit_unchanged(options_, parts.journal.state());
   if (!opened.file.header) {
     return;
   }

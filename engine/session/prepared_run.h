@@ -7,6 +7,7 @@
 
 #include "engine/lua/globals/globals.h"
 #include "engine/lua/loader.h"
+#include "engine/session/child_recipes.h"
 #include "engine/session/engine_parts.h"
 
 namespace runbook {
@@ -31,6 +32,7 @@ class PreparedRun {
   Inputs inputs;
   lua::Globals globals;
   lua::Loader loader;
+  ChildRecipes children;
   std::vector<std::string> changed_files;  ///< sources that are not what the run loaded before
 
  private:

@@ -1,5 +1,6 @@
 #include "engine/session/recipe_lock.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -88,6 +89,30 @@ Task<void> take_recipe_lock(EngineParts& parts, const RunOptions& options, std::
   co_await parts.journal.on_store(std::move(take));
   if (rival && options.purpose == Purpose::cancel && parts.journal.state().steps.empty()) {
     throw RecordEnds();  // there is nothing to tear down but what is the other's
+  }
+  if (rival) {
+    throw SessionStop(RunPhase::interrupted, rival->refusal({}));
+  }
+}
+
+Task<void> take_child_lock(EngineParts& parts, const RunOptions& options, std::string name) {
+  const bool may_take = !parts.session.settings.replay_only;
+  bool is_missing = false;
+  std::optional<Rival> rival;
+  std::function<void(Store&)> take = [&](Store& store) {
+    Admission asked{.run = store.find_run(parts.run_id).value()};
+    std::vector<std::string>& locks = asked.run.child_locks;
+    is_missing = std::ranges::find(locks, name) == locks.end();
+    if (is_missing) {
+      locks.push_back(name);
+    }
+    if (may_take || !is_missing) {
+      rival = admit(store, options.project(), asked);
+    }
+  };
+  co_await parts.journal.on_store(std::move(take));
+  if (is_missing && !may_take) {
+    throw RecordEnds();
   }
   if (rival) {
     throw SessionStop(RunPhase::interrupted, rival->refusal({}));

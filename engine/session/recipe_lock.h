@@ -25,4 +25,8 @@ std::string ask_recipe_lock(const RunContext& context, const RunOptions& options
 /// if a run is cancelled that never had its turn.
 Task<void> take_recipe_lock(EngineParts& parts, const RunOptions& options, std::string name);
 
+/// Adds the lock of a called recipe to the run's locks. Throws SessionStop if another run has it,
+/// and RecordEnds if the session only replays and the run never took it.
+Task<void> take_child_lock(EngineParts& parts, const RunOptions& options, std::string name);
+
 }  // namespace runbook

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,6 +15,7 @@ namespace runbook {
 
 class CallAnswers;
 class DryRun;
+class Profile;
 
 /// What a session is for.
 enum class Purpose {
@@ -40,6 +42,11 @@ struct RunOptions {
   /// The run keeps the parameters that it began with, whatever is given here. Secrets are taken all
   /// the same, and so is what may change.
   bool own_parameters = false;
+  std::shared_ptr<Profile>
+      profile;                ///< of --profile, or the one that the run recorded; may be null
+  std::string once_for;       ///< --once-for VALUE
+  std::string limit;          ///< --limit PATTERN
+  bool retry_failed = false;  ///< --retry-failed
 
   bool beside_others = false;      ///< --fresh: an unfinished run of the recipe does not matter
   bool accept_new = false;         ///< --accept-new: steps that look renamed are new ones

@@ -11,7 +11,10 @@
 #include "engine/base/secrets/secret.h"
 #include "engine/base/suggestion.h"
 #include "engine/io/process/process_table.h"
+#include "engine/journal/child_records.h"
 #include "engine/journal/rewind.h"
+#include "engine/recipe/profile.h"
+#include "engine/step/item_limit.h"
 
 namespace runbook {
 namespace {
@@ -62,6 +65,15 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
     if (options.call_answers != nullptr) {
       created.mocked = true;
     }
+    if (options.profile != nullptr) {
+      created.profile = options.profile->name;
+    }
+    if (!options.once_for.empty()) {
+      created.once_for = options.once_for;
+    }
+    if (!options.limit.empty()) {
+      created.item_limit = options.limit;
+    }
     journal.append(std::move(created));
   }
   event::SessionStarted started;
@@ -73,6 +85,9 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   started.options = Json{{"accept_new", options.accept_new},
                          {"rerun", options.rerun},
                          {"cancel_on_failure", options.cancel_on_failure}};
+  if (options.retry_failed) {
+    started.options["retry_failed"] = true;
+  }
   if (!inputs.paths.empty()) {
     started.options["paths"] = parts.vault.to_references(inputs.paths);
   }
@@ -92,6 +107,10 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   if (was_blank) {
     journal.append(
         event::ValueRecorded{.function = kRules, .key = kNullFields, .value = "read as nil"});
+  }
+  const bool takes_limit = options.purpose == Purpose::run && !options.own_parameters;
+  if (takes_limit && !options.limit.empty() && options.limit != recorded_limit(journal.state())) {
+    record_limit(journal, options.limit);
   }
   for (const std::string& name : options.may_change) {
     journal.append(event::ValueRecorded{.function = kMayChange, .key = name, .value = true});
@@ -146,6 +165,14 @@ void allow_changes(Header& header, const RunState& state, const RunOptions& opti
   for (const auto& entry : secrets.items()) {
     if (entry.key().starts_with('=')) {  // "=NAME" has the fingerprint
       known.push_back(entry.key().substr(1));
+    }
+  }
+  if (!options.may_change.empty()) {
+    for (const std::string& path : children_with(state, kChildCall)) {
+      const Json& parameters = find_child_record(state, path, kChildCall)->at("parameters");
+      for (const auto& parameter : parameters.items()) {
+        known.push_back(path + "/" + parameter.key());
+      }
     }
   }
   for (const std::string& name : options.may_change) {

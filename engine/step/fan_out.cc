@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <exception>
+#include <iterator>
+#include <numeric>
 #include <utility>
 
-#include "engine/base/first_line.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
+#include "engine/journal/tolerated_items.h"
+#include "engine/step/item_failures.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/steps.h"
 
@@ -21,43 +23,17 @@ struct Failure {
   std::size_t item;  ///< its place in the list
 };
 
-/// Returns why an item failed, on one line: what its command printed last says more than that it
-/// failed.
-std::string reason_of(const Error& error) {
-  if (error.detail.is_object() && error.detail.contains("lines")) {
-    const Json& lines = error.detail["lines"];
-    for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
-      if (line->is_string() && !one_line(line->get<std::string>()).empty()) {
-        return one_line(line->get<std::string>());
-      }
-    }
-  }
-  return first_line(error.message);
-}
-
 /// Returns one error for all, in the order of the list: what is recorded does not depend on which
 /// item was quicker.
-Error all_failures(const std::string& prefix, std::vector<Failure> all, std::size_t total) {
-  constexpr std::size_t kNamed = 10;
+Error all_failures(const std::string& prefix, std::vector<Failure> all, std::size_t total,
+                   std::string_view remark) {
   std::ranges::sort(all, {}, &Failure::item);
-  Json failures = Json::array();
-  std::string message = fmt::format("{} of {} items of {} failed:", all.size(), total, prefix);
-  for (const Failure& failure : all) {
-    const Error& error = failure.error;
-    failures.push_back(error.to_json());
-    if (failures.size() <= kNamed) {
-      message += fmt::format("\n  {}: {} {}", error.path, code_text(error.code), reason_of(error));
-    }
-  }
-  std::string hint;  // else that of the code
-  if (all.size() > kNamed) {
-    message += fmt::format("\n  and {} more", all.size() - kNamed);
-    hint = "list all failures with runbook status; retry them with runbook resume";
-  }
-  Error error(Code::items_failed, std::move(message), std::move(hint),
-              Json{{"failures", std::move(failures)}});
+  std::vector<Error> errors;
+  std::ranges::transform(all, std::back_inserter(errors), &Failure::error);
+  Error error = error_of_items(
+      Code::items_failed,
+      fmt::format("{} of {} items of {} failed{}:", all.size(), total, prefix, remark), errors);
   error.path = prefix;
-  error.effect = EffectDone::none;
   return error;
 }
 
@@ -69,28 +45,114 @@ struct FanOut {
   std::vector<FanOutItem>& items;
   Scope& scope;
   Latch finished{session.loop};
-  std::size_t next = 0;  ///< the next item that nobody has taken
+  std::vector<std::size_t> queue;  ///< the items to run now: all of them, or a batch
+  std::size_t next = 0;            ///< the next entry of the queue that nobody has taken
   std::size_t workers = 0;
   bool halted = false;  ///< no more items are taken
 
   std::vector<RawJson> results = std::vector<RawJson>(items.size());
   std::vector<Failure> failures;
+  std::vector<Failure> tolerated;
+  std::size_t tolerance = 0;  ///< how many more failures may be tolerated
+  WorkProgress progress{.path = scope.path, .total = items.size()};
   bool has_withheld = false;
   bool record_ends = false;     ///< of one item; the others are replayed all the same
   std::exception_ptr unwind{};  ///< Cancelled or SessionStop, which outrank errors
 
+  Task<void> run_all();
+  Task<void> run_batches();
+  Task<void> run_check(const Batch& batch, const std::vector<std::string>& names);
+  Task<void> run_queue();
   Task<void> work();
   Task<void> run_item(std::size_t index);
   void fail(const Error& error, const std::string& path, std::size_t index);
+  bool tolerate(const StepState& step);
+  void report_progress() const {
+    if (session.progress && !session.settings.replay_only) {
+      session.progress(progress);
+    }
+  }
   void halt() {
     halted = true;
     scope.cancel->request(CancelReason::sibling);
   }
 };
 
+Task<void> FanOut::run_all() {
+  queue.resize(items.size());
+  std::iota(queue.begin(), queue.end(), 0);
+  return run_queue();
+}
+
+Task<void> FanOut::run_batches() {
+  const Rollout& rollout = *spec.rollout;
+  // An ending runs after the run was checked for tolerated failures, so they would be lost.
+  tolerance = is_ending(scope.path) ? 0 : rollout.max_failures.of(items.size());
+  std::vector<std::string> names;
+  for (const FanOutItem& item : items) {
+    names.push_back(item.step.segment);
+    const StepState* step = session.state().find_step(join_path(scope.path, names.back()));
+    if (tolerance > 0 && step != nullptr && is_tolerated(session.state(), *step)) {
+      --tolerance;
+    }
+  }
+  Batches batches(session, scope, rollout.batches, names);
+  while (const std::optional<Batch> batch = batches.next()) {
+    queue = batch->members;
+    co_await run_queue();
+    if (unwind || has_withheld || !failures.empty()) {
+      break;
+    }
+    if (rollout.check_body && !record_ends) {
+      co_await run_check(*batch, names);
+    }
+  }
+}
+
+/// A check says nothing about an item that succeeded later, such as after --retry-failed. Another
+/// check follows then: "after batch 2 (2)".
+Task<void> FanOut::run_check(const Batch& batch, const std::vector<std::string>& names) {
+  std::vector<std::size_t> succeeded;
+  Sequence last_success = 0;
+  for (const std::size_t index : batch.members) {
+    const StepState* item = session.state().find_step(join_path(scope.path, names[index]));
+    if (item != nullptr && item->state == State::ok) {
+      succeeded.push_back(index);
+      last_success = std::max(last_success, item->finished);
+    }
+  }
+  for (int round = 1;; ++round) {
+    StepSpec check = spec.rollout->check;
+    check.segment = fmt::format("after batch {}", batch.number);
+    if (round > 1) {
+      check.segment += fmt::format(" ({})", round);
+    }
+    const std::string path = join_path(scope.path, check.segment);
+    Body body = spec.rollout->check_body(batch, succeeded);
+    co_await run_step(session, scope, std::move(check), std::move(body));
+    if (session.state().find_step(path)->finished > last_success) {
+      co_return;
+    }
+  }
+}
+
+Task<void> FanOut::run_queue() {
+  if (queue.empty()) {
+    co_return;
+  }
+  next = 0;
+  finished.close();
+  workers = spec.jobs == 0 ? queue.size() : std::min(queue.size(), spec.jobs);
+  session.waiting->begin_threads(workers - 1);  // this one only waits for them
+  for (std::size_t started = 0, count = workers; started < count; ++started) {
+    session.loop.spawn(work());
+  }
+  co_await finished.wait(nullptr);  // every item ends by itself once it is cancelled
+}
+
 Task<void> FanOut::work() {
-  while (next < items.size() && !halted) {
-    co_await run_item(next++);
+  while (next < queue.size() && !halted) {
+    co_await run_item(queue[next++]);
   }
   if (--workers == 0) {
     finished.open();  // whoever waits for them goes on in the place of this one
@@ -101,9 +163,15 @@ Task<void> FanOut::work() {
 
 Task<void> FanOut::run_item(std::size_t index) {
   const std::string path = join_path(scope.path, items[index].step.segment);
+  const StepState* before = progress.kept == 0 ? nullptr : session.state().find_step(path);
+  const bool is_kept = before != nullptr && has_result(before->state);
   try {
     results[index] = co_await run_step(session, scope, std::move(items[index].step),
                                        std::move(items[index].body));
+    if (!is_kept) {
+      ++progress.done;
+      report_progress();
+    }
   } catch (const Error& error) {
     fail(error, path, index);
   } catch (const Withheld&) {
@@ -115,19 +183,69 @@ Task<void> FanOut::run_item(std::size_t index) {
     unwind = unwind ? unwind : std::current_exception();
   } catch (const SessionStop& stop) {
     unwind = std::current_exception();
-    if (stop.phase != RunPhase::unknown) {
+    if (spec.rollout) {
+      halted = true;
+    } else if (stop.phase != RunPhase::unknown) {
       halt();
     }
   }
 }
 
 void FanOut::fail(const Error& error, const std::string& path, std::size_t index) {
+  ++progress.done;
+  ++progress.failed;
+  report_progress();
   const StepState* step = session.state().find_step(path);
   const bool has_end = step != nullptr && step->finished != 0;
-  failures.push_back({error, has_end ? step->finished : ~Sequence{0}, index});
-  if (!spec.keep_going && !session.settings.replay_only) {
-    halt();
+  Failure failure{error, has_end ? step->finished : ~Sequence{0}, index};
+  if (spec.rollout && step != nullptr && tolerate(*step)) {
+    spec.rollout->on_tolerated(index, error);
+    tolerated.push_back(std::move(failure));
+    return;
   }
+  failures.push_back(std::move(failure));
+  if (spec.keep_going || session.settings.replay_only) {
+    return;
+  }
+  if (!spec.rollout) {
+    halt();
+  } else if (step == nullptr || !step->handled) {  // a replay must see all recorded failures
+    halted = true;
+  }
+}
+
+bool FanOut::tolerate(const StepState& step) {
+  if (is_tolerated(session.state(), step)) {
+    return true;
+  }
+  if (tolerance == 0 || step.state != State::failed || step.handled ||
+      session.settings.replay_only) {
+    return false;
+  }
+  --tolerance;
+  session.journal.append(
+      event::ValueRecorded{.function = std::string(kTolerated), .key = {}, .value = step.attempts},
+      step.path, step.attempts);
+  return true;
+}
+
+/// Returns how many items have a result from an earlier session.
+std::size_t count_kept(const FanOut& all) {
+  if (!all.session.progress || !all.session.settings.resumed) {
+    return 0;
+  }
+  return static_cast<std::size_t>(std::ranges::count_if(all.items, [&](const FanOutItem& item) {
+    const StepState* step =
+        all.session.state().find_step(join_path(all.scope.path, item.step.segment));
+    return step != nullptr && has_result(step->state);
+  }));
+}
+
+Error rollout_failure(FanOut& all) {
+  const std::size_t allowed = all.spec.rollout->max_failures.of(all.items.size());
+  std::ranges::move(all.tolerated, std::back_inserter(all.failures));
+  return all_failures(all.scope.path, std::move(all.failures), all.items.size(),
+                      allowed == 0 ? "" : fmt::format(" (max_failures allows {})", allowed));
 }
 
 /// Gives the items the names that the record has of them. In a resumed session all count as
@@ -166,19 +284,25 @@ Task<std::vector<RawJson>> run_items(Session& session, Scope& outer, FanOutSpec 
   Scope scope = open_group(session, outer, spec.segment, spec.renamed_from);
   settle_names(session, scope.path, items);
   const std::string any_item = join_path(scope.path, "*");
-  if (!session.settings.replay_only && !spec.keep_going &&
+  if (!session.settings.replay_only && !spec.keep_going && !spec.rollout &&
       session.state().closed.contains(scope.path)) {
     throw failure_above(session, any_item);
   }
   scope.cancel = outer.cancel->child();
   FanOut all{session, spec, items, scope};
-  if (!items.empty()) {
-    all.workers = spec.jobs == 0 ? items.size() : std::min(items.size(), spec.jobs);
-    session.waiting->begin_threads(all.workers - 1);  // this one only waits for them
-    for (std::size_t started = 0, count = all.workers; started < count; ++started) {
-      session.loop.spawn(all.work());
-    }
-    co_await all.finished.wait(nullptr);  // every item ends by itself once it is cancelled
+  all.progress.done = all.progress.kept = count_kept(all);
+  all.report_progress();
+  std::exception_ptr failed_check;
+  try {
+    Task<void> work = spec.rollout ? all.run_batches() : all.run_all();
+    co_await std::move(work);
+  } catch (const std::exception&) {
+    failed_check = std::current_exception();
+  }
+  all.progress.has_ended = true;
+  all.report_progress();
+  if (failed_check) {
+    std::rethrow_exception(failed_check);
   }
   if (all.unwind) {
     throw_unwind(all, outer.cancel);
@@ -186,8 +310,11 @@ Task<std::vector<RawJson>> run_items(Session& session, Scope& outer, FanOutSpec 
   if (all.record_ends) {
     throw RecordEnds();
   }
+  if (!all.failures.empty() && spec.rollout) {
+    throw rollout_failure(all);
+  }
   if (!all.failures.empty()) {
-    throw spec.keep_going ? all_failures(scope.path, std::move(all.failures), items.size())
+    throw spec.keep_going ? all_failures(scope.path, std::move(all.failures), items.size(), "")
                           : std::ranges::min_element(all.failures, {}, &Failure::at)->error;
   }
   if (all.has_withheld) {

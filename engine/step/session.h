@@ -20,6 +20,7 @@
 #include "engine/journal/journal.h"
 #include "engine/journal/moved_calls.h"
 #include "engine/journal/next_action.h"
+#include "engine/journal/progress.h"
 #include "engine/step/first_action.h"
 #include "engine/step/item_names.h"
 #include "engine/step/options.h"
@@ -106,6 +107,11 @@ struct Session {
   std::function<Task<void>(const std::string& path, Kind kind, CancelPtr cancel)> before_attempt;
   /// Receives the latest line that a command of the step has printed.
   std::function<void(const std::string& path, std::string_view line)> output;
+  /// Receives the progress of loops and downloads, at every change.
+  std::function<void(const WorkProgress& progress)> progress;
+  /// Returns the value that the run's profile has for a secret; nullopt if it has none. Throws
+  /// Error(secret_source_failed).
+  std::function<std::optional<std::string>(const std::string& name)> profile_secret;
   /// Receives sentences for the operator. Never empty.
   std::function<void(const std::string& sentence)> notice = [](const std::string& /*sentence*/) {};
 

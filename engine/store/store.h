@@ -50,7 +50,9 @@ struct RunRow {
   int exit = -1;  ///< of the last session; -1: it has not ended
   Sequence head = 0;
   Digest head_hash{};
-  std::string lock;  ///< recipe{ lock = }, empty if none
+  std::string lock;                        ///< recipe{ lock = }, empty if none
+  std::vector<std::string> child_locks{};  ///< taken by recipes that it has called
+  std::string once_for{};                  ///< --once-for, empty if none
 };
 
 /// A call that began and has no recorded end, indexed by the resource its intent names.
@@ -150,7 +152,11 @@ class Store {
   virtual std::optional<RunRow> find_run(std::string_view id) = 0;
   /// Returns the runs that have an event, the newest first.
   virtual std::vector<RunRow> list_runs() = 0;
-  /// Creates the run, or gives its name and lock to the one that exists, and returns nothing. If
+  /// Returns the runs of all recipes with this RunRow::once_for, the newest first. Runs without an
+  /// event are included. So are pruned runs, which find_run() does not find: they have only id,
+  /// recipe, created, updated, state, exit and once_for.
+  virtual std::vector<RunRow> runs_once_for(std::string_view value) = 0;
+  /// Creates the run, or gives its name and locks to the one that exists, and returns nothing. If
   /// another run keeps it out, returns that one and changes nothing. `keeps_out` is asked about
   /// each other run, the newest first, also about those without an event; it may read the store.
   /// All of it is one transaction: of runs that begin at the same moment, each sees those let in

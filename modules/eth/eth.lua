@@ -215,6 +215,7 @@ end
 function M.chain(options)
   local name
   name, options = handles.named('chain', options)
+  name = handles.unique_name(name)
   options.chain = name
   handle_names[name] = true
   local sends = options.key ~= nil or options.keystore ~= nil or options.account ~= nil

@@ -120,7 +120,10 @@ end
 --- @class group.Options
 --- @field renamed_from? string the group's previous name or full path
 
-local fan_out_options = { key = true, jobs = true, keep_going = true, renamed_from = true }
+local fan_out_options = {
+  key = true, jobs = true, keep_going = true, renamed_from = true,
+  batches = true, max_failures = true, check = true, limit = true,
+}
 
 --- What each item was called, or the each itself.
 local function old_names(renamed_from, keys, items)
@@ -135,7 +138,7 @@ local function old_names(renamed_from, keys, items)
 end
 
 local function fan_options(options, default_jobs)
-  local item, fan = {}, { jobs = default_jobs, keep_going = false }
+  local item, fan = {}, { keep_going = false }
   if options ~= nil and type(options) ~= 'table' then
     error('the options must be a table, not a ' .. type(options), 3)
   end
@@ -147,7 +150,31 @@ local function fan_options(options, default_jobs)
     end
   end
   host.check_items(item)
+  if fan.batches ~= nil or fan.max_failures ~= nil or fan.check ~= nil then
+    if fan.keep_going then
+      error('keep_going cannot be combined with batches, max_failures or check; use max_failures = "100%"', 3)
+    end
+    fan.rollout = { batches = fan.batches, max_failures = fan.max_failures, check = fan.check }
+  end
+  if fan.jobs == nil and fan.batches ~= nil then
+    fan.jobs = 0 -- the whole batch at once
+  elseif fan.jobs == nil then
+    fan.jobs = default_jobs
+  end
   return item, fan
+end
+
+-- Runs the items that --limit selects, or all items.
+local function run_items(name, item_options, fan, keys, items, fn)
+  if fan.limit then
+    local all_keys, all_items = keys, items
+    keys, items = {}, {}
+    for index, position in ipairs(host.select_items(name, all_keys, fan.limit)) do
+      keys[index], items[index] = all_keys[position], all_items[position]
+    end
+  end
+  local old = old_names(fan.renamed_from, keys, items)
+  return host.fan_out(name, item_options, fan.jobs, fan.keep_going, keys, items, fn, old, fan.rollout)
 end
 
 -- What each() goes through: the items, and where each stands. Of a table with list items and keys the former.
@@ -177,8 +204,8 @@ end
 
 --- Runs one step, `name/<key>`, for each item of a list or map. Items run one at a time unless `jobs` is set. A map is
 --- processed in key order, and its keys name the steps. With `keep_going`, error RB1210 lists the error of each failed
---- item in `detail.failures`.
---- Errors: RB1201 · RB1202 · RB1210 · any error raised by an item
+--- item in `detail.failures`. For a rolling change, set `batches`, `max_failures` and `check`.
+--- Errors: RB1201 · RB1202 · RB1210 · RB1224 · any error raised by an item
 --- ```lua
 --- local fs, process, yaml = require 'fs', require 'process', require 'yaml'
 --- each('restart', { 'web1', 'web2' }, function(host)
@@ -196,6 +223,7 @@ end
 --- @param options? each.Options|fun(item: any, key: string): any may be omitted
 --- @param fn? fun(item: any, key: string): any
 --- @return table results by key
+--- @return table<string, Error>? failures in a rolling change: the tolerated errors by key
 function G.each(name, list, options, fn)
   if fn == nil and is_callable(options) then
     options, fn = nil, options
@@ -226,8 +254,7 @@ function G.each(name, list, options, fn)
     end
     keys[index] = tostring(key)
   end
-  local old = old_names(fan.renamed_from, keys, items)
-  return host.fan_out(name, item_options, fan.jobs, fan.keep_going, keys, items, fn, old)
+  return run_items(name, item_options, fan, keys, items, fn)
 end
 
 --- @class each.Options: step.Options
@@ -235,6 +262,45 @@ end
 --- @field jobs? integer maximum number of items to run concurrently
 --- @field keep_going? boolean continue with the other items after a failure, and raise all errors at the end
 --- @field renamed_from? string|fun(item: any, key: string): string the previous name of the loop, or of each item
+--- @field batches? integer|string|table batch sizes, such as { 1, 2, '25%' }; the last size is repeated
+--- @field max_failures? integer|string number or percentage of items that may fail, over all batches (default: 0)
+--- @field check? fun(batch: each.Batch): any runs as a step after each batch; an error stops the loop
+--- @field limit? boolean|'optional' apply `--limit` to this loop; with 'optional', it may select no item
+
+--- The argument of the `check` function in a rolling change.
+--- ```lua
+--- local process = require 'process'
+--- local function check(batch)
+---   for _, host in ipairs(batch.items) do process.run { './healthy.sh', host, reads = true } end
+--- end
+--- each('upgrade', { 'web1', 'web2', 'web3' }, { batches = { 1, '50%' }, check = check }, function(host)
+---   process.run { './upgrade.sh', host }
+--- end)
+--- ```
+--- @class each.Batch
+--- @field number integer starts at 1
+--- @field last boolean true if no batch follows
+--- @field items any[] the items of the batch that succeeded
+--- @field keys string[] the keys of those items
+--- @field failed string[] the keys of the items whose failure was tolerated
+
+--- Runs another recipe as part of this run, and returns its outputs. Its steps are grouped under its name, with `:`
+--- in place of `/`. Its lock is held, and its `finally` functions wait, until the run ends.
+--- Errors: RB0103 · RB0108 · RB0201 · RB0208 · RB1202 · RB1401 · any error raised by the recipe
+--- ```lua
+--- local backup = run_recipe('db/backup', { database = 'shop' })  -- steps: db:backup/…
+--- run_recipe('db/backup', { database = 'blog' }, { name = 'back up the blog' })
+--- log(backup.file)
+--- ```
+--- @param recipe string a file next to this recipe, or any name that `runbook run` accepts
+--- @param params? table the recipe's parameters
+--- @param options? run_recipe.Options
+--- @return table outputs by name
+G.run_recipe = host.run_recipe
+
+--- @class run_recipe.Options
+--- @field name? string the name of the group; required to call a recipe twice in the same scope
+--- @field renamed_from? string the group's previous name or full path
 
 --- Runs functions concurrently, each as a step `name/<key>`. The first failure cancels the other steps.
 --- Errors: RB1201 · RB1202 · RB1210 · any error raised by a function
@@ -260,8 +326,7 @@ function G.parallel(name, functions, options)
     keys[#keys + 1] = tostring(key)
     list[#list + 1] = fn
   end
-  local old = old_names(fan.renamed_from, keys, list)
-  return host.fan_out(name, item_options, fan.jobs, fan.keep_going, keys, list, nil, old)
+  return run_items(name, item_options, fan, keys, list, nil)
 end
 
 --- A step that polls until its function returns a value other than nil or false. Errors from external systems
@@ -529,6 +594,13 @@ G.recipe_folder = recipe_folder -- the loader made it: also a header that is rea
 --- @param path string relative to the recipe's directory
 --- @return string path for functions such as fs.read; the file does not have to exist
 G.recipe_file = recipe_file
+
+--- Returns the ID of the run, such as '7f3a-lucky-heron'. It is equal in all sessions of the run.
+--- ```lua
+--- log('follow this run with: runbook logs -f ' .. run_id())
+--- ```
+--- @return string
+G.run_id = host.run_id
 
 --- Returns the Unix time in seconds. The value is recorded, so a resumed run gets the same value.
 --- ```lua

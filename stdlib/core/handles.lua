@@ -1,6 +1,8 @@
 -- What the modules share: handles, which are tables of options with the primitives of their module as methods; lists of
 -- words; and what a tool's own words mean.
 
+local recipe_path = ... -- the group of a called recipe; empty in the run's own recipe
+
 --- @param declared table<string, table<string, true>> the options of each primitive
 --- @param in_lua table<string, string[]> parameters by position of those whose body is Lua; "" is the table of options
 --- @return table
@@ -180,6 +182,16 @@ return function(declared, in_lua)
     local name = known[kind]
     known[kind] = nil
     return name, known
+  end
+
+  --- Returns a form of a handle's name that no handle of another recipe in the run has.
+  --- @param name string
+  --- @return string
+  function M.unique_name(name)
+    if recipe_path == '' then
+      return name
+    end
+    return recipe_path .. '/' .. name
   end
 
   --- Makes a new handle that is a target of the run.

@@ -12,9 +12,9 @@ Command plan_command() {
        {"-o,--output", "FORMAT", "output format: plain, json, markdown or quiet", optional,
         "auto plain json markdown quiet"}});
   return {"Everyday", "plan", "list the changes that a run would make, without making them",
-          with_session_parameters(
-              std::move(own), {"-p,--param", "-P,--params-file", "--state", "--color", "--no-input",
-                               "--approve", "--answer", "--timeout", "--mocks"}),
+          with_session_parameters(std::move(own), {"-p,--param", "-P,--params-file", "--state",
+                                                   "--color", "--no-input", "--approve", "--answer",
+                                                   "--timeout", "--mocks", "--profile", "--limit"}),
           plan_new_run};
 }
 

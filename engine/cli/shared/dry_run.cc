@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "engine/base/shown_text.h"
+#include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
@@ -116,6 +117,7 @@ int plan_new_run(Context& context) {
 
 int report_plan(Context& context, Store& store, RunOptions options) {
   const Arguments& arguments = context.arguments;
+  choose_profile(context, store, options);
   std::unique_ptr<CallAnswers> mocks;
   if (arguments.has("mocks")) {
     mocks = testing::connect_to_mocks(options.state_folder);

@@ -1,5 +1,7 @@
 #include "engine/cli/shared/session.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "engine/base/duration.h"
@@ -65,6 +67,8 @@ std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> o
       {"-p,--param", "NAME=VALUE", "set a recipe parameter", many},
       {"-P,--params-file", "FILE",
        "read parameters from a JSON, YAML, TOML or env file (- for standard input)", many},
+      {"--profile", "PROFILE",
+       "use the parameters, secrets and notifications of this profile in runbook.yaml", optional},
       kStateParameter,
       {"-o,--output", "FORMAT",
        "output format: auto, tree, plain, github, json (one event per line) or quiet", optional,
@@ -94,6 +98,10 @@ std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> o
        "if the run fails, cancel it permanently and run its finally steps", optional},
       {"--rerun", "STEP", "run this step again and repeat all its side effects, including payments",
        many},
+      {"--limit", "PATTERN",
+       "in loops with the option limit, run only the items that match, such as 'web*,!web3'", many},
+      {"--retry-failed", "", "retry the items whose failure a loop has tolerated (max_failures)",
+       optional},
       {"--accept-new", "", "treat steps that appear to be renamed as new steps", optional}};
   own.insert(own.end(), shared);
   own.push_back(kMocksParameter);
@@ -111,8 +119,8 @@ std::vector<CommandParameter> with_session_parameters(std::vector<CommandParamet
 
 std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> own) {
   own = with_session_parameters(
-      std::move(own), {"-p,--param", "-P,--params-file", "--state", "-o,--output", "--color",
-                       "--no-input", "--timeout", "--paths", "--add-mask", "--mocks"});
+      std::move(own), {"-p,--param", "-P,--params-file", "--profile", "--state", "-o,--output",
+                       "--color", "--no-input", "--timeout", "--paths", "--add-mask", "--mocks"});
   own.push_back(kMayChangeParameter);
   return own;
 }
@@ -143,6 +151,12 @@ RunOptions session_options(const Arguments& arguments, const Project& project) {
                                                      : here / find_named_file(here, file));
   }
   options.rerun = arguments.all("rerun");
+  options.limit = fmt::format("{}", fmt::join(arguments.all("limit"), ","));
+  if (arguments.has("limit") && options.limit.find_first_not_of(", ") == std::string::npos) {
+    throw Error(Code::usage, "--limit is empty",
+                "pass a pattern, or remove --limit to run all items");
+  }
+  options.retry_failed = arguments.has("retry-failed");
   options.accept_new = arguments.has("accept-new");
   options.may_change = arguments.all("may-change");
   options.cancel_on_failure = arguments.has("cancel-on-failure");

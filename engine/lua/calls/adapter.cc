@@ -114,7 +114,7 @@ struct Adapter::Impl {
   Host& host;
   const ModuleList modules;
   Primitives primitives;
-  std::deque<Primitive> of_libraries;  ///< that lib/NAME.lua declares
+  std::deque<Primitive> of_libraries;  ///< that lib/NAME.lua declares, and those of called recipes
   std::deque<ToldCall> bodies;         ///< of functions in Lua that a test has made for real
   MadeSecrets secrets;
   EffectCalls effects;
@@ -298,12 +298,18 @@ void Adapter::keep_secret(const std::string& name, const std::string& value) {
   impl_->secrets.keep(name, value);
 }
 
-void Adapter::push_primitive(lua_State* L, const Module& module, const Function& function) {
+void Adapter::find_child_probes_by(std::function<Ref(const std::string& step)> find) {
+  impl_->effects.module_probes().probe_of_child = std::move(find);
+}
+
+void Adapter::push_primitive(lua_State* L, const Module& module, const Function& function,
+                             const ChildRecipe* recipe) {
   const std::string name = fmt::format("{}.{}", module.name, function.name);
   const Primitive* known = impl_->primitives.find(name);
-  const bool is_known = known != nullptr && known->function == &function;
+  const bool is_known = known != nullptr && known->function == &function && recipe == nullptr;
   const Primitive& primitive =
-      is_known ? *known : impl_->of_libraries.emplace_back(Primitive{&module, &function, name});
+      is_known ? *known
+               : impl_->of_libraries.emplace_back(Primitive{&module, &function, name, recipe});
   lua_pushlightuserdata(L, impl_.get());
   lua_pushlightuserdata(L, const_cast<Primitive*>(&primitive));
   lua_pushcclosure(L, guarded<Impl::call>, 2);

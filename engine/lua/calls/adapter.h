@@ -2,6 +2,7 @@
 // Makes functions that Lua can call of the declarations of all modules. Pure primitives it calls
 // itself; the others are calls of a step (effect_calls.h).
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -22,8 +23,11 @@ class Adapter {
   ~Adapter();
 
   /// Pushes the function (LoaderHost::push_primitive). Module and function must outlive the
-  /// adapter.
-  void push_primitive(lua_State* L, const Module& module, const Function& function);
+  /// adapter, and so must `recipe`, the called recipe that requires it.
+  void push_primitive(lua_State* L, const Module& module, const Function& function,
+                      const ChildRecipe* recipe = nullptr);
+  /// Sets ModuleProbes::probe_of_child.
+  void find_child_probes_by(std::function<Ref(const std::string& step)> find);
   /// Returns the modules that it was given.
   const ModuleList& modules() const;
 

@@ -9,6 +9,7 @@
 #include "engine/base/hash.h"
 #include "engine/base/id.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/lua/calls/child_recipe.h"
 #include "engine/lua/calls/kept_secrets.h"
 #include "engine/lua/calls/outside.h"
 #include "engine/lua/calls/plain_hint.h"
@@ -112,7 +113,8 @@ EffectCalls::EffectCalls(Scheduler& scheduler, Session& session, Host& host, Pri
 Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json options,
                                 Caller caller) {
   const Function& function = *primitive.function;
-  check_allowed(primitive, options);
+  check_call(permissions_, primitive, options, host_.root);
+  qualify_kept_names(primitive.recipe, options);
   if (options.contains("keep")) {
     check_keep(options.at("keep"));
   }
@@ -185,15 +187,6 @@ void EffectCalls::plan(const AskedPtr& asked, CallSpec& spec, Json options, Call
                   .must_execute = caller.is_executed || primitive.function->executes_in_dry_run,
                   .net_check = net_check(primitive)},
                  std::shared_ptr<const Source>(asked, &asked->source));
-}
-
-void EffectCalls::check_allowed(const Primitive& primitive, const Json& options) const {
-  const std::vector<ToolProgram>& tools = primitive.module->tools;
-  if (tools.empty()) {
-    check_permissions(permissions_, primitive.name, *primitive.function, options, host_.root);
-  } else {
-    check_tools(permissions_, primitive.name, tools, *primitive.function, options);
-  }
 }
 
 /// A test is told of what reaches outside, and of what changes something.
@@ -388,8 +381,7 @@ Task<void> EffectCalls::amend(Sequence begun, std::string step, std::uint32_t at
 }
 
 LiveCall::NetCheck EffectCalls::net_check(const Primitive& primitive) const {
-  return
-      [this, &primitive](const std::string& url) { check_net(permissions_, primitive.name, url); };
+  return [this, &primitive](const std::string& url) { check_net(permissions_, primitive, url); };
 }
 
 }  // namespace runbook::lua

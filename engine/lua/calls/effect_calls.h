@@ -37,6 +37,7 @@ class EffectCalls {
 
   /// Refuses from now on what recipe{ allow = } does not list.
   void limit(Permissions permissions) { permissions_ = std::move(permissions); }
+  ModuleProbes& module_probes() { return probes_; }
   /// Makes the call, or finds it in the record, and returns its result in stored form. For the
   /// placeholders in `options` the primitive gets secrets, the journal their names. Throws as
   /// make_call(), and Error: permission_refused, secret_missing for one without a value, that of a
@@ -56,7 +57,6 @@ class EffectCalls {
   struct Asked;
   using AskedPtr = std::shared_ptr<Asked>;
 
-  void check_allowed(const Primitive& primitive, const Json& options) const;
   void tell_test(Asked& asked, Effect effect, bool is_real) const;
   void plan(const AskedPtr& asked, CallSpec& spec, Json options, Caller caller);
   decltype(CallSpec::prepare) preparation(const AskedPtr& asked, const CallSpec& spec);

@@ -117,6 +117,13 @@ void LiveCall::waits(const std::string& why, Timestamp until) {
   }
 }
 
+void LiveCall::report_progress(WorkProgress progress) {
+  if (scope_ != nullptr && session_.progress) {
+    progress.path = scope_->attempt->path;
+    session_.progress(progress);
+  }
+}
+
 Task<void> LiveCall::amend(Json intent) {
   RB_CHECK(amend_ != nullptr);
   intents_.push_back(intent);

@@ -50,6 +50,7 @@ class LiveCall final : public Call {
   /// Logs what was held back. The destructor does not: a call may outlive the session.
   void end_log();
   void waits(const std::string& why, Timestamp until) override;
+  void report_progress(WorkProgress progress) override;
   Task<void> amend(Json intent) override;
   Task<std::vector<OpenIntent>> open_intents(std::string resource_prefix) override;
   Task<std::vector<SignedNonce>> signed_nonces(std::string account, std::uint64_t from) override;

@@ -70,7 +70,11 @@ Task<Json> ModuleProbes::ask(Scope& scope, std::string name, Json call, bool is_
   Scheduler::Take take = [&found](lua_State* L, int /*count*/) {
     found = to_json(L, -1, "the result of the probe");
   };
-  co_await scheduler_.run(probe_, scope, std::move(arguments), std::move(take));
+  Ref probe = probe_of_child ? probe_of_child(scope.path) : Ref();
+  if (!probe) {
+    probe = probe_;
+  }
+  co_await scheduler_.run(std::move(probe), scope, std::move(arguments), std::move(take));
   co_return found;
 }
 

@@ -2,6 +2,7 @@
 // Once calls of modules that are written in Lua. The module names the call (as = "git.push"), and
 // its function probe.push finds out whether it happened.
 
+#include <functional>
 #include <map>
 #include <string>
 
@@ -25,6 +26,10 @@ class ModuleProbes {
   /// `is_real`: in a test, the calls of the probe itself are real. REQUIRES: watch() was called for
   /// it, by this session or an earlier one.
   Task<Outcome> settle(const CallState& call, bool is_real, CancelPtr cancel);
+
+  /// Returns core/probe.lua as the called recipe that a step belongs to runs it, so that it finds
+  /// that recipe's modules. Returns an unset Ref for a step of the run's own recipe. May be empty.
+  std::function<Ref(const std::string& step)> probe_of_child;
 
  private:
   Task<Json> ask(Scope& scope, std::string name, Json call, bool is_real);

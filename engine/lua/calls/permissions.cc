@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "engine/base/url.h"
+#include "engine/lua/calls/child_recipe.h"
 
 namespace runbook::lua {
 namespace {
@@ -21,19 +22,18 @@ bool is_inside(const std::filesystem::path& path, const std::filesystem::path& f
   return !relative.empty() && *relative.begin() != "..";
 }
 
-[[noreturn]] void refuse_access(const std::string& name, std::string_view kind,
-                                const std::string& what) {
-  refuse(
-      Code::permission_refused, fmt::format("{} needs {} access to \"{}\"", name, kind, what),
-      fmt::format("if this is intended, add it to recipe{{ allow = {{ {} = {{ … }} }} }}", kind));
+[[noreturn]] void refuse_access(const Permissions& permissions, const std::string& name,
+                                std::string_view kind, const std::string& what) {
+  const std::string place = permissions.file.empty() ? "" : " in " + permissions.file;
+  refuse(Code::permission_refused, fmt::format("{} needs {} access to \"{}\"", name, kind, what),
+         fmt::format("if this is intended, add it to recipe{{ allow = {{ {} = {{ … }} }} }}{}",
+                     kind, place));
 }
 
-}  // namespace
-
-void check_net(const Permissions& permissions, const std::string& name, const std::string& url) {
+void check_host(const Permissions& permissions, const std::string& name, const std::string& url) {
   const std::string host(split_url(url).host);
   if (permissions.limited && !matches(permissions.net, host)) {
-    refuse_access(name, "net", host);
+    refuse_access(permissions, name, "net", host);
   }
 }
 
@@ -45,31 +45,13 @@ void check_tools(const Permissions& permissions, const std::string& name,
   }
   for (const ToolProgram& tool : tools) {
     if (!matches(permissions.run, std::string(tool.name))) {
-      refuse_access(name, "run", std::string(tool.name));
+      refuse_access(permissions, name, "run", std::string(tool.name));
     }
   }
   for (const Option& option : function.options) {
     const auto value = options.find(std::string(option.name));
     if (option.type == Type::url && value != options.end()) {
-      check_net(permissions, name, *value);
-    }
-  }
-}
-
-void check_changed_files(const std::string& name, const Function& function, const Json& options,
-                         const Host& host) {
-  constexpr std::string_view kSource = "from";  // of a copy
-  for (const Option& option : function.options) {
-    const auto value = options.find(std::string(option.name));
-    if (option.type == Type::path && option.name != kSource && value != options.end() &&
-        !is_inside(value->get<std::string>(), host.root) &&
-        !is_inside(value->get<std::string>(), host.run_folder) &&
-        !is_inside(value->get<std::string>(), host.runs_folder / host.run_id)) {  // of a dry run
-      refuse(Code::permission_refused,
-             fmt::format("{} would change {}, which is outside the test's directory", name,
-                         value->get<std::string>()),
-             "a run under test has its own directory; use a path inside it, or make the path a "
-             "recipe parameter");
+      check_host(permissions, name, *value);
     }
   }
 }
@@ -91,10 +73,10 @@ void check_permissions(const Permissions& permissions, const std::string& name,
       const std::string program =
           std::filesystem::path(value->front().get<std::string>()).filename();
       if (!matches(permissions.run, program)) {
-        refuse_access(name, "run", program);
+        refuse_access(permissions, name, "run", program);
       }
     } else if (option.type == Type::url) {
-      check_net(permissions, name, *value);
+      check_host(permissions, name, *value);
     } else if (option.type == Type::path &&
                (effect == Effect::idempotent || effect == Effect::once)) {
       const bool allowed = std::any_of(
@@ -102,8 +84,56 @@ void check_permissions(const Permissions& permissions, const std::string& name,
             return is_inside(value->get<std::string>(), (root / folder).lexically_normal());
           });
       if (!allowed) {
-        refuse_access(name, "write", *value);
+        refuse_access(permissions, name, "write", *value);
       }
+    }
+  }
+}
+
+/// Returns the permissions of every recipe that limits the primitive.
+std::vector<const Permissions*> limits_of(const Permissions& of_run, const Primitive& primitive) {
+  std::vector<const Permissions*> all;
+  for (const ChildRecipe* recipe = primitive.recipe; recipe != nullptr; recipe = recipe->parent) {
+    all.push_back(&recipe->permissions);
+  }
+  all.push_back(&of_run);
+  return all;
+}
+
+}  // namespace
+
+void check_call(const Permissions& permissions, const Primitive& primitive, const Json& options,
+                const std::filesystem::path& root) {
+  const std::vector<ToolProgram>& tools = primitive.module->tools;
+  for (const Permissions* limit : limits_of(permissions, primitive)) {
+    if (tools.empty()) {
+      check_permissions(*limit, primitive.name, *primitive.function, options, root);
+    } else {
+      check_tools(*limit, primitive.name, tools, *primitive.function, options);
+    }
+  }
+}
+
+void check_net(const Permissions& permissions, const Primitive& primitive, const std::string& url) {
+  for (const Permissions* limit : limits_of(permissions, primitive)) {
+    check_host(*limit, primitive.name, url);
+  }
+}
+
+void check_changed_files(const std::string& name, const Function& function, const Json& options,
+                         const Host& host) {
+  constexpr std::string_view kSource = "from";  // of a copy
+  for (const Option& option : function.options) {
+    const auto value = options.find(std::string(option.name));
+    if (option.type == Type::path && option.name != kSource && value != options.end() &&
+        !is_inside(value->get<std::string>(), host.root) &&
+        !is_inside(value->get<std::string>(), host.run_folder) &&
+        !is_inside(value->get<std::string>(), host.runs_folder / host.run_id)) {  // of a dry run
+      refuse(Code::permission_refused,
+             fmt::format("{} would change {}, which is outside the test's directory", name,
+                         value->get<std::string>()),
+             "a run under test has its own directory; use a path inside it, or make the path a "
+             "recipe parameter");
     }
   }
 }

@@ -11,10 +11,13 @@
 
 namespace runbook::lua {
 
+struct ChildRecipe;
+
 struct Primitive {
   const Module* module;
   const Function* function;
-  std::string name;  ///< "kubectl.apply"
+  std::string name;                     ///< "kubectl.apply"
+  const ChildRecipe* recipe = nullptr;  ///< that has required it; null: the run's own recipe
 };
 
 /// The primitives of the built-in modules.

@@ -24,6 +24,7 @@ constexpr const char* kRotationsKey = "<";  // → [[last call before it, finger
 
 constexpr std::string_view kEnvSource = "env ";
 constexpr std::string_view kFileSource = "file ";
+constexpr std::string_view kProfileSource = "profile ";
 constexpr Sequence kNextCall = std::numeric_limits<Sequence>::max();
 
 Json secret_record(const RunState& state, const std::string& key, const Json& fallback) {
@@ -71,7 +72,12 @@ std::set<std::string> readings_of(const std::string& text) {
           text.substr(0, text.find_last_not_of("\r\n") + 1)};
 }
 
-std::set<std::string> source_values(const std::string& source, const std::filesystem::path& root) {
+std::set<std::string> source_values(const Session& session, const std::string& source,
+                                    const std::filesystem::path& root) {
+  if (source.starts_with(kProfileSource) && session.profile_secret) {
+    const auto value = session.profile_secret(source.substr(kProfileSource.size()));
+    return value ? std::set{*value} : std::set<std::string>();
+  }
   if (source.starts_with(kEnvSource)) {
     const char* text = std::getenv(source.substr(kEnvSource.size()).c_str());
     return text == nullptr ? std::set<std::string>() : readings_of(text);
@@ -209,7 +215,7 @@ void restore_secrets(Session& session, const std::filesystem::path& root) {
   for (const std::string& name : declared_names(state)) {
     if (!session.vault.declared(name)) {
       add_matching(session, name, fingerprint_at(state, name, kNextCall),
-                   source_values(declaration_field(state, name, "source"), root));
+                   source_values(session, declaration_field(state, name, "source"), root));
     }
   }
 }

@@ -7,7 +7,9 @@
 #include "engine/lua/calls/plain_fields.h"
 #include "engine/lua/calls/resumed_secrets.h"
 #include "engine/lua/error_value.h"
+#include "engine/lua/globals/child_globals.h"
 #include "engine/lua/globals/question_globals.h"
+#include "engine/lua/globals/rollout_globals.h"
 #include "engine/lua/globals/run_globals.h"
 #include "engine/lua/globals/step_globals.h"
 #include "engine/lua/globals/value_globals.h"
@@ -21,8 +23,8 @@ namespace {
 
 std::vector<HostFunction> all_functions() {
   std::vector<HostFunction> all;
-  for (const auto& some :
-       {step_functions(), question_functions(), value_functions(), run_functions()}) {
+  for (const auto& some : {step_functions(), question_functions(), value_functions(),
+                           run_functions(), child_functions(), rollout_functions()}) {
     all.insert(all.end(), some.begin(), some.end());
   }
   return all;
@@ -48,6 +50,7 @@ Globals::Globals(Scheduler& the_scheduler, Session& the_session, Hooks the_hooks
 int Globals::call(lua_State* L) {
   auto* self = static_cast<Globals*>(lua_touserdata(L, lua_upvalueindex(1)));
   const auto* function = static_cast<const HostFunction*>(lua_touserdata(L, lua_upvalueindex(2)));
+  self->caller = static_cast<ChildRecipe*>(lua_touserdata(L, lua_upvalueindex(3)));
   std::optional<Error> failure;
   try {
     if (self->session.dry_run != nullptr && std::string_view(function->name) != "output") {
@@ -62,25 +65,35 @@ int Globals::call(lua_State* L) {
   return self->scheduler.at_once(L, [&](lua_State*) -> int { throw *failure; });
 }
 
-void Globals::install() {
+void Globals::define_functions(Environment* environment, ChildRecipe* recipe) {
   State& state = scheduler.state();
   lua_State* L = state.main();
   lua_newtable(L);
   for (const HostFunction& function : functions_) {
     lua_pushlightuserdata(L, this);
     lua_pushlightuserdata(L, const_cast<HostFunction*>(&function));
-    lua_pushcclosure(L, guarded<call>, 2);
+    lua_pushlightuserdata(L, recipe);
+    lua_pushcclosure(L, guarded<call>, 3);
     scheduler.make_raising(L);
     lua_setfield(L, -2, function.name);
   }
-  lua_pushboolean(L, hooks.has_old_lists ? 1 : 0);
-  run_stdlib(state, "core/globals", 2);
+  lua_pushboolean(L, hooks.has_old_lists && recipe == nullptr ? 1 : 0);
+  run_stdlib(state, "core/globals", 2, environment);
   lua_pushnil(L);
   while (lua_next(L, -2) != 0) {
     const std::string name = lua_tostring(L, -2);
-    state.set_global(name.c_str());
+    define_global(state, environment, name.c_str());
   }
   lua_pop(L, 1);
+}
+
+void Globals::install(Environment& environment, ChildRecipe& recipe) {
+  define_functions(&environment, &recipe);
+}
+
+void Globals::install() {
+  State& state = scheduler.state();
+  define_functions(nullptr, nullptr);
   run_stdlib(state, "param", 0);
   state.set_global("param");
   if (session.dry_run != nullptr) {

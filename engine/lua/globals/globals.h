@@ -1,7 +1,7 @@
 #pragma once
 // The functions that every recipe has: step, gate, output … stdlib/core/globals.lua is their Lua
 // side, which sorts the arguments. The C++ side is here, by subject: step_globals.h,
-// question_globals.h, value_globals.h, run_globals.h.
+// question_globals.h, value_globals.h, run_globals.h, child_globals.h, rollout_globals.h.
 
 #include <filesystem>
 #include <functional>
@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/lua/calls/child_recipe.h"
 #include "engine/lua/globals/secret_sources.h"
 #include "engine/lua/globals/situation.h"
 #include "engine/lua/scheduler.h"
@@ -16,6 +17,7 @@
 
 namespace runbook::lua {
 
+class Environment;
 struct Globals;
 
 /// A function of the host that globals.lua calls. It ends in await() or at_once(), or throws Error.
@@ -36,6 +38,24 @@ struct Target {
   Ref read, verify;
   Scheduler::Push arguments;  ///< of read; for recipe{ target = } the parameters
   Ref final_check{};          ///< like verify, but called before the run ends ok; may be empty
+  std::string recipe_path{};  ///< of the called recipe that declares it; empty: the run's own
+};
+
+/// The arguments of run_recipe().
+struct RecipeCall {
+  std::string recipe;
+  Json parameters;                      ///< in stored form
+  std::string name, renamed_from;       ///< of its group; each may be empty
+  const ChildRecipe* caller = nullptr;  ///< null: the run's own recipe
+};
+
+/// A `finally` or `on_fail` function of a called recipe.
+struct ChildEnding {
+  std::string path;        ///< of the recipe's group
+  std::size_t number = 0;  ///< within that recipe, from 1
+  std::size_t after = 0;   ///< how many `finally` functions the run's own recipe had registered
+  Sequence order = 0;      ///< when it was first registered
+  Ref function;
 };
 
 /// What the host's functions share in one session. Loop thread only. The recipe runner owns it, and
@@ -57,6 +77,12 @@ struct Globals {
     /// True in runs that version 0.1.0 began: each() goes through lists alone, up to the first
     /// hole.
     bool has_old_lists = false;
+    /// Runs a called recipe to its end, and returns its outputs in stored form.
+    std::function<Task<Json>(Scope& scope, RecipeCall call)> run_recipe;
+    /// Like `lock`, for a called recipe.
+    std::function<Task<void>(std::string name)> child_lock;
+    /// Completes `child_finally` with the functions of recipes that were called in finished steps.
+    std::function<Task<void>()> replay_children;
   };
 
   Globals(Scheduler& the_scheduler, Session& the_session, Hooks the_hooks);
@@ -65,6 +91,8 @@ struct Globals {
 
   /// Makes the functions known to the recipe. REQUIRES: there is a Loader, whose globals they take.
   void install();
+  /// Does the same for a called recipe. Both arguments must outlive the session's Lua.
+  void install(Environment& environment, ChildRecipe& recipe);
 
   /// Returns a reference to the value at `index`.
   Ref ref(lua_State* L, int index);
@@ -89,7 +117,12 @@ struct Globals {
   Hooks hooks;
   // What the recipe has registered so far, in order.
   std::vector<Ref> finally, on_fail;
+  std::vector<ChildEnding> child_finally, child_on_fail;
   std::vector<Target> targets;
+
+  /// The called recipe whose code is calling a HostFunction; null for the run's own recipe. Read it
+  /// before the function waits.
+  ChildRecipe* caller = nullptr;
 
   std::map<std::string, Situation> failed_items;  ///< of this session, by path
   std::map<std::string, std::size_t> notes;       ///< how often each note was met
@@ -97,6 +130,7 @@ struct Globals {
 
  private:
   static int call(lua_State* L);
+  void define_functions(Environment* environment, ChildRecipe* recipe);
 
   const std::vector<HostFunction> functions_;
 };

@@ -7,6 +7,7 @@
 #include <lua.hpp>
 
 #include "engine/base/file.h"
+#include "engine/lua/globals/child_globals.h"
 #include "engine/lua/globals/targets.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/state.h"
@@ -57,6 +58,15 @@ Task<std::string> lock_name(Globals& globals, const RecipeTable& table, Scope& s
   co_return name.get<std::string>();
 }
 
+/// Returns the target as one of this recipe, which is null for the run's own.
+Target of_recipe(Target target, const ChildRecipe* recipe) {
+  target.name = name_in_run(recipe, target.name);
+  if (recipe != nullptr) {
+    target.recipe_path = recipe->path;
+  }
+  return target;
+}
+
 // recipe { … }: the parameters, read-only.
 int global_recipe(Globals& globals, lua_State* L) {
   if (!lua_istable(L, 1)) {
@@ -78,21 +88,29 @@ int global_recipe(Globals& globals, lua_State* L) {
     lua_pop(L, 1);
   }
   return globals.scheduler.await(
-      L, [&globals, table = std::move(table)](Scope& scope) -> Task<Scheduler::Push> {
-        Json parameters = co_await globals.hooks.recipe();
+      L,
+      [&globals, child = globals.caller,
+       table = std::move(table)](Scope& scope) -> Task<Scheduler::Push> {
+        Json parameters;
+        if (child != nullptr) {
+          parameters = child_parameters(*child);
+        } else {
+          parameters = co_await globals.hooks.recipe();
+        }
         const Scheduler::Push give = [parameters](lua_State* state) {
           push(state, parameters);
           push_read_only(state, -1, "parameter");
           lua_remove(state, -2);
           return 1;
         };
-        if (globals.hooks.lock && table.data.contains("lock")) {
+        const auto& take_lock = child != nullptr ? globals.hooks.child_lock : globals.hooks.lock;
+        if (take_lock && table.data.contains("lock")) {
           std::string name = co_await lock_name(globals, table, scope, give);
-          co_await globals.hooks.lock(std::move(name));
+          co_await take_lock(std::move(name));
         }
         if (table.target) {
           Target target{.name = "target", .read = table.target, .verify = {}, .arguments = give};
-          co_await declare_target(globals, scope, std::move(target));
+          co_await declare_target(globals, scope, of_recipe(std::move(target), child));
         }
         co_return give;
       });
@@ -112,11 +130,12 @@ int global_target(Globals& globals, lua_State* L) {
     require_function(L, 4, "target: final");
     target.final_check = globals.ref(L, 4);
   }
-  return globals.scheduler.await(
-      L, [&globals, target = std::move(target)](Scope& scope) -> Task<Scheduler::Push> {
-        co_await declare_target(globals, scope, target);
-        co_return Scheduler::Push{};
-      });
+  return globals.scheduler.await(L,
+                                 [&globals, target = of_recipe(std::move(target), globals.caller)](
+                                     Scope& scope) -> Task<Scheduler::Push> {
+                                   co_await declare_target(globals, scope, target);
+                                   co_return Scheduler::Push{};
+                                 });
 }
 
 // setup(fn): runs at every start and resume; may only look.
@@ -137,6 +156,10 @@ int global_output(Globals& globals, lua_State* L) {
   if (!values.is_object()) {
     refuse(Code::option_invalid, "output() needs a table of named results");
   }
+  if (globals.caller != nullptr) {
+    set_child_outputs(globals.session, *globals.caller, values);
+    return globals.scheduler.at_once(L, [](lua_State*) { return 0; });
+  }
   bool news = false;
   for (const auto& [name, value] : values.items()) {
     const auto known = globals.session.state().outputs.find(name);
@@ -145,7 +168,7 @@ int global_output(Globals& globals, lua_State* L) {
   return globals.scheduler.at_once(L, [&](lua_State*) {
     if (news && !globals.session.settings.replay_only) {
       const Scope& scope = globals.scheduler.scope();
-      globals.session.journal.append(event::OutputSet{.values = values}, scope.attempt->path,
+      globals.session.journal.append(event::OutputSet{.values = values}, scope.path,
                                      scope.attempt->number);
     }
     return 0;
@@ -192,7 +215,7 @@ int global_attach(Globals& globals, lua_State* L) {
                                          .caption = caption.get<std::string>(),
                                          .size = content.size()};
           added->blob = globals.session.journal.put_blob(std::move(content));
-          globals.session.journal.append(*added, scope.attempt->path, scope.attempt->number);
+          globals.session.journal.append(*added, scope.path, scope.attempt->number);
         }
         const Json result{{"name", added->name}, {"sha256", added->blob}, {"size", added->size}};
         co_return [result](lua_State* state) {
@@ -212,7 +235,7 @@ int global_note(Globals& globals, lua_State* L) {
     const auto times = static_cast<std::size_t>(std::count(notes.begin(), notes.end(), text));
     if (++globals.notes[text] > times && !globals.session.settings.replay_only) {
       const Scope& scope = globals.scheduler.scope();
-      globals.session.journal.append(event::NoteAdded{.text = text}, scope.attempt->path,
+      globals.session.journal.append(event::NoteAdded{.text = text}, scope.path,
                                      scope.attempt->number);
     }
     return 0;
@@ -223,7 +246,7 @@ int global_note(Globals& globals, lua_State* L) {
 int global_log(Globals& globals, lua_State* L) {
   const std::string text = told_argument(L, 1, "log");
   return globals.scheduler.at_once(L, [&](lua_State*) {
-    if (!globals.session.is_replaying()) {
+    if (!globals.session.is_replaying() && !globals.session.settings.replay_only) {
       Scope& scope = globals.scheduler.scope();
       globals.session.log(scope, text);
       if (globals.hooks.log) {
@@ -292,6 +315,10 @@ int global_skip(Globals& globals, lua_State* L) {
 
 int global_at_end(Globals& globals, lua_State* L) {
   require_function(L, 1, "finally");
+  if (globals.caller != nullptr) {
+    add_child_finally(globals, globals.ref(L, 1));
+    return globals.scheduler.at_once(L, [](lua_State*) { return 0; });
+  }
   if (globals.scheduler.scope().in_step()) {
     refuse(Code::wrong_place,
            "finally must be called at the top level of the recipe, not inside a step");
@@ -302,6 +329,10 @@ int global_at_end(Globals& globals, lua_State* L) {
 
 int global_at_failure(Globals& globals, lua_State* L) {
   require_function(L, 1, "on_fail");
+  if (globals.caller != nullptr) {
+    add_child_on_fail(globals, globals.ref(L, 1));
+    return globals.scheduler.at_once(L, [](lua_State*) { return 0; });
+  }
   if (globals.scheduler.scope().in_step()) {
     refuse(Code::wrong_place,
            "on_fail must be called at the top level of the recipe, not inside a step");
@@ -322,6 +353,13 @@ int global_situation(Globals& globals, lua_State* L) {
   });
 }
 
+int global_run_id(Globals& globals, lua_State* L) {
+  return globals.scheduler.at_once(L, [&globals](lua_State* state) {
+    push(state, globals.session.journal.run());
+    return 1;
+  });
+}
+
 }  // namespace
 
 std::vector<HostFunction> run_functions() {
@@ -329,7 +367,8 @@ std::vector<HostFunction> run_functions() {
       {"recipe", global_recipe},  {"target", global_target},      {"setup", global_setup},
       {"output", global_output},  {"attach", global_attach},      {"note", global_note},
       {"log", global_log},        {"fail", global_fail},          {"skip", global_skip},
-      {"finally", global_at_end}, {"on_fail", global_at_failure}, {"situation", global_situation}};
+      {"finally", global_at_end}, {"on_fail", global_at_failure}, {"situation", global_situation},
+      {"run_id", global_run_id}};
 }
 
 }  // namespace runbook::lua

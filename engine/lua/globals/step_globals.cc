@@ -9,6 +9,7 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/path.h"
+#include "engine/lua/globals/rollout_globals.h"
 #include "engine/lua/globals/step_arguments.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/state.h"
@@ -21,7 +22,8 @@ namespace runbook::lua {
 namespace {
 
 /// What each and parallel have beside the options of a step.
-const std::vector<std::string_view> kFanOutOptions{"key", "jobs", "keep_going"};
+const std::vector<std::string_view> kFanOutOptions{"key",          "jobs",  "keep_going", "batches",
+                                                   "max_failures", "check", "limit"};
 
 void push_element(lua_State* L, const Ref& list, int index) {
   list.push(L);
@@ -151,7 +153,7 @@ int global_check_items(Globals& globals, lua_State* L) {
 }
 
 // fan_out(name, step options, jobs, keep_going, keys, items or functions, function or nil, old name
-// or those of the items)
+// or those of the items, options of a rolling change or nil)
 int global_fan_out(Globals& globals, lua_State* L) {
   FanOutSpec fan;
   fan.segment = read_name(L, 1, "each");
@@ -176,6 +178,11 @@ int global_fan_out(Globals& globals, lua_State* L) {
   items.reserve(static_cast<std::size_t>(count));
   const auto lists = std::make_shared<const FanOutLists>(FanOutLists{
       globals, globals.ref(L, 5), globals.ref(L, 6), shared ? globals.ref(L, 7) : Ref()});
+  std::shared_ptr<RolloutItems> rolling;
+  if (lua_istable(L, 9)) {
+    rolling = std::make_shared<RolloutItems>(RolloutItems{lists->keys, lists->values, {}});
+    fan.rollout = read_rollout(globals, L, 9, rolling);
+  }
   Json data;
   StepSpec pattern;
   lua_pushlstring(L, fan.segment.data(), fan.segment.size());
@@ -203,18 +210,25 @@ int global_fan_out(Globals& globals, lua_State* L) {
   }
   return globals.scheduler.await(
       L,
-      [&globals, fan, items = std::move(items),
+      [&globals, fan, rolling, items = std::move(items),
        keys = std::move(keys)](Scope& scope) mutable -> Task<Scheduler::Push> {
         std::vector<RawJson> results =
             co_await run_items(globals.session, scope, fan, std::move(items));
-        co_return [results = std::move(results), names = std::move(keys)](lua_State* state) {
-          lua_createtable(state, 0, static_cast<int>(results.size()));
-          for (std::size_t index = 0; index < results.size(); ++index) {
-            push_lazy(state, results[index]);
-            lua_setfield(state, -2, names[index].c_str());
-          }
-          return 1;
-        };
+        co_return
+            [rolling, results = std::move(results), names = std::move(keys)](lua_State* state) {
+              lua_createtable(state, 0, static_cast<int>(results.size()));
+              for (std::size_t index = 0; index < results.size(); ++index) {
+                if (rolling == nullptr || !rolling->tolerated.contains(index)) {
+                  push_lazy(state, results[index]);
+                  lua_setfield(state, -2, names[index].c_str());
+                }
+              }
+              if (rolling == nullptr) {
+                return 1;
+              }
+              push_tolerated(state, *rolling);
+              return 2;
+            };
       });
 }
 

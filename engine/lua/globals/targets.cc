@@ -7,6 +7,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/child_records.h"
 #include "engine/lua/values.h"
 
 namespace runbook::lua {
@@ -45,11 +46,13 @@ Error target_error(const std::string& run, const std::string& name, const Json& 
   return error;
 }
 
-/// Calls a target's verify or final function with the recorded value and the finished once calls.
-Task<Json> call_check(Globals& globals, Ref function, Json recorded) {
+/// Calls a target's verify or final function with the recorded value and the finished once calls
+/// of the recipe that declares the target.
+Task<Json> call_check(Globals& globals, const Target& target, Ref function, Json recorded) {
   Json calls = Json::array();
   for (const CallState& call : globals.session.state().calls) {
-    if (call.end == CallState::End::ok && !call.forgotten) {
+    if (call.end == CallState::End::ok && !call.forgotten &&
+        child_of_step(globals.session.state(), call.step) == target.recipe_path) {
       calls.push_back({{"step", call.step},
                        {"primitive", call.primitive},
                        {"arguments", call.arguments},
@@ -77,7 +80,8 @@ Task<void> declare_target(Globals& globals, Scope& scope, Target target) {
     Json value = co_await globals.look(target.read, scope, target.arguments);
     value = recordable(globals.session.vault, value);
     globals.session.journal.append(
-        event::TargetRecorded{.name = target.name, .value = std::move(value)});
+        event::TargetRecorded{.name = target.name, .value = std::move(value)},
+        scope.path == scope.attempt->path ? std::string() : scope.path);
   } else if (!globals.session.is_replaying() && globals.session.state().sessions > 1) {
     co_await check_target(globals, target);
   }
@@ -92,7 +96,7 @@ Task<void> check_target(Globals& globals, Target target) {
     co_return;  // verify may have side effects, such as sending a lost transaction again
   }
   if (target.verify) {
-    same = co_await call_check(globals, target.verify, recorded);
+    same = co_await call_check(globals, target, target.verify, recorded);
   }
   if (same != true) {
     throw SessionStop(RunPhase::interrupted, target_error(globals.session.journal.run(),
@@ -106,7 +110,7 @@ Task<void> check_target_finally(Globals& globals, Target target) {
     co_return;  // it could not be read, and the recipe caught that error
   }
   const Json recorded = session.vault.from_references(session.state().targets.at(target.name));
-  const Json found = co_await call_check(globals, target.final_check, recorded);
+  const Json found = co_await call_check(globals, target, target.final_check, recorded);
   if (found.is_object() && found.contains("warning")) {
     co_await session.journal.durable();  // the steps are shown first
     session.notice(fmt::format("warning: {}: {}", target.name, value_text(found.at("warning"))));

@@ -124,15 +124,21 @@ std::string source_option(const Json& options, const char* name) {
 
 /// What secret() has found.
 struct ReadSecret {
-  std::string source;                ///< "env NAME" or "file PATH"; empty if none is given
+  std::string source;  ///< "env NAME", "file PATH" or "profile NAME"; empty if none is given
   std::optional<std::string> value;  ///< nullopt if the variable is unset, or there is no source
   std::string as_first_read;         ///< by runbook 0.1.0, whose runs keep it
 };
 
-ReadSecret read_secret(const Globals& globals, const std::string& variable,
+ReadSecret read_secret(const Globals& globals, const std::string& name, const std::string& variable,
                        const std::string& file) {
+  const Session& session = globals.session;
   ReadSecret read;
-  if (!variable.empty()) {
+  if (session.profile_secret && !session.state().created.secrets.contains(name)) {
+    read.value = session.profile_secret(name);
+  }
+  if (read.value) {
+    read.source = "profile " + name;
+  } else if (!variable.empty()) {
     read.source = "env " + variable;
     if (const char* text = std::getenv(variable.c_str())) {
       read.as_first_read = text;
@@ -195,28 +201,47 @@ std::optional<std::string> accept_secret(Globals& globals, const std::string& na
   return placeholder;
 }
 
-// secret(name, { env = | file = }): the placeholder. Its fingerprint is recorded; another value on
-// resume is refused.
+// secret(name, { env = | file = })
 int global_secret(Globals& globals, lua_State* L) {
-  const std::optional<std::string> given = optional_text(L, 1, "secret: the name");
-  if (!given) {
+  const std::optional<std::string> name = optional_text(L, 1, "secret: the name");
+  if (!name) {
     refuse(Code::option_missing, "secret needs a name");
   }
+  std::string placeholder;
+  std::optional<Error> refusal;
+  try {
+    placeholder = declare_secret(globals, globals.scheduler.scope(),
+                                 name_in_run(globals.caller, *name), to_json(L, 2, "secret"));
+  } catch (const SessionStop& stop) {
+    refusal = stop.error;
+  }
+  if (refusal) {
+    return globals.stop(L, std::move(*refusal));
+  }
+  return globals.scheduler.at_once(L, [&](lua_State* state) {
+    push(state, placeholder);
+    return 1;
+  });
+}
+
+}  // namespace
+
+std::string declare_secret(Globals& globals, const Scope& scope, const std::string& given,
+                           const Json& options) {
   Session& session = globals.session;
-  const Json options = to_json(L, 2, "secret");
   const std::string variable = source_option(options, "env");
-  ReadSecret read = read_secret(globals, variable, source_option(options, "file"));
-  const std::string latest = globals.secret_sources.latest(*given);
-  std::string name = latest.empty() ? *given : latest;
+  ReadSecret read = read_secret(globals, given, variable, source_option(options, "file"));
+  const std::string latest = globals.secret_sources.latest(given);
+  std::string name = latest.empty() ? given : latest;
   // A restored value is that of the name's first source, which need not be the one that is meant.
   const bool is_only_restored =
       latest.empty() && has_recorded_source(session, name) && session.vault.declared(name);
   std::optional<SecretSources::Declaration> declaration;
-  if (read.value && !session.state().created.secrets.contains(*given)) {
-    refuse_short_secret(*given, *read.value);
-    declaration = {.name = *given,
+  if (read.value && !session.state().created.secrets.contains(given)) {
+    refuse_short_secret(given, *read.value);
+    declaration = {.name = given,
                    .source = read.source,
-                   .step = globals.scheduler.scope().attempt->path,
+                   .step = scope.attempt->path,
                    .fingerprint = session.vault.fingerprint(*read.value)};
     name = globals.secret_sources.vault_name(session, *declaration);
   } else if (!read.value && (read.source.empty() || latest.empty()) && !is_only_restored) {
@@ -225,29 +250,25 @@ int global_secret(Globals& globals, lua_State* L) {
   }
   if (!read.value) {
     Error missing(Code::secret_missing,
-                  fmt::format("the secret \"{}\" has no value{}", *given,
+                  fmt::format("the secret \"{}\" has no value{}", given,
                               variable.empty() ? "" : fmt::format(": {} is not set", variable)));
     missing.effect = EffectDone::none;
     if (session.settings.replay_only) {
-      return globals.stop(L, std::move(missing));
+      throw SessionStop(RunPhase::interrupted, std::move(missing));
     }
     throw missing;
   }
   const std::optional<std::string> placeholder =
       accept_secret(globals, name, read, declaration ? &*declaration : nullptr);
   if (!placeholder) {
-    return globals.stop(
-        L, Error(Code::secret_changed, fmt::format("{} has changed since the run started", name),
-                 "restore the original value, or confirm that it was rotated",
-                 Json{{"secrets", {name}}}));
+    throw SessionStop(
+        RunPhase::interrupted,
+        Error(Code::secret_changed, fmt::format("{} has changed since the run started", name),
+              "restore the original value, or confirm that it was rotated",
+              Json{{"secrets", {name}}}));
   }
-  return globals.scheduler.at_once(L, [&](lua_State* state) {
-    push(state, *placeholder);
-    return 1;
-  });
+  return *placeholder;
 }
-
-}  // namespace
 
 std::vector<HostFunction> value_functions() {
   return {{"now", global_now},

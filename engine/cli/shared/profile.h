@@ -1,0 +1,14 @@
+#pragma once
+// Chooses the profile of a session: the one given with --profile, or the one that the run recorded.
+
+#include "engine/cli/shared/command.h"
+#include "engine/session/run_options.h"
+
+namespace runbook {
+
+/// Sets options.profile, unless it is set or there is no profile to use. Executes nothing. Throws
+/// Error(configuration_invalid | profile_not_found), and Error(parameters_changed) if --profile
+/// names another profile than the run in options.run has recorded.
+void choose_profile(Context& context, Store& store, RunOptions& options);
+
+}  // namespace runbook

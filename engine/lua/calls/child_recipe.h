@@ -1,0 +1,30 @@
+#pragma once
+// A recipe that run_recipe() has called, as its globals and primitives see it.
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "engine/lua/calls/permissions.h"
+
+namespace runbook::lua {
+
+struct ChildRecipe {
+  std::string path;                     ///< of its group
+  std::string file;                     ///< as the journal names it: "recipes/db/backup.lua"
+  const ChildRecipe* parent = nullptr;  ///< null: the run's own recipe has called it
+  Permissions permissions;              ///< its own; those of all its callers apply, too
+  std::string step;                     ///< the step in which it was called; empty if none
+  /// What its recipe{} returns, in stored form. Empty if it has no header.
+  std::optional<Json> parameters;
+  bool has_called_header = false;
+};
+
+/// Returns the name that a secret or target of the recipe has in the run: "db:backup/password". A
+/// name that has this prefix already is kept. `recipe` is null for the run's own recipe.
+std::string name_in_run(const ChildRecipe* recipe, std::string_view name);
+
+/// Applies name_in_run() to the names in the option `keep`, if `options` has it.
+void qualify_kept_names(const ChildRecipe* recipe, Json& options);
+
+}  // namespace runbook::lua

@@ -1,0 +1,271 @@
+#include "engine/session/child_inputs.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+#include "engine/base/command_text.h"
+#include "engine/base/path.h"
+#include "engine/base/shown_text.h"
+#include "engine/base/suggestion.h"
+#include "engine/base/text_file.h"
+#include "engine/journal/child_records.h"
+#include "engine/lua/globals/value_globals.h"
+#include "engine/lua/values.h"
+#include "engine/recipe/path_parameters.h"
+#include "engine/session/session_record.h"
+
+namespace runbook {
+namespace {
+
+/// Also true for a secret whose value this session does not have.
+bool has_placeholder(const Json& value) {
+  return value.is_string() &&
+         value.get_ref<const std::string&>().find("rbsecret-") != std::string::npos;
+}
+
+/// Paths inside the project are recorded relative to it, so that the project may move.
+Json portable_paths(const Json& paths, const std::filesystem::path& root) {
+  if (paths.is_string()) {
+    return relative_if_inside(paths.get<std::string>(), root).string();
+  }
+  Json list = Json::array();
+  for (const Json& path : paths) {
+    list.push_back(portable_paths(path, root));
+  }
+  return list;
+}
+
+bool has_done_work(const RunState& state, std::string_view path) {
+  return std::ranges::any_of(state.steps, [&](const StepState& step) {
+    return is_under(step.path, path) &&
+           (has_result(step.state) ||
+            std::ranges::any_of(state.calls_of(step), [](const CallState* call) {
+              return call->end != CallState::End::failed;
+            }));
+  });
+}
+
+class ChildInputs {
+ public:
+  ChildInputs(EngineParts& parts, const RunOptions& options, lua::Globals& globals,
+              const ChildCall& call)
+      : parts_(parts), options_(options), globals_(globals), call_(call) {
+    if (const Json* record = find_child_record(state(), call.recipe.path, kChildCall)) {
+      record_ = *record;
+      recorded_ = parts.vault.from_references(record->at("parameters"));
+    }
+  }
+
+  Json take() {
+    reject_unknown();
+    for (const Parameter& parameter : call_.declared) {
+      read(parameter);
+    }
+    if (!problems_.empty()) {
+      refuse_problems();
+    }
+    if (!parts_.session.settings.replay_only) {
+      refuse_changes();
+      record();
+    }
+    for (const Parameter& parameter : call_.declared) {
+      if (holds_paths(parameter) && values_.contains(parameter.name)) {
+        values_[parameter.name] = resolved_paths(values_[parameter.name], options_.base());
+      }
+    }
+    return std::move(values_);
+  }
+
+ private:
+  const RunState& state() const { return parts_.journal.state(); }
+  std::string full_name(const std::string& name) const {
+    return join_path(call_.recipe.path, name);
+  }
+
+  bool is_passed(const Parameter& parameter) const {
+    return !call_.passed.value(parameter.name, Json()).is_null();
+  }
+  bool was_passed(const Parameter& parameter) const {
+    const Json names = record_.value("passed", Json::array());
+    return std::find(names.begin(), names.end(), parameter.name) != names.end();
+  }
+  bool may_change(const Parameter& parameter) const {
+    return parameter.may_change ||
+           changes_allowed(state(), options_).contains(full_name(parameter.name));
+  }
+
+  void reject_unknown() {
+    std::vector<std::string_view> names;
+    for (const Parameter& parameter : call_.declared) {
+      names.push_back(parameter.name);
+    }
+    for (const auto& entry : call_.passed.items()) {
+      const std::string& name = entry.key();
+      if (std::ranges::find(names, name) != names.end()) {
+        continue;
+      }
+      const std::string advice = name == "name"
+                                     ? "; to name the call, pass { name = … } as the third argument"
+                                     : did_you_mean_or_all(name, names);
+      problems_.push_back(fmt::format("{} is not a parameter{}", name, advice));
+    }
+  }
+
+  void read(const Parameter& parameter) {
+    const std::string& name = parameter.name;
+    const bool is_secret = parameter.type == ParameterType::secret;
+    const char* variable = parameter.env.empty() ? nullptr : std::getenv(parameter.env.c_str());
+    const bool is_recorded = recorded_.contains(name) && !was_passed(parameter);
+    if (is_passed(parameter)) {
+      take_passed(parameter, call_.passed.at(name));
+    } else if (is_secret && has_secret_source(parameter, variable != nullptr)) {
+      const Json source =
+          variable != nullptr ? Json{{"env", parameter.env}} : Json{{"file", parameter.file}};
+      values_[name] = lua::declare_secret(globals_, call_.scope, full_name(name), source);
+    } else if (!is_secret && is_recorded && (variable == nullptr || !parameter.may_change)) {
+      values_[name] = recorded_.at(name);
+    } else if (variable != nullptr) {
+      take_variable(parameter, variable);
+    } else if (!parameter.fallback.is_null()) {
+      accept(parameter, read_parameter_data(parameter, parameter.fallback, {}), "the default");
+    } else if (parameter.required || is_recorded) {
+      problems_.push_back(fmt::format(
+          "{} is missing: pass it to run_recipe{}", name,
+          parameter.env.empty() ? "" : ", or set the environment variable " + parameter.env));
+    }
+  }
+
+  bool has_secret_source(const Parameter& parameter, bool has_variable) const {
+    const Session& session = parts_.session;
+    std::error_code unreadable;  // then reading it says why
+    const bool has_file =
+        !parameter.file.empty() &&
+        (std::filesystem::exists(options_.base() / parameter.file, unreadable) || unreadable);
+    return has_variable || has_file ||
+           (session.profile_secret && session.profile_secret(full_name(parameter.name)));
+  }
+
+  void take_passed(const Parameter& parameter, const Json& value) {
+    const bool is_opaque = parameter.type == ParameterType::secret ||
+                           (parameter.type == ParameterType::url && value.is_string() &&
+                            parts_.vault.is_placeholder(value.get<std::string>()));
+    if (is_opaque && has_placeholder(value)) {
+      values_[parameter.name] = value;
+    } else {
+      accept(parameter, read_parameter_data(parameter, value, {}), "passed by the caller");
+    }
+  }
+
+  void take_variable(const Parameter& parameter, const std::string& text) {
+    const bool is_text = parameter.type == ParameterType::string;
+    ParameterReading reading =
+        read_parameter_text(parameter, is_text ? text : without_line_end(text), {});
+    if (parameter.type == ParameterType::json) {
+      reading.value = lua::escape_keys(std::move(reading.value));
+    }
+    accept(parameter, reading, "env " + parameter.env);
+  }
+
+  /// A secret that arrives as text has no source to read again, so it is kept with the run.
+  void accept(const Parameter& parameter, const ParameterReading& reading,
+              const std::string& source) {
+    if (!reading.problem.empty()) {
+      problems_.push_back(fmt::format("{} {} ({})", parameter.name, reading.problem, source));
+      return;
+    }
+    for (const SecretPart& secret : secret_parts(parameter, reading.value)) {
+      if (!has_placeholder(secret.value) && !parts_.vault.name_of(secret.value)) {
+        parts_.adapter.keep_secret(parts_.vault.add_made(full_name(secret.name), secret.value),
+                                   secret.value);
+      }
+    }
+    values_[parameter.name] = parts_.vault.conceal(
+        holds_paths(parameter) ? portable_paths(reading.value, options_.base()) : reading.value);
+  }
+
+  [[noreturn]] void refuse_problems() const {
+    Error error(Code::parameters_invalid,
+                fmt::format("invalid parameters for {}:\n  {}", call_.recipe.file,
+                            fmt::join(problems_, "\n  ")),
+                "correct the call of run_recipe or the environment, then runbook resume");
+    error.effect = EffectDone::none;
+    if (parts_.session.settings.replay_only) {
+      throw SessionStop(RunPhase::interrupted, error);  // else its finally would be left out
+    }
+    throw error;
+  }
+
+  void refuse_changes() const {
+    for (const Parameter& parameter : call_.declared) {
+      const std::string& name = parameter.name;
+      const Json value = values_.value(name, Json());
+      if (!recorded_.contains(name) || recorded_.at(name) == value || may_change(parameter) ||
+          !has_done_work(state(), call_.recipe.path)) {
+        continue;
+      }
+      std::string message =
+          fmt::format("the parameter {} of {} has changed", name, call_.recipe.path);
+      if (!may_hold_secret(parameter, nullptr)) {
+        message += fmt::format(" from {} to {}", recorded_.at(name).dump(), value.dump());
+      }
+      const std::string& run = parts_.run_id;
+      throw SessionStop(
+          RunPhase::interrupted,
+          Error(Code::parameters_changed, message + ", but its finished work used the old value",
+                fmt::format(
+                    "restore the old value, then:    {}\nor keep that work and continue: "
+                    "{}\nor run the whole recipe again:  {}",
+                    command_text("resume", {run}),
+                    command_text("resume", {run}, "--may-change " + shell_word(full_name(name))),
+                    command_text("resume", {run}, "--rerun " + shell_word(call_.recipe.path)))));
+    }
+  }
+
+  void record() const {
+    Json passed = Json::array();
+    for (const Parameter& parameter : call_.declared) {
+      if (is_passed(parameter)) {
+        passed.push_back(parameter.name);
+      }
+    }
+    Json record{{"file", call_.recipe.file},
+                {"parameters", parts_.vault.to_references(values_)},
+                {"passed", std::move(passed)}};
+    if (record != record_) {
+      parts_.journal.append(
+          event::ValueRecorded{
+              .function = std::string(kChildCall), .key = {}, .value = std::move(record)},
+          call_.recipe.path);
+    }
+  }
+
+  EngineParts& parts_;
+  const RunOptions& options_;
+  lua::Globals& globals_;
+  const ChildCall& call_;
+  Json record_ = Json::object();    ///< of an earlier call
+  Json recorded_ = Json::object();  ///< its parameters, with placeholders
+  Json values_ = Json::object();
+  std::vector<std::string> problems_;
+};
+
+}  // namespace
+
+Json take_child_inputs(EngineParts& parts, const RunOptions& options, lua::Globals& globals,
+                       const ChildCall& call) {
+  return ChildInputs(parts, options, globals, call).take();
+}
+
+Json passed_in_record(const Json& record, const SecretVault& vault) {
+  Json passed = Json::object();
+  for (const Json& entry : record.at("passed")) {
+    const auto& name = entry.get_ref<const std::string&>();
+    passed[name] = vault.from_references(record.at("parameters").at(name));
+  }
+  return passed;
+}
+
+}  // namespace runbook

@@ -1,0 +1,151 @@
+#include "engine/step/item_limit.h"
+
+#include <fmt/format.h>
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <span>
+
+#include <boost/algorithm/string/split.hpp>
+#include <boost/algorithm/string/trim.hpp>
+
+#include "engine/base/command_text.h"
+#include "engine/base/shown_text.h"
+
+namespace runbook {
+namespace {
+
+constexpr const char* kLimitFunction = "limit";
+constexpr const char* kPatternKey = "pattern";
+constexpr const char* kMatchedKey = "matched";
+
+struct Glob {
+  std::string text;
+  bool excludes = false;
+
+  /// A key such as "[::1]" matches itself, although it is also a glob.
+  bool matches(const std::string& key) const {
+    return key == text || ::fnmatch(text.c_str(), key.c_str(), 0) == 0;
+  }
+};
+
+std::vector<Glob> globs_of(const std::string& pattern) {
+  std::vector<std::string> terms;
+  boost::split(terms, pattern, [](char letter) { return letter == ','; });
+  std::vector<Glob> globs;
+  for (std::string& term : terms) {
+    boost::trim(term);
+    if (term.starts_with('!')) {
+      globs.push_back({.text = term.substr(1), .excludes = true});
+    } else if (!term.empty()) {
+      globs.push_back({.text = term, .excludes = false});
+    }
+  }
+  return globs;
+}
+
+bool is_selected(const std::vector<Glob>& globs, const std::string& key) {
+  bool is_included = !globs.empty() && std::ranges::all_of(globs, &Glob::excludes);
+  for (const Glob& glob : globs) {
+    if (glob.matches(key)) {
+      if (glob.excludes) {
+        return false;
+      }
+      is_included = true;
+    }
+  }
+  return is_included;
+}
+
+std::string keys_text(const std::vector<std::string>& keys) {
+  constexpr std::size_t kListed = 8;
+  if (keys.empty()) {
+    return "it has no items";
+  }
+  const auto listed = std::span(keys).first(std::min(keys.size(), kListed));
+  std::string text = fmt::format("its items are {}", fmt::join(listed, ", "));
+  if (keys.size() > kListed) {
+    text += fmt::format(" and {} more", keys.size() - kListed);
+  }
+  return text;
+}
+
+[[noreturn]] void stop_unmatched(const Session& session, const std::string& path,
+                                 const std::string& problem) {
+  const std::string& run = session.journal.run();
+  std::string hint = "correct the pattern: " + command_text("resume", {run}, "--limit PATTERN");
+  if (has_limit_matched(session.state())) {
+    hint = fmt::format(
+        "if this loop may be skipped, give it the option limit = 'optional', then: {}\n"
+        "or cancel the run: {}",
+        command_text("resume", {run}), command_text("cancel", {run}));
+  }
+  Error error(Code::limit_unmatched, problem, hint, Json{{"loop", path}});
+  throw SessionStop(RunPhase::interrupted, error);
+}
+
+/// A mistyped exclusion would change an item that was meant to be left alone, so the operator is
+/// told of every glob without a match.
+void report_selection(const Session& session, const std::string& path, const std::string& pattern,
+                      const std::vector<std::string>& keys, std::size_t selected) {
+  std::string notice = fmt::format("--limit {} selects {} of {} items of {}", shell_word(pattern),
+                                   selected, keys.size(), path);
+  for (const Glob& glob : globs_of(pattern)) {
+    if (std::ranges::none_of(keys, [&](const std::string& key) { return glob.matches(key); })) {
+      notice += fmt::format("; {} matches none", glob.text);
+    }
+  }
+  session.notice(notice);
+}
+
+}  // namespace
+
+std::string recorded_limit(const RunState& state) {
+  const auto found = state.values.find(value_key("", kLimitFunction, kPatternKey));
+  const Json& pattern = found == state.values.end() ? state.created.item_limit : found->second;
+  return pattern.is_string() ? pattern.get<std::string>() : std::string();
+}
+
+bool has_limit_matched(const RunState& state) {
+  return state.values.contains(value_key("", kLimitFunction, kMatchedKey));
+}
+
+void record_limit(Journal& journal, const std::string& pattern) {
+  journal.append(
+      event::ValueRecorded{.function = kLimitFunction, .key = kPatternKey, .value = pattern});
+}
+
+std::vector<std::size_t> select_items(Session& session, const std::string& path,
+                                      const std::vector<std::string>& keys, bool may_be_empty) {
+  const std::string pattern = recorded_limit(session.state());
+  const std::vector<Glob> globs = globs_of(pattern);
+  std::vector<std::size_t> selected;
+  for (std::size_t index = 0; index < keys.size(); ++index) {
+    if (pattern.empty() || is_selected(globs, keys[index])) {
+      selected.push_back(index);
+    }
+  }
+  if (pattern.empty()) {
+    return selected;
+  }
+  const bool must_stop = selected.empty() && !may_be_empty;
+  if (session.settings.replay_only) {
+    if (must_stop) {
+      throw RecordEnds();
+    }
+    return selected;
+  }
+  if (must_stop) {
+    stop_unmatched(session, path,
+                   fmt::format("--limit {} matches no item of {}: {}", shell_word(pattern), path,
+                               keys_text(keys)));
+  }
+  if (!selected.empty() && !has_limit_matched(session.state())) {
+    session.journal.append(
+        event::ValueRecorded{.function = kLimitFunction, .key = kMatchedKey, .value = true});
+  }
+  report_selection(session, path, pattern, keys, selected.size());
+  return selected;
+}
+
+}  // namespace runbook

@@ -1,0 +1,25 @@
+#pragma once
+// --limit PATTERN: selects the items of the loops that opt in. The pattern is a comma-separated
+// list of globs over the keys of items; a glob that starts with ! excludes.
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "engine/step/session.h"
+
+namespace runbook {
+
+/// Returns the run's pattern; empty if it has none.
+std::string recorded_limit(const RunState& state);
+/// Returns whether the pattern has selected an item in any session.
+bool has_limit_matched(const RunState& state);
+/// Replaces the pattern that run.created has.
+void record_limit(Journal& journal, const std::string& pattern);
+
+/// Returns the indexes of the selected keys of the loop at `path`. Throws SessionStop with
+/// Error(limit_unmatched) if the run has a pattern that selects none, unless `may_be_empty`.
+std::vector<std::size_t> select_items(Session& session, const std::string& path,
+                                      const std::vector<std::string>& keys, bool may_be_empty);
+
+}  // namespace runbook
