@@ -131,6 +131,7 @@ RunReport Rehearsal::drive_with(Store& store, const Cut& cut) {
   const bool resumes = purpose_ == Purpose::cancel && state().cancel;
   options.purpose = resumes ? Purpose::run : purpose_;
   options.cancel_on_failure = cancels_on_failure_;
+  options.retry_failed = world_.mended;
   options.approve = recipe_.approve;
   options.answers = recipe_.answers;
   options.grace = std::chrono::milliseconds(20);

@@ -27,9 +27,11 @@ const std::map<std::string, Folders> kArrows = {
     {"runner", {"operator"}},
     {"check", {"recipe", "lua", "base"}},
     {"view", {"journal", "base"}},
+    {"report", {"view", "step"}},
+    {"notify", {"recipe", "view"}},
     {"plan", {"runner", "view"}},
     {"testing", {"plan"}},
-    {"cli", {"runner", "check", "view", "service", "testing"}},
+    {"cli", {"runner", "check", "view", "service", "testing", "report", "notify"}},
 };
 
 /// Includes between an engine folder and its subfolders. Each subfolder needs a row.
