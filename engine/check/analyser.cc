@@ -114,6 +114,31 @@ int number_field(lua_State* L, const char* name) {
   return number;
 }
 
+/// Returns whether the field is neither nil nor false.
+bool flag_field(lua_State* L, const char* name) {
+  lua_getfield(L, -1, name);
+  const bool is_set = lua_toboolean(L, -1) != 0;
+  lua_pop(L, 1);
+  return is_set;
+}
+
+std::vector<WrittenParameter> parameters_field(lua_State* L) {
+  lua_getfield(L, -1, "parameters");
+  std::vector<WrittenParameter> parameters;
+  const int count = static_cast<int>(lua_objlen(L, -1));
+  for (int index = 1; index <= count; ++index) {
+    lua_rawgeti(L, -1, index);
+    parameters.push_back(
+        {text_field(L, "name"), number_field(L, "line"), number_field(L, "column"), std::nullopt});
+    if (flag_field(L, "value")) {
+      parameters.back().value = text_field(L, "value");
+    }
+    lua_pop(L, 1);
+  }
+  lua_pop(L, 1);
+  return parameters;
+}
+
 }  // namespace
 
 Analyser::Analyser() : L_(luaL_newstate()) {
@@ -134,6 +159,7 @@ StepLookup Analyser::find_step(const ProgramText& program, const std::string& pa
   set_text(L_, "recipe", program.recipe);
   set_text(L_, "path", path);
   set_map(L_, "files", program.files);
+  set_map(L_, "children", program.children);
   set_set(L_, "seen", seen);
   if (lua_pcall(L_, 1, 1, 0) != 0) {
     fail(L_);
@@ -147,6 +173,31 @@ StepLookup Analyser::find_step(const ProgramText& program, const std::string& pa
   }
   lua_pop(L_, 1);
   return lookup;
+}
+
+std::vector<WrittenCall> Analyser::find_calls(const ProgramText& program) {
+  push_required(L_, "check.recipe_calls");
+  lua_newtable(L_);
+  set_map(L_, "files", program.files);
+  if (lua_pcall(L_, 1, 1, 0) != 0) {
+    fail(L_);
+  }
+  std::vector<WrittenCall> calls;
+  const int count = static_cast<int>(lua_objlen(L_, -1));
+  for (int index = 1; index <= count; ++index) {
+    lua_rawgeti(L_, -1, index);
+    calls.push_back({.file = text_field(L_, "file"),
+                     .line = number_field(L_, "line"),
+                     .column = number_field(L_, "column"),
+                     .recipe = text_field(L_, "recipe"),
+                     .parameters = parameters_field(L_),
+                     .has_all_parameters = flag_field(L_, "has_all_parameters"),
+                     .is_guarded = flag_field(L_, "is_guarded")});
+    lua_pop(L_, 1);
+  }
+  lua_pop(L_, 1);
+  lua_gc(L_, LUA_GCRESTART, 0);
+  return calls;
 }
 
 std::vector<Suspicion> Analyser::analyse(const ProgramText& program) {

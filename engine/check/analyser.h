@@ -2,6 +2,7 @@
 // The Lua half of the check, in a LuaJIT of its own with its compiler on: no recipe runs in it.
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -26,6 +27,27 @@ struct ProgramText {
   std::set<std::string> acts;  ///< functions that look at the world or change it: "fs.read"
   /// Comments of libraries that declare what cannot be. For the caller: analyse() ignores them.
   std::vector<Mistake> undeclared;
+  /// For find_step(): the path of each called recipe, by "FILE:NAME" of the call.
+  std::map<std::string, std::string> children;
+};
+
+/// A field of the table literal that is passed to run_recipe().
+struct WrittenParameter {
+  std::string name;
+  int line = 0;
+  int column = 0;
+  std::optional<std::string> value;  ///< set for a string literal
+};
+
+/// A call of run_recipe() whose first argument is a string literal.
+struct WrittenCall {
+  std::string file;
+  int line = 0;
+  int column = 0;
+  std::string recipe;
+  std::vector<WrittenParameter> parameters;
+  bool has_all_parameters = false;  ///< false: the call may pass others
+  bool is_guarded = false;          ///< pcall(run_recipe, …)
 };
 
 /// A mistake, or a name that is one if no other file of the project has it.
@@ -47,6 +69,8 @@ class Analyser {
   /// Looks for a step path in the program's files (step_paths.lua). Throws likewise.
   StepLookup find_step(const ProgramText& program, const std::string& path,
                        const std::set<std::string>& seen);
+  /// Returns the calls in the program's files (recipe_calls.lua). Throws likewise.
+  std::vector<WrittenCall> find_calls(const ProgramText& program);
 
  private:
   lua_State* L_;

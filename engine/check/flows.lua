@@ -50,8 +50,12 @@ function flows.each(program, call)
   local inner = program:call_argument(call, last(call), { item, { text = true, loose = true } }, 1)
   shapes.mark(call.results[1], 'keyed')
   shapes.join(shapes.element(call.results[1]), inner.results[1])
+  if call.results[2] then
+    shapes.mark(call.results[2], 'unknown') -- the tolerated errors
+  end
   local options = #call.arguments > 3 and call.arguments[3]
   if options then
+    call_field(program, call, options, 'check', { { classes = { [program.vocabulary.classes['each.Batch']] = true } } })
     program:note('lookups', { whole = item, key = shapes.field(options, 'key'), found = {} }) -- key = 'name'
     for _, name in ipairs { 'key', 'renamed_from' } do
       call_field(program, call, options, name, { item })
@@ -68,6 +72,14 @@ function flows.parallel(program, call)
   if functions.keyed then
     shapes.mark(call.results[1], 'unknown')
   end
+end
+
+--- The second argument has the parameters of another recipe. It is not the table of options.
+function flows.run_recipe(_, call)
+  if call.arguments[2] then
+    shapes.mark(call.arguments[2], 'valued')
+  end
+  shapes.mark(call.results[1], 'unknown')
 end
 
 --- The values of parameters: a constructor's type is that of the value.

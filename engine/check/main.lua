@@ -10,6 +10,7 @@ local read_file = require 'check.files'
 local CHECKS = {
   require 'check.calls',
   require 'check.arguments',
+  require 'check.rollouts',
   require 'check.names',
   require 'check.comparisons',
   require 'check.steps',

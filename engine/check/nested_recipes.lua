@@ -5,7 +5,7 @@ local declared = require 'check.declared'
 --- After these, a call of recipe{} is too late.
 local STARTS_RUN = {
   recipe = true, step = true, group = true, each = true, parallel = true, wait_until = true, gate = true, ask = true,
-  manual = true, sleep = true,
+  manual = true, sleep = true, run_recipe = true,
 }
 
 --- @param call table
@@ -60,7 +60,7 @@ return {
       local library = module and module.tag == 'String' and program.host.libraries[module[1]]
       if library and has_header[library] and is_too_late(call, own) then
         program:report(call.file, module, 'RB0205', ('%s calls recipe{}, and a recipe cannot require another recipe: '
-          .. 'put the shared steps into a function in lib/'):format(library))
+          .. 'put the shared steps into a function in lib/, or call it with run_recipe'):format(library))
       end
     end
   end,

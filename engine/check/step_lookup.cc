@@ -1,37 +1,44 @@
 #include "engine/check/step_lookup.h"
 
-#include "engine/base/file.h"
+#include <fmt/core.h>
+
+#include <string_view>
+#include <vector>
+
+#include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/check/analyser.h"
-#include "engine/lua/lexer.h"
-#include "engine/lua/library_search.h"
+#include "engine/check/recipe_sources.h"
 #include "engine/recipe/project.h"
 
 namespace runbook {
 namespace {
 
-/// Returns the source of the recipe and of every library that it requires, directly or not.
-ProgramText recipe_sources(const std::filesystem::path& root, const std::filesystem::path& recipe) {
-  const auto source = lua::project_source(root, recipe.parent_path());
-  ProgramText program;
-  program.recipe = recipe_name({root, {}}, recipe);
-  program.files[program.recipe] = read_file(recipe);
-  std::vector<std::string> unread = {program.recipe};
-  while (!unread.empty()) {
-    const std::vector<lua::RequiredModule> all = lua::find_required(program.files[unread.back()]);
+/// Returns the sources of the recipe, and of the recipes that it calls by their file names.
+ProgramText sources_with_children(Analyser& analyser, const Project& project,
+                                  const std::filesystem::path& recipe) {
+  ProgramText all = recipe_sources(project.root, recipe);
+  std::vector<std::filesystem::path> unread = {recipe};
+  std::set<std::filesystem::path> reached = {recipe};
+  while (!unread.empty() && mentions_run_recipe(all)) {
+    const std::filesystem::path caller = unread.back();
     unread.pop_back();
-    for (const lua::RequiredModule& required : all) {
-      for (const std::string& file : lua::library_files(root, program.recipe, required.name)) {
-        if (const std::optional<std::string> text = source(file)) {
-          if (program.files.emplace(file, *text).second) {
-            unread.push_back(file);
-          }
-          break;
-        }
+    const ProgramText own = recipe_sources(project.root, caller);
+    all.files.insert(own.files.begin(), own.files.end());
+    for (const WrittenCall& call : analyser.find_calls(own)) {
+      std::filesystem::path child;
+      try {
+        child = find_recipe(project, caller.parent_path(), call.recipe);
+      } catch (const Error&) {
+        continue;  // it may be the name in a header; any step below such a call is accepted
+      }
+      all.children[fmt::format("{}:{}", call.file, call.recipe)] = recipe_name(project, child);
+      if (reached.insert(child).second) {
+        unread.push_back(child);
       }
     }
   }
-  return program;
+  return all;
 }
 
 }  // namespace
@@ -44,7 +51,9 @@ StepLookup look_up_step(const std::filesystem::path& root, const std::filesystem
       with_ancestors.emplace(step);
     }
   }
-  return Analyser().find_step(recipe_sources(root, recipe), path, with_ancestors);
+  Analyser analyser;
+  const ProgramText program = sources_with_children(analyser, {root, {}}, recipe);
+  return analyser.find_step(program, path, with_ancestors);
 }
 
 }  // namespace runbook

@@ -1,175 +1,9 @@
 -- Decides, without running a recipe, whether it can create a step with a given path.
--- A computed step name is treated as a pattern: 'deploy ' .. host matches every name that starts with "deploy ".
 
 local near = require 'check.near'
-local read_file = require 'check.files'
+local step_sites = require 'check.step_sites'
 
-local NAMING = {
-  step = true, group = true, each = true, parallel = true, wait_until = true, gate = true, ask = true, manual = true,
-  sleep = true,
-}
-local FANS_OUT = { each = true, parallel = true }
-local HANDLERS = { finally = true, on_fail = true }
-local ANY = '.*'
 local SHORTEST_TYPO = 4
-
---- A call that names a step or a group.
---- @class StepSite
---- @field pattern string Lua pattern that matches the names it can create
---- @field name? string the name, if it is a string literal
---- @field fans_out? boolean the next segment of the path is the key of an item
---- @field parent? StepSite the call whose body contains this one
---- @field is_top? boolean it is in the recipe's main chunk, so it names the first segment of a path
-
---- @class StepSites
---- @field sites StepSite[]
---- @field strings table<string, true> string literals, any of which a computed name may come from
-
---- Where a node of the syntax tree is.
---- @class StepPosition
---- @field parent? StepSite
---- @field is_top? boolean
-
---- @param text string
---- @return string pattern
-local function escaped(text)
-  return (text:gsub('%p', '%%%0'):gsub('%z', '%%z'))
-end
-
---- @param tree table
---- @return string? format the literal format string, if the expression is a call of string.format
-local function format_of(tree)
-  local format
-  if tree.tag == 'Invoke' and tree[2][1] == 'format' then
-    format = tree[1]
-  elseif tree.tag == 'Call' and tree[1].tag == 'Index' and tree[1][1][1] == 'string' and tree[1][2][1] == 'format' then
-    format = tree[2]
-  end
-  while format and format.tag == 'Paren' do
-    format = format[1]
-  end
-  if format and format.tag == 'String' then
-    return format[1]
-  end
-  return nil
-end
-
---- @param tree table an expression
---- @return string pattern that matches every string the expression can yield
-local function pattern_of(tree)
-  if tree.tag == 'String' then
-    return escaped(tree[1])
-  elseif tree.tag == 'Paren' then
-    return pattern_of(tree[1])
-  elseif tree.tag == 'Op' and tree[1] == 'concat' then
-    return pattern_of(tree[2]) .. pattern_of(tree[3])
-  end
-  local format = format_of(tree)
-  if not format then
-    return ANY
-  end
-  local parts = {}
-  for fixed in (format .. '%s'):gmatch '([^%%]*)%%[-+ #%d.]*.' do
-    parts[#parts + 1] = escaped(fixed)
-  end
-  return table.concat(parts, ANY)
-end
-
---- @param tree table? an expression
---- @return string? name of the variable
-local function variable(tree)
-  if tree and tree.tag == 'Id' then
-    return tree[1]
-  end
-  return nil
-end
-
---- @type fun(found: StepSites, tree: table, position: StepPosition)
-local visit
-
---- Visits an argument of a naming call. Functions given directly, or as the branches of parallel, are its body.
---- @param found StepSites
---- @param tree table
---- @param site StepSite
---- @param position StepPosition of the call
-local function visit_argument(found, tree, site, position)
-  if tree.tag == 'Function' then
-    visit(found, tree[2], { parent = site })
-  elseif tree.tag == 'Table' and site.fans_out then
-    for _, item in ipairs(tree) do
-      if item.tag == 'Pair' and item[2].tag == 'Function' then
-        visit(found, item[1], position)
-        visit(found, item[2][2], { parent = site })
-      else
-        visit(found, item, position)
-      end
-    end
-  else
-    visit(found, tree, position)
-  end
-end
-
---- @param found StepSites
---- @param tree table a call
---- @param position StepPosition
---- @return boolean handled false if the call creates no step
-local function visit_call(found, tree, position)
-  local callee, first = variable(tree[1]), 2
-  if callee == 'pcall' then
-    callee, first = variable(tree[2]), 3
-  end
-  local name = tree[first]
-  if not name then
-    return false
-  end
-  if callee == 'load' or callee == 'require' and name.tag ~= 'String' then
-    table.insert(found.sites, { pattern = ANY }) -- code that cannot be read here
-    return false
-  end
-  local site
-  if HANDLERS[callee] then
-    site = { pattern = callee } -- not listed: paths below it belong to the engine
-  elseif NAMING[callee] then
-    site = { pattern = pattern_of(name), fans_out = FANS_OUT[callee], parent = position.parent }
-    site.is_top = position.is_top
-    if name.tag == 'String' then
-      site.name, first = name[1], first + 1 -- it is no value of a computed name
-    end
-    table.insert(found.sites, site)
-  else
-    return false
-  end
-  for index = first, #tree do
-    visit_argument(found, tree[index], site, position)
-  end
-  return true
-end
-
-function visit(found, tree, position)
-  if tree.tag == 'String' then
-    found.strings[tree[1]] = true
-  elseif tree.tag == 'Id' then
-    if NAMING[tree[1]] then -- used as a value, so it can be called under another name
-      table.insert(found.sites, { pattern = ANY, fans_out = FANS_OUT[tree[1]] })
-    end
-  elseif tree.tag == 'Function' then
-    visit(found, tree[2], {})
-  elseif tree.tag == 'Index' and tree[2].tag == 'String' then
-    if not variable(tree[1]) then -- a variable with fields is not a naming function
-      visit(found, tree[1], position)
-    end
-  elseif tree.tag == 'Local' or tree.tag == 'Forin' then
-    for index = 2, #tree do -- not the declared names
-      visit(found, tree[index], position)
-    end
-  elseif tree.tag ~= 'Call' or not visit_call(found, tree, position) then
-    for _, child in ipairs(tree) do
-      if type(child) == 'table' then
-        visit(found, child, position)
-      end
-    end
-  end
-end
 
 --- Whether `typed` is more likely a mistyped `name` than a name of its own, such as web2 or node-b.
 --- @param typed string
@@ -243,7 +77,7 @@ local function match(sites, segment)
     end
     if segment:find('^' .. site.pattern .. '$') then
       table.insert(result.sites, site)
-      result.is_open = result.is_open or site.pattern == ANY
+      result.is_open = result.is_open or site.pattern == step_sites.ANY
     end
   end
   return result
@@ -351,20 +185,17 @@ end
 
 --- @class StepQuery
 --- @field recipe string path of the recipe
---- @field files table<string, string> sources of the recipe and its libraries, by path
+--- @field files table<string, string> sources of the recipe, the recipes it calls, and their libraries, by path
+--- @field children table<string, string> see StepSites
 --- @field path string the step path that was typed
 --- @field seen table<string, true> paths in earlier runs, and their ancestors
 
 --- @param query StepQuery
 --- @return StepVerdict
 return function(query)
-  local found = { sites = {}, strings = {} }
-  for path, text in pairs(query.files) do
-    local tree = read_file(path, text).tree
-    if not tree then
-      return { verdict = 'found' } -- loading the recipe reports the syntax error
-    end
-    visit(found, tree, { is_top = path == query.recipe })
+  local found = step_sites.find(query)
+  if not found then
+    return { verdict = 'found' } -- loading the recipe reports the syntax error
   end
   local result = judge(found, query.path, query.seen)
   local unspaced = query.path:gsub(' */ *', '/')

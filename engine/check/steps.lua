@@ -18,22 +18,47 @@ local function is_inside(scope, outer)
   return false
 end
 
+--- Returns the literal that names the step or group of a call. The group of a recipe is named after the recipe by
+--- default, so `is_recipe` is true if the literal is the recipe.
+--- @param call table
+--- @return table? name
+--- @return boolean? is_recipe
+local function naming_tree(call)
+  local type = declared.called(call)
+  if type and STEPS[type.name] then
+    return call.trees[1], false
+  elseif not type or type.name ~= 'run_recipe' then
+    return nil
+  elseif not call.trees[3] then
+    return call.trees[1], true
+  end
+  for _, item in ipairs(call.trees[3].tag == 'Table' and call.trees[3] or {}) do
+    if item.tag == 'Pair' and item[1].tag == 'String' and item[1][1] == 'name' then
+      return item[2], false
+    end
+  end
+  return nil
+end
+
 --- Of two steps of one name the later one fails, unless only one of them is reached.
 local function check_names(program)
   local steps = {} -- by function, then by name
   for _, call in ipairs(program.calls) do
-    local type, name = declared.called(call), call.trees[1]
-    if type and STEPS[type.name] and name and name.tag == 'String' then
+    local name, is_recipe = naming_tree(call)
+    if name and name.tag == 'String' then
+      local key, message = name[1], 'duplicate step name "%s": already used on line %d'
+      if is_recipe then
+        key, message = '/' .. key, '"%s" is already called on line %d: pass { name = … } as the third argument'
+      end
       local own = steps[call.routine] or {}
       steps[call.routine] = own
-      own[name[1]] = own[name[1]] or {}
-      for _, earlier in ipairs(own[name[1]]) do
+      own[key] = own[key] or {}
+      for _, earlier in ipairs(own[key]) do
         if is_inside(call.scope, earlier.scope) and earlier.tree ~= call.tree then
-          program:report(call.file, name, 'RB1202',
-            ('duplicate step name "%s": already used on line %d'):format(name[1], earlier.tree.line))
+          program:report(call.file, name, 'RB1202', message:format(name[1], earlier.tree.line))
         end
       end
-      table.insert(own[name[1]], call)
+      table.insert(own[key], call)
     end
   end
 end

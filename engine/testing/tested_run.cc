@@ -18,6 +18,7 @@
 #include "engine/plan/plan_json.h"
 #include "engine/plan/planner.h"
 #include "engine/runner/runner.h"
+#include "engine/step/item_limit.h"
 #include "engine/testing/call_message.h"
 #include "engine/testing/link.h"
 #include "engine/view/run_json.h"
@@ -154,6 +155,8 @@ RunOptions options_of(const Json& told, Store& store) {
   options.files = told.at("files").get<std::string>();
   options.inbox_every = std::chrono::milliseconds{0};
   options.beside_others = told.value("fresh", false);
+  options.limit = told.value("limit", "");
+  options.retry_failed = told.value("retry_failed", false);
   for (const auto& [name, value] : told.at("params").items()) {
     options.parameters.push_back(name + "=" + value.get<std::string>());
   }
@@ -169,7 +172,9 @@ RunOptions options_of(const Json& told, Store& store) {
   const std::optional<RunRow> begun = store.find_run(told.value("run", ""));
   if (begun && begun->head > 0) {  // else it was killed before anything of it was recorded
     options.run = begun->id;
-    options.own_parameters = true;
+    // A session that keeps the run's own parameters would ignore a corrected limit.
+    options.own_parameters =
+        options.limit.empty() || options.limit == recorded_limit(read_run_state(store, begun->id));
   }
   return options;
 }

@@ -17,6 +17,7 @@ namespace runbook {
 /// - recipe, root, state, files; at: the time; params: texts by name; params_files
 /// - run: the one to go on with, if it has begun; else a new one begins, and with `fresh` also
 ///   beside an unfinished one; purpose: run, cancel or undo; timeout: of the session, if it has one
+/// - limit, retry_failed: as the flags --limit and --retry-failed
 /// - approve, deny, answer: what people say; answered: names of primitives; real: of those in
 ///   Lua whose calls are all made for real; cut: { point: before or after, at: the event's number }
 /// The run says `kind`: begun, with its id; log; call, settle, begins and ends, with a call

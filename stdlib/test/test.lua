@@ -49,6 +49,9 @@ function M.run(recipe, options)
   if after ~= nil and not tested_run.is_run(after) then
     error('the `after` option must be a run returned by test.run', 2)
   end
+  if (options or {}).retry_failed then
+    error('a new run has no failed items; use run:resume { retry_failed = true }', 2)
+  end
   count = count + 1
   local trial = crash.trial()
   if settings.crash and not trial then
@@ -75,6 +78,8 @@ end
 --- environment and mocks carry over; mocks given in `calls` take precedence
 --- @field fresh? boolean start even if the recipe has an unfinished run in the `after` directory, like --fresh
 --- @field timeout? string|false stop each session after this duration, like --timeout
+--- @field limit? string select the items of loops that have the option `limit`, like --limit: 'web*,!web3'
+--- @field retry_failed? boolean for one `resume`: retry the items whose failure was tolerated, like --retry-failed
 --- @field calls? table mocks, by call name: { ['process.run'] = { stdout = 'v1' } }
 --- @field params? table parameters of the recipe
 --- @field params_file? string|string[] parameter files, like -P; looked up in the run's directory, then next to the

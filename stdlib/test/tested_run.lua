@@ -175,6 +175,9 @@ local function drive(run)
     real = answers.made_for_real(run.answers), watch_reads = run.trial ~= nil,
     cut = cut and cut.event and { point = cut.point, at = cut.event } or nil,
   }
+  if run.purpose == 'run' then
+    told.limit, told.retry_failed = options.limit or nil, run.retries_failed
+  end
   add_answers(told, options.answers)
   if run.plan_trial then
     run.plan_trial:begin_session(run, told)
@@ -228,8 +231,11 @@ local function finish(run)
   run.missing = {}
   run.first_event = (run.ended and run.ended.events or 0) + 1
   run.cut = run.trial and run.trial:cut()
+  local calls_before = #run.calls
   if not drive(run) then
     run.cut = nil
+    -- The retries are recorded before the first call. Asking for them again would retry an item that failed twice.
+    run.retries_failed = run.retries_failed and #run.calls == calls_before
     drive(run)
   end
   if run.plan_trial then
@@ -295,6 +301,7 @@ local function go_on(run, purpose, options)
   for name, value in pairs(options or {}) do
     run.options[name] = value
   end
+  run.retries_failed, run.options.retry_failed = run.options.retry_failed, nil -- it applies to one session
   run.purpose = purpose
   run.answers = answers.of(run.options.calls or {}, run.before and run.before.answers)
   put_files(run, (options or {}).files)

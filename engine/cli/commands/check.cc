@@ -2,11 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <set>
+#include <tuple>
 
 #include "engine/base/shown_text.h"
 #include "engine/check/checker.h"
+#include "engine/check/recipe_calls.h"
 #include "engine/cli/reference/definitions.h"
 #include "engine/cli/shared/command.h"
 #include "engine/cli/shared/state_folder.h"
@@ -110,23 +114,48 @@ void print(Context& context, const std::vector<Mistake>& mistakes, std::size_t r
                                                    mistakes.size() == 1 ? "" : "s", checked));
 }
 
+/// Appends the recipes that the given ones call. Returns the mistakes in the calls.
+std::vector<Mistake> add_called_recipes(const Project& project, const std::vector<Module>& modules,
+                                        std::vector<fs::path>& recipes) {
+  RecipeCalls calls(project, modules);
+  for (const fs::path& recipe : recipes) {
+    if (!is_test_file(recipe)) {
+      calls.follow(recipe);
+    }
+  }
+  for (const FollowedCall& call : calls.calls()) {
+    if (std::ranges::find(recipes, call.recipe) == recipes.end()) {
+      recipes.push_back(call.recipe);
+    }
+  }
+  return calls.mistakes();
+}
+
 int check(Context& context) {
   const std::vector<Module>& modules = context.modules.all();
   const Project project = project_of(context.arguments);
-  const std::vector<fs::path> recipes = chosen_recipes(context, project, modules);
+  std::vector<fs::path> recipes = chosen_recipes(context, project, modules);
+  const std::vector<Mistake> in_calls = add_called_recipes(project, modules, recipes);
   std::vector<Module> modules_of_tests = modules;
   modules_of_tests.push_back(test_module());
   Checker recipe_checker(project.root, modules, annotations);
   Checker test_checker(project.root, modules_of_tests, annotations);
   std::vector<Mistake> mistakes;
   std::set<std::string> seen;  // several recipes require the same library
+  const auto add = [&](const std::vector<Mistake>& found) {
+    std::ranges::copy_if(found, std::back_inserter(mistakes), [&](const Mistake& mistake) {
+      return seen.insert(fmt::format("{}:{}:{}", mistake.file, mistake.line, mistake.column))
+          .second;
+    });
+  };
   for (const fs::path& recipe : recipes) {
     Checker& checker = is_test_file(recipe) ? test_checker : recipe_checker;
-    for (Mistake& mistake : checker.check(recipe)) {
-      if (seen.insert(fmt::format("{}:{}:{}", mistake.file, mistake.line, mistake.column)).second) {
-        mistakes.push_back(std::move(mistake));
-      }
-    }
+    add(checker.check(recipe));
+  }
+  add(in_calls);
+  if (!in_calls.empty()) {
+    std::ranges::stable_sort(
+        mistakes, {}, [](const Mistake& one) { return std::tie(one.file, one.line, one.column); });
   }
   for (const std::string& warning : recipe_checker.warnings()) {
     context.err.write(fmt::format("warning: {}\n", plain_text(warning)));

@@ -5,10 +5,13 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <set>
 #include <system_error>
+#include <utility>
 
 #include "engine/base/error.h"
 #include "engine/base/suggestion.h"
+#include "engine/check/recipe_calls.h"
 #include "engine/cli/doctor/doctor_tools.h"
 #include "engine/lua/module.h"
 #include "engine/recipe/header_reader.h"
@@ -131,19 +134,16 @@ std::vector<Module> modules_for(const std::vector<Module>& modules, const Projec
   }
 }
 
-}  // namespace
-
-void look_at_recipe(const std::vector<Module>& modules, const Project& project,
-                    const std::string& name, const std::vector<std::string>& typed,
-                    std::vector<Finding>& findings) {
-  const std::filesystem::path path =
-      find_recipe(project, std::filesystem::current_path(), name, modules);
+/// Returns the recipe's header, and adds whether it loads. Returns nullopt if it does not.
+std::optional<Header> look_at_loading(const std::vector<Module>& modules, const Project& project,
+                                      const std::filesystem::path& path,
+                                      std::vector<Finding>& findings) {
   Header header;
   try {
     header = read_recipe_file(project.root, path, modules).header.value_or(Header());
   } catch (const Error& error) {
     findings.push_back(does_not_load(error));
-    return;
+    return std::nullopt;
   }
   const std::size_t before = findings.size();
   for (const Error& error : broken_libraries(project.root, path, modules)) {
@@ -154,6 +154,128 @@ void look_at_recipe(const std::vector<Module>& modules, const Project& project,
         {Is::ok, "recipe",
          fmt::format("{} and all its required modules load", recipe_name(project, path)), ""});
   }
+  return header;
+}
+
+/// Returns whether only the run can tell which value the call passes, if any.
+bool is_computed(const WrittenCall& call, const std::string& parameter) {
+  const auto passed = std::ranges::find(call.parameters, parameter, &WrittenParameter::name);
+  return passed == call.parameters.end() ? !call.has_all_parameters : !passed->value;
+}
+
+/// Returns the value that a called recipe gets, if it is known before the run.
+std::optional<std::string> value_in_call(const WrittenCall& call, const Header& header,
+                                         const std::string& parameter) {
+  if (is_computed(call, parameter)) {
+    return std::nullopt;
+  }
+  const auto passed = std::ranges::find(call.parameters, parameter, &WrittenParameter::name);
+  if (passed != call.parameters.end()) {
+    return passed->value;
+  }
+  return value_of(*std::ranges::find(header.parameters, parameter, &Parameter::name), {});
+}
+
+std::vector<Finding> tools_of_call(const std::vector<Module>& known, const Project& project,
+                                   const WrittenCall& call, const Header& header) {
+  const auto value = [&](const std::string& name) { return value_in_call(call, header, name); };
+  std::vector<Finding> findings;
+  for (const Need& need : header.needs) {
+    std::vector<FoundNeed> found = look_at_needs(needs_with({need}, value), known, project.root);
+    if (found.empty()) {
+      continue;
+    }
+    if (std::ranges::any_of(need.with,
+                            [&](const auto& with) { return is_computed(call, with.second); })) {
+      found.front().tool.checks.clear();  // they would test another context or host
+    }
+    const std::size_t first = findings.size();
+    look_at_found(found, project.root, findings);
+    const bool is_certain = need.unless.empty() || !is_computed(call, need.unless);
+    for (std::size_t index = first; !is_certain && index < findings.size(); ++index) {
+      if (findings[index].state == Is::wrong) {
+        findings[index].state = Is::remark;
+        findings[index].text += fmt::format("; not needed if {} is passed", need.unless);
+      }
+    }
+  }
+  return findings;
+}
+
+/// Returns the required parameters that the call leaves to the environment, which lacks them.
+std::vector<Finding> unset_in_call(const Project& project, const WrittenCall& call,
+                                   const Header& header) {
+  std::vector<Finding> findings;
+  for (const Parameter& parameter : header.parameters) {
+    std::error_code hidden;
+    const bool in_file =
+        !parameter.file.empty() && std::filesystem::exists(project.root / parameter.file, hidden);
+    const bool has_other_source = !parameter.env.empty() || parameter.type == ParameterType::secret;
+    if (parameter.required && has_other_source && !in_file && !is_computed(call, parameter.name) &&
+        !value_in_call(call, header, parameter.name)) {
+      findings.push_back({Is::remark, "parameter",
+                          fmt::format("{} is required but not set", parameter.name),
+                          fmt::format("pass it to run_recipe{}",
+                                      parameter.env.empty() ? "" : ", or set " + parameter.env)});
+    }
+  }
+  return findings;
+}
+
+Finding of_mistake(const Mistake& mistake) {
+  return {
+      Is::wrong, "recipe",
+      fmt::format("{}{} ({}:{})", mistake.message,
+                  mistake.suggestion.empty() ? "" : "; did you mean " + mistake.suggestion + "?",
+                  mistake.file, mistake.line),
+      "correct the call of run_recipe"};
+}
+
+/// Looks at the recipes that `path` calls by a literal name, directly or not.
+void look_at_children(const std::vector<Module>& modules, const Project& project,
+                      const std::filesystem::path& path, std::vector<Finding>& findings) {
+  RecipeCalls calls(project, modules);
+  calls.follow(path);
+  for (const Mistake& mistake : calls.mistakes()) {
+    findings.push_back(of_mistake(mistake));
+  }
+  std::set<std::filesystem::path> loaded = {path};
+  std::set<std::pair<std::string, std::string>> told;
+  for (const Finding& finding : findings) {
+    told.emplace(finding.what, finding.text);
+  }
+  for (const FollowedCall& call : calls.calls()) {
+    if (loaded.insert(call.recipe).second) {
+      look_at_loading(modules, project, call.recipe, findings);
+    }
+    if (!call.header) {
+      continue;
+    }
+    const std::vector<Module> known = modules_for(modules, project, call.recipe, findings);
+    for (const auto& found : {tools_of_call(known, project, call.written, *call.header),
+                              unset_in_call(project, call.written, *call.header)}) {
+      for (Finding finding : found) {
+        if (told.emplace(finding.what, finding.text).second) {
+          finding.text += fmt::format(" (for {})", recipe_name(project, call.recipe));
+          findings.push_back(std::move(finding));
+        }
+      }
+    }
+  }
+}
+
+}  // namespace
+
+void look_at_recipe(const std::vector<Module>& modules, const Project& project,
+                    const std::string& name, const std::vector<std::string>& typed,
+                    std::vector<Finding>& findings) {
+  const std::filesystem::path path =
+      find_recipe(project, std::filesystem::current_path(), name, modules);
+  const std::optional<Header> loaded = look_at_loading(modules, project, path, findings);
+  if (!loaded) {
+    return;
+  }
+  const Header& header = *loaded;
   const auto value = [&](const std::string& parameter) {
     const auto declared = std::ranges::find(header.parameters, parameter, &Parameter::name);
     return value_of(*declared, typed);  // the header was refused if it names no parameter
@@ -163,6 +285,7 @@ void look_at_recipe(const std::vector<Module>& modules, const Project& project,
   look_at_found(look_at_needs(needs, known, project.root), project.root, findings);
   look_at_typed(header, typed, findings);
   look_at_parameters(header, project.root, typed, findings);
+  look_at_children(modules, project, path, findings);
 }
 
 }  // namespace runbook

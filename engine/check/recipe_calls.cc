@@ -1,0 +1,151 @@
+#include "engine/check/recipe_calls.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "engine/base/error.h"
+#include "engine/base/suggestion.h"
+#include "engine/check/recipe_sources.h"
+#include "engine/lua/module.h"
+#include "engine/recipe/called_recipes.h"
+#include "engine/recipe/header_reader.h"
+
+namespace runbook {
+namespace {
+
+Mistake mistake_in_call(const WrittenCall& call, Code code, std::string message) {
+  return {call.file, call.line, call.column, code, std::move(message), ""};
+}
+
+/// Moves the "did you mean" of the error into the suggestion.
+Mistake missing_recipe(const WrittenCall& call, const Error& error) {
+  constexpr std::string_view kQuestion = "; did you mean ";
+  Mistake mistake = mistake_in_call(call, error.code, error.message);
+  const std::size_t at = mistake.message.rfind(kQuestion);
+  if (at != std::string::npos && mistake.message.ends_with('?')) {
+    mistake.suggestion = mistake.message.substr(at + kQuestion.size());
+    mistake.suggestion.pop_back();
+    mistake.message.erase(at);
+  }
+  return mistake;
+}
+
+/// A secret can also come from the run's profile.
+bool must_be_passed(const Parameter& parameter) {
+  return parameter.required && parameter.fallback.is_null() && parameter.env.empty() &&
+         parameter.type != ParameterType::secret;
+}
+
+}  // namespace
+
+RecipeCalls::RecipeCalls(Project project, const std::vector<Module>& modules)
+    : project_(std::move(project)), modules_(modules) {}
+
+void RecipeCalls::follow(const std::filesystem::path& recipe) {
+  if (!reached_.insert(recipe).second) {
+    return;
+  }
+  const ProgramText program = recipe_sources(project_.root, recipe);
+  if (!mentions_run_recipe(program)) {
+    return;
+  }
+  if (!analyser_) {
+    analyser_ = std::make_unique<Analyser>();
+  }
+  callers_.push_back(recipe);
+  for (WrittenCall& written : analyser_->find_calls(program)) {
+    follow_call(recipe, std::move(written));
+  }
+  callers_.pop_back();
+}
+
+void RecipeCalls::follow_call(const std::filesystem::path& caller, WrittenCall written) {
+  FollowedCall call{.written = std::move(written), .recipe = {}, .header = {}};
+  try {
+    call.recipe = find_called_recipe(project_, caller, call.written.recipe, modules_);
+  } catch (const Error& error) {
+    if (error.code != Code::recipe_not_found) {
+      throw;
+    }
+    if (!call.written.is_guarded) {
+      mistakes_.push_back(missing_recipe(call.written, error));
+    }
+    return;
+  }
+  call.header = header_of(call.recipe);
+  check_cycle(call);
+  check_parameters(call);
+  calls_.push_back(call);
+  follow(call.recipe);
+}
+
+const std::optional<Header>& RecipeCalls::header_of(const std::filesystem::path& recipe) {
+  const auto [entry, is_new] = headers_.try_emplace(recipe);
+  if (is_new) {
+    try {
+      entry->second = read_recipe_file(project_.root, recipe, modules_).header;
+    } catch (const Error&) {
+      entry->second = std::nullopt;  // the check of that recipe reports why it does not load
+    }
+  }
+  return entry->second;
+}
+
+void RecipeCalls::check_cycle(const FollowedCall& call) {
+  std::vector<std::string> chain;
+  for (auto caller = std::ranges::find(callers_, call.recipe); caller != callers_.end(); ++caller) {
+    chain.push_back(recipe_name(project_, *caller));
+  }
+  if (!chain.empty()) {
+    mistakes_.push_back(mistake_in_call(
+        call.written, Code::recipe_cycle,
+        fmt::format("a recipe calls itself: {} → {}", fmt::join(chain, " → "), chain.front())));
+  }
+}
+
+void RecipeCalls::check_parameters(const FollowedCall& call) {
+  if (!call.header) {
+    return;
+  }
+  const WrittenCall& written = call.written;
+  const std::string recipe = recipe_name(project_, call.recipe);
+  std::vector<std::string_view> declared;
+  for (const Parameter& parameter : call.header->parameters) {
+    declared.push_back(parameter.name);
+  }
+  std::set<std::string_view> given;
+  for (const WrittenParameter& passed : written.parameters) {
+    if (std::ranges::find(declared, passed.name) != declared.end()) {
+      given.insert(passed.name);
+      continue;
+    }
+    std::string message = fmt::format("{} has no parameter \"{}\"", recipe, passed.name);
+    std::string_view meant;
+    if (passed.name == "name") {
+      message += "; to name the call, pass { name = … } as the third argument";
+    } else {
+      meant = closest_match(passed.name, declared);
+    }
+    given.insert(meant);  // a typo is one problem, not also a missing parameter
+    mistakes_.push_back({written.file, passed.line, passed.column, Code::parameters_invalid,
+                         std::move(message), std::string(meant)});
+  }
+  std::vector<std::string> missing;
+  for (const Parameter& parameter : call.header->parameters) {
+    if (written.has_all_parameters && must_be_passed(parameter) &&
+        !given.contains(parameter.name)) {
+      missing.push_back(parameter.name);
+    }
+  }
+  if (!missing.empty()) {
+    mistakes_.push_back(
+        mistake_in_call(written, Code::parameters_invalid,
+                        fmt::format("{} requires the parameter{} {}", recipe,
+                                    missing.size() == 1 ? "" : "s", fmt::join(missing, ", "))));
+  }
+}
+
+}  // namespace runbook

@@ -1,0 +1,1 @@
+../../../../recipes/crib/lib/for_tests.lua
