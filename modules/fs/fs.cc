@@ -7,7 +7,9 @@
 #include "engine/base/text_file.h"
 #include "modules/declaration.h"
 #include "modules/fs/change.h"
+#include "modules/fs/checksum.h"
 #include "modules/fs/copy.h"
+#include "modules/fs/description.h"
 #include "modules/fs/look.h"
 #include "modules/fs/overlay.h"
 #include "modules/fs/preview.h"
@@ -65,6 +67,9 @@ Task<Json> stat(Call& call) {
 
 Task<Json> exists(Call& call) {
   return inspect(call, [path = call.text("path")](const files::Overlay* overlay) {
+    if (overlay != nullptr && overlay->resolve(path, files::Follow::no).node.is_download) {
+      return true;
+    }
     return !status_of(overlay, path).is_null();
   });
 }
@@ -108,6 +113,11 @@ Task<Json> glob(Call& call) {
     }
     return Json(std::move(found));
   });
+}
+
+Task<Json> file_sha256(Call& call) {
+  const files::Checksum checksum = co_await files::current_checksum(call, call.text("path"));
+  co_return checksum.sha256;
 }
 
 Task<Json> write(Call& call) {
@@ -219,6 +229,16 @@ Function csv_function() {
                      Code::encoding_invalid, Code::option_invalid, Code::secret_missing,
                      Code::secret_too_short},
           .run = csv};
+}
+
+Function sha256_function() {
+  return {.name = "sha256",
+          .effect = Effect::read,
+          .summary = "Computes the SHA-256 checksum of a file of any size.",
+          .options = {path_option("path", "the file")},
+          .returns = {"string", "64 lowercase hexadecimal digits, as sha256sum prints them"},
+          .errors = {Code::file_not_found, Code::file_unreadable},
+          .run = file_sha256};
 }
 
 Function stat_function() {
@@ -359,8 +379,8 @@ Module fs_module() {
   return {.name = "fs",
           .summary = "Files and directories.",
           .functions = {read_function(), text_function(), rows_function(), csv_function(),
-                        stat_function(), exists_function(), list_function(), glob_function(),
-                        write_function(), copy_function(), remove_function(),
+                        sha256_function(), stat_function(), exists_function(), list_function(),
+                        glob_function(), write_function(), copy_function(), remove_function(),
                         make_directory_function(), temp_function()},
           .is_local = true};
 }

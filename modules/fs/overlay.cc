@@ -153,6 +153,9 @@ class OverlayGlob {
 }  // namespace
 
 std::string Node::read() const {
+  if (is_download) {
+    abandon_step("the step reads a file that a dry run does not download");
+  }
   return content != nullptr ? *content : read_file(source);
 }
 
@@ -232,6 +235,10 @@ Json Overlay::stat(const fs::path& path) const {
   }
   if (!nodes_.contains(found.path)) {
     return look(found.path);
+  }
+  if (node.is_download) {
+    abandon_step(fmt::format("the size of {} is unknown, because a dry run does not download it",
+                             path.filename().string()));
   }
   Json result = {{"type", node.type == Node::Type::directory ? "folder" : "file"},
                  {"size", node.size},

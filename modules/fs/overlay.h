@@ -24,8 +24,10 @@ struct Node {
   std::filesystem::path source{};                ///< the file on the disk that has the content
   std::filesystem::path target{};                ///< of a link
   bool is_sensitive = false;                     ///< the content has a secret that cannot be masked
+  bool is_download = false;                      ///< its content and size are unknown in a dry run
+  std::string sha256{};                          ///< of a download, if the recipe specifies it
 
-  /// Returns the content of a file. Throws like read_file().
+  /// Returns the content of a file. Throws like read_file(), and abandons the step for a download.
   std::string read() const;
 };
 

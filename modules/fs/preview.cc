@@ -12,6 +12,7 @@
 #include "engine/base/hash.h"
 #include "modules/fs/change.h"
 #include "modules/fs/copy.h"
+#include "modules/fs/description.h"
 #include "modules/fs/look.h"
 #include "modules/fs/overlay.h"
 
@@ -25,14 +26,6 @@ constexpr std::size_t kMostDetails = 20;  // notes, and diffs, of one call
 constexpr std::uintmax_t kLargestDiffedFile = std::uintmax_t{1} << 20;
 constexpr std::uintmax_t kLargestLoadedFile = std::uintmax_t{64} << 20;
 constexpr int kWorldReadable = 0004;
-
-std::string project_path(const fs::path& path, const fs::path& root) {
-  return (lies_below(path, root) ? path.lexically_relative(root) : path).string();
-}
-
-std::string described_path(Call& call, std::string_view option) {
-  return project_path(call.text(option), call.host().root);
-}
 
 /// Returns nullopt for a file that is too large or unreadable. Replacing it needs no read access.
 std::optional<std::string> content_if_readable(const Node& file) {
@@ -50,6 +43,12 @@ bool has_same_content(const Node& before, const Node& after) {
   if (before.type != Node::Type::file || before.size != after.size) {
     return false;
   }
+  if (!before.sha256.empty() && before.sha256 == after.sha256) {
+    return true;
+  }
+  if (!before.source.empty() && before.source == after.source && before.content == after.content) {
+    return true;
+  }
   const std::optional<std::string> content = content_if_readable(before);
   return content && content == content_if_readable(after);
 }
@@ -61,7 +60,10 @@ bool is_private_file(const Node& node) {
 /// Replaces a node in the dry run's own directory. A directory stays removable.
 void put_on_disk(const fs::path& path, const Node& node) {
   std::error_code failed;
-  fs::remove_all(path, failed);
+  const bool changes_only_mode = node.content == nullptr && node.source == path;
+  if (!changes_only_mode) {
+    fs::remove_all(path, failed);
+  }
   if (failed) {
     fail(Code::file_unwritable, path, "removing", failed.value());
   }
@@ -72,7 +74,8 @@ void put_on_disk(const fs::path& path, const Node& node) {
     fs::create_symlink(node.target, path, failed);
   } else if (node.content != nullptr) {
     write_file_atomically(path, *node.content, node.mode);
-  } else if (node.type == Node::Type::file && fs::copy_file(node.source, path, failed)) {
+  } else if (node.type == Node::Type::file &&
+             (changes_only_mode || fs::copy_file(node.source, path, failed))) {
     fs::permissions(path, static_cast<fs::perms>(node.mode), failed);
   }
   if (failed) {
@@ -199,7 +202,7 @@ class FileEdit {
     if (place.error != 0) {
       fail(Code::file_unwritable, path, doing, place.error);
     }
-    if (is_scratch(place)) {
+    if (is_scratch(place) && !node.is_download && !place.is_overlaid) {
       touches_scratch_ = true;
       put_on_disk(place.path, node);
       return;
@@ -262,7 +265,7 @@ class FileEdit {
   }
 
   void copy_file(const fs::path& from, const fs::path& to, Node file) {
-    if (file.content == nullptr) {
+    if (file.content == nullptr && !file.is_download) {
       if (::faccessat(AT_FDCWD, file.source.c_str(), R_OK, AT_EACCESS) != 0) {
         const int reason = errno;
         fail(Code::file_unwritable, to, fmt::format("copying {} to", from.string()), reason);
@@ -334,21 +337,11 @@ Task<Preview> simulate(Call& call, std::function<Json(FileEdit&)> change) {
 
 }  // namespace
 
-std::string describe_write(Call& call) {
-  return "write " + described_path(call, "path");
-}
-
-std::string describe_copy(Call& call) {
-  return fmt::format("copy {} to {}", described_path(call, "from"), described_path(call, "to"));
-}
-
-std::string describe_remove(Call& call) {
-  return fmt::format("remove {}{}", described_path(call, "path"),
-                     call.flag("recursive") ? " recursively" : "");
-}
-
-std::string describe_make_directory(Call& call) {
-  return "create the directory " + described_path(call, "path");
+Task<Preview> preview_file(Call& call, Node file) {
+  const WriteOptions options{call.text_or("mode", ""), call.flag("parents")};
+  return simulate(call, [path = call.text("path"), file, options](FileEdit& edit) {
+    return Json{{"path", path}, {"changed", edit.write(path, file, options)}};
+  });
 }
 
 Task<Preview> preview_write(Call& call) {

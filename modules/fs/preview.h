@@ -3,17 +3,14 @@
 // (overlay.h), or to the disk for paths that resolve below Host::run_folder, and throws the errors
 // of the real call.
 
-#include <string>
-
 #include "engine/lua/module.h"
+#include "modules/fs/overlay.h"
 
 namespace runbook::files {
 
-std::string describe_write(Call& call);
-std::string describe_copy(Call& call);
-std::string describe_remove(Call& call);
-std::string describe_make_directory(Call& call);
-
+/// Simulates replacing the call's `path` with `file`, under its `mode` and `parents` options. The
+/// result is { path, changed }.
+Task<Preview> preview_file(Call& call, Node file);
 Task<Preview> preview_write(Call& call);
 Task<Preview> preview_copy(Call& call);
 Task<Preview> preview_remove(Call& call);

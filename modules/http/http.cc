@@ -2,6 +2,7 @@
 
 #include "modules/declaration.h"
 #include "modules/http/description.h"
+#include "modules/http/download.h"
 #include "modules/http/exchange.h"
 #include "modules/modules.h"
 #include "modules/plain_option.h"
@@ -184,6 +185,52 @@ Function request_function() {
   return function;
 }
 
+std::vector<Option> download_options() {
+  const std::vector<Option> common = common_options();
+  std::vector<Option> options = {
+      common.front(),
+      positional({"path", Type::path, Required::yes, "the file to create or replace"}),
+      {"sha256", Type::string, Required::no,
+       "the expected SHA-256 in hexadecimal; if the file already has it, no request is sent"},
+      {"mode", Type::string, Required::no,
+       "octal, such as \"0755\"; default: the mode of the existing file, or 0666 minus the umask"},
+      {"parents", Type::boolean, Required::no, "true: create missing parent directories"},
+      with_fallback({"stall_timeout", Type::duration, Required::no,
+                     "how long to wait for more data; the total duration is not limited"},
+                    "60s"),
+      with_fallback(follow_option(), true)};
+  for (const Option& option : common) {
+    const std::string_view name = option.name;
+    if (name == "query" || name == "headers" || name == "basic" || name == "bearer" ||
+        name == "connect_timeout" || name == "ca_file") {
+      options.push_back(option);
+    }
+  }
+  return options;
+}
+
+Function download_function() {
+  return {
+      .name = "download",
+      .effect = Effect::idempotent,
+      .summary =
+          "Downloads a file of any size and verifies its checksum. An interrupted download "
+          "continues where it stopped. The destination never contains a partial file.",
+      .options = download_options(),
+      .returns = table_with({{"path", "string"},
+                             {"size", "integer", "in bytes"},
+                             {"sha256", "string", "in lowercase hexadecimal"},
+                             {"changed", "boolean", "false if the file was already up to date"}}),
+      .errors = {Code::checksum_mismatch, Code::url_invalid, Code::http_connection,
+                 Code::http_timed_out, Code::http_tls, Code::http_status, Code::http_too_large,
+                 Code::http_request_lost, Code::http_unavailable, Code::file_unwritable,
+                 Code::file_unreadable, Code::option_invalid},
+      .run = http::download,
+      .describe = http::describe_download,
+      .preview = http::preview_download,
+      .handles_overlay = true};
+}
+
 }  // namespace
 
 Module http_module() {
@@ -208,7 +255,7 @@ Module http_module() {
                            "Sends a DELETE request. It is sent at most once, unless the "
                            "`idempotent` option is set.",
                            remove, describe_delete),
-                    request_function()}};
+                    request_function(), download_function()}};
 }
 
 }  // namespace runbook

@@ -272,6 +272,17 @@ local function response(call, given, name)
   return result
 end
 
+-- Writes the mock's body to the destination. The body is not compared with the recipe's checksum.
+local function download(call, given)
+  local result = response(call, given, 'http.get')
+  if failure.of(result) then
+    return result
+  end
+  local written = fs.write(call.path, result.body, { mode = call.mode, parents = call.parents })
+  local sha256 = (given.sha256 or call.sha256 or require('crypto').sha256(result.body)):lower():match '(%x+)%s*$'
+  return { path = call.path, size = given.size or written.size, sha256 = sha256, changed = given.changed ~= false }
+end
+
 -- The outputs by their names, or, where some are secrets, { values, secrets }.
 local function outputs(given)
   return type(given.values) == 'table' and filled({ secrets = {} }, given) or { values = given, secrets = {} }
@@ -308,7 +319,9 @@ local function whole(name, call, answer)
   if type(answer) ~= 'table' or failure.of(answer) then
     return answer
   end
-  if module == 'http' then
+  if name == 'http.download' then
+    return download(call, answer)
+  elseif module == 'http' then
     return response(call, answer, name)
   elseif name == 'terraform.output' then
     return outputs(answer)

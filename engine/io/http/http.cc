@@ -16,10 +16,11 @@ namespace {
 
 constexpr int kMaxRedirects = 10;
 
-/// At level interrupt a stop lets what is under way come to its end.
-bool ends_requests(const Cancel& cancel) {
-  return cancel.requested() &&
-         (cancel.reason() != CancelReason::stop || cancel.level() >= StopLevel::terminate);
+/// At level interrupt a stop lets what is under way come to its end, except for a stream, which
+/// may take hours.
+bool ends_request(const Cancel& cancel, const HttpRequest& request) {
+  const StopLevel level = request.sink != nullptr ? StopLevel::interrupt : StopLevel::terminate;
+  return cancel.requested() && (cancel.reason() != CancelReason::stop || cancel.level() >= level);
 }
 
 /// Holds a transfer for one request; keeps the sockets alive for as long as a coroutine uses them.
@@ -27,7 +28,10 @@ class Lease {
  public:
   explicit Lease(std::shared_ptr<HttpMulti> multi)
       : multi_(std::move(multi)), transfer_(multi_->acquire()) {}
-  ~Lease() { multi_->release(transfer_); }
+  ~Lease() {
+    multi_->abort(transfer_);  // still in flight if a sink has thrown
+    multi_->release(transfer_);
+  }
   Lease(const Lease&) = delete;
   Lease& operator=(const Lease&) = delete;
   HttpMulti& multi() { return *multi_; }
@@ -71,10 +75,14 @@ std::optional<std::string> redirect_target(const HttpRequest& request,
 
 /// Other hosts get nothing that could be a credential, whatever its name is.
 void drop_credentials(HttpRequest& request) {
-  std::erase_if(request.headers, [](const auto& header) {
+  std::erase_if(request.headers, [&request](const auto& header) {
     std::string name = header.first;
     std::transform(name.begin(), name.end(), name.begin(),
                    [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
+    if (request.sink != nullptr &&
+        (name == "range" || name == "if-range" || name == "accept-encoding")) {
+      return false;
+    }
     return name != "accept" && name != "accept-language" && name != "user-agent";
   });
   request.body.clear();
@@ -90,15 +98,34 @@ std::chrono::milliseconds since(Clock& clock, std::chrono::steady_clock::time_po
 struct Abortable {
   Lease& lease;
   const Cancel& cancel;
+  const HttpRequest& request;
   bool is_aborted = false;
 
   void look() {
-    if (lease.transfer().in_flight && ends_requests(cancel)) {
+    if (lease.transfer().in_flight && ends_request(cancel, request)) {
       is_aborted = true;
       lease.multi().abort(lease.transfer());
     }
   }
 };
+
+/// Runs a prepared transfer to its end. The sink also gets the data that precedes a failure.
+Task<void> stream_to_sink(Lease& lease, const HttpRequest& request) {
+  HttpTransfer& transfer = lease.transfer();
+  lease.multi().start_stream(transfer);
+  co_await lease.multi().await_data(transfer, request.stall_timeout);
+  if (!transfer.has_data() && (transfer.result != CURLE_OK || !transfer.is_streamed())) {
+    co_return;
+  }
+  const HttpResponse head = transfer.head();
+  co_await request.sink->begin(head);
+  std::string buffer;
+  while (transfer.has_data()) {
+    transfer.take_data(buffer);
+    co_await request.sink->write(buffer);
+    co_await lease.multi().await_data(transfer, request.stall_timeout);
+  }
+}
 
 }  // namespace
 
@@ -157,13 +184,17 @@ Task<HttpResponse> HttpClient::send(HttpRequest request, CancelPtr cancel) {
   const auto started = clock.steady();
   for (int redirects = 0;; ++redirects) {
     lease.transfer().prepare(request, request.timeout - since(clock, started));
-    if (ends_requests(*cancel)) {
+    if (ends_request(*cancel, request)) {
       throw Cancelled(cancel->reason());
     }
     const RequestLog log(request);
-    Abortable abortable{lease, *cancel};
+    Abortable abortable{lease, *cancel, request};
     const Cancel::Registration registration = cancel->on_change([&abortable] { abortable.look(); });
-    co_await lease.multi().perform(lease.transfer());
+    if (request.sink != nullptr) {
+      co_await stream_to_sink(lease, request);
+    } else {
+      co_await lease.multi().perform(lease.transfer());
+    }
     if (abortable.is_aborted) {
       log.write("cancelled");
       throw Cancelled(cancel->reason());

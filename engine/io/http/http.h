@@ -15,6 +15,18 @@
 
 namespace runbook {
 
+struct HttpResponse;
+
+/// Receives the body of a 200 or 206 response in pieces. What it throws ends the request.
+class HttpBodySink {
+ public:
+  virtual ~HttpBodySink() = default;
+  /// Called once, before write(), with the status and the headers.
+  virtual Task<void> begin(const HttpResponse& head) = 0;
+  /// The transfer pauses if this is slower than the network. `bytes` is valid until it returns.
+  virtual Task<void> write(std::string_view bytes) = 0;
+};
+
 struct HttpRequest {
   std::string method = "GET";
   std::string url;
@@ -35,6 +47,10 @@ struct HttpRequest {
   std::string ca_file;                         ///< PEM, instead of the system's
   std::string client_certificate, client_key;  ///< PEM, to say who asks; one file may have both
   std::string label;  ///< identifies the request in the debug log, such as a JSON-RPC method
+  /// Streams a successful body instead of collecting it. Such a request keeps its Range, If-Range
+  /// and Accept-Encoding headers in every redirect, and the first Ctrl-C ends it.
+  HttpBodySink* sink = nullptr;
+  std::chrono::milliseconds stall_timeout{60'000};  ///< with `sink`: the longest wait for data
 };
 
 struct HttpResponse {

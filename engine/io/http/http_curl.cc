@@ -43,6 +43,7 @@ CurlApi open_api() {
   find(library, "curl_easy_init", api.easy_init);
   find(library, "curl_easy_cleanup", api.easy_cleanup);
   find(library, "curl_easy_reset", api.easy_reset);
+  find(library, "curl_easy_pause", api.easy_pause);
   find(library, "curl_easy_strerror", api.easy_strerror);
   find(library, "curl_easy_setopt", api.easy_setopt);
   find(library, "curl_easy_getinfo", api.easy_getinfo);

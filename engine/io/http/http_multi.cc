@@ -56,6 +56,7 @@ void HttpMulti::close() {
     }
   }
   in_flight_ = 0;
+  streams_.clear();
   timer_.cancel();
   readable_->release();  // sockets_ closes it
   readable_.reset();
@@ -83,6 +84,36 @@ Task<void> HttpMulti::perform(HttpTransfer& transfer) {
   };
   return asio::async_initiate<const asio::use_awaitable_t<>, void()>(
       std::move(begin), asio::use_awaitable, &transfer);
+}
+
+void HttpMulti::start_stream(HttpTransfer& transfer) {
+  streams_.push_back(&transfer);
+  start(transfer);
+}
+
+Task<void> HttpMulti::await_data(HttpTransfer& transfer, std::chrono::milliseconds timeout) {
+  if (transfer.in_flight) {
+    transfer.unpause();
+    settle_soon();  // curl continues from its timer
+  }
+  if (!transfer.in_flight || transfer.has_data()) {
+    co_return;
+  }
+  // Destroying the timer does not recall a handler that is already queued, so it holds a weak
+  // pointer.
+  const auto timer = std::make_shared<asio::steady_timer>(context_, timeout);
+  timer->async_wait(
+      [this, &transfer, weak = std::weak_ptr(timer)](const boost::system::error_code& failure) {
+        if (!failure && !weak.expired() && transfer.in_flight && !transfer.has_data()) {
+          transfer.has_stalled = true;
+          abort(transfer);
+        }
+      });
+  auto wait = [](auto handler, HttpTransfer* waiting) {
+    waiting->waiter = std::make_unique<HandlerWaiter<decltype(handler)>>(std::move(handler));
+  };
+  co_await asio::async_initiate<const asio::use_awaitable_t<>, void()>(wait, asio::use_awaitable,
+                                                                       &transfer);
 }
 
 // Called by the coroutine itself, so it must not be resumed from here.
@@ -114,7 +145,10 @@ void HttpMulti::finish(HttpTransfer& transfer, CURLcode result) {
   transfer.result = result;
   transfer.in_flight = false;
   --in_flight_;
-  ended_.push_back(std::move(transfer.waiter));
+  std::erase(streams_, &transfer);
+  if (transfer.waiter) {  // a stream has none while its sink is writing
+    ended_.push_back(std::move(transfer.waiter));
+  }
 }
 
 int HttpMulti::on_socket(CURL*, curl_socket_t fd, int what, void* self, void*) {
@@ -162,6 +196,11 @@ void HttpMulti::collect() {
     api_.easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &transfer);
     api_.multi_remove_handle(multi_, transfer->easy());
     finish(*transfer, result);
+  }
+  for (HttpTransfer* stream : streams_) {
+    if (stream->waiter && stream->has_data()) {
+      ended_.push_back(std::move(stream->waiter));
+    }
   }
 }
 

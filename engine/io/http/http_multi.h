@@ -33,6 +33,10 @@ class HttpMulti : public std::enable_shared_from_this<HttpMulti> {
 
   /// Runs a prepared transfer to its end; `transfer.result` says how it ended.
   Task<void> perform(HttpTransfer& transfer);
+  /// Starts a prepared transfer whose request has a sink.
+  void start_stream(HttpTransfer& transfer);
+  /// Waits until a stream has data or has ended. Ends it if nothing arrives within `timeout`.
+  Task<void> await_data(HttpTransfer& transfer, std::chrono::milliseconds timeout);
   /// Ends a transfer now, with CURLE_ABORTED_BY_CALLBACK. Does nothing if it has ended.
   void abort(HttpTransfer& transfer);
   /// Drops everything in flight together with the coroutines that wait for it; nothing may be
@@ -62,6 +66,7 @@ class HttpMulti : public std::enable_shared_from_this<HttpMulti> {
   CURLM* multi_;
   std::vector<std::unique_ptr<HttpTransfer>> transfers_;
   std::vector<HttpTransfer*> free_;
+  std::vector<HttpTransfer*> streams_;  ///< in flight, and resumed whenever they have data
   std::size_t in_flight_ = 0;
 
   std::optional<boost::asio::posix::stream_descriptor> readable_;  ///< the epoll descriptor

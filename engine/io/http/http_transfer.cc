@@ -15,6 +15,7 @@ namespace runbook {
 namespace {
 
 constexpr std::size_t kMaxHeaderBytes = std::size_t{256} << 10;
+constexpr std::size_t kMaxStreamBuffer = std::size_t{1} << 20;
 constexpr std::size_t kUsualHeaders = 8;
 // From this size on curl would first ask "Expect: 100-continue" and wait a second for the answer.
 constexpr std::size_t kExpectThreshold = std::size_t{64} << 10;
@@ -43,6 +44,12 @@ bool equals_ignoring_case(std::string_view text, std::string_view lower_case) {
   return std::equal(
       text.begin(), text.end(), lower_case.begin(), lower_case.end(),
       [](char a, char b) { return (a >= 'A' && a <= 'Z' ? a + ('a' - 'A') : a) == b; });
+}
+
+int status_of(const CurlApi& api, CURL* easy) {
+  long status = 0;
+  api.easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
+  return static_cast<int>(status);
 }
 
 }  // namespace
@@ -105,6 +112,10 @@ void HttpTransfer::prepare(const HttpRequest& request, std::chrono::milliseconds
   may_resend_ = request.may_resend || request.method == "GET" || request.method == "HEAD";
   resend_refused_ = false;
   too_large_ = false;
+  has_sink_ = request.sink != nullptr;
+  has_stalled = false;
+  is_paused_ = false;
+  streamed_ = std::string();
   set_url(request);
   set_method(request);
   set_limits(request);
@@ -235,8 +246,16 @@ std::size_t HttpTransfer::on_header(char* data, std::size_t size, std::size_t co
 
 std::size_t HttpTransfer::on_body(char* data, std::size_t size, std::size_t count, void* self) {
   HttpTransfer& transfer = *static_cast<HttpTransfer*>(self);
-  std::string& body = transfer.response_.body;
   const std::size_t bytes = size * count;
+  if (transfer.is_streamed()) {
+    if (transfer.streamed_.size() >= kMaxStreamBuffer) {
+      transfer.is_paused_ = true;
+      return CURL_WRITEFUNC_PAUSE;
+    }
+    transfer.streamed_.append(data, bytes);
+    return bytes;
+  }
+  std::string& body = transfer.response_.body;
   if (body.empty()) {
     curl_off_t announced = -1;
     transfer.api_.easy_getinfo(transfer.easy_, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &announced);
@@ -252,6 +271,29 @@ std::size_t HttpTransfer::on_body(char* data, std::size_t size, std::size_t coun
   }
   body.append(data, bytes);
   return bytes;
+}
+
+bool HttpTransfer::is_streamed() const {
+  const int status = has_sink_ ? status_of(api_, easy_) : 0;
+  return status == 200 || status == 206;
+}
+
+HttpResponse HttpTransfer::head() const {
+  HttpResponse response = response_;
+  response.status = status_of(api_, easy_);
+  return response;
+}
+
+void HttpTransfer::take_data(std::string& buffer) {
+  buffer.clear();
+  buffer.swap(streamed_);
+}
+
+void HttpTransfer::unpause() {
+  if (!has_data() && std::exchange(is_paused_, false)) {
+    // This only delivers buffered data to on_body(), which accepts it.
+    RB_CHECK(api_.easy_pause(easy_, CURLPAUSE_CONT) == CURLE_OK);
+  }
 }
 
 // Called each time a connection (TLS and proxy included) is ready and the request is about to be
@@ -290,6 +332,9 @@ Code HttpTransfer::code_of_failure() const {
   if (too_large_) {
     return Code::http_too_large;
   }
+  if (has_stalled) {
+    return Code::http_timed_out;
+  }
   switch (result) {
     case CURLE_URL_MALFORMAT:
       return Code::url_invalid;
@@ -312,6 +357,9 @@ std::string HttpTransfer::reason_of_failure(const HttpRequest& request) const {
   if (too_large_) {
     return fmt::format("the response is larger than {} bytes", request.max_bytes);
   }
+  if (has_stalled) {
+    return "no data received for " + format_duration(request.stall_timeout);
+  }
   if (resend_refused_) {
     return "the server closed the keep-alive connection before responding. The request may have "
            "been received, so it was not sent again";
@@ -329,9 +377,7 @@ std::string HttpTransfer::reason_of_failure(const HttpRequest& request) const {
 
 HttpResponse HttpTransfer::finish(const HttpRequest& request) {
   if (result == CURLE_OK) {
-    long status = 0;
-    api_.easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &status);
-    response_.status = static_cast<int>(status);
+    response_.status = status_of(api_, easy_);
     return std::move(response_);
   }
   worn_ = true;

@@ -39,6 +39,18 @@ class HttpTransfer {
   /// Returns the response without `duration`; throws as HttpClient::send(). REQUIRES: it has ended.
   HttpResponse finish(const HttpRequest& request);
 
+  // For a request with a sink.
+  /// Returns whether the response's body is for the sink.
+  bool is_streamed() const;
+  bool has_data() const { return !streamed_.empty(); }
+  /// Returns the status and the headers.
+  HttpResponse head() const;
+  /// Replaces `buffer` with the data that has arrived since the last call.
+  void take_data(std::string& buffer);
+  /// Continues a transfer that paused because its data was not taken.
+  void unpause();
+  bool has_stalled = false;
+
   // For HttpMulti, which drives it.
   CURL* easy() const { return easy_; }
   bool in_flight = false;
@@ -87,6 +99,9 @@ class HttpTransfer {
   std::chrono::milliseconds timeout_{0};
   int attempts_ = 0;      ///< times a connection was ready and the request about to be sent
   long sent_before_ = 0;  ///< what curl had sent by then: CONNECT to a proxy, not the request
+  std::string streamed_;
+  bool has_sink_ = false;
+  bool is_paused_ = false;
   bool may_resend_ = false;
   bool resend_refused_ = false;
   bool too_large_ = false;
