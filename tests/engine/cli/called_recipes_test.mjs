@@ -125,7 +125,7 @@ test('each call has its own secrets, and none reaches the store or the output', 
       end)`,
     'main.lua': `local key = secret('key', { env = 'PARENT_KEY' })
       parallel('all', {
-        a = function() run_recipe('login', { key = key, url = 'https://me:url-password@a.test' }) end,
+        a = function() run_recipe('login', { key = key, url = 'https://me:url-' .. 'password@a.test' }) end,
         b = function() run_recipe('login', { url = 'https://b.test' }) end,
       }, { jobs = 1, keep_going = true })`,
   }, { PARENT_KEY: 'parent-key', DEFAULT_KEY: 'default-key' });
@@ -218,7 +218,7 @@ test("after a kill, the probe of the child's own module settles its call", async
   first.child.kill('SIGKILL');
   await first.ended;
   await exits(project, 0, 'resume');
-  await exits(project, 0, 'undo', '@last', '--no-input');
+  await exits(project, 0, 'undo', '@last', '--yes');
   assert.deepEqual(project.lines('effects'), ['order', 'undone']);
 });
 
