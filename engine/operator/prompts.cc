@@ -71,6 +71,11 @@ std::string command_for(const std::string& run, const std::string& step, const Q
   return command_text("answer", words);
 }
 
+/// No other prompt offers this key, and no word contains it.
+Prompt::Choice run_all_choice() {
+  return {'!', "[!] all", "run everything that remains; gates still ask"};
+}
+
 }  // namespace
 
 Prompt verdict_prompt(const StepState& step, const Question& question, Timestamp now) {
@@ -78,9 +83,9 @@ Prompt verdict_prompt(const StepState& step, const Question& question, Timestamp
   prompt.step = step.path;
   prompt.lines = described(step, question, now);
   const bool manual = step.kind == Kind::manual;
-  prompt.choices = {{'a', manual ? "[a] it is done" : "[a]pprove", "the run continues", 'y'},
+  prompt.choices = {{'a', manual ? "[a] it is done" : "[a]pprove", "the run continues"},
                     {'d', manual ? "[d] it cannot be done" : "[d]eny",
-                     "the step fails; you are asked again on resume", 'n'},
+                     "the step fails; you are asked again on resume"},
                     {'x', "[x] leave", "the question stays open; others can answer it"}};
   return prompt;
 }
@@ -118,8 +123,20 @@ Prompt attempt_prompt(const std::string& step, Kind kind, const StepState* befor
   prompt.lines = {fmt::format("next: {} ({}{})", step, kind_name(kind), history)};
   prompt.choices = {{'y', "[y]es", "run this step"},
                     {'s', "[s]kip", "skip this step permanently; its result is nil"},
-                    {'a', "[a]ll", "run all remaining steps without prompting"},
+                    run_all_choice(),
                     {'q', "[q]uit", "stop here; the state is saved"}};
+  return prompt;
+}
+
+Prompt call_prompt(const std::string& step, const std::string& description) {
+  Prompt prompt;
+  prompt.step = step;
+  prompt.lines = {fmt::format("next call in {}:", step)};
+  add_text(prompt.lines, description);
+  prompt.choices = {{'y', "[y]es", "make this call"},
+                    {'t', "[t]his step", "make this call and the remaining calls of this step"},
+                    run_all_choice(),
+                    {'q', "[q]uit", "stop before this call; the state is saved"}};
   return prompt;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
-// What is asked before each step (--step), and where the session stops (--until).
+// What is asked before each step and each call with a side effect (--step), and where the session
+// stops (--until).
 
 #include <optional>
 #include <set>
@@ -26,7 +27,12 @@ class StepConfirmation {
 
  private:
   Task<void> before_attempt(std::string step, Kind kind, CancelPtr cancel);
-  Task<void> confirm(std::string step, Kind kind, CancelPtr cancel);
+  Task<void> before_call(std::string step, std::string description, CancelPtr cancel);
+  Task<void> confirm(Prompt shown, bool is_call, CancelPtr cancel);
+  Task<void> ask(Prompt shown, bool is_call, CancelPtr cancel);
+  bool take(const std::string& key, const std::string& step);
+  Task<void> quit();
+  bool is_wanted(const std::string& step, bool is_call) const;
   bool is_past_until(const std::string& step) const;
   bool has_left_outer_step(const std::string& step) const;
 
@@ -35,7 +41,9 @@ class StepConfirmation {
   const std::string& until_;
   bool is_asking_;  ///< --step, and nobody has said "all"
   bool is_until_reached_ = false;
+  bool is_quitting_ = false;
   std::set<std::string> confirmed_;
+  std::set<std::string> unasked_;  ///< steps whose remaining calls were confirmed together
 };
 
 }  // namespace runbook

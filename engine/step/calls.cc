@@ -68,6 +68,7 @@ struct CallRunner {
   Task<Json> run();
   Task<Json> run_again();
   Task<Json> run_once();
+  Task<void> confirm() const;
   CallAction decide(const CallRequest& request) const;
   bool is_said_to_be_new(const CallRequest& request) const;
   const CallState* find_former(const CallRequest& request) const;
@@ -85,9 +86,19 @@ Task<Json> CallRunner::run() {
   return spec.effect == Effect::once ? run_once() : run_again();
 }
 
+Task<void> CallRunner::confirm() const {
+  co_await spec.confirm();
+  if (scope.cancel->requested()) {
+    throw Cancelled(scope.cancel->reason());
+  }
+}
+
 Task<Json> CallRunner::run_again() {
   if (spec.skip) {
     co_return co_await spec.skip();
+  }
+  if (spec.confirm) {
+    co_await confirm();
   }
   if (spec.effect == Effect::idempotent) {
     co_await session.journal.durable();
@@ -110,6 +121,9 @@ Task<Json> CallRunner::run_once() {
   }
   if (spec.skip) {
     co_return co_await spec.skip();
+  }
+  if (spec.confirm) {
+    co_await confirm();
   }
   Intent intent;
   if (spec.prepare) {

@@ -29,6 +29,10 @@ struct CallSpec {
   /// is made.
   std::function<Task<Json>()> skip;
 
+  /// With --step: asks the operator before the call is prepared. Not called if the result is
+  /// recorded. Empty: nobody is asked.
+  std::function<Task<void>()> confirm;
+
   bool is_handled = false;  ///< the recipe catches its error, so it is not repeated
   /// After an end that proves nothing its probe is asked at once, and the body goes on with what
   /// that says.

@@ -105,6 +105,9 @@ struct Session {
   /// Called before each attempt of a step: may wait, skip the step, or stop the session. `cancel`:
   /// what is around the step ends.
   std::function<Task<void>(const std::string& path, Kind kind, CancelPtr cancel)> before_attempt;
+  /// Called before a call with a side effect is prepared or recorded: may wait, or stop the
+  /// session. `description` has placeholders in place of secrets.
+  std::function<Task<void>(const Scope& scope, std::string description)> before_call;
   /// Receives the latest line that a command of the step has printed.
   std::function<void(const std::string& path, std::string_view line)> output;
   /// Receives the progress of loops and downloads, at every change.

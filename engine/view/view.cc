@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <utility>
 
+#include "engine/base/shown_text.h"
 #include "engine/io/terminal/terminal_input.h"
 
 namespace runbook {
@@ -26,7 +28,7 @@ ShownPrompt shown_prompt(const Prompt& prompt) {
     }
   }
   if (shown.ask.empty()) {
-    shown.ask = "press one key for your choice";
+    shown.ask = "press Enter after your choice";
   }
   shown.ask += prompt.secret ? " (input is hidden): " : ": ";
   return shown;
@@ -53,6 +55,7 @@ class OpenPrompt {
   }
   void ask_again(std::string ask) {
     prompt_.ask = std::move(ask);
+    prompt_.typed.clear();
     view_.prompt(&prompt_);
   }
 
@@ -62,39 +65,57 @@ class OpenPrompt {
   ShownPrompt prompt_;
 };
 
-const Prompt::Choice* find_choice(const Prompt& prompt, char key) {
-  const auto found = std::ranges::find_if(prompt.choices, [key](const Prompt::Choice& choice) {
-    return choice.key == key || choice.also == key;
+/// Returns "approve" for "[a]pprove", "leave" for "[x] leave", "yes" for "[y]es, it took effect".
+std::string choice_word(const Prompt::Choice& choice) {
+  std::string word = choice.word.substr(0, choice.word.find(','));
+  if (const std::size_t end = word.find("] "); end != std::string::npos) {
+    return word.substr(end + 2);
+  }
+  std::erase_if(word, [](char c) { return c == '[' || c == ']'; });
+  return word;
+}
+
+/// Returns the choice whose key or whole word was typed, in any case; null if there is none.
+const Prompt::Choice* find_choice(const Prompt& prompt, std::string typed) {
+  typed.erase(typed.find_last_not_of(' ') + 1);
+  typed.erase(0, typed.find_first_not_of(' '));
+  for (char& c : typed) {
+    c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  }
+  const auto found = std::ranges::find_if(prompt.choices, [&](const Prompt::Choice& choice) {
+    return typed == std::string(1, choice.key) || typed == choice_word(choice);
   });
   return found == prompt.choices.end() ? nullptr : &*found;
 }
 
-/// Returns "k is none of these. a, d or x: ".
-std::string letters_line(const Prompt& prompt, char wrong) {
+/// Returns "k is not a valid choice. a, d or x: ".
+std::string letters_line(const Prompt& prompt, const std::string& wrong) {
+  constexpr std::size_t kLongestShown = 20;
   std::string letters;
   for (std::size_t i = 0; i < prompt.choices.size(); ++i) {
     letters += i == 0 ? "" : i + 1 == prompt.choices.size() ? " or " : ", ";
     letters += prompt.choices[i].key;
   }
-  return fmt::format(
-      "{} is not a valid choice. {}: ", wrong == '\n' ? "Enter" : std::string(1, wrong), letters);
+  return fmt::format("{} is not a valid choice. {}: ",
+                     wrong.empty() ? "Enter" : one_line(wrong, kLongestShown), letters);
 }
 
+/// Reads whole lines. If one key were enough, "abort" would approve a gate, and the rest of a word
+/// would answer the next prompt.
 Task<std::optional<std::string>> read_choice(TerminalInput& input, const Prompt& prompt,
                                              OpenPrompt& open, CancelPtr cancel) {
+  const std::function<void(const std::string&)> changed = [&open](const std::string& text) {
+    open.type(text);
+  };
   for (;;) {
-    const std::optional<char> key = co_await input.key(cancel);
-    if (!key) {
+    const std::optional<std::string> typed = co_await input.line(changed, cancel);
+    if (!typed) {
       co_return std::nullopt;
     }
-    const char small = *key >= 'A' && *key <= 'Z' ? static_cast<char>(*key + ('a' - 'A')) : *key;
-    for (const char wanted : {*key, small}) {
-      if (const Prompt::Choice* choice = find_choice(prompt, wanted)) {
-        open.type(std::string(1, wanted));
-        co_return std::string(1, choice->key);
-      }
+    if (const Prompt::Choice* choice = find_choice(prompt, *typed)) {
+      co_return std::string(1, choice->key);
     }
-    open.ask_again(letters_line(prompt, *key));
+    open.ask_again(letters_line(prompt, *typed));
   }
 }
 

@@ -90,6 +90,8 @@ class TestReporter {
     context_.err.write(error_lines(error, context_.state_option));
   }
 
+  bool has_results() const { return passed_ + failed_ + skipped_ + untried_ > 0; }
+
   int end() {
     if (untried_ > 0) {
       context_.err.write(
@@ -334,6 +336,11 @@ int test(Context& context) {
     if (report.error && !is_of_test && report.error->code != Code::items_failed) {
       reporter.fail(*report.error);
     }
+  }
+  if (context.arguments.has("filter") && !reporter.has_results()) {
+    refuse(Code::usage,
+           fmt::format("no test name contains \"{}\"", context.arguments.text("filter")),
+           "--filter is case-sensitive and is not a pattern; omit it to run all tests");
   }
   return reporter.end();
 }

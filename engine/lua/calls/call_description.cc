@@ -2,9 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <string_view>
+#include <utility>
 #include <vector>
 
+#include <lua.hpp>
+
 #include "engine/base/secrets/secret_name.h"
+#include "engine/lua/calls/live_call.h"
 
 namespace runbook::lua {
 namespace {
@@ -15,10 +21,14 @@ std::string in_braces(const std::vector<std::string>& parts) {
   return parts.empty() ? "{}" : fmt::format("{{ {} }}", fmt::join(parts, ", "));
 }
 
+bool is_too_long_to_show(const std::string& text) {
+  return text.size() > kLongestShownString || text.find('\n') != std::string::npos;
+}
+
 std::string option_value_text(const Json& value, const std::string& root) {
   if (value.is_string()) {
     std::string text = value.get<std::string>();
-    if (text.size() > kLongestShownString || text.find('\n') != std::string::npos) {
+    if (is_too_long_to_show(text)) {
       return fmt::format("({} bytes)", text.size());
     }
     if (text.starts_with(root + "/")) {
@@ -37,6 +47,25 @@ std::string option_value_text(const Json& value, const std::string& root) {
     parts.push_back(value.is_array() ? option_value_text(item, root) : key + " = ...");
   }
   return in_braces(parts);
+}
+
+/// Returns how many functions in Lua are on the stack: core/declared.lua wraps each of them.
+std::size_t declared_depth(lua_State* L) {
+  std::size_t depth = 0;
+  lua_Debug record{};
+  for (int level = 1; lua_getstack(L, level, &record) != 0; ++level) {
+    lua_getinfo(L, "S", &record);
+    if (std::string_view(record.source) == "=stdlib/core/declared") {
+      ++depth;
+    }
+  }
+  return depth;
+}
+
+bool has_side_effect(const Function& function, const Json& options) {
+  const Effect effect =
+      function.effect_of != nullptr ? function.effect_of(options) : function.effect;
+  return effect == Effect::idempotent || effect == Effect::once;
 }
 
 }  // namespace
@@ -65,6 +94,46 @@ std::string describe_call(const Primitive& primitive, Call& call) {
     }
   }
   return fmt::format("{} {}", primitive.name, in_braces(parts));
+}
+
+std::shared_ptr<ShownCall> CallPrompts::track(lua_State* L, const Primitive& primitive,
+                                              const Json& options) {
+  if (!session_.before_call) {
+    return nullptr;
+  }
+  std::vector<std::shared_ptr<ShownCall>>& running = running_[L];
+  running.resize(declared_depth(L));
+  if (primitive.function->in_lua && !running.empty()) {
+    running.back() = nullptr;  // this call has replaced the previous one at its depth
+    if (options.is_object() && has_side_effect(*primitive.function, options)) {
+      running.back() = std::make_shared<ShownCall>(ShownCall{primitive, options});
+    }
+  }
+  const auto found = std::ranges::find_if(running, [](const auto& call) { return bool(call); });
+  return found == running.end() ? nullptr : *found;
+}
+
+std::function<Task<void>()> CallPrompts::confirmation(const Scope& scope, ShownCall call,
+                                                      std::shared_ptr<ShownCall> enclosing) {
+  const bool is_enclosing = enclosing != nullptr;
+  std::shared_ptr<ShownCall> shown =
+      is_enclosing ? std::move(enclosing) : std::make_shared<ShownCall>(std::move(call));
+  return [this, &scope, shown, is_enclosing] { return confirm(scope, shown, is_enclosing); };
+}
+
+Task<void> CallPrompts::confirm(const Scope& scope, std::shared_ptr<ShownCall> call,
+                                bool is_enclosing) {
+  if (call->is_confirmed) {
+    co_return;
+  }
+  LiveCall live(session_, nullptr, host_, call->options, scope.cancel, {}, {});
+  std::string description = describe_call(call->primitive, live);
+  const std::string script = string_field(call->options, "script");
+  if (call->primitive.function->describe == nullptr && is_too_long_to_show(script)) {
+    description += "\n" + script;
+  }
+  co_await session_.before_call(scope, std::move(description));
+  call->is_confirmed = is_enclosing;
 }
 
 }  // namespace runbook::lua

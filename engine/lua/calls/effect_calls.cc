@@ -108,6 +108,7 @@ EffectCalls::EffectCalls(Scheduler& scheduler, Session& session, Host& host, Pri
       secrets_(secrets),
       probes_(scheduler, session),
       planned_(scheduler, session, host, secrets),
+      prompts_(session, host),
       leases_(session) {}
 
 Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json options,
@@ -136,6 +137,9 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
     spec.arguments.erase("remote");
   }
   Json with_numbers = options_with_numbers(vault, function, options);
+  if (session_.before_call && spec.effect != Effect::read && spec.effect != Effect::pure) {
+    spec.confirm = prompts_.confirmation(scope, {primitive, options}, caller.enclosing);
+  }
   Json concealed = session_.dry_run != nullptr ? options : Json();
   const auto asked = std::make_shared<Asked>(
       Asked{.scope = scope, .primitive = primitive, .options = vault.reveal(std::move(options))});

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "engine/lua/calls/call_answers.h"
+#include "engine/lua/calls/call_description.h"
 #include "engine/lua/calls/leases.h"
 #include "engine/lua/calls/live_call.h"
 #include "engine/lua/calls/made_secrets.h"
@@ -23,6 +24,7 @@ namespace runbook::lua {
 struct Caller {
   bool handles_error = false;  ///< the recipe catches its error
   bool is_real = false;        ///< in a test: it is a function in Lua whose calls are all real
+  std::shared_ptr<ShownCall> enclosing{};  ///< with --step: the result of CallPrompts::track()
   // In a dry run:
   bool is_executed = false;  ///< it is a function in Lua whose calls are all executed
   std::string site{};        ///< "file:line"
@@ -38,6 +40,7 @@ class EffectCalls {
   /// Refuses from now on what recipe{ allow = } does not list.
   void limit(Permissions permissions) { permissions_ = std::move(permissions); }
   ModuleProbes& module_probes() { return probes_; }
+  CallPrompts& prompts() { return prompts_; }
   /// Makes the call, or finds it in the record, and returns its result in stored form. For the
   /// placeholders in `options` the primitive gets secrets, the journal their names. Throws as
   /// make_call(), and Error: permission_refused, secret_missing for one without a value, that of a
@@ -72,6 +75,7 @@ class EffectCalls {
   MadeSecrets& secrets_;
   ModuleProbes probes_;
   PlannedCalls planned_;
+  CallPrompts prompts_;
   Leases leases_;
   Permissions permissions_;
 };

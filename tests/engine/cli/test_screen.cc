@@ -160,7 +160,7 @@ TEST_CASE("A gate is answered by a key at the terminal", "[screen]") {
   REQUIRE(terminal.shows("your choice:"));
   CHECK_THAT(terminal.shown(), ContainsSubstring("addresses: 19"));
   CHECK_THAT(terminal.shown(), ContainsSubstring("○ go live"));
-  terminal.press("z Up a");  // only the last is a choice
+  terminal.press("z Enter Up a Enter");  // only a is a choice
   REQUIRE(terminal.shows("exit 0"));
   CHECK_THAT(terminal.shown(), ContainsSubstring("✓ after"));
   CHECK_THAT(terminal.shown(), !ContainsSubstring("your choice"));

@@ -162,13 +162,22 @@ TEST_CASE("a question takes one key, and repeats itself after a wrong one", "[to
   REQUIRE(program.shows("Nothing was changed."));
 }
 
-TEST_CASE("A gate takes y and n, and repeats its letters after another key", "[told]") {
+TEST_CASE("A gate rejects keys that it does not offer, and repeats its letters", "[told]") {
   const Folder folder;
   folder.write("r.lua", "gate('go live')\n");
   const Tmux terminal(asked(folder, "run r.lua") + "; echo exit $?", 80, 24);
   REQUIRE(terminal.shows("your choice:"));
-  terminal.press("k");
-  REQUIRE(terminal.shows("k is not a valid choice. a, d or x:"));
-  terminal.press("y");
+  terminal.press("y Enter");
+  REQUIRE(terminal.shows("y is not a valid choice. a, d or x:"));
+  terminal.press("a Enter");
   REQUIRE(terminal.shows("exit 0"));
+}
+
+TEST_CASE("runbook new does not overwrite a recipe", "[told]") {
+  const Folder folder;
+  folder.write("deploy.lua", "-- mine\n");
+  const Ran ran = run_runbook({"new", "deploy"}, folder.path());
+  CHECK(ran.exit == 2);
+  CHECK(ran.err.find("RB0124") != std::string::npos);
+  CHECK(folder.read("deploy.lua") == "-- mine\n");
 }

@@ -162,7 +162,7 @@ step('three', function() return two == nil end)
 step('four', function() return 4 end)
 )");
   run.options.confirm_steps = true;
-  run.typed = {{"y", "s", "a"}};
+  run.typed = {{"y", "s", "!"}};
   CHECK(run.session().exit == 0);
   CHECK(run.prompts.size() == 3);
   CHECK(run.prompts[0].lines == std::vector<std::string>{"next: one (step)"});

@@ -1,0 +1,142 @@
+// The prompts of --step and of gates, in a real terminal.
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Project, waitUntil } from '../../conformance/project.mjs';
+import { TerminalRun } from '../../support/terminal_run.mjs';
+
+function projectWith(t, recipe, env) {
+  const project = new Project(t, env);
+  project.install('note', 'echo "$1" >>effects');
+  project.write('r.lua', `local fs, process = require 'fs', require 'process'\n${recipe}`);
+  return project;
+}
+
+const step = (project, ...args) => new TerminalRun(project, [...args, '--step']);
+
+describe('prompts', { concurrency: 3 }, () => {
+  test('side effects prompt; reads and recorded calls do not; quit and Ctrl-C leave a resumable run', async (t) => {
+    const project = projectWith(t, `step('work', function()
+      process.run { 'true', reads = true }
+      process.run { 'note', 'one' }
+      process.run { 'note', 'two' }
+      fs.write('file', 'text')
+    end)`);
+    let run = step(project, 'run', 'r.lua');
+    await run.answer(/next: work/, 'y');
+    await run.answer(/next call in work:\s+note one/, 'yes');
+    await run.answer(/note two/, 'q');
+    await run.exits(130);
+    assert.deepEqual(project.lines('effects'), ['one']);
+
+    run = step(project, 'resume');
+    await run.answer(/next: work/, 'y');
+    assert.match(await run.expect('your choice:'), /note two/);
+    run.press('C-c');
+    await run.exits(130);
+
+    run = step(project, 'resume');
+    await run.answer(/next: work/, 'y');
+    await run.answer(/note two/, 'y');
+    await run.answer(/write file/, 'y');
+    await run.exits(0);
+    assert.deepEqual(project.lines('effects'), ['one', 'two']);
+  });
+
+  test('t confirms one step and ! all steps, but neither answers a gate', async (t) => {
+    const project = projectWith(t, `
+      step('a', function() process.run { 'note', 'a1' } process.run { 'note', 'a2' } end)
+      step('b', function() process.run { 'note', 'b1' } process.run { 'note', 'b2' } end)
+      gate('go')
+      step('c', function() process.run { 'note', 'c' } end)`);
+    const run = step(project, 'run', 'r.lua');
+    await run.answer(/next: a/, 'a');
+    await run.expect('a is not a valid choice');
+    run.press('y', 'Enter');
+    await run.answer(/note a1/, 't');
+    await run.answer(/next: b/, 'y');
+    await run.expect('your choice:');
+    run.press('all', 'Enter', 'a', 'Enter', 'a', 'Enter'); // the type-ahead must not approve the gate
+    await run.answer(/go is waiting/, '!');
+    await run.expect('! is not a valid choice');
+    for (const wrong of ['y', 'n', 'abort', 'all', 'a a', 'ä']) {
+      run.press(wrong, 'Enter');
+      await run.expect(`${wrong} is not a valid choice. a, d or x:`);
+    }
+    assert.deepEqual(project.lines('effects'), ['a1', 'a2', 'b1', 'b2']);
+    run.press(' Approve ', 'Enter');
+    await run.exits(0);
+    assert.equal(project.lines('effects').at(-1), 'c');
+  });
+
+  test('a slowly typed word is one answer', async (t) => {
+    const project = projectWith(t, `pcall(gate, 'first') gate('second')`);
+    const run = new TerminalRun(project, ['run', 'r.lua']);
+    await run.expect('your choice:');
+    for (const key of ['d', 'e', 'n', 'y', 'Enter']) {
+      run.press(key);
+      await sleep(150);
+    }
+    await run.expect('reason (optional):');
+    run.press('Enter');
+    await run.answer(/second is waiting/, 'x');
+    await run.exits(10);
+  });
+
+  test('items take turns, and quit lets a call in flight finish', async (t) => {
+    const project = projectWith(t, `each('hosts', { 'a', 'b' }, { jobs = 2 }, function(host)
+      process.run { 'slow', host }
+      process.run { 'note', 'after ' .. host }
+    end)`);
+    project.install('slow', 'touch begun; until [ -e go ]; do sleep 0.05; done; note "$1"');
+    const run = step(project, 'run', 'r.lua');
+    const waiting = [];
+    for (let calls = 0; calls < 2; ) {
+      const prompt = await run.expect('your choice:');
+      const host = /next call in hosts\/(.):\s+slow \1/.exec(prompt)?.[1];
+      if (host) calls = waiting.push(host);
+      if (calls === 2) await waitUntil(() => project.exists('begun'));
+      run.press(host ? ['t', 'q'][calls - 1] : 'y', 'Enter');
+    }
+    await run.expect(`stopping when the calls in hosts/${waiting[0]} have finished`);
+    project.write('go', '');
+    await run.exits(130);
+    assert.deepEqual(project.lines('effects'), [waiting[0]]);
+    const resumed = await project.runbook('resume');
+    assert.equal(resumed.code, 0, resumed.output);
+    assert.deepEqual(project.lines('effects').sort(), ['a', 'after a', 'after b', 'b']);
+  });
+
+  test('secrets are masked; the calls of a called recipe and of finally prompt', async (t) => {
+    const project = projectWith(t, `
+      local p = recipe { params = { token = param.secret { env = 'TOKEN' } } }
+      finally(function() process.run { 'note', 'tidy' } end)
+      step('save', function() fs.write('key-' .. p.token, 'x') end)
+      run_recipe('child')`, { TOKEN: 'hunter2-hunter2' });
+    project.write('child.lua', `step('inner', function() require('process').run { 'note', 'child' } end)`);
+    let run = step(project, 'run', 'r.lua');
+    await run.answer(/next: save/, 'y');
+    assert.doesNotMatch(await run.answer(/write .*key-/, 'y'), /hunter2|rbsecret/);
+    await run.answer(/next: child\/inner/, 'y');
+    await run.answer(/next call in child\/inner:\s+note child/, 'y');
+    await run.answer(/next call in finally\/1:\s+note tidy/, 'q');
+    await run.exits(130);
+    run = step(project, 'resume');
+    await run.answer(/note tidy/, 'y');
+    await run.exits(0);
+    assert.deepEqual(project.lines('effects'), ['child', 'tidy']);
+  });
+
+  test('--until treats a tolerated item as finished', async (t) => {
+    const project = projectWith(t, `
+      each('hosts', { 'a', 'b', 'c' }, { max_failures = 1 }, function(host)
+        if host == 'b' then fail 'down' end
+      end)
+      gate('go')
+      step('later', function() process.run { 'note', 'later' } end)`);
+    assert.equal((await project.runbook('run', 'r.lua')).code, 10);
+    const { output } = await project.runbook('resume', '--until', 'hosts/b', '--approve', 'go');
+    assert.match(output, /stopped after hosts\/b/);
+    assert.deepEqual(project.lines('effects'), []);
+  });
+});

@@ -1,0 +1,51 @@
+// Runs runbook in a tmux terminal, and answers its prompts.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { runbook, waitUntil } from '../conformance/project.mjs';
+
+export class TerminalRun {
+  static #count = 0;
+  #seen = 0;
+
+  /** Starts `runbook ARGS` in the project. Plain output keeps the answered prompts on the screen. */
+  constructor(project, args, output = 'plain') {
+    const socket = project.path(`tmux${TerminalRun.#count++}`);
+    const options = { cwd: project.root, env: project.env, encoding: 'utf8' };
+    this.tmux = (...words) => execFileSync('tmux', ['-S', socket, '-f', '/dev/null', ...words], options);
+    const script = 'trap : INT; "$@"; echo "exit $?."; exec sleep 600';
+    this.tmux('new-session', '-d', '-x', '120', '-y', '300', 'sh', '-c', script, 'sh', runbook, ...args, '-o', output);
+    project.defer(() => this.tmux('kill-server'));
+  }
+
+  get screen() {
+    return this.tmux('capture-pane', '-p', '-J');
+  }
+
+  /** Waits for `text` after the previously expected text. Returns the screen between the two. */
+  async expect(text) {
+    const found = await waitUntil(() => this.screen.includes(text, this.#seen), 30);
+    const screen = this.screen;
+    assert.ok(found, `"${text}" did not appear:\n${screen.trimEnd()}`);
+    const start = this.#seen;
+    this.#seen = screen.indexOf(text, start) + text.length;
+    return screen.slice(start, this.#seen);
+  }
+
+  /** Sends keys by their tmux names. */
+  press(...keys) {
+    this.tmux('send-keys', ...keys);
+  }
+
+  /** Waits for the next prompt, checks that it matches `pattern`, and types a line. Returns the prompt. */
+  async answer(pattern, line) {
+    const prompt = await this.expect('your choice:');
+    assert.match(prompt, pattern);
+    this.press(line, 'Enter');
+    return prompt;
+  }
+
+  /** Waits for the program's end, and checks its exit code and that it did not prompt again. */
+  async exits(code) {
+    assert.doesNotMatch(await this.expect(`exit ${code}.`), /your choice:/);
+  }
+}
