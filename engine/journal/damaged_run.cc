@@ -25,7 +25,7 @@ std::optional<RunState> read_intact_run_state(Store& store, std::string_view run
   try {
     return read_run_state(store, run);
   } catch (const Error& error) {
-    if (error.code != Code::journal_corrupt) {
+    if (error.code != Code::journal_corrupt && error.code != Code::run_not_found) {
       throw;
     }
     return std::nullopt;
@@ -34,14 +34,21 @@ std::optional<RunState> read_intact_run_state(Store& store, std::string_view run
 
 std::string recorded_root(Store& store, std::string_view run) {
   std::string root;
-  store.read_events(run, 0, [&root](const StoredEvent& event) {
+  const auto read_root = [&root](const StoredEvent& event) {
     if (event.sequence == 1) {
       const Json created = Json::parse(event.payload, nullptr, false);
       if (created.is_object() && created.value("root", Json()).is_string()) {
         root = created.at("root").get<std::string>();
       }
     }
-  });
+  };
+  try {
+    store.read_events(run, 0, read_root);
+  } catch (const Error& error) {
+    if (error.code != Code::run_not_found) {  // it may have been pruned since it was listed
+      throw;
+    }
+  }
   return root;
 }
 

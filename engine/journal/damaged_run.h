@@ -10,8 +10,8 @@
 
 namespace runbook {
 
-/// Returns the state of a run, or nullopt if its journal is damaged. Otherwise throws as
-/// read_run_state().
+/// Returns the state of a run, or nullopt if its journal is damaged or was just pruned. Otherwise
+/// throws as read_run_state().
 std::optional<RunState> read_intact_run_state(Store& store, std::string_view run);
 
 /// Returns the project root that the run's first event records, without checking the journal.

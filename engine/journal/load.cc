@@ -166,9 +166,7 @@ void load_long_run(Store& store, const RunRow& row, bool driving, LoadedRun& loa
   }
 }
 
-}  // namespace
-
-LoadedRun load_run(Store& store, std::string_view run, bool driving) {
+LoadedRun load_checked_run(Store& store, std::string_view run, bool driving) {
   const std::optional<RunRow> row = store.find_run(run);
   if (!row) {
     throw Error(Code::run_not_found, fmt::format("there is no run {}", run));
@@ -190,6 +188,19 @@ LoadedRun load_run(Store& store, std::string_view run, bool driving) {
     damaged(run, loaded.head, "the hash chain does not match the run's recorded head hash");
   }
   return loaded;
+}
+
+}  // namespace
+
+LoadedRun load_run(Store& store, std::string_view run, bool driving) {
+  try {
+    return load_checked_run(store, run, driving);
+  } catch (const Error& error) {
+    if (error.code == Code::journal_corrupt && !store.find_run(run)) {  // while it was being read
+      throw Error(Code::run_not_found, fmt::format("run {} was removed by runbook prune", run));
+    }
+    throw;
+  }
 }
 
 void link_events(Append& append, Sequence head, const Digest& head_hash) {

@@ -11,5 +11,6 @@ add_custom_command(OUTPUT ${empty} COMMAND write_empty_database ${empty} DEPENDS
 runbook_embed(new_store_source new_store_files ${CMAKE_CURRENT_BINARY_DIR} ${empty})
 
 runbook_library(runbook_store HOT
-  SOURCES store.cc sqlite_shared.cc sqlite_store.cc store_files.cc memory_store.cc ${new_store_source}
+  SOURCES store.cc sqlite_shared.cc sqlite_store.cc sqlite_pruner.cc store_files.cc memory_store.cc
+    ${new_store_source}
   LINK runbook_sqlite)

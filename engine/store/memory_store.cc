@@ -60,6 +60,13 @@ class MemoryStore final : public Store {
     return rows;
   }
 
+  std::vector<RunRow> runs_once_for(std::string_view value) override {
+    std::vector<RunRow> rows = newest_first();
+    std::erase_if(rows,
+                  [value](const RunRow& row) { return value.empty() || row.once_for != value; });
+    return rows;
+  }
+
   std::optional<RunRow> admit_run(const RunRow& row,
                                   const std::function<bool(const RunRow&)>& keeps_out) override {
     for (const RunRow& other : newest_first()) {
@@ -70,6 +77,7 @@ class MemoryStore final : public Store {
     if (Run* run = find(row.id)) {
       run->row.name = row.name;
       run->row.lock = row.lock;
+      run->row.child_locks = row.child_locks;
     } else {
       create_run(row);
     }

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <thread>
 
@@ -52,6 +53,28 @@ std::string readable_name(const std::string& path) {
                                              : std::string(1, c);
   }
   return name + "?immutable=1";
+}
+
+struct DatabaseHeader {
+  std::int64_t size = 0;            ///< in bytes
+  std::uint32_t schema_cookie = 0;  ///< changed by every VACUUM
+};
+
+/// Reads the header in the file itself, not the one in the WAL; nullopt if it is incomplete.
+std::optional<DatabaseHeader> read_database_header(sqlite3_file* file) {
+  std::array<std::uint8_t, 44> bytes{};
+  if (file->pMethods->xRead(file, bytes.data(), static_cast<int>(bytes.size()), 0) != SQLITE_OK) {
+    return std::nullopt;
+  }
+  const auto big_endian = [&bytes](std::size_t offset, std::size_t count) {
+    std::uint32_t value = 0;
+    for (std::size_t index = offset; index < offset + count; ++index) {
+      value = value << 8U | bytes.at(index);
+    }
+    return value;
+  };
+  const std::int64_t page_size = big_endian(16, 2) == 1 ? 65'536 : big_endian(16, 2);
+  return DatabaseHeader{page_size * big_endian(28, 4), big_endian(40, 4)};
 }
 
 }  // namespace
@@ -195,14 +218,35 @@ void Database::check_place() {
   if (result != SQLITE_OK) {
     fail(result);
   }
-  if (moved != 0 || size < size_) {
+  if (moved == 0 && size == size_) {
+    return;
+  }
+  const std::optional<DatabaseHeader> header = read_database_header(file);
+  const bool was_vacuumed = header && header->schema_cookie != schema_cookie_;
+  if (moved != 0 || (size < size_ && !was_vacuumed)) {
     throw Error(Code::journal_unwritable,
                 fmt::format("{} was {} while it was in use", path_,
                             moved != 0 ? "deleted or replaced" : "truncated"),
                 "the record of this run is lost; check what the run has already done before you "
                 "start the recipe again");
   }
-  size_ = size;
+  // A checkpoint writes the new header first, and truncates the file last.
+  size_ = header ? std::min<std::int64_t>(size, header->size) : size;
+  schema_cookie_ = header ? header->schema_cookie : 0;
+}
+
+void Database::vacuum() {
+  check_place();
+  writing_ = true;
+  try {
+    execute("VACUUM");
+  } catch (const Error&) {
+    writing_ = false;
+    throw;
+  }
+  writing_ = false;
+  checkpoint();
+  execute("PRAGMA journal_size_limit = 0");
 }
 
 void Database::fail(int result) {

@@ -97,6 +97,9 @@ class Database {
   const std::string& path() const { return path_; }
   /// Leaves the WAL in place at close, so that the store opens on a full disk later.
   void keep_wal();
+  /// Rewrites the file without unused pages. Unless another connection is reading, the file shrinks
+  /// at once and the next commit truncates the WAL. Throws Error(journal_unwritable).
+  void vacuum();
 
   /// Throws the Error that a result code of SQLite stands for.
   [[noreturn]] void fail(int result);
@@ -111,7 +114,7 @@ class Database {
   /// Sleeps a moment while another connection keeps SQLite waiting; returns 0 to give up, else 1.
   static int wait(void* database, int waited);
   /// Throws Error(journal_unwritable) if the open file is no longer the one at its path, or has
-  /// lost some of its end: SQLite would go on writing where nobody finds it.
+  /// lost some of its end other than by vacuum(): SQLite would go on writing where nobody finds it.
   void check_place();
   sqlite3_stmt* prepared(const char* sql);  ///< from the cache, or made now
   void bind(sqlite3_stmt* statement, int index, std::int64_t value);
@@ -138,7 +141,8 @@ class Database {
   int wal_pages_ = 0;
   int wal_thousands_ = 0;  ///< of pages, at the last commit
   bool writing_ = false;
-  std::int64_t size_ = 0;  ///< of the file, when it was looked at last
+  std::int64_t size_ = 0;            ///< of the file, when it was looked at last
+  std::uint32_t schema_cookie_ = 0;  ///< in the file's header when its size last changed
   std::unordered_map<const void*, sqlite3_stmt*> statements_;
 };
 

@@ -140,6 +140,18 @@ CREATE TABLE nonce (
 CREATE UNIQUE INDEX nonce_by_account ON nonce (account, nonce, run, call);
 )sql";
 
+// The defaults let an older runbook finish the session that it is executing.
+const char* const kToFormat3 = R"sql(
+ALTER TABLE run ADD COLUMN child_locks TEXT NOT NULL DEFAULT '[]';
+ALTER TABLE run ADD COLUMN once_for TEXT NOT NULL DEFAULT '';
+CREATE TABLE pruned (
+  number INTEGER PRIMARY KEY, id TEXT NOT NULL, recipe TEXT NOT NULL, created INTEGER NOT NULL,
+  updated INTEGER NOT NULL, state INTEGER NOT NULL, exit INTEGER NOT NULL, once_for TEXT NOT NULL,
+  origin TEXT NOT NULL, time INTEGER NOT NULL, stage INTEGER NOT NULL);
+CREATE INDEX pruned_by_id ON pruned (id);
+PRAGMA user_version = 3;
+)sql";
+
 void migrate_schema(Database& database) {
   Transaction transaction(database);
   if (format_of(database) == 1) {
@@ -154,6 +166,9 @@ void migrate_schema(Database& database) {
     }
     give_up_intents(database);
     database.execute("PRAGMA user_version = 2");
+  }
+  if (format_of(database) == 2) {
+    database.execute(kToFormat3);
   }
   transaction.commit();
 }

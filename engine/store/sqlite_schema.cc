@@ -1,7 +1,11 @@
-// state.db, format 2 (PRAGMA user_version). Column names and meanings are frozen; a later format
+// state.db, format 3 (PRAGMA user_version). Column names and meanings are frozen; a later format
 // adds its step to sqlite_migration.cc, and keeps reading the older ones.
 //
 //   run      one row a run; head and head_hash: sequence and chain hash of its last event
+//            child_locks: a JSON array of names
+//   pruned   runs that were removed, at `time`; kept for 30 days, or permanently if they have a
+//            once_for. origin: then the part of run.created that says whose value it is.
+//            stage: 0 rows deleted, 1 unused blobs deleted, 2 file compacted
 //   event    id = run.number * 2^40 + sequence, so that an append goes to the end of one B-tree
 //            without an index of its own; type, state, kind: frozen numbers of journal/event.h
 //   intent   calls without a recorded end whose intent names a resource
@@ -23,7 +27,7 @@
 namespace runbook {
 namespace {
 
-constexpr std::int64_t kFormat = 2;
+constexpr std::int64_t kFormat = 3;
 constexpr std::int64_t kApplication = 0x726e626b;  // "rnbk", tells file(1) and us whose it is
 
 constexpr const char* kSchema = R"sql(
@@ -53,7 +57,6 @@ CREATE VIEW journal AS
          attempt, body, link, step, payload
   FROM event JOIN run ON run.number = event.id >> 40;
 PRAGMA application_id = 0x726e626b;
-PRAGMA user_version = 2;
 )sql";
 
 std::int64_t number(Database& database, const char* sql) {
@@ -70,8 +73,8 @@ SchemaState check_schema(Database& database) {
   if (format == kFormat && application == kApplication) {
     return SchemaState::current;
   }
-  if (format == 1 && application == kApplication) {
-    return SchemaState::old;
+  if ((format == 1 || format == 2) && application == kApplication) {
+    return format == 1 ? SchemaState::format_1 : SchemaState::format_2;
   }
   if (format > kFormat && application == kApplication) {
     throw Error(Code::store_too_new,
@@ -93,6 +96,7 @@ void create_schema(Database& database) {
   if (number(database, "PRAGMA user_version") == 0) {
     database.execute(kSchema);
     database.execute(kNonceTable);
+    database.execute(kToFormat3);
   }
   transaction.commit();
 }
@@ -101,6 +105,7 @@ std::string empty_database() {
   Database database(":memory:", Database::Access::read_write, nullptr);
   database.execute(kSchema);
   database.execute(kNonceTable);
+  database.execute(kToFormat3);
   std::string bytes = database.serialize();
   // The format's "file format write version" and "read version": 2 stands for WAL.
   constexpr std::size_t kWriteVersion = 18;

@@ -1,5 +1,5 @@
 #pragma once
-// The tables of state.db, format 2, and the rule for other formats.
+// The tables of state.db, format 3, and the rule for other formats.
 
 #include <string>
 
@@ -7,9 +7,9 @@
 
 namespace runbook {
 
-enum class SchemaState { current, old, empty };
+enum class SchemaState { current, format_1, format_2, empty };
 
-/// Returns whether the database has our tables, those of format 1, or nothing yet. Throws
+/// Returns whether the database has our tables, those of an older format, or nothing yet. Throws
 /// Error(store_too_new) for a newer format, Error(store_unreadable) for a database of another
 /// program.
 SchemaState check_schema(Database& database);

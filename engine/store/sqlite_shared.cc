@@ -45,12 +45,13 @@ bool SqliteShared::prepare(OpenMode mode) {
   if (found == SchemaState::empty && mode == OpenMode::read_only) {
     return false;
   }
-  is_old_ = found == SchemaState::old && mode == OpenMode::read_only;
+  is_old_ = found == SchemaState::format_1 && mode == OpenMode::read_only;
+  has_format_3_ = found == SchemaState::current || mode != OpenMode::read_only;
   if (found == SchemaState::empty) {
     create_schema(database_);
   } else if (mode != OpenMode::read_only) {
     database_.execute("PRAGMA journal_mode = WAL");  // one restored from a dump is not
-    if (found == SchemaState::old) {
+    if (found != SchemaState::current) {
       migrate_schema(database_);
     }
   }

@@ -10,8 +10,8 @@ class SqliteShared : public Store {
  public:
   SqliteShared(std::string path, Database::Access access, const char* vfs);
 
-  /// Comes first: checks the format, and makes the tables if there are none, or brings format 1 to
-  /// format 2. A store that is only read stays as it is; without tables it cannot be used, and this
+  /// Comes first: checks the format, and makes the tables if there are none, or migrates an older
+  /// format. A store that is only read stays as it is; without tables it cannot be used, and this
   /// returns false. Throws as check_schema(), create_schema() and migrate_schema() do.
   bool prepare(OpenMode mode);
 
@@ -39,6 +39,7 @@ class SqliteShared : public Store {
   void change_shared(const Append& append);
 
   Database database_;
+  bool has_format_3_ = true;  ///< false for an older store that is only read
 
  private:
   void insert_nonce(const SignedNonce& nonce);  ///< keep_nonce(), inside a transaction

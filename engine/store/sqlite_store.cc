@@ -4,12 +4,14 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <cstring>
 #include <utility>
 
 #include "engine/base/error.h"
 #include "engine/base/file.h"
 #include "engine/base/file_lock.h"
+#include "engine/base/json.h"
 #include "engine/base/network_filesystem.h"
 #include "engine/base/shown_text.h"
 #include "engine/store/memory_store.h"
@@ -21,15 +23,36 @@ namespace {
 
 constexpr int kSequenceBits = 40;
 
-constexpr const char* kListRuns =
-    "SELECT id, recipe, name, created, updated, state, exit, head, head_hash, lock FROM run"
-    " WHERE head > 0 ORDER BY created DESC, number DESC";
-constexpr const char* kAllRuns =
-    "SELECT id, recipe, name, created, updated, state, exit, head, head_hash, lock FROM run"
-    " ORDER BY created DESC, number DESC";
-constexpr const char* kFindRun =
-    "SELECT id, recipe, name, created, updated, state, exit, head, head_hash, lock FROM run"
-    " WHERE id = ?1";
+/// A query for rows of runs. Formats 1 and 2 lack the last two columns.
+struct RunQuery {
+  explicit RunQuery(std::string_view clauses)
+      : current(select("child_locks, once_for", clauses)), older(select("'[]', ''", clauses)) {}
+  static std::string select(std::string_view last_columns, std::string_view clauses) {
+    return fmt::format(
+        "SELECT id, recipe, name, created, updated, state, exit, head, head_hash, lock, {} FROM "
+        "run {}",
+        last_columns, clauses);
+  }
+  std::string current, older;
+};
+
+constexpr const char* kRunsOnceFor =
+    "SELECT id, recipe, name, created, updated, state, exit, head, head_hash, lock, child_locks,"
+    " once_for, number FROM run WHERE once_for = ?1 UNION ALL"
+    " SELECT id, recipe, '', created, updated, state, exit, 0, zeroblob(32), '', '[]', once_for,"
+    " number FROM pruned WHERE once_for = ?1 ORDER BY created DESC, number DESC";
+
+std::vector<std::string> read_child_locks(std::string_view text, const std::string& run) {
+  if (text == "[]") {
+    return {};
+  }
+  const Json locks = Json::parse(text, nullptr, false);
+  if (!locks.is_array() ||
+      !std::all_of(locks.begin(), locks.end(), [](const Json& lock) { return lock.is_string(); })) {
+    throw Error(Code::journal_corrupt, fmt::format("run {} has an invalid list of locks", run));
+  }
+  return locks.get<std::vector<std::string>>();
+}
 
 RunRow read_run(const Rows& rows) {
   RunRow run{.id = std::string(rows.text(0)),
@@ -48,6 +71,8 @@ RunRow read_run(const Rows& rows) {
                 fmt::format("run {} has a head hash of {} bytes", run.id, hash.size()));
   }
   std::memcpy(run.head_hash.data(), hash.data(), hash.size());
+  run.child_locks = read_child_locks(rows.text(10), run.id);
+  run.once_for = rows.text(11);
   return run;
 }
 
@@ -117,29 +142,45 @@ class SqliteStore final : public SqliteShared {
 
   std::optional<RunRow> admit_run(const RunRow& row,
                                   const std::function<bool(const RunRow&)>& keeps_out) override {
+    static const RunQuery all_runs("ORDER BY created DESC, number DESC");
     Transaction transaction(database_);
-    for (RunRow& other : read_runs(kAllRuns)) {
+    // It was pruned after the caller chose it. Inserting it would execute the whole recipe again.
+    if (database_.query("SELECT 1 FROM pruned WHERE id = ?1", row.id).next()) {
+      throw Error(Code::run_not_found, fmt::format("run {} was removed by runbook prune", row.id));
+    }
+    for (RunRow& other : read_runs(database_.query(sql_of(all_runs)))) {
       if (other.id != row.id && keeps_out(other)) {
         return std::move(other);
       }
     }
     if (!insert_run(row)) {
-      database_.run("UPDATE run SET name = ?2, lock = ?3 WHERE id = ?1", row.id, row.name,
-                    row.lock);
+      database_.run("UPDATE run SET name = ?2, lock = ?3, child_locks = ?4 WHERE id = ?1", row.id,
+                    row.name, row.lock, dump_json(Json(row.child_locks)));
     }
     transaction.commit();
     return std::nullopt;
   }
 
   std::optional<RunRow> find_run(std::string_view id) override {
-    Rows rows = database_.query(kFindRun, id);
+    static const RunQuery by_id("WHERE id = ?1");
+    Rows rows = database_.query(sql_of(by_id), id);
     if (!rows.next()) {
       return std::nullopt;
     }
     return read_run(rows);
   }
 
-  std::vector<RunRow> list_runs() override { return read_runs(kListRuns); }
+  std::vector<RunRow> list_runs() override {
+    static const RunQuery with_events("WHERE head > 0 ORDER BY created DESC, number DESC");
+    return read_runs(database_.query(sql_of(with_events)));
+  }
+
+  std::vector<RunRow> runs_once_for(std::string_view value) override {
+    if (!has_format_3_ || value.empty()) {
+      return {};
+    }
+    return read_runs(database_.query(kRunsOnceFor, value));
+  }
 
   void append(const Append& append) override {
     Transaction transaction(database_);
@@ -155,8 +196,15 @@ class SqliteStore final : public SqliteShared {
 
   void read_events(std::string_view run, Sequence after,
                    const std::function<void(StoredEvent&)>& visit) override {
-    const std::int64_t number = number_of(run);
     StoredEvent event;
+    if (std::optional<std::string> origin = pruned_origin(run)) {
+      event = {.sequence = 1, .type = 1, .step = {}, .payload = std::move(*origin)};
+      if (after == 0) {
+        visit(event);
+      }
+      return;
+    }
+    const std::int64_t number = number_of(run);
     Rows rows = database_.query(
         "SELECT id, time, type, state, kind, attempt, body, link, step, payload FROM event"
         " WHERE id > ?1 AND id < ?2 ORDER BY id",
@@ -197,23 +245,37 @@ class SqliteStore final : public SqliteShared {
   }
   static std::string sha256_hex(std::string_view content) { return to_hex(sha256(content)); }
 
-  std::vector<RunRow> read_runs(const char* query) {
+  const char* sql_of(const RunQuery& query) const {
+    return (has_format_3_ ? query.current : query.older).c_str();
+  }
+
+  static std::vector<RunRow> read_runs(Rows rows) {
     std::vector<RunRow> runs;
-    Rows rows = database_.query(query);
     while (rows.next()) {
       runs.push_back(read_run(rows));
     }
     return runs;
   }
 
-  /// False if there is one with its id.
+  /// False if there is one with its id. The number of a pruned run is not used again, because
+  /// another process may have cached it.
   bool insert_run(const RunRow& row) {
     database_.run(
         "INSERT OR IGNORE INTO run (id, recipe, name, created, updated, state, exit, head,"
-        " head_hash, lock) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)",
+        " head_hash, lock, child_locks, once_for, number)"
+        " VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, 1 + max("
+        " ifnull((SELECT max(number) FROM run), 0), ifnull((SELECT max(number) FROM pruned), 0)))",
         row.id, row.recipe, row.name, row.created, row.updated, row.state, row.exit, row.head,
-        row.head_hash, row.lock);
+        row.head_hash, row.lock, dump_json(Json(row.child_locks)), row.once_for);
     return database_.changes() != 0;
+  }
+
+  std::optional<std::string> pruned_origin(std::string_view run) {
+    if (!has_format_3_) {
+      return std::nullopt;
+    }
+    Rows rows = database_.query("SELECT origin FROM pruned WHERE id = ?1 AND once_for <> ''", run);
+    return rows.next() ? std::optional(std::string(rows.text(0))) : std::nullopt;
   }
 
   // A run's number never changes; the last one asked for is remembered.

@@ -2,6 +2,8 @@
 
 #include "engine/store/store.h"
 
+#include "engine/store/pruner.h"
+#include "engine/store/sqlite_pruner.h"
 #include "engine/store/sqlite_store.h"
 #include "engine/store/store_files.h"
 
@@ -9,6 +11,10 @@ namespace runbook {
 
 std::unique_ptr<Store> open_store(const std::filesystem::path& state_folder, OpenMode mode) {
   return open_sqlite_store(state_folder, mode);
+}
+
+std::unique_ptr<Pruner> open_pruner(const std::filesystem::path& state_folder) {
+  return open_sqlite_pruner(state_folder);
 }
 
 bool has_store(const std::filesystem::path& state_folder) {

@@ -154,7 +154,8 @@ class Store {
   virtual std::vector<RunRow> list_runs() = 0;
   /// Returns the runs of all recipes with this RunRow::once_for, the newest first. Runs without an
   /// event are included. So are pruned runs, which find_run() does not find: they have only id,
-  /// recipe, created, updated, state, exit and once_for.
+  /// recipe, created, updated, state, exit and once_for, and read_events() visits one event for
+  /// them: a run.created that has only root, profile, item_limit and mocked.
   virtual std::vector<RunRow> runs_once_for(std::string_view value) = 0;
   /// Creates the run, or gives its name and locks to the one that exists, and returns nothing. If
   /// another run keeps it out, returns that one and changes nothing. `keeps_out` is asked about

@@ -20,6 +20,9 @@ class PoweredStore final : public Store {
   void create_run(const RunRow& row) override { use().create_run(row); }
   std::optional<RunRow> find_run(std::string_view id) override { return use().find_run(id); }
   std::vector<RunRow> list_runs() override { return use().list_runs(); }
+  std::vector<RunRow> runs_once_for(std::string_view value) override {
+    return use().runs_once_for(value);
+  }
   std::optional<RunRow> admit_run(const RunRow& row,
                                   const std::function<bool(const RunRow&)>& keeps_out) override {
     return use().admit_run(row, keeps_out);

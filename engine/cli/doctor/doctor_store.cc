@@ -34,8 +34,9 @@ Finding try_writing(const fs::path& folder, std::size_t runs) {
 void look_at_shared_rows(Store& store, const RunRow& row, const RunState& state,
                          std::vector<Finding>& findings) {
   const std::vector<std::string> damaged = damaged_rows(store, row.id, state);
-  if (store.find_run(row.id).value().head != state.last) {
-    return;  // it is running, and its rows are newer than `state`
+  const std::optional<RunRow> current = store.find_run(row.id);
+  if (!current || current->head != state.last) {
+    return;  // it was just pruned, or it is running and its rows are newer than `state`
   }
   for (const std::string& text : damaged) {
     findings.push_back({Is::wrong, "store", text, "restore state.db from a backup"});
@@ -65,6 +66,10 @@ void look_at_journals(Store& store, const std::vector<RunRow>& runs,
       ++whole;
       look_at_shared_rows(store, row, state, findings);
     } catch (const Error& error) {
+      if (error.code == Code::run_not_found) {  // pruned since it was listed
+        ++whole;
+        continue;
+      }
       findings.push_back(wrong("journal", error));
       if (error.code == Code::journal_corrupt &&
           static_cast<RunPhase>(row.state) == RunPhase::cancelled) {
@@ -93,12 +98,19 @@ void look_at_lock(Store& store, const fs::path& folder, const RunRow& row,
          fmt::format("child processes of run {} are still exiting ({} is waiting for them)", row.id,
                      process_text(reaper)),
          "if you resume the run, runbook first waits for these processes to exit"});
-  } else if (!row.lock.empty() && is_unfinished(row)) {
-    findings.push_back(
-        {Is::remark, "lock",
-         fmt::format("lock \"{}\" is held by run {}, which is unfinished but not running", row.lock,
-                     row.id),
-         fmt::format("runbook resume {}", row.id)});
+  } else if (is_unfinished(row)) {
+    std::vector<std::string> locks = row.child_locks;
+    std::erase(locks, row.lock);
+    if (!row.lock.empty()) {
+      locks.insert(locks.begin(), row.lock);
+    }
+    for (const std::string& lock : locks) {
+      findings.push_back(
+          {Is::remark, "lock",
+           fmt::format("lock \"{}\" is held by run {}, which is unfinished but not running", lock,
+                       row.id),
+           fmt::format("runbook resume {}", row.id)});
+    }
   }
 }
 

@@ -25,6 +25,9 @@ class FaultyStore : public Store {
   }
   std::optional<RunRow> find_run(std::string_view id) override { return store_.find_run(id); }
   std::vector<RunRow> list_runs() override { return store_.list_runs(); }
+  std::vector<RunRow> runs_once_for(std::string_view value) override {
+    return store_.runs_once_for(value);
+  }
   std::optional<RunRow> admit_run(const RunRow& row,
                                   const std::function<bool(const RunRow&)>& keeps_out) override {
     write();

@@ -131,10 +131,10 @@ TEST_CASE("A store in which nothing was ever written reads as empty", "[store]")
 TEST_CASE("A store of a newer format is refused by name", "[store]") {
   const TemporaryFolder folder;
   open_store(folder.path(), OpenMode::create);
-  run_sql(folder.path(), "PRAGMA user_version = 3");
+  run_sql(folder.path(), "PRAGMA user_version = 4");
   const Error error =
       expect_error(Code::store_too_new, [&] { open_store(folder.path(), OpenMode::read_only); });
-  CHECK_THAT(error.message, ContainsSubstring("format 3"));
+  CHECK_THAT(error.message, ContainsSubstring("format 4"));
 }
 
 TEST_CASE("A damaged event in a store of format 1 is a damaged journal", "[store]") {
@@ -142,6 +142,9 @@ TEST_CASE("A damaged event in a store of format 1 is a damaged journal", "[store
   open_store(folder.path(), OpenMode::create);
   run_sql(folder.path(), R"sql(
 DROP TABLE nonce;
+DROP TABLE pruned;
+ALTER TABLE run DROP COLUMN child_locks;
+ALTER TABLE run DROP COLUMN once_for;
 PRAGMA user_version = 1;
 INSERT INTO run VALUES (1, 'a', 'r.lua', 'r', 1, 1, 6, 0, 1, zeroblob(32), '');
 INSERT INTO event VALUES ((1 << 40) + 1, 1, 12, 0, 0, 1, 0, 0, 'pay', '');

@@ -1,0 +1,195 @@
+#include "engine/cli/commands/prune_selection.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <set>
+#include <system_error>
+#include <utility>
+
+#include "engine/base/error.h"
+#include "engine/base/file_lock.h"
+#include "engine/cli/shared/chosen_run.h"
+#include "engine/cli/shared/state_folder.h"
+#include "engine/io/loop.h"
+#include "engine/journal/damaged_run.h"
+#include "engine/journal/undo_order.h"
+#include "engine/operator/state_removal.h"
+#include "engine/service/service.h"
+
+namespace runbook {
+namespace {
+
+constexpr KeepReason kKeptUnfinished{"unfinished", "unfinished"};
+constexpr KeepReason kKeptRecent{"recent", "ended within --older"};
+constexpr KeepReason kKeptNewest{"newest", "among the newest (--keep)"};
+constexpr KeepReason kKeptSuccess{"last_success", "the last successful run of a recipe"};
+constexpr KeepReason kKeptState{"state", "wrote the current value of a state key, or removed one"};
+constexpr KeepReason kKeptOpenCall{"open_call", "a call has an unknown outcome"};
+constexpr KeepReason kKeptService{"service", "a service is still running"};
+constexpr KeepReason kKeptSuperseding{"supersedes",
+                                      "stops an older unfinished run from blocking its recipe"};
+constexpr KeepReason kKeptSecrets{"secrets", "kept secrets (--keep-secrets)"};
+constexpr KeepReason kKeptDamaged{"damaged", "damaged journal (remove with --include-damaged)"};
+
+/// For information only: files that cannot be read count as empty.
+std::uintmax_t bytes_in_directory(const std::filesystem::path& directory) {
+  std::uintmax_t bytes = 0;
+  std::error_code failed;
+  for (std::filesystem::recursive_directory_iterator entry(directory, failed), end;
+       !failed && entry != end; entry.increment(failed)) {
+    std::error_code unknown;
+    if (std::filesystem::is_regular_file(entry->symlink_status(unknown))) {
+      const std::uintmax_t size = entry->file_size(unknown);
+      bytes += unknown ? 0 : size;
+    }
+  }
+  return bytes;
+}
+
+/// Judges the runs of a store, which must be passed to it with the newest first.
+class PruneJudge {
+ public:
+  PruneJudge(Store& store, const Project& project, Clock& clock, const PrunePolicy& policy,
+             const std::vector<RunRow>& rows)
+      : store_(store), project_(project), policy_(policy), loop_(clock) {
+    for (const StateEntry& entry : store.list_state("")) {
+      state_writers_.insert(entry.run);
+    }
+    for (const OpenIntent& intent : store.open_intents("")) {
+      with_open_intents_.insert(intent.run);
+    }
+    find_superseding_runs(rows);
+  }
+
+  PruneEntry judge(const RunRow& row) {
+    PruneEntry entry{.row = row};
+    if (is_unfinished(row)) {
+      entry.kept = &kKeptUnfinished;
+      return entry;
+    }
+    const std::optional<RunState> state = read_intact_run_state(store_, row.id);
+    entry.kept = reason_in_store(row, state);
+    if (entry.kept != nullptr) {
+      return entry;
+    }
+    entry.has_undo = state && !steps_to_undo(*state).empty();
+    try {
+      inspect_directory(entry);
+    } catch (const Error& error) {
+      entry.kept = &kKeptInaccessible;
+      entry.problem = error.message;
+    }
+    return entry;
+  }
+
+ private:
+  struct Group {
+    std::size_t finished = 0;
+    bool has_success = false;
+  };
+
+  /// An unfinished run stops blocking its recipe once a newer run has ended (admission.h).
+  void find_superseding_runs(const std::vector<RunRow>& rows) {
+    std::map<std::pair<std::string, std::string>, std::string> newest_finished;
+    for (const RunRow& row : rows) {
+      const std::pair key(shares_state(project_) ? recorded_root(store_, row.id) : "", row.recipe);
+      if (!is_unfinished(row)) {
+        newest_finished.emplace(key, row.id);
+      } else if (const auto newer = newest_finished.find(key); newer != newest_finished.end()) {
+        superseding_.insert(newer->second);
+      }
+    }
+  }
+
+  const KeepReason* reason_in_group(const RunRow& row, const event::RunCreated& created) {
+    const std::string root = shares_state(project_) ? created.root : "";
+    Group& group = groups_[{row.recipe, root, created.profile.dump(), created.mocked.dump()}];
+    const bool is_success = static_cast<RunPhase>(row.state) == RunPhase::ok;
+    const bool is_last_success = is_success && !group.has_success && !is_state_removal(row);
+    group.has_success = group.has_success || is_success;
+    if (++group.finished <= policy_.keep) {
+      return &kKeptNewest;
+    }
+    return is_last_success ? &kKeptSuccess : nullptr;
+  }
+
+  const KeepReason* reason_in_store(const RunRow& row, const std::optional<RunState>& state) {
+    const KeepReason* in_group = state ? reason_in_group(row, state->created) : nullptr;
+    if (policy_.ended_before && row.updated > *policy_.ended_before) {
+      return &kKeptRecent;
+    }
+    if (in_group != nullptr) {
+      return in_group;
+    }
+    if (state_writers_.contains(row.id)) {
+      return &kKeptState;
+    }
+    if (with_open_intents_.contains(row.id) || (state && !state->open_calls.empty())) {
+      return &kKeptOpenCall;
+    }
+    if (superseding_.contains(row.id)) {
+      return &kKeptSuperseding;
+    }
+    return state || policy_.include_damaged ? nullptr : &kKeptDamaged;
+  }
+
+  bool has_live_service(const std::filesystem::path& directory, const std::string& run) {
+    Services services(loop_, directory, run);
+    return std::ranges::any_of(services.names(), [&services](const std::string& name) {
+      const ServiceStatus status = services.status(name);
+      return status.running || status.supervised;
+    });
+  }
+
+  void inspect_directory(PruneEntry& entry) {
+    const std::filesystem::path directory = run_folder(project_, entry.row.id);
+    std::error_code hidden;
+    const auto secrets = std::filesystem::status(directory / "secrets.json", hidden);
+    if (!std::filesystem::status_known(secrets)) {
+      throw Error(Code::file_unreadable,
+                  fmt::format("cannot access {}: {}", directory.string(), hidden.message()));
+    }
+    entry.has_secrets = std::filesystem::exists(secrets);
+    if (store_.driver_of(entry.row.id).pid != 0 ||
+        FileLock::holder_pid(directory / "children.lock") != 0) {
+      entry.kept = &kKeptInUse;
+    } else if (has_live_service(directory, entry.row.id)) {
+      entry.kept = &kKeptService;
+    } else if (entry.has_secrets && policy_.keep_secrets) {
+      entry.kept = &kKeptSecrets;
+    } else {
+      entry.bytes = bytes_in_directory(directory);
+    }
+  }
+
+  Store& store_;
+  const Project& project_;
+  const PrunePolicy& policy_;
+  Loop loop_;
+  std::set<std::string> state_writers_, with_open_intents_, superseding_;
+  std::map<std::vector<std::string>, Group> groups_;
+};
+
+}  // namespace
+
+std::vector<PruneEntry> select_runs_to_prune(Store& store, const Project& project, Clock& clock,
+                                             const PrunePolicy& policy) {
+  // Listed before the shared rows are read, so that those include everything these runs wrote.
+  const std::vector<RunRow> rows = store.list_runs();
+  PruneJudge judge(store, project, clock, policy, rows);
+  std::vector<PruneEntry> entries;
+  for (const RunRow& row : rows) {
+    if (policy.recipe.empty() || is_of_recipe(project, row, policy.recipe)) {
+      entries.push_back(judge.judge(row));
+    }
+  }
+  if (entries.empty() && !policy.recipe.empty()) {
+    throw Error(Code::run_not_found, fmt::format("no runs found for recipe \"{}\"", policy.recipe));
+  }
+  return entries;
+}
+
+}  // namespace runbook
