@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { Readable } from 'node:stream';
 import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { runbook, waitUntil } from '../conformance/project.mjs';
 import { CUT, DownloadProject, FILE, OTHER, PART, VERIFIED, send, sha256 } from './download_project.mjs';
 
@@ -189,6 +190,30 @@ describe('http.download', { concurrency: 3 }, () => {
     setTimeout(() => run.child.kill('SIGINT'), 200);
     assert.ok(await waitUntil(() => run.hasEnded, 15));
     assert.equal((await run.ended).code, 130, run.output);
+  });
+
+  test('a slow disk pauses the transfer, and is not a stall', async (t) => {
+    const project = new DownloadProject(t);
+    const rest = Buffer.alloc(32 << 20, OTHER);
+    let held;
+    const url = await project.listen((q, r) => (held = r).write(FILE.subarray(0, CUT)));
+    await project.sh('mkfifo one two');
+    // Reading the two pipes occupies both threads that write to the disk.
+    project.recipe(`each('work', { 'get', 'one', 'two' }, { jobs = 3 }, function(name)
+      if name == 'get' then return http.download { '${url}', 'file', stall_timeout = '2s' } end
+      http.get('${await project.listen((q, r) => waitUntil(() => project.exists('go')).then(() => r.end()))}')
+      fs.read(name)
+    end)`);
+    const run = await project.startUntilCut();
+    project.write('go', '');
+    const pipes = await Promise.all(['one', 'two'].map((name) => fs.promises.open(project.path(name), 'w')));
+    held.end(rest);
+    await sleep(2500);
+    const wasHeldBack = !held.writableFinished;
+    await Promise.all(pipes.map((pipe) => pipe.close()));
+    assert.equal((await run.ended).code, 0, run.output);
+    assert.ok(wasHeldBack);
+    project.assertFile(Buffer.concat([FILE.subarray(0, CUT), rest]));
   });
 
   test('memory does not grow with the file', async (t) => {
