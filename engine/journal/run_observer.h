@@ -1,6 +1,7 @@
 #pragma once
 // What is told of a run while a session drives it. Views draw it, tests look at it.
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -9,6 +10,7 @@
 #include "engine/base/error.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/io/loop.h"
+#include "engine/journal/progress.h"
 #include "engine/journal/run_state.h"
 
 namespace runbook {
@@ -29,13 +31,20 @@ struct KeptSteps {
   std::vector<std::string> open = {};  ///< calls whose end is not recorded
 };
 
+/// A loop or download that has not ended. The counts are those of WorkProgress.
+struct ActiveWork {
+  std::string path;
+  std::uint64_t id = 0;  ///< from 1; distinguishes it from earlier work at the same path
+  WorkProgress::Unit unit = WorkProgress::Unit::items;
+  std::uint64_t done = 0, total = 0, failed = 0, kept = 0;
+};
+
 /// A question for whoever sits at the terminal.
 struct Prompt {
   struct Choice {
     char key;
     std::string word;     ///< "[a]pprove"
     std::string meaning;  ///< what it does, one line; may be empty
-    char also = '\0';     ///< another key for it
   };
   std::string step;                ///< whose question it is; empty: the run's
   std::vector<std::string> lines;  ///< shown above it
@@ -72,6 +81,12 @@ class RunObserver {
   virtual void tick(Timestamp /*now*/) {}
   /// Learns that a child gets the terminal to itself (true), or has given it back.
   virtual void lend_terminal(bool /*lent*/) {}
+
+  /// Returns whether progress() is wanted.
+  virtual bool shows_progress() const { return false; }
+  /// Receives all work that was active at `now`, after the events that its counts include. Called
+  /// every 100 ms if is_live(), otherwise every second.
+  virtual void progress(const std::vector<ActiveWork>& /*active*/, Timestamp /*now*/) {}
 
   /// Returns whether there is somebody to ask.
   virtual bool can_ask() const { return false; }

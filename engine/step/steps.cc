@@ -11,7 +11,6 @@
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/journal/open_call.h"
-#include "engine/step/deadline.h"
 #include "engine/step/dry_run.h"
 #include "engine/step/examination.h"
 #include "engine/step/recorded_ends.h"
@@ -81,9 +80,9 @@ Task<AttemptEnd> AttemptRunner::run_once() {
               .cancel = outer.cancel->child(),
               .mode = Mode::act,
               .situation = outer.situation};
-  std::optional<Deadline> deadline;
+  std::optional<WaitingSteps::Timeout> deadline;
   if (spec.options.timeout) {
-    deadline.emplace(session.loop, *spec.options.timeout, scope.cancel);
+    deadline.emplace(session.waiting, session.loop, path, *spec.options.timeout, scope.cancel);
   }
   Json result;
   std::exception_ptr thrown;

@@ -28,7 +28,7 @@ ShownPrompt shown_prompt(const Prompt& prompt) {
     }
   }
   if (shown.ask.empty()) {
-    shown.ask = "press Enter after your choice";
+    shown.ask = "type a key for your choice";
   }
   shown.ask += prompt.secret ? " (input is hidden): " : ": ";
   return shown;
@@ -100,15 +100,45 @@ std::string letters_line(const Prompt& prompt, const std::string& wrong) {
                      wrong.empty() ? "Enter" : one_line(wrong, kLongestShown), letters);
 }
 
-/// Reads whole lines. If one key were enough, "abort" would approve a gate, and the rest of a word
-/// would answer the next prompt.
-Task<std::optional<std::string>> read_choice(TerminalInput& input, const Prompt& prompt,
-                                             OpenPrompt& open, CancelPtr cancel) {
-  const std::function<void(const std::string&)> changed = [&open](const std::string& text) {
+Task<void> cancel_after_pause(Loop& loop, CancelPtr reading, CancelPtr next_key) {
+  constexpr std::chrono::milliseconds kPause{750};
+  try {
+    co_await loop.sleep(kPause, next_key);
+  } catch (const Cancelled&) {
+    co_return;
+  }
+  reading->request(CancelReason::timeout);
+}
+
+/// Reads a line, or a single key that no other key follows. If the first key counted at once,
+/// "abort" would approve a gate, and the rest of the word would answer the next prompt.
+Task<std::optional<std::string>> read_key_or_word(Loop& loop, TerminalInput& input,
+                                                  OpenPrompt& open, CancelPtr cancel) {
+  const CancelPtr reading = cancel ? cancel->child() : Cancel::root();
+  CancelPtr next_key = Cancel::root();
+  std::string typed;
+  const std::function<void(const std::string&)> changed = [&](const std::string& text) {
+    typed = text;
     open.type(text);
+    std::exchange(next_key, Cancel::root())->request(CancelReason::stop);
+    if (text.size() == 1) {
+      loop.spawn(cancel_after_pause(loop, reading, next_key));
+    }
   };
+  try {
+    co_return co_await input.line(changed, reading);
+  } catch (const Cancelled&) {
+    if (cancel && cancel->requested()) {
+      throw;
+    }
+  }
+  co_return typed;
+}
+
+Task<std::optional<std::string>> read_choice(Loop& loop, TerminalInput& input, const Prompt& prompt,
+                                             OpenPrompt& open, CancelPtr cancel) {
   for (;;) {
-    const std::optional<std::string> typed = co_await input.line(changed, cancel);
+    const std::optional<std::string> typed = co_await read_key_or_word(loop, input, open, cancel);
     if (!typed) {
       co_return std::nullopt;
     }
@@ -136,7 +166,7 @@ Task<std::optional<std::string>> View::ask(Loop& loop, Prompt prompt, CancelPtr 
     TerminalInput input(loop);
     OpenPrompt open(*this, *asking, prompt);
     if (!prompt.choices.empty()) {
-      co_return co_await read_choice(input, prompt, open, cancel);
+      co_return co_await read_choice(loop, input, prompt, open, cancel);
     }
     std::function<void(const std::string&)> changed = [&open, &prompt](const std::string& text) {
       open.type(prompt.secret ? std::string() : text);

@@ -187,6 +187,7 @@ int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
   } catch (const Error& error) {
     refused = error;
   }
+  std::shared_ptr<ShownCall> enclosing = effects.prompts().track(L, primitive, options);
   const bool is_real = host.answers != nullptr && is_in_real_body(L);
   const CallAnswers* answers = is_real ? nullptr : host.answers;
   const bool is_answered = answers != nullptr && answers->answers(primitive.name);
@@ -216,6 +217,7 @@ int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
     });
   }
   Caller caller{.handles_error = handles_error(L, scheduler.scope()), .is_real = is_real};
+  caller.enclosing = std::move(enclosing);
   if (session.dry_run != nullptr) {
     caller.is_executed = is_in_executed_body(L);
     caller.site = where(L);

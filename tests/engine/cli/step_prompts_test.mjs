@@ -75,11 +75,12 @@ describe('prompts', { concurrency: 3 }, () => {
     await run.expect('your choice:');
     for (const key of ['d', 'e', 'n', 'y', 'Enter']) {
       run.press(key);
-      await sleep(150);
+      await sleep(50);
     }
     await run.expect('reason (optional):');
     run.press('Enter');
-    await run.answer(/second is waiting/, 'x');
+    assert.match(await run.expect('your choice:'), /second is waiting/);
+    run.press('x'); // a single key needs no Enter
     await run.exits(10);
   });
 
@@ -125,6 +126,37 @@ describe('prompts', { concurrency: 3 }, () => {
     await run.answer(/note tidy/, 'y');
     await run.exits(0);
     assert.deepEqual(project.lines('effects'), ['child', 'tidy']);
+  });
+
+  test('time at a prompt does not count toward a timeout, but the time after it does', async (t) => {
+    const project = projectWith(t, `step('outer', { timeout = '2s' }, function()
+      step('inner', { timeout = '2s' }, function() process.run { 'note', 'one' } end)
+      process.run { 'sleep', '60', reads = true }
+    end)`);
+    const run = step(project, 'run', 'r.lua');
+    await run.answer(/next: outer/, 'y');
+    await run.answer(/next: outer\/inner/, 'y');
+    await run.expect('your choice:');
+    await sleep(2500);
+    run.press('y', 'Enter');
+    await run.expect('outer did not finish within 2s');
+    assert.deepEqual(project.lines('effects'), ['one']);
+  });
+
+  test('a function in Lua prompts once for each call, under its own name', async (t) => {
+    const project = projectWith(t, `local git = require 'git'
+      step('tag', function()
+        git.run { 'tag', 'v1' }
+        git.run { 'tag', 'v2' }
+        process.run { 'note', 'tagged' }
+      end)`);
+    await project.sh('git init -q; git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m first');
+    const run = step(project, 'run', 'r.lua');
+    await run.answer(/next: tag/, 'y');
+    await run.answer(/git\.run .*"v1"/, 'y');
+    await run.answer(/git\.run .*"v2"/, 'y');
+    await run.answer(/note tagged/, 'y');
+    await run.exits(0);
   });
 
   test('--until treats a tolerated item as finished', async (t) => {

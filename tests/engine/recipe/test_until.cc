@@ -111,9 +111,9 @@ TEST_CASE("a group that the run ends with is found by --until") {
   CHECK(run.session().exit == 0);
 }
 
-TEST_CASE("what --step asks is withdrawn when the time of the step around it is over") {
+TEST_CASE("time at a prompt of --step does not count toward the timeout of the enclosing step") {
   AskedRun run(R"(
-step('outer', { timeout = '50ms' }, function()
+step('outer', { timeout = '1s' }, function()
   step('asked', function() end)
 end)
 )");
@@ -122,16 +122,16 @@ end)
   run.person = [&](Loop& loop, Prompt prompt,
                    CancelPtr cancel) -> Task<std::optional<std::string>> {
     if (prompt.step == "outer/asked") {
-      co_await loop.sleep(std::chrono::seconds(20), cancel);
+      co_await loop.sleep(std::chrono::milliseconds(1200), cancel);
       left = true;
     }
     std::optional<std::string> yes = "y";
     co_return yes;
   };
-  CHECK(run.session().exit == 1);
+  CHECK(run.session().exit == 0);
   CHECK(run.prompts.size() == 2);
-  CHECK_FALSE(left);
-  CHECK(run.state_of("outer/asked").empty());
+  CHECK(left);
+  CHECK(run.state_of("outer/asked") == "ok");
 }
 
 }  // namespace
