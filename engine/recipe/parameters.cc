@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <variant>
 
 #include <boost/algorithm/string/case_conv.hpp>
@@ -13,8 +14,11 @@
 #include "engine/base/text_file.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/parameter_files.h"
+#include "engine/recipe/parameter_messages.h"
 #include "engine/recipe/parameter_value.h"
 #include "engine/recipe/path_parameters.h"
+#include "engine/recipe/profile.h"
+#include "engine/recipe/profile_parameters.h"
 
 namespace runbook {
 namespace {
@@ -47,6 +51,9 @@ class Check {
     }
     for (std::size_t i = 0; i < given_.arguments.size(); ++i) {
       take_argument(given_.arguments[i], i + 1);
+    }
+    if (given_.profile != nullptr && !is_incomplete_) {
+      take_profile(*given_.profile);
     }
     for (const auto& [file, names] : unknown_) {
       judge_unknown(file, names);
@@ -150,6 +157,30 @@ class Check {
     take(argument.substr(0, equals), {argument.substr(equals + 1), "-p"});
   }
 
+  /// Comes after -P and -p, so that a secret's command runs only if its value is used.
+  void take_profile(Profile& profile) {
+    if (!given_.is_resume) {
+      for (const auto& [name, problem] : unknown_in_profile(profile, declared_, checked_.notices)) {
+        add_problem(name, problem);
+      }
+    }
+    for (const Parameter& parameter : declared_) {
+      const std::string& name = parameter.name;
+      if (parameter.fixed || explicit_.contains(name) || given_.frozen.contains(name) ||
+          !is_in_profile(profile, name)) {
+        continue;
+      }
+      if (const std::string problem = misplaced_in_profile(profile, parameter); !problem.empty()) {
+        add_problem(name, problem);
+        misplaced_.insert(name);
+        continue;
+      }
+      const Json value = value_in_profile(profile, parameter);
+      add_profile_notices(profile, parameter, value, given_, checked_.notices);
+      candidates_[name] = {value, "profile " + profile.name};
+    }
+  }
+
   const Parameter* find(std::string_view name) const {
     const auto declared = std::ranges::find(declared_, name, &Parameter::name);
     return declared == declared_.end() ? nullptr : &*declared;
@@ -174,6 +205,7 @@ class Check {
     if (declared->fixed) {
       return;
     }
+    explicit_.insert(name);
     Candidate& last = candidates_[name];
     if (last.source == candidate.source) {
       candidate.replaced = std::move(last.replaced);
@@ -222,32 +254,6 @@ class Check {
           fmt::format("{}: ignoring names that are not parameters of this recipe: {}", file,
                       one_line(fmt::format("{}", fmt::join(passed, ", ")))));
     }
-  }
-
-  /// The last one of a source counts.
-  void tell_replaced(const Parameter& parameter, const Candidate& candidate) {
-    const std::vector<std::string>& before = candidate.replaced;
-    const std::string* text = std::get_if<std::string>(&candidate.value);
-    if (before.empty()) {
-      return;
-    }
-    const auto is_hidden = [&](const std::string& one) {
-      return may_hold_secret(parameter, one, root_);
-    };
-    if (text == nullptr || is_hidden(*text) || std::ranges::any_of(before, is_hidden)) {
-      checked_.notices.push_back(
-          fmt::format("{}: {} sets this parameter {} times; the last value is used", parameter.name,
-                      candidate.source, before.size() + 1));
-      return;
-    }
-    std::string notice = fmt::format("{}: {} overrides {}", parameter.name, one_line(*text),
-                                     one_line(fmt::format("{}", fmt::join(before, ", "))));
-    if (parameter.type == ParameterType::list && !text->starts_with('[')) {
-      const std::string all = fmt::format("{},{}", fmt::join(before, ","), *text);
-      notice += fmt::format("; to pass {}, write {}={}", before.size() == 1 ? "both" : "all",
-                            parameter.name, shell_word(all));
-    }
-    checked_.notices.push_back(std::move(notice));
   }
 
   /// Programs put a line end behind a value, which is no part of a key or a URL.
@@ -307,8 +313,8 @@ class Check {
   void settle(const Parameter& parameter) {
     const auto found = candidates_.find(parameter.name);
     if (found == candidates_.end() || is_null(found->second)) {
-      if (parameter.required && !is_incomplete_) {
-        add_problem(parameter.name, missing(parameter));
+      if (parameter.required && !is_incomplete_ && !misplaced_.contains(parameter.name)) {
+        add_problem(parameter.name, missing_parameter_text(parameter));
         is_any_missing_ = true;
       }
       return;
@@ -326,25 +332,17 @@ class Check {
     const bool plain = parameter.type == ParameterType::json && candidate.source != "default";
     checked_.values[parameter.name] = plain ? lua::escape_keys(reading.value) : reading.value;
     checked_.sources[parameter.name] = candidate.source;
-    tell_replaced(parameter, candidate);
+    if (!candidate.replaced.empty()) {
+      checked_.notices.push_back(
+          replaced_parameter_text(parameter, candidate.source, candidate.replaced,
+                                  std::get_if<std::string>(&candidate.value), root_));
+    }
     std::ranges::move(secret_parts(parameter, reading.value), std::back_inserter(checked_.secrets));
   }
 
   static bool is_null(const Candidate& candidate) {
     const Json* data = std::get_if<Json>(&candidate.value);
     return data != nullptr && data->is_null();
-  }
-
-  static std::string missing(const Parameter& parameter) {
-    std::string ways = fmt::format("set it with -p {}=…", parameter.name);
-    if (parameter.type == ParameterType::secret) {
-      ways = "pass it in a file with -P FILE";  // an argument would show in the list of processes
-    }
-    if (!parameter.env.empty()) {
-      ways += fmt::format(" or the environment variable {}=…", parameter.env);
-    }
-    return fmt::format("is missing{}: {}",
-                       parameter.help.empty() ? "" : fmt::format(" ({})", parameter.help), ways);
   }
 
   void add_problem(const std::string& name, const std::string& problem) {
@@ -376,7 +374,9 @@ class Check {
   const std::filesystem::path& root_;
   std::map<std::string, Candidate> candidates_;
   std::map<std::string, std::vector<std::string>> unknown_;  ///< by env file
-  bool is_incomplete_ = false;  ///< a file could not be read: what is missing may stand in it
+  std::set<std::string> explicit_;                           ///< given with -p or -P
+  std::set<std::string> misplaced_;  ///< in the wrong section of the profile
+  bool is_incomplete_ = false;       ///< a file could not be read: what is missing may stand in it
   bool is_any_missing_ = false;
   CheckedParameters checked_;
   Json problems_ = Json::array();

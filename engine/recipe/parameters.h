@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,7 +17,10 @@
 
 namespace runbook {
 
-/// What was given, unchecked. Later ones win: default, a secret's own file, environment, files, -p.
+class Profile;
+
+/// What was given, unchecked. Later ones win: default, a secret's own file, environment, profile,
+/// files, -p.
 struct GivenParameters {
   std::vector<std::string> arguments;  ///< "name=value", as typed
   std::vector<GivenFile> files;        ///< .json .yaml .yml .toml, else NAME=VALUE lines
@@ -27,6 +31,8 @@ struct GivenParameters {
   /// Where the arguments were typed; empty: their relative paths start at the root.
   std::filesystem::path directory = {};
   Json typed_paths = {};  ///< on resume: CheckedParameters::typed_paths of earlier sessions
+  Profile* profile = nullptr;
+  std::set<std::string> frozen = {};  ///< on resume: parameters that ignore the profile
 };
 
 struct SecretPart {
@@ -51,6 +57,7 @@ struct CheckedParameters {
 
 /// Returns the parameters. Throws Error(parameters_invalid) with a line for each wrong one; its
 /// detail is a list of {name, problem}. No value of a secret is in it. Paths begin at `root`.
+/// Throws Error(secret_source_failed) if a secret that is needed from the profile cannot be read.
 CheckedParameters check_parameters(const std::vector<Parameter>& declared,
                                    const GivenParameters& given, const std::filesystem::path& root);
 

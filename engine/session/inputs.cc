@@ -11,7 +11,10 @@
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/text_file.h"
+#include "engine/lua/values.h"
 #include "engine/recipe/parameter_value.h"
+#include "engine/recipe/profile.h"
+#include "engine/recipe/profile_parameters.h"
 #include "engine/session/moved_project.h"
 #include "engine/session/session_record.h"
 #include "engine/session/start_command.h"
@@ -24,6 +27,7 @@ GivenParameters given_by(const RunOptions& options) {
   given.arguments = options.parameters;
   given.directory = options.directory;
   given.files = options.parameter_files;
+  given.profile = options.profile.get();
   given.environment = [](const std::string& name) -> std::optional<std::string> {
     const char* text = std::getenv(name.c_str());
     return text == nullptr ? std::nullopt : std::optional<std::string>(text);
@@ -161,6 +165,70 @@ std::string change_of(const Parameter& declared, const event::RunCreated& create
       name, declared.may_change ? "" : "declare it with may_change = true and ");
 }
 
+/// Keeps the profile from changing recorded values. A parameter with may_change follows the
+/// profile, unless the run overrode it with -p or -P.
+void freeze_profile(std::vector<Parameter>& declared, const event::RunCreated& created,
+                    GivenParameters& given) {
+  for (Parameter& parameter : declared) {
+    const std::string& name = parameter.name;
+    if (parameter.type == ParameterType::secret || !created.parameters.contains(name) ||
+        !is_in_profile(*given.profile, name)) {
+      continue;
+    }
+    const std::string source = string_field(created.sources, name.c_str());
+    if (!parameter.may_change || source == "-p" || source.starts_with("file ")) {
+      given.frozen.insert(name);
+      parameter.env.clear();
+    }
+  }
+}
+
+/// Returns a notice if a frozen parameter has another value in the profile now; otherwise "".
+std::string change_in_profile(const Profile& profile, const Parameter& declared,
+                              const event::RunCreated& created, const Json& recorded,
+                              const SecretVault& vault) {
+  const std::string source = string_field(created.sources, declared.name.c_str());
+  const Json value = literal_in_profile(profile, declared);
+  if (value.is_null() || source == "-p" || source.starts_with("file ")) {
+    return {};
+  }
+  ParameterReading now = read_parameter_data(declared, value, created.root);
+  if (declared.type == ParameterType::json) {
+    now.value = lua::escape_keys(std::move(now.value));
+  }
+  if (!is_other(now, declared, recorded, created.root, vault)) {
+    return {};
+  }
+  return fmt::format(
+      "{0} keeps its original value although it has changed in profile {1}; to use the new value, "
+      "resume with --may-change {0}",
+      declared.name, profile.name);
+}
+
+/// Returns why a parameter that this session does not set keeps its value; "" if nothing changed.
+std::string kept_value_notice(const Parameter& declared, const Profile* profile,
+                              const event::RunCreated& created, const Json& recorded,
+                              const SecretVault& vault) {
+  if (profile != nullptr && is_in_profile(*profile, declared.name)) {
+    return change_in_profile(*profile, declared, created, recorded, vault);
+  }
+  if (string_field(created.sources, declared.name.c_str()).starts_with("profile ")) {
+    return {};
+  }
+  return change_of(declared, created, recorded, vault);
+}
+
+/// Returns the options that would start the run again.
+RunOptions with_recorded_options(RunOptions options, const event::RunCreated& created) {
+  if (options.limit.empty() && created.item_limit.is_string()) {
+    options.limit = created.item_limit.get<std::string>();
+  }
+  if (options.once_for.empty() && created.once_for.is_string()) {
+    options.once_for = created.once_for.get<std::string>();
+  }
+  return options;
+}
+
 /// Only a person can tell a key that was rotated from one that is mistyped or of another account.
 [[noreturn]] void refuse_changed(const std::set<std::string>& secrets, const RunOptions& options) {
   std::string flags;
@@ -217,6 +285,9 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
   GivenParameters given = given_by(options);
   given.is_resume = true;
   given.typed_paths = typed_paths;
+  if (given.profile != nullptr) {
+    freeze_profile(declared, created, given);
+  }
   CheckedParameters checked = check_parameters(declared, given, options.base());
   take_as_first_read(checked, declared, given, {values, fingerprints}, options.base(), vault);
   Inputs inputs = conceal(checked, declared, vault);
@@ -248,9 +319,10 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
           is_hidden ? fmt::format("{} has changed since the run was started", name)
                     : fmt::format("{} was {} when the run was started, but is now {}", name,
                                   value.dump(), inputs.values[name].dump()),
-          fmt::format("keep the old value: {}\nor cancel the run:  {}\nand start again:    {}",
-                      command_text("resume", {options.run}), command_text("cancel", {options.run}),
-                      start_command(options, header.parameters, values)));
+          fmt::format(
+              "keep the old value: {}\nor cancel the run:  {}\nand start again:    {}",
+              command_text("resume", {options.run}), command_text("cancel", {options.run}),
+              start_command(with_recorded_options(options, created), header.parameters, values)));
     }
   }
   for (const Parameter& parameter : header.parameters) {
@@ -260,7 +332,8 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
       inputs.late.push_back(name);
     }
     if (values.contains(name) && !is_given && parameter.type != ParameterType::secret) {
-      if (std::string change = change_of(parameter, created, values[name], vault);
+      if (std::string change =
+              kept_value_notice(parameter, given.profile, created, values[name], vault);
           !change.empty()) {
         inputs.notices.push_back(std::move(change));
       }

@@ -8,6 +8,8 @@
 #include "engine/base/command_text.h"
 #include "engine/base/shown_text.h"
 #include "engine/recipe/parameter_value.h"
+#include "engine/recipe/profile.h"
+#include "engine/recipe/profile_parameters.h"
 
 namespace runbook {
 namespace {
@@ -36,17 +38,30 @@ std::string shown_text(const Parameter* declared, const std::string& text,
   return is_hidden ? std::string(kHidden) : text;
 }
 
+/// Returns whether a new run gets the recorded value without -p.
+bool is_implied(const Parameter& declared, const Json& value, const RunOptions& options) {
+  const bool is_hidden = may_hold_secret(declared, value);
+  if (options.profile == nullptr || !is_in_profile(*options.profile, declared.name)) {
+    return value == declared.fallback || (is_hidden && is_at_hand(declared, options.root));
+  }
+  const Json literal = literal_in_profile(*options.profile, declared);
+  return is_hidden || literal.is_null() ||
+         read_parameter_data(declared, literal, options.root).value == value;
+}
+
+void add_option(std::string& flags, std::string_view name, const std::string& value) {
+  if (!value.empty()) {
+    flags += (flags.empty() ? "" : " ") + std::string(name) + " " + shell_word(value);
+  }
+}
+
 std::string command_with(std::string flags, const RunOptions& options,
                          const std::vector<Parameter>& declared, const Json& recorded) {
   std::map<std::string, std::string> given;
   for (const Parameter& parameter : declared) {
     const auto value = recorded.find(parameter.name);
-    if (value == recorded.end() || value->is_null() || *value == parameter.fallback) {
-      continue;
-    }
-    const std::string text = typed_text(parameter, *value);
-    if (text != kHidden || !is_at_hand(parameter, options.root)) {
-      given[parameter.name] = text;
+    if (value != recorded.end() && !value->is_null() && !is_implied(parameter, *value, options)) {
+      given[parameter.name] = typed_text(parameter, *value);
     }
   }
   for (const std::string& argument : options.parameters) {
@@ -56,11 +71,16 @@ std::string command_with(std::string flags, const RunOptions& options,
     given[name] = shown_text(parameter == declared.end() ? nullptr : &*parameter,
                              argument.substr(std::min(equals + 1, argument.size())), options.root);
   }
+  if (options.profile != nullptr) {
+    add_option(flags, "--profile", options.profile->name);
+  }
+  add_option(flags, "--limit", options.limit);
+  add_option(flags, "--once-for", options.once_for);
   for (const auto& file : options.parameter_files) {
-    flags += (flags.empty() ? "-P " : " -P ") + shell_word(file.argument());
+    add_option(flags, "-P", file.argument());
   }
   for (const auto& [name, text] : given) {
-    flags += (flags.empty() ? "-p " : " -p ") + shell_word(name + "=" + text);
+    add_option(flags, "-p", name + "=" + text);
   }
   return command_text("run", {typed_recipe(options)}, flags);
 }
@@ -77,7 +97,9 @@ std::string typed_recipe(const RunOptions& options) {
 
 std::string start_command(const RunOptions& options, const std::vector<Parameter>& declared,
                           const Json& recorded) {
-  return command_with({}, options, declared, recorded);
+  // The recorded run is cancelled first, and its --once-for value can be reused only with --fresh.
+  const bool needs_fresh = !options.once_for.empty() && !recorded.empty();
+  return command_with(needs_fresh ? "--fresh" : "", options, declared, recorded);
 }
 
 std::string fresh_start_command(const RunOptions& options, const std::vector<Parameter>& declared) {

@@ -17,6 +17,7 @@
 #include "engine/lua/module.h"
 #include "engine/operator/typed_answer.h"
 #include "engine/recipe/catalogue.h"
+#include "engine/recipe/configuration.h"
 #include "engine/recipe/header_reader.h"
 #include "engine/view/next_commands.h"
 #include "engine/view/wording.h"
@@ -190,6 +191,15 @@ Candidates keys(Context& context, const std::string& /*word*/) {
   return found;
 }
 
+Candidates profiles(Context& context, const std::string& /*word*/) {
+  Candidates found;
+  const Configuration configuration = read_configuration(project_of(context.arguments).root);
+  for (const auto& entry : configuration.profiles) {
+    found.list.push_back({entry.first, ""});
+  }
+  return found;
+}
+
 Candidates files(Context& /*context*/, const std::string& /*word*/) {
   return {{}, true};
 }
@@ -197,7 +207,7 @@ Candidates files(Context& /*context*/, const std::string& /*word*/) {
 using Completer = Candidates (*)(Context& context, const std::string& word);
 
 /// By what a parameter is called where it is declared: kinds of values have one name everywhere.
-constexpr std::array<std::pair<std::string_view, Completer>, 21> kSources = {
+constexpr std::array<std::pair<std::string_view, Completer>, 22> kSources = {
     {{"run", runs},
      {"RUN|RECIPE", runs_and_recipes},
      {"RUN|STEP", runs_and_steps},
@@ -215,6 +225,7 @@ constexpr std::array<std::pair<std::string_view, Completer>, 21> kSources = {
      {"RUN", runs},
      {"STEP", steps},
      {"RECIPE", recipes},
+     {"PROFILE", profiles},
      {"FILE", files},
      {"DIR", files},
      {"NAME=VALUE", parameters},

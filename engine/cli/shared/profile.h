@@ -11,4 +11,8 @@ namespace runbook {
 /// names another profile than the run in options.run has recorded.
 void choose_profile(Context& context, Store& store, RunOptions& options);
 
+/// Validates runbook.yaml, and warns about parameters that no recipe declares. Executes nothing.
+/// Throws Error(configuration_invalid).
+void check_configuration(Context& context, const Project& project);
+
 }  // namespace runbook

@@ -148,3 +148,14 @@ end)
 )lua");
   CHECK(exit_of(folder, {"run", "r.lua"}) == 0);
 }
+
+TEST_CASE("A profile that cannot provide a secret stops the start", "[secrets]") {
+  const Folder folder;
+  folder.write("r.lua", "recipe { params = { token = param.secret {} } }");
+  const auto start = [&] { return run_runbook({"run", "r.lua", "--profile", "a"}, folder.path()); };
+  CHECK_THAT(start().err, ContainsSubstring("RB0121"));
+  folder.write("runbook.yaml", "version: 1\nprofiles: { a: { secret: {} } }\n");
+  CHECK_THAT(start().err, ContainsSubstring("RB0120"));
+  folder.write("runbook.yaml", "version: 1\nprofiles: { a: { secrets: { token: { file: x } } } }");
+  CHECK_THAT(start().err, ContainsSubstring("RB0122"));
+}

@@ -1,0 +1,354 @@
+// parse_yaml() validates the text and gives typed values. yaml-cpp's tree adds line numbers and the
+// spelling of scalars.
+#include "engine/recipe/configuration.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <sstream>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include <yaml-cpp/yaml.h>
+
+#include "engine/base/duration.h"
+#include "engine/base/error.h"
+#include "engine/base/file.h"
+#include "engine/base/formats/yaml_reader.h"
+#include "engine/base/suggestion.h"
+#include "engine/base/text_file.h"
+
+namespace runbook {
+namespace {
+
+/// All but the last are the default of `on`.
+constexpr std::array<std::string_view, 8> kNotifiedEvents = {
+    "failed", "waiting", "unknown", "timed_out", "not_started", "blocked", "crashed", "succeeded"};
+
+bool is_made_of(std::string_view text, std::string_view punctuation) {
+  return !text.empty() && std::ranges::all_of(text, [punctuation](char letter) {
+    return std::isalnum(static_cast<unsigned char>(letter)) != 0 ||
+           punctuation.find(letter) != std::string_view::npos;
+  });
+}
+
+/// A value in the file, with its location for error messages.
+class Setting {
+ public:
+  Setting(const YAML::Node& node, std::string path, std::string key, int line)
+      : node_(node), path_(std::move(path)), key_(std::move(key)), line_(line) {}
+  Setting(const Setting&) = default;
+  Setting& operator=(const Setting&) = delete;  // assigning a YAML::Node changes the tree
+
+  const YAML::Node& node() const { return node_; }
+  const std::string& key() const { return key_; }
+
+  [[noreturn]] void reject(std::string_view problem) const {
+    refuse(Code::configuration_invalid,
+           fmt::format("{}:{}: {} {}", kConfigurationFile, line_, path_, problem),
+           fmt::format("correct {}, and run the command again", kConfigurationFile));
+  }
+
+  /// Returns the entries of a map; none if the value is empty.
+  std::vector<Setting> entries(std::string_view expected = "a map") const {
+    if (!node_.IsMap() && !node_.IsNull()) {
+      reject(fmt::format("must be {}", expected));
+    }
+    std::vector<Setting> all;
+    for (const auto& entry : node_) {
+      const std::string& key = entry.first.Scalar();
+      // In { https://… }, a secret has become a key.
+      const bool is_shown = is_made_of(key, "_-./:<> ") && key.find("//") == std::string::npos;
+      all.emplace_back(entry.second,
+                       fmt::format("{}{}{}", path_, path_.empty() ? "" : ".", is_shown ? key : "…"),
+                       key, entry.first.Mark().line + 1);
+    }
+    return all;
+  }
+
+  /// Returns the entries of a map by key, and rejects keys that are not in `known`.
+  std::map<std::string, Setting> fields(const std::vector<std::string_view>& known,
+                                        std::string_view expected = "a map") const {
+    std::map<std::string, Setting> all;
+    for (const Setting& entry : entries(expected)) {
+      if (std::ranges::find(known, entry.key()) == known.end()) {
+        entry.reject("is not a known key" + advice(entry.key(), known));
+      }
+      all.emplace(entry.key(), entry);
+    }
+    return all;
+  }
+
+  /// Returns the items of a list; none if the value is empty.
+  std::vector<Setting> items(std::string_view expected) const {
+    if (!node_.IsSequence() && !node_.IsNull()) {
+      reject(fmt::format("must be {}", expected));
+    }
+    std::vector<Setting> all;
+    for (const YAML::Node& item : node_) {
+      all.emplace_back(item, fmt::format("{}[{}]", path_, all.size()), "", item.Mark().line + 1);
+    }
+    return all;
+  }
+
+  /// Returns a scalar as it is written.
+  std::string text() const {
+    if (!node_.IsScalar() || node_.Scalar().find('\0') != std::string::npos) {
+      reject("must be a string");
+    }
+    return node_.Scalar();
+  }
+
+  std::string one_of(const std::vector<std::string_view>& known) const {
+    std::string word = text();
+    if (std::ranges::find(known, word) == known.end()) {
+      reject("is not valid" + advice(word, known));
+    }
+    return word;
+  }
+
+ private:
+  static std::string advice(const std::string& word, const std::vector<std::string_view>& known) {
+    const std::string suggestion = did_you_mean(word, known);
+    return suggestion.empty() ? fmt::format("; expected one of: {}", fmt::join(known, ", "))
+                              : suggestion;
+  }
+
+  YAML::Node node_;
+  std::string path_;
+  std::string key_;
+  int line_;
+};
+
+Json scalars_as_written(const YAML::Node& node) {
+  if (node.IsScalar()) {
+    return node.Scalar();
+  }
+  if (!node.IsSequence()) {
+    return node.IsMap() ? Json::object() : Json();  // only JSON parameters take maps, with types
+  }
+  Json list = Json::array();
+  for (const YAML::Node& item : node) {
+    list.push_back(scalars_as_written(item));
+  }
+  return list;
+}
+
+std::vector<std::string> read_command_setting(const Setting& setting) {
+  std::vector<std::string> command;
+  for (const Setting& argument :
+       setting.items("a list of arguments, such as [pass, show, db]; for shell syntax, write "
+                     "[sh, -c, '…']")) {
+    command.push_back(argument.text());
+  }
+  if (command.empty() || command.front().empty()) {
+    setting.reject("must start with the name of a program");
+  }
+  return command;
+}
+
+std::chrono::milliseconds read_timeout_setting(const Setting& setting) {
+  const std::string text = setting.text();
+  constexpr std::string_view kProblem = "must be a positive duration such as 30s or 2m";
+  std::chrono::milliseconds timeout{0};
+  try {
+    timeout = parse_duration(text);
+  } catch (const Error&) {
+    setting.reject(kProblem);
+  }
+  if (timeout.count() <= 0) {
+    setting.reject(kProblem);
+  }
+  return timeout;
+}
+
+ValueSource read_source_setting(const Setting& setting) {
+  const auto fields = setting.fields(
+      {"env", "file", "command", "timeout"},
+      "{ env: NAME }, { file: PATH } or { command: [PROGRAM, …] }, because the value "
+      "is a secret and does not belong in this file");
+  if (fields.size() - fields.count("timeout") != 1) {
+    setting.reject("must have exactly one of env, file and command");
+  }
+  ValueSource source;
+  if (fields.contains("env")) {
+    source.env = fields.at("env").text();
+    if (!is_made_of(source.env, "_")) {
+      fields.at("env").reject("must be the name of an environment variable, without $");
+    }
+  } else if (fields.contains("file")) {
+    source.file = fields.at("file").text();
+    if (source.file.empty()) {
+      fields.at("file").reject("must be a path");
+    }
+  } else {
+    source.command = read_command_setting(fields.at("command"));
+  }
+  if (fields.contains("timeout")) {
+    if (source.command.empty()) {
+      fields.at("timeout").reject("applies only to a command");
+    }
+    source.timeout = read_timeout_setting(fields.at("timeout"));
+  }
+  return source;
+}
+
+std::vector<std::string> read_events_setting(const Setting& setting) {
+  const std::vector<std::string_view> known(kNotifiedEvents.begin(), kNotifiedEvents.end());
+  if (setting.node().IsScalar()) {
+    return {setting.one_of(known)};
+  }
+  std::vector<std::string> events;
+  for (const Setting& item : setting.items("a list of events")) {
+    events.push_back(item.one_of(known));
+  }
+  if (events.empty()) {
+    setting.reject("must name at least one event; remove it to use the default events");
+  }
+  return events;
+}
+
+NotificationTarget read_target_setting(const Setting& setting) {
+  const auto fields =
+      setting.fields({"webhook", "command", "format", "on"}, "a map with webhook or command");
+  if (fields.contains("webhook") == fields.contains("command")) {
+    setting.reject("must have either webhook or command");
+  }
+  NotificationTarget target;
+  if (fields.contains("webhook")) {
+    target.webhook = read_source_setting(fields.at("webhook"));
+  } else {
+    target.command = read_command_setting(fields.at("command"));
+  }
+  if (fields.contains("format")) {
+    if (!target.webhook) {
+      fields.at("format").reject("applies only to a webhook");
+    }
+    target.is_slack = fields.at("format").one_of({"json", "slack"}) == "slack";
+  }
+  if (fields.contains("on")) {
+    target.on = read_events_setting(fields.at("on"));
+  } else {
+    target.on.assign(kNotifiedEvents.begin(), kNotifiedEvents.end() - 1);
+  }
+  return target;
+}
+
+/// `typed` is the same map from parse_yaml().
+void read_params_setting(const Setting& setting, const Json& typed, Profile& profile) {
+  for (const Setting& entry : setting.entries("a map of names to values")) {
+    if (entry.node().IsNull()) {
+      entry.reject("has no value; for an empty string, write \"\"");
+    }
+    if (entry.key().find('/') != std::string::npos) {
+      entry.reject("is not a parameter name; a called recipe gets its parameters from run_recipe");
+    }
+    if (profile.secrets.contains(entry.key())) {
+      entry.reject("is also under secrets; remove one of them");
+    }
+    profile.parameters[entry.key()] = typed.at(entry.key());
+    profile.parameter_texts[entry.key()] = scalars_as_written(entry.node());
+  }
+}
+
+Profile read_profile_setting(const Setting& setting, const Json& typed) {
+  if (!is_made_of(setting.key(), "_-.") || setting.key().starts_with('-')) {
+    setting.reject(
+        "is not a valid profile name: use letters, digits, _, - and ., and do not start with -");
+  }
+  const auto fields = setting.fields({"params", "secrets", "notify"});
+  Profile profile;
+  profile.name = setting.key();
+  if (fields.contains("secrets")) {
+    for (const Setting& entry : fields.at("secrets").entries("a map of names to sources")) {
+      profile.secrets.emplace(entry.key(), read_source_setting(entry));
+    }
+  }
+  if (fields.contains("params")) {
+    read_params_setting(fields.at("params"), typed.at("params"), profile);
+  }
+  if (fields.contains("notify")) {
+    for (const Setting& item : fields.at("notify").items("a list: start each target with \"- \"")) {
+      profile.notify.push_back(read_target_setting(item));
+    }
+  }
+  return profile;
+}
+
+/// Tells a broken file of ours from another tool's file, which must not get in the way.
+bool has_version_line(const std::string& text) {
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    line.erase(std::min(line.find('#'), line.size()));
+    std::erase_if(line, [](char letter) {
+      return std::string_view(" \t\"'").find(letter) != std::string_view::npos;
+    });
+    if (line == "version:1") {
+      return true;
+    }
+  }
+  return false;
+}
+
+/// The parser's own message may quote a secret, so only its line and safe reason are used.
+std::string syntax_problem(const Error& error) {
+  const Json detail = error.detail.is_object() ? error.detail : Json::object();
+  if (!detail.contains("line")) {
+    return fmt::format("{} must contain a single YAML document", kConfigurationFile);
+  }
+  return fmt::format(
+      "{}:{}: invalid YAML: {}", kConfigurationFile, detail.at("line").dump(),
+      detail.value("reason",
+                   "check the indentation, quotes and aliases, and look for duplicate keys"));
+}
+
+bool has_version_one(const Json& data) {
+  const Json version = data.is_object() ? data.value("version", Json()) : Json();
+  return version == 1 || version == "1";
+}
+
+}  // namespace
+
+Configuration read_configuration(const std::filesystem::path& root) {
+  const std::filesystem::path path = root / kConfigurationFile;
+  Configuration configuration;
+  std::error_code absent;
+  configuration.exists = std::filesystem::exists(std::filesystem::symlink_status(path, absent));
+  if (!configuration.exists) {
+    return configuration;
+  }
+  std::string text;
+  Json data;
+  try {
+    text = clean_text(read_file(path), kConfigurationFile);
+  } catch (const Error& error) {
+    configuration.ignored = error.message;
+    return configuration;
+  }
+  try {
+    data = parse_yaml(text, kConfigurationFile);
+  } catch (const Error& error) {
+    if (has_version_line(text)) {
+      refuse(Code::configuration_invalid, syntax_problem(error),
+             fmt::format("correct {}, and run the command again", kConfigurationFile));
+    }
+  }
+  if (!has_version_one(data)) {
+    configuration.ignored = "it does not have \"version: 1\"";
+    return configuration;
+  }
+  const auto fields = Setting(YAML::Load(text), "", "", 1).fields({"version", "profiles"});
+  if (fields.contains("profiles")) {
+    for (const Setting& entry : fields.at("profiles").entries("a map of names to profiles")) {
+      Profile profile = read_profile_setting(entry, data.at("profiles").at(entry.key()));
+      profile.root = root;
+      configuration.profiles.emplace(entry.key(), std::move(profile));
+    }
+  }
+  return configuration;
+}
+
+}  // namespace runbook

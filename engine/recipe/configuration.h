@@ -1,0 +1,26 @@
+#pragma once
+// Reads runbook.yaml, the optional configuration file in the project root.
+
+#include <filesystem>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "engine/recipe/profile.h"
+
+namespace runbook {
+
+inline constexpr std::string_view kConfigurationFile = "runbook.yaml";
+
+struct Configuration {
+  bool exists = false;
+  /// Why the file is not used, such as `it does not have "version: 1"`; empty if it is used.
+  std::string ignored;
+  std::map<std::string, Profile> profiles;
+};
+
+/// Returns the project's configuration; an empty one if there is no file. Executes nothing. Throws
+/// Error(configuration_invalid), which names the line and the key, but never a value.
+Configuration read_configuration(const std::filesystem::path& root);
+
+}  // namespace runbook
