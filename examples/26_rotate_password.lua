@@ -1,26 +1,18 @@
--- Rotates a password. With `keep`, the random value is a secret, kept out of the journal and logs.
+-- Rotates the password of a PostgreSQL role. Neither password appears in a log or a command line.
 --
---   runbook run examples/26_rotate_password.lua
+--   PGPASSWORD=… runbook run examples/26_rotate_password.lua -p host=db1
 
 local crypto, fs, process = require 'crypto', require 'fs', require 'process'
+local p = recipe { params = { host = param.string {}, admin_password = param.secret { env = 'PGPASSWORD' } } }
 
--- Generate it in a separate step, so that every later attempt and resume uses the same password.
-local password = step('generate', function()
-  return crypto.random { 24, keep = 'new password' }
-end)
+local function psql(user, password, sql)
+  local env = { PGHOST = p.host, PGUSER = user, PGPASSWORD = password, PGDATABASE = 'app' }
+  process.run { 'psql', '-Xw', '-v', 'ON_ERROR_STOP=1', env = env, stdin = sql, idempotent = true }
+end
 
--- Store it before it takes effect, so that it cannot be lost. With Vault, use server:put here.
-step('store', function()
-  fs.write('app.password', password, { mode = '0600' })
-end)
+-- In a step of its own, so that every retry and resume uses the same password.
+local new = step('generate', function() return crypto.random { 24, keep = 'new password' } end)
 
--- A real command would read the password the same way, from an environment variable or stdin.
-step('set', function()
-  process.sh { 'printf %s "$PASSWORD" | sha256sum > app.hash', env = { PASSWORD = password }, idempotent = true }
-end)
-
-step('verify', function()
-  process.sh { 'sha256sum < app.password | cmp - app.hash', reads = true }
-end)
-
-output { password = password }
+step('set', function() psql('postgres', p.admin_password, "ALTER ROLE app PASSWORD '" .. new .. "'") end)
+step('log in', { retry = 3 }, function() psql('app', new, 'SELECT 1') end)
+step('store', function() fs.write('app.password', new, { mode = '0600' }) end)

@@ -286,10 +286,3 @@ TEST_CASE("the quickstart killed while it funds is resumed, and nobody is funded
   CHECK(resumed.exit == 0);
   CHECK(resumed.out == quickstart_balances());
 }
-
-TEST_CASE("example 26 rotates a password and does not show it", "[examples]") {
-  const Folder folder;
-  const Ran ran = run_example(folder, "26_rotate_password.lua");
-  CHECK(ran.out == "password: [secret new password]\n");
-  CHECK(folder.read("app.password").size() == 48);
-}
