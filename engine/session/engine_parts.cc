@@ -51,12 +51,12 @@ lua::Hooks lua_hooks(EngineParts& parts, RunReporter& reporter, DryRun* dry_run)
   return hooks;
 }
 
-/// Calls the reporter every 100 ms, as long as the loop runs.
+/// Calls the reporter every 100 ms, or every second if nothing is redrawn, while the loop runs.
 Task<void> tell_time(Loop& loop, RunReporter& reporter) {
-  constexpr std::chrono::milliseconds kEvery{100};
+  const std::chrono::milliseconds interval{reporter.observer.is_live() ? 100 : 1000};
   const CancelPtr never = Cancel::root();
   for (;;) {
-    co_await loop.sleep(kEvery, never);
+    co_await loop.sleep(interval, never);
     reporter.tick(loop.clock().now());
   }
 }
@@ -86,7 +86,10 @@ void connect(EngineParts& parts, RunReporter& reporter) {
     parts.reaper.mask(name, value);
   };
   reporter.follow(parts.journal);
-  if (reporter.observer.is_live()) {
+  if (reporter.observer.shows_progress()) {
+    session.progress = [&reporter](const WorkProgress& progress) { reporter.progress(progress); };
+  }
+  if (reporter.observer.is_live() || reporter.observer.shows_progress()) {
     parts.loop.spawn(tell_time(parts.loop, reporter));
   }
 }

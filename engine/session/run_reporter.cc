@@ -7,10 +7,13 @@ namespace runbook {
 void RunReporter::follow(Journal& journal) {
   journal_ = &journal;
   told_ = journal.state().last;
+  active_.clear();
+  report_.reset();
   journal.observe([this](const Event& event) {
     told_ = event.sequence;
     observer.event(event, journal_->state());
     pass_lines(event.sequence);
+    pass_progress();
   });
 }
 
@@ -37,12 +40,54 @@ void RunReporter::output(const std::string& step, std::string_view line) {
   }
 }
 
+void RunReporter::progress(const WorkProgress& progress) {
+  auto known = active_.find(progress.path);
+  if (known == active_.end()) {
+    known = active_.emplace(progress.path, ActiveWork{.path = {}, .id = ++last_work_id_}).first;
+  }
+  if (progress.has_ended) {
+    active_.erase(known);
+    return;
+  }
+  ActiveWork& work = known->second;
+  work.unit = progress.unit;
+  work.done = progress.done;
+  work.total = progress.total;
+  work.failed = progress.failed;
+  work.kept = progress.kept;
+}
+
+// A report that still waits is not replaced: in a fast loop, the newest counts are never durable.
+void RunReporter::collect_progress(Timestamp now) {
+  if (report_ || journal_ == nullptr) {
+    return;
+  }
+  std::erase_if(active_, [this](const auto& entry) {  // a failed download may not report its end
+    const StepState* step = journal_->state().find_step(entry.first);
+    return entry.second.unit == WorkProgress::Unit::bytes && step != nullptr &&
+           step->state != State::running && step->state != State::waiting;
+  });
+  report_ = ProgressReport{.after = journal_->state().last, .time = now, .active = {}};
+  for (const auto& [path, work] : active_) {
+    report_->active.emplace_back(work).path = observer.redactor->redact(path);
+  }
+  pass_progress();
+}
+
+void RunReporter::pass_progress() {
+  if (report_ && report_->after <= told_) {
+    observer.progress(report_->active, report_->time);
+    report_.reset();
+  }
+}
+
 void RunReporter::tick(Timestamp now) {
   constexpr std::size_t kLongest = 400;
   for (const auto& [step, line] : output_) {
     observer.output(step, observer.redactor->redact(line).substr(0, kLongest));
   }
   output_.clear();
+  collect_progress(now);
   observer.tick(now);
 }
 

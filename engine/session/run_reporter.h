@@ -2,10 +2,12 @@
 // Stands between a session and its observer: masks secrets, and holds back what is said until the
 // events before it are durable.
 
+#include <cstdint>
 #include <deque>
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "engine/journal/journal.h"
 #include "engine/journal/run_observer.h"
@@ -31,7 +33,9 @@ class RunReporter {
   /// Keeps a line of a child until the next tick(), which passes the last one of each step on.
   /// Drops it if the observer is not live.
   void output(const std::string& step, std::string_view line);
-  /// Tells the observer the time, and the last line that each step has printed.
+  /// Keeps the counts of a loop or download until the next tick(). Cheap enough for every item.
+  void progress(const WorkProgress& progress);
+  /// Tells the observer the time, the last line that each step has printed, and the progress.
   void tick(Timestamp now);
   /// Asks the observer, with secrets masked. Returns the key or the line that was typed; nullopt if
   /// the question is left open, or `cancel` is requested. REQUIRES: observer.can_ask().
@@ -45,12 +49,23 @@ class RunReporter {
     std::string step, text;
   };
 
+  struct ProgressReport {
+    Sequence after;
+    Timestamp time;
+    std::vector<ActiveWork> active;
+  };
+
   void pass_lines(Sequence durable);
+  void collect_progress(Timestamp now);
+  void pass_progress();
 
   const Journal* journal_ = nullptr;
   Sequence told_ = 0;                          ///< the last event that was passed on
   std::deque<Line> waiting_;                   ///< lines of the recipe
   std::map<std::string, std::string> output_;  ///< the last line of each step since the last tick
+  std::map<std::string, ActiveWork, std::less<>> active_;  ///< by path
+  std::uint64_t last_work_id_ = 0;
+  std::optional<ProgressReport> report_;  ///< waits for its events to become durable
 };
 
 }  // namespace runbook

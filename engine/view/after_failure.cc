@@ -10,6 +10,7 @@
 #include "engine/base/path.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/undo_order.h"
+#include "engine/view/loop_commands.h"
 
 namespace runbook {
 
@@ -18,7 +19,7 @@ namespace {
 /// Whether the next session attempts this failed step again. The recipe may have gone on after it,
 /// or after a step around it; an `on_fail` belongs to its session.
 bool is_open_failure(const RunState& state, const StepState& step) {
-  if (is_under(step.path, "on_fail")) {
+  if (is_under(step.path, "on_fail") || is_in_tolerated_item(state, step.path)) {
     return false;
   }
   for (std::string_view path = step.path; !path.empty(); path = parent_path(path)) {
@@ -32,9 +33,14 @@ bool is_open_failure(const RunState& state, const StepState& step) {
 
 /// The first step whose failure the recipe caught; null if there is none.
 const StepState* first_caught(const RunState& state) {
-  const auto first = std::ranges::min_element(
-      state.handled_failures, {}, [](const auto& failure) { return failure.second.at; });
-  return first == state.handled_failures.end() ? nullptr : state.find_step(first->first);
+  const RunState::Failures::value_type* first = nullptr;
+  for (const auto& failure : state.handled_failures) {
+    if ((first == nullptr || failure.second.at < first->second.at) &&
+        !is_in_tolerated_item(state, failure.first)) {
+      first = &failure;
+    }
+  }
+  return first == nullptr ? nullptr : state.find_step(first->first);
 }
 
 /// Whether it belongs to the recipe's own course, and may have changed something.
@@ -84,6 +90,12 @@ NextStep first_after_failure(const RunState& state, const std::string& run,
     }
     return {continue_command(state, run, "--rerun " + shell_word(failed->path)),
             "runs " + failed->path + " again"};
+  }
+  if (failed == nullptr && code == code_text(Code::parameters_invalid)) {
+    return {continue_command(state, run), "continues after you correct the parameters"};
+  }
+  if (failed == nullptr && code == code_text(Code::tool_missing)) {
+    return {continue_command(state, run), "continues after you install the tool"};
   }
   return way_on(state, run, failed);
 }
@@ -205,6 +217,7 @@ std::vector<NextStep> steps_after_failure(const RunState& state, const std::stri
     steps.insert(steps.end(), more.begin(), more.end());
   }
   if (is_of_recipe) {
+    add_retry_of_items(steps, state, run);
     add_undo(steps, state, run);
   }
   return steps;

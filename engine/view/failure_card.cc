@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <set>
@@ -12,6 +13,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/journal/open_call.h"
 #include "engine/view/excerpt.h"
+#include "engine/view/loop_commands.h"
 #include "engine/view/next_commands.h"
 
 namespace runbook {
@@ -98,7 +100,7 @@ void add_other_failures(Card& card, const RunState& state, const Error& why) {
   for (const StepState& step : state.steps) {
     const bool failed = step.state == State::failed || step.state == State::unknown;
     if (!failed || step.handled || step.session != state.sessions || step.path == path ||
-        is_under(path, step.path) || step.value.empty()) {
+        is_under(path, step.path) || step.value.empty() || is_in_tolerated_item(state, step.path)) {
       continue;
     }
     const Error error = Error::from_json(step.value.parse());
@@ -114,6 +116,25 @@ void add_other_failures(Card& card, const RunState& state, const Error& why) {
   if (count > kOtherFailures) {
     card.block("", fmt::format("and {} more", count - kOtherFailures));
   }
+}
+
+/// Names the tolerated failures that the error does not list. They did not cause it.
+void add_tolerated_failures(Card& card, const RunState& state, const Error& why) {
+  constexpr std::size_t kNamedItems = 5;
+  const std::set<std::string> listed = listed_failures(why);
+  std::vector<const StepState*> items = items_to_retry(state);
+  std::erase_if(items, [&](const StepState* item) { return listed.contains(item->path); });
+  if (items.empty() || why.code == Code::items_failed) {
+    return;
+  }
+  std::string text = "failed earlier within max_failures: " + items.front()->path;
+  for (std::size_t i = 1; i < std::min(items.size(), kNamedItems); ++i) {
+    text += ", " + items[i]->path;
+  }
+  if (items.size() > kNamedItems) {
+    text += fmt::format(" and {} more", items.size() - kNamedItems);
+  }
+  card.block("note", text);
 }
 
 }  // namespace
@@ -185,11 +206,16 @@ std::string failure_card(const CardFacts& facts, const Style& style) {
   const std::string log = log_of(facts, step);
   add_last_lines(card, error.detail, log);
   add_other_failures(card, facts.state, error);
+  add_tolerated_failures(card, facts.state, error);
   add_open_calls(card, facts.state, {});
   if (!log.empty()) {
     card.exact("log", log);
   }
-  card.advice(error);
+  if (error.code == Code::items_tolerated) {  // its hint would repeat the next commands
+    card.exact("more", "runbook explain " + code_text(error.code));
+  } else {
+    card.advice(error);
+  }
   for (const std::string& command : look_commands(facts.state, facts.run, facts.phase)) {
     card.exact("", facts.state_option.put_into(command));
   }

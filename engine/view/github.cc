@@ -8,6 +8,7 @@
 #include "engine/view/failure_card.h"
 #include "engine/view/github_command.h"
 #include "engine/view/github_summary.h"
+#include "engine/view/progress_lines.h"
 #include "engine/view/prompt_line.h"
 #include "engine/view/resume_table.h"
 #include "engine/view/transitions.h"
@@ -26,6 +27,7 @@ class GithubView final : public View {
         err_(output.err),
         log_file_(output.log_file),
         summary_file_(output.summary_file),
+        progress_(output.style),
         ending_(output),
         transitions_(std::move(output.state_option)) {
     output.out.guard_commands();
@@ -46,7 +48,15 @@ class GithubView final : public View {
     if (const auto* ended = std::get_if<event::SessionEnded>(&event.payload)) {
       annotate(*ended, state);
     }
+    progress_.event(event);
     ending_.event(event, state);
+  }
+
+  bool shows_progress() const override { return true; }
+  void progress(const std::vector<ActiveWork>& active, Timestamp time) override {
+    for (const std::string& text : progress_.update(active, time, transitions_)) {
+      say(fmt::format("{} {:<11} {}", clock_time(time), "progress", text), {});
+    }
   }
 
   void notice(const std::string& sentence) override { say(sentence, {}); }
@@ -58,7 +68,10 @@ class GithubView final : public View {
       say(fmt::format("{:<11} {}", what, text), {});
     }
   }
-  void prompt(const ShownPrompt* prompt) override { asked_.show(err_, prompt); }
+  void prompt(const ShownPrompt* prompt) override {
+    progress_.set_asking(prompt != nullptr);
+    asked_.show(err_, prompt);
+  }
   void end(const RunReport& ending) override {
     ending_.print_failure(ending);
     ending_.print_results();
@@ -120,6 +133,7 @@ class GithubView final : public View {
   LogFile log_file_;
   std::string summary_file_;
   std::string recipe_;
+  ProgressLines progress_;
   EndingPrinter ending_;
   PromptLine asked_;
   Transitions transitions_;

@@ -13,6 +13,7 @@
 #include "engine/journal/undo_order.h"
 #include "engine/view/after_failure.h"
 #include "engine/view/answered_question.h"
+#include "engine/view/loop_commands.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -178,6 +179,19 @@ std::vector<NextStep> steps_for_changed_secret(const RunState& state, const std:
   return steps;
 }
 
+/// The caller passes another value to a recipe that has already done work with the old one.
+std::vector<NextStep> steps_for_changed_parameter(const RunState& state, const std::string& run) {
+  std::vector<NextStep> steps = {
+      {continue_command(state, run), "continues after you restore the old value"}};
+  const std::string flags =
+      options_for(state, Code::parameters_changed, "parameters", "--may-change");
+  if (!flags.empty()) {
+    steps.push_back({continue_command(state, run, flags),
+                     "keeps the finished work and continues with the new value"});
+  }
+  return steps;
+}
+
 /// A new step that looks like a former one.
 std::vector<NextStep> steps_for_renamed(const RunState& state, const std::string& run) {
   const Json detail = detail_of(state);
@@ -295,6 +309,12 @@ std::vector<NextStep> next_steps(const RunState& state, const std::string& run, 
       !string_field(detail_of(state), "step").empty()) {
     return steps_for_renamed(state, run);
   }
+  if (std::vector<NextStep> steps = steps_for_loops(state, run); !steps.empty()) {
+    return steps;
+  }
+  if (string_field(state.error, "code") == code_text(Code::parameters_changed)) {
+    return steps_for_changed_parameter(state, run);
+  }
   if (has_rival(state)) {
     return steps_for_rival(state);
   }
@@ -321,6 +341,9 @@ bool is_ended_next(const RunState& state, const Json& error) {
 std::vector<std::string> look_commands(const RunState& state, const std::string& run,
                                        RunPhase phase) {
   const StepState* failed = phase == RunPhase::failed ? failed_step(state) : nullptr;
+  if (phase == RunPhase::failed && failed == nullptr) {
+    failed = first_tolerated_cause(state);
+  }
   return failed == nullptr ? std::vector<std::string>()
                            : std::vector{command_text("logs", {run, failed->path}),
                                          command_text("show", {run, failed->path})};

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "engine/view/ending.h"
+#include "engine/view/progress_lines.h"
 #include "engine/view/prompt_line.h"
 #include "engine/view/resume_table.h"
 #include "engine/view/transitions.h"
@@ -19,6 +20,7 @@ class PlainView final : public View {
         err_(output.err),
         style_(output.style),
         clock_(output.clock),
+        progress_(output.style),
         ending_(output),
         transitions_(std::move(output.state_option)) {}
 
@@ -31,7 +33,15 @@ class PlainView final : public View {
     if (const auto said = transitions_.of(event, state)) {
       line(event.time, said->what, said->text, said->color);
     }
+    progress_.event(event);
     ending_.event(event, state);
+  }
+
+  bool shows_progress() const override { return true; }
+  void progress(const std::vector<ActiveWork>& active, Timestamp time) override {
+    for (const std::string& text : progress_.update(active, time, transitions_)) {
+      line(time, "progress", text);
+    }
   }
 
   void notice(const std::string& sentence) override { line(now(), "note", sentence); }
@@ -45,7 +55,10 @@ class PlainView final : public View {
     }
   }
 
-  void prompt(const ShownPrompt* prompt) override { asked_.show(err_, prompt); }
+  void prompt(const ShownPrompt* prompt) override {
+    progress_.set_asking(prompt != nullptr);
+    asked_.show(err_, prompt);
+  }
 
   void end(const RunReport& ending) override {
     ending_.print_failure(ending);
@@ -65,6 +78,7 @@ class PlainView final : public View {
   TextStream& err_;
   Style style_;
   Clock* clock_;
+  ProgressLines progress_;
   EndingPrinter ending_;
   Transitions transitions_;
   PromptLine asked_;

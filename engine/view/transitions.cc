@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/path.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/tolerated_items.h"
 #include "engine/journal/undo_order.h"
 #include "engine/view/next_commands.h"
 #include "engine/view/wording.h"
@@ -31,6 +33,7 @@ class Wording {
 
   void show(const Event& /*event*/, const event::RunCreated& /*created*/) {}
   void show(const Event& /*event*/, const event::SessionStarted& started) {
+    started_.clear();
     const bool ends_it = started.resumed && state_.cancel;
     line(ends_it           ? "ending"
          : started.resumed ? "resume"
@@ -43,7 +46,9 @@ class Wording {
                           ended.state == RunPhase::undone;
     const std::vector<std::string> next = next_commands(state_, run_, ended.state, event.time);
     const bool resume_is_vain = !next.empty() && (next.front().starts_with("runbook rewind ") ||
-                                                  next.front().starts_with("runbook cancel "));
+                                                  next.front().starts_with("runbook cancel ") ||
+                                                  next.front().ends_with(" --retry-failed") ||
+                                                  next.front().ends_with(" --limit PATTERN"));
     if (resume_is_vain) {
       text += state_option_.put_into(fmt::format(" next=\"{}\"", next.front()));
     } else if (!for_good && !is_ended_next(state_, ended.error)) {
@@ -54,6 +59,9 @@ class Wording {
   }
   void show(const Event& /*event*/, const event::RunFinished& /*finished*/) {}
   void show(const Event& /*event*/, const event::RunRewound& rewound) {
+    if (rewound.kind == "retry") {
+      return;  // --retry-failed reopens the steps around an item, whose start is shown anyway
+    }
     std::string text = rewound.to;
     if (has_kept_results_behind(rewound)) {
       text +=
@@ -102,12 +110,14 @@ class Wording {
     line("waiting", text, Color::wait);
   }
   void show(const Event& event, const event::StepMarked& marked) {
+    started_.erase(event.step);
     line("marked", marked.renamed_from.empty()
                        ? fmt::format("{} {}: {}", event.step, state_name(marked.state),
                                      one_line(marked.reason))
                        : fmt::format("{} was renamed from {}", event.step, marked.renamed_from));
   }
   void show(const Event& event, const event::StepSkipped& skipped) {
+    started_.erase(event.step);
     line("skipped", fmt::format("{} {}", event.step, one_line(skipped.reason)));
   }
   void show(const Event& /*event*/, const event::CallBegun& /*call*/) {}
@@ -123,7 +133,11 @@ class Wording {
                                   call.error.is_null() ? "done" : error_text(call.error)));
     }
   }
-  void show(const Event& /*event*/, const event::ValueRecorded& /*value*/) {}
+  void show(const Event& event, const event::ValueRecorded& value) {
+    if (value.function == kTolerated && value.value != 0) {
+      line("tolerated", event.step + " failed within max_failures", Color::wait);
+    }
+  }
   void show(const Event& event, const event::GateOpened& /*gate*/) {
     line("gate", event.step, Color::wait);
   }
@@ -199,6 +213,21 @@ std::optional<Transition> Transitions::of(const Event& event, const RunState& st
   Wording wording(state, state_option_, run_, started_);
   std::visit([&](const auto& payload) { wording.show(event, payload); }, event.payload);
   return std::move(wording.said);
+}
+
+RunningSteps Transitions::running_in(std::string_view path) const {
+  RunningSteps running;
+  for (const auto& [step, started] : started_) {
+    if (parent_path(step) != path) {
+      continue;
+    }
+    if (++running.count == 1 ||
+        std::tie(started, step) < std::tie(running.oldest_started, running.oldest)) {
+      running.oldest = step;
+      running.oldest_started = started;
+    }
+  }
+  return running;
 }
 
 }  // namespace runbook

@@ -5,6 +5,7 @@
 #include "engine/base/duration.h"
 #include "engine/io/terminal/terminal_mode.h"
 #include "engine/view/ending.h"
+#include "engine/view/progress_meter.h"
 #include "engine/view/resume_table.h"
 #include "engine/view/text_width.h"
 #include "engine/view/transitions.h"
@@ -60,6 +61,7 @@ class TreeView final : public View {
       }
     }
     steps_.event(event, state);
+    meter_.event(event);
     ending_.event(event, state);
     redraw(event.time);
   }
@@ -75,6 +77,10 @@ class TreeView final : public View {
     steps_.output(step, line);
   }
   bool is_live() const override { return true; }
+  bool shows_progress() const override { return true; }
+  void progress(const std::vector<ActiveWork>& active, Timestamp now) override {
+    meter_.update(active, now);
+  }
   void tick(Timestamp now) override {
     keep_terminal();
     redraw(now);
@@ -95,6 +101,7 @@ class TreeView final : public View {
     if (prompt == nullptr) {
       prompt_.reset();
       question_.clear();
+      meter_.restart();
     } else {
       if (!prompt_) {
         begin_prompt(*prompt);
@@ -219,7 +226,7 @@ class TreeView final : public View {
       return;
     }
     drawn_ = now_;
-    TreeFrame frame{.size = screen_.measure(), .now = now_, .began = began_};
+    TreeFrame frame{.size = screen_.measure(), .now = now_, .began = began_, .meter = &meter_};
     const std::vector<std::string> asked = prompt_lines(frame.size);
     frame.taken = asked.size();
     std::vector<std::string> region;
@@ -280,6 +287,7 @@ class TreeView final : public View {
   EndingPrinter ending_;
   Transitions transitions_;
   TreeSteps steps_;
+  ProgressMeter meter_;
   std::string run_;
   std::optional<ShownPrompt> prompt_;
   std::vector<std::string> question_;  ///< what is drawn above it

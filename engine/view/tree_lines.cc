@@ -110,7 +110,8 @@ class Layout {
     }
   }
 
-  void show(const Node& node, std::size_t depth) {
+  /// Returns the indentation, the symbol and the name.
+  StyledLine name_of(const Node& node, std::size_t depth) const {
     StyledLine line;
     line.add(std::string(depth * 2, ' '));
     const State state = node.step != nullptr && node.step->waits ? State::waiting : State::running;
@@ -119,20 +120,32 @@ class Layout {
     const std::string label =
         screen_text(depth == 0 ? node.path : last_segment(node.path), style_.unicode);
     line.add(cut_middle(label, name + 2 - std::min(line.columns(), name), style_.unicode));
-    const std::string detail = node.step == nullptr ? "" : detail_of(*node.step, depth);
-    const bool below = details_below_ && !detail.empty();
-    std::string beside = beside_of(node);
-    if (!below && !detail.empty()) {
-      beside += (beside.empty() ? "" : std::string(separator(style_))) + detail;
+    return line;
+  }
+
+  void show(const Node& node, std::size_t depth) {
+    StyledLine line = name_of(node, depth);
+    const std::size_t name = name_columns(frame_.size.columns);
+    const WorkMeter* meter = frame_.meter == nullptr ? nullptr : frame_.meter->find(node.path);
+    std::string detail = node.step == nullptr ? "" : detail_of(*node.step, depth);
+    if (meter != nullptr && node.step != nullptr && details_below_ && detail.empty()) {
+      detail = meter->text(0, style_, room_after(depth * 2 + kBarColumns));  // a download
+      meter = nullptr;
     }
+    const bool below = details_below_ && !detail.empty();
     // Where there is no room for both, what is waited for counts for more than how long.
-    const bool has_time = node.step != nullptr && !(is_narrow() && !below && node.step->waits);
+    const bool has_time = node.step != nullptr &&
+                          !(is_narrow() && (meter != nullptr || (!below && node.step->waits)));
     if (has_time) {
       line.to_column(name + 4);
       line.add(fmt::format("{:>{}}", whole_seconds(frame_.now - node.step->started), kTimeColumns),
                Color::dim);
     } else if (!is_narrow()) {
       line.to_column(name + 4);
+    }
+    std::string beside = beside_of(node, meter, room_after(line.columns() + 2));
+    if (!below && !detail.empty()) {
+      beside += (beside.empty() ? "" : std::string(separator(style_))) + detail;
     }
     if (!beside.empty()) {
       line.add("  ").add(beside, Color::dim);
@@ -146,13 +159,23 @@ class Layout {
     show_children(node, depth + 1);
   }
 
+  /// The last column stays free.
+  std::size_t room_after(std::size_t columns) const {
+    return frame_.size.columns - std::min(frame_.size.columns, columns + 1);
+  }
+
   bool is_narrow() const { return frame_.size.columns < kNarrow; }
 
   /// The attempt, and how far those under it are.
-  std::string beside_of(const Node& node) const {
+  std::string beside_of(const Node& node, const WorkMeter* meter, std::size_t room) const {
     std::string text;
     if (node.step != nullptr && node.step->attempt > 1) {
       text = fmt::format("attempt {}", node.step->attempt);
+    }
+    if (meter != nullptr) {
+      text += text.empty() ? "" : separator(style_);
+      return text +
+             meter->text(node.children.size(), style_, room - std::min(room, text_columns(text)));
     }
     const std::string counts = counts_text(steps_.progress(node.path), node.running, style_);
     if (!node.children.empty() && !counts.empty()) {
