@@ -2,9 +2,12 @@
 
 #include <fmt/core.h>
 
+#include <utility>
+
 #include "engine/base/command_text.h"
 #include "engine/base/file_lock.h"
 #include "engine/base/normal_form.h"
+#include "engine/base/shown_text.h"
 #include "engine/journal/load.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/undo_order.h"
@@ -120,10 +123,68 @@ Error Rival::refusal_with_lock(const std::string& start) const {
   return error;
 }
 
+Error OnceForRun::refusal() const {
+  const auto phase = static_cast<RunPhase>(run.state);
+  const std::string subject = fmt::format("run {} for {}", run.id, one_line(run.once_for));
+  const Json detail{{"run", run.id}};
+  if (driver != 0) {
+    return {Code::run_locked,
+            fmt::format("{} is already running ({})", subject, process_text(driver)),
+            fmt::format("follow it: {}", command_text("logs", {run.id}, "-f")), detail};
+  }
+  if (phase == RunPhase::cancelled || phase == RunPhase::undone) {
+    return {Code::once_for_ended, fmt::format("{} was {}", subject, phase_name(phase)),
+            "to run the recipe again for this value, repeat the command with --fresh (and without "
+            "--continue)",
+            detail};
+  }
+  return {Code::unfinished_run, subject + " already exists", "repeat the command", detail};
+}
+
+std::optional<OnceForRun> find_once_for(Store& store, const Project& project,
+                                        const std::string& recipe, const std::string& value,
+                                        bool is_fresh) {
+  std::optional<OnceForRun> ended;
+  if (value.empty()) {
+    return ended;
+  }
+  for (RunRow& other : store.runs_once_for(value)) {
+    // Only the journal records the project of a run, which matters if projects share the store.
+    const bool has_journal = other.head > 0;
+    if (has_journal ? !is_run_of(project, store, other, recipe) : other.recipe != recipe) {
+      continue;
+    }
+    const int driver = store.driver_of(other.id).pid;
+    other = store.find_run(other.id).value_or(other);  // its driver may have ended it meanwhile
+    const auto phase = static_cast<RunPhase>(other.state);
+    if (phase == RunPhase::ok) {
+      return OnceForRun{.run = other};
+    }
+    if (!is_for_good(phase)) {
+      if (driver != 0 || other.head > 0) {  // else it died before it did anything
+        return OnceForRun{.run = other, .driver = driver};
+      }
+    } else if (!ended && !is_fresh) {
+      ended = OnceForRun{.run = other};
+    }
+  }
+  return ended;
+}
+
 std::optional<Rival> admit(Store& store, const Project& project, const Admission& asked) {
   Comparison comparison(store, project, asked);
-  store.admit_run(asked.run,
-                  [&comparison](const RunRow& other) { return comparison.keeps_out(other); });
+  bool is_value_checked = !asked.is_new;
+  std::optional<OnceForRun> same_value;
+  store.admit_run(asked.run, [&](const RunRow& other) {
+    if (!std::exchange(is_value_checked, true)) {  // here, it is inside the transaction
+      same_value = find_once_for(store, project, asked.run.recipe, asked.run.once_for,
+                                 !asked.alone_of_recipe);
+    }
+    return same_value.has_value() || comparison.keeps_out(other);
+  });
+  if (same_value) {
+    throw same_value->refusal();
+  }
   return comparison.rival();
 }
 

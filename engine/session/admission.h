@@ -33,10 +33,28 @@ struct Rival {
 struct Admission {
   RunRow run;                    ///< with its lock, if any
   bool alone_of_recipe = false;  ///< no other unfinished run of its recipe may be there
+  bool is_new = false;           ///< so its RunRow::once_for must be unused
 };
 
+/// The run that a recipe already has for a value of --once-for.
+struct OnceForRun {
+  RunRow run;      ///< possibly of a pruned run: see Store::runs_once_for()
+  int driver = 0;  ///< pid of the process that executes it, 0 if none does or it has succeeded
+
+  /// Returns the error for a second run: run_locked, once_for_ended or unfinished_run.
+  Error refusal() const;
+};
+
+/// Returns the run that rules out a new run of `recipe` (RunRow::recipe) for `value`: one that has
+/// succeeded or is unfinished; else, unless `is_fresh`, the newest cancelled or undone one. Returns
+/// nullopt if there is none, or `value` is empty.
+std::optional<OnceForRun> find_once_for(Store& store, const Project& project,
+                                        const std::string& recipe, const std::string& value,
+                                        bool is_fresh);
+
 /// Creates the run, or gives its name and lock to the one that exists, and returns nullopt. If
-/// others keep it out, returns the newest of them, and changes nothing. Throws as the store does.
+/// others keep it out, returns the newest of them, and changes nothing. Throws as the store does,
+/// and OnceForRun::refusal().
 /// REQUIRES: the caller drives the run, so that others see that it lives.
 std::optional<Rival> admit(Store& store, const Project& project, const Admission& asked);
 

@@ -91,7 +91,8 @@ std::string lock_name(const RunContext& context, const RunOptions& options, Open
 /// Creates the run in the store, unless another one keeps it out. REQUIRES: its lock is held.
 void let_in(const RunContext& context, const RunOptions& options, OpenedRun& run) {
   Admission asked{.run = new_row(context.clock, run, options),
-                  .alone_of_recipe = !options.beside_others};
+                  .alone_of_recipe = !options.beside_others,
+                  .is_new = true};
   std::vector<Parameter> declared;
   if (run.file.header) {
     declared = run.file.header->parameters;

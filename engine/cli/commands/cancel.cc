@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/steering_command.h"
@@ -62,7 +63,7 @@ int cancel_damaged(Context& context, const SteeringCommand& command) {
   return 0;
 }
 
-int cancel(Context& context) {
+int cancel_notifying(Context& context, Notifier& notifier) {
   const SteeringCommand command = begin_steering(context, Instruction::Kind::cancel);
   const bool force = context.arguments.has("force");
   if (!force) {  // before the request is recorded
@@ -82,7 +83,14 @@ int cancel(Context& context) {
   go_on_with(options, command.project, *command.store, command.row);
   options.purpose = Purpose::cancel;
   options.reason = command.instruction.reason;
-  return report_session(context, command.project, *command.store, std::move(options)).exit;
+  const RunReport report =
+      report_session(context, command.project, notifier, *command.store, std::move(options));
+  notifier.report_end(*command.store, report);
+  return report.exit;
+}
+
+int cancel(Context& context) {
+  return with_notifier(context, cancel_notifying);
 }
 
 }  // namespace

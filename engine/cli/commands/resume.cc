@@ -9,17 +9,17 @@
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/dry_run.h"
+#include "engine/cli/shared/notifier.h"
+#include "engine/cli/shared/recorded_run.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
-#include "engine/journal/event_line.h"
 #include "engine/journal/load.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/run_options.h"
-#include "engine/view/ending.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -103,24 +103,6 @@ bool confirm_older(Context& context, const Project& project, Store& store, const
   return false;
 }
 
-/// As `run` prints them: the outputs, and how the last session ended.
-std::string result_events(Store& store, const std::string& run) {
-  std::string outputs;
-  std::string end;
-  store.read_events(run, 0, [&](StoredEvent& stored) {
-    const Event event = decode(std::move(stored));
-    if (std::holds_alternative<event::OutputSet>(event.payload)) {
-      outputs += to_json_line(event, run).dump() + "\n";
-    } else if (std::holds_alternative<event::SessionStarted>(event.payload)) {
-      end.clear();
-    } else if (std::holds_alternative<event::SessionEnded>(event.payload) ||
-               std::holds_alternative<event::RunFinished>(event.payload)) {
-      end += to_json_line(event, run).dump() + "\n";
-    }
-  });
-  return outputs + end;
-}
-
 /// Nothing is left to do: says so, and gives the results again.
 int say_finished(Context& context, const Project& project, Store& store, const RunRow& row) {
   if (static_cast<RunPhase>(row.state) != RunPhase::ok) {
@@ -130,13 +112,7 @@ int say_finished(Context& context, const Project& project, Store& store, const R
                 "start a new run: " + command_text("run", {row.recipe}));
   }
   context.err.write(fmt::format("Nothing left to do: run {} of {} is done.\n", row.id, row.recipe));
-  if (output_format(context.arguments, true) == OutputFormat::json) {
-    context.out.write(result_events(store, row.id));
-    return 0;
-  }
-  const RunState state = read_run_state(store, row.id);
-  show_secret_names(context, project, row.id, state);
-  context.out.write(output_lines(state));
+  print_recorded_results(context, project, store, row.id);
   return 0;
 }
 
@@ -153,7 +129,7 @@ int plan_resume(Context& context, const Project& project, Store& store, const Ru
   return report_plan(context, store, std::move(options));
 }
 
-int resume(Context& context) {
+int resume_notifying(Context& context, Notifier& notifier) {
   check_dry_run_options(context.arguments);
   const Project project = existing_project(context.arguments);
   RunOptions options = session_options(context.arguments, project);
@@ -171,6 +147,7 @@ int resume(Context& context) {
   }
   check_mocks(*store, row.id, context.arguments.has("mocks"), "resume");
   go_on_with(options, project, *store, row);
+  notifier.choose_profile_for(*store, options);
   check_typed_steps(context, *store, options);
   if (!confirm_older(context, project, *store, row)) {
     return kNotConfirmed;
@@ -186,7 +163,13 @@ int resume(Context& context) {
   if (format != OutputFormat::json && format != OutputFormat::quiet) {
     context.err.write(fmt::format("Resuming run {} of {}.\n", row.id, row.recipe));
   }
-  return report_session(context, project, *store, std::move(options)).exit;
+  const RunReport report = report_session(context, project, notifier, *store, std::move(options));
+  notifier.report_end(*store, report);
+  return report.exit;
+}
+
+int resume(Context& context) {
+  return with_notifier(context, resume_notifying);
 }
 
 }  // namespace

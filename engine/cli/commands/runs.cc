@@ -129,6 +129,9 @@ std::vector<RunEntry> wanted_runs(Context& context, Store& store, const Project&
 RunState state_of_row(const RunRow& row) {
   RunState state;
   state.created.recipe = row.recipe;
+  if (!row.once_for.empty()) {
+    state.created.once_for = row.once_for;
+  }
   state.created_time = row.created;
   state.updated = row.updated;
   state.phase = row_phase(row, 0);

@@ -7,6 +7,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/confirmation.h"
+#include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/secret_names.h"
@@ -51,7 +52,7 @@ bool is_there_anything(Context& context, const RunRow& row, const RunState& stat
   return true;
 }
 
-int undo(Context& context) {
+int undo_notifying(Context& context, Notifier& notifier) {
   const Arguments& arguments = context.arguments;
   const Project project = existing_project(arguments);
   RunOptions options = session_options(arguments, project);
@@ -74,7 +75,13 @@ int undo(Context& context) {
   go_on_with(options, project, *store, row);
   options.purpose = Purpose::undo;
   options.reason = arguments.has("reason") ? arguments.text("reason") : "";
-  return report_session(context, project, *store, std::move(options)).exit;
+  const RunReport report = report_session(context, project, notifier, *store, std::move(options));
+  notifier.report_end(*store, report);
+  return report.exit;
+}
+
+int undo(Context& context) {
+  return with_notifier(context, undo_notifying);
 }
 
 }  // namespace

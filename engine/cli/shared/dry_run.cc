@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "engine/base/shown_text.h"
+#include "engine/cli/shared/once_for.h"
 #include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/state_folder.h"
@@ -107,9 +108,27 @@ int plan_new_run(Context& context) {
   const std::unique_ptr<Store> store = has_store(project.state)
                                            ? open_store(project.state, OpenMode::read_only)
                                            : make_memory_store();
-  if (arguments.has("continue")) {
-    if (const auto unfinished = find_rival(*store, project, options.recorded_recipe())) {
+  if (const std::optional<RunRow> own = existing_run_for(context, *store, options)) {
+    if (static_cast<RunPhase>(own->state) == RunPhase::ok) {
+      say_done_for(context, *store, *own);
+      if (is_output(arguments, "json")) {
+        Plan nothing;
+        nothing.recipe = own->recipe;
+        nothing.resumed_run = own->id;
+        print_plan(context, nothing);
+      }
+      return 0;
+    }
+    go_on_with(options, project, *store, *own);
+  } else if (arguments.has("continue")) {
+    const std::optional<Rival> unfinished = find_rival(*store, project, options.recorded_recipe());
+    if (unfinished && options.once_for.empty()) {
       go_on_with(options, project, *store, unfinished->run);
+    } else if (unfinished) {
+      context.err.write(fmt::format(
+          "Run {} is unfinished and would be finished first. This plan is for the new run.\n",
+          unfinished->run.id));
+      options.beside_others = true;
     }
   }
   return report_plan(context, *store, std::move(options));

@@ -4,6 +4,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/file_lock.h"
+#include "engine/base/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/io/loop.h"
 #include "engine/service/service.h"
@@ -58,9 +59,10 @@ RunPhase row_phase(const RunRow& row, int driver) {
 
 std::string run_line(const RunRow& row, int driver, Timestamp now, std::string_view indent) {
   const std::string file = std::filesystem::path(row.recipe).stem().string();
-  return fmt::format("{}{:<22} {:<11} {:>11}  {}{}\n", indent, row.id,
+  return fmt::format("{}{:<22} {:<11} {:>11}  {}{}{}\n", indent, row.id,
                      phase_name(row_phase(row, driver)), ago(row.updated, now),
-                     row.name == file ? "" : row.name + "  ", row.recipe);
+                     row.name == file ? "" : row.name + "  ", row.recipe,
+                     row.once_for.empty() ? "" : "  for " + one_line(row.once_for));
 }
 
 std::vector<ServiceLine> service_lines(Context& context, const Project& project,

@@ -7,7 +7,9 @@
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
 #include "engine/base/installed.h"
+#include "engine/base/shown_text.h"
 #include "engine/cli/shared/dry_run.h"
+#include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
 #include "engine/runner/runner.h"
@@ -156,6 +158,17 @@ RunOptions session_options(const Arguments& arguments, const Project& project) {
     throw Error(Code::usage, "--limit is empty",
                 "pass a pattern, or remove --limit to run all items");
   }
+  if (arguments.has("once-for")) {
+    options.once_for = arguments.text("once-for");
+    if (options.once_for.find_first_not_of(" \t") == std::string::npos) {
+      throw Error(Code::usage, "--once-for is empty",
+                  "pass a value such as a date, and check that the shell variable is set");
+    }
+    if (options.once_for != one_line(options.once_for)) {
+      throw Error(Code::usage, "--once-for must be one line of text of at most 200 bytes",
+                  "pass a value such as a date");
+    }
+  }
   options.retry_failed = arguments.has("retry-failed");
   options.accept_new = arguments.has("accept-new");
   options.may_change = arguments.all("may-change");
@@ -173,12 +186,19 @@ RunOptions session_options(const Arguments& arguments, const Project& project) {
 void go_on_with(RunOptions& options, const Project& project, Store& store, const RunRow& run) {
   RunPlace place = place_of(project, store, run);
   options.run = run.id;
+  options.once_for = run.once_for;
   options.root = std::move(place.root);
   options.recipe = std::move(place.recipe);
 }
 
-RunReport report_session(Context& context, const Project& project, Store& store, RunOptions options,
-                         const std::function<bool(const RunReport&)>& hides) {
+RunReport report_session(Context& context, const Project& project, Notifier& notifier, Store& store,
+                         RunOptions options, const std::function<bool(const RunReport&)>& hides) {
+  if (!options.force) {
+    notifier.choose_profile_for(store, options);
+  }
+  if (!options.run.empty()) {
+    notifier.report_crash(store, options.run);
+  }
   std::unique_ptr<CallAnswers> mocks;
   if (context.arguments.has("mocks") && !options.force) {
     mocks = testing::connect_to_mocks(project.state);
@@ -193,6 +213,7 @@ RunReport report_session(Context& context, const Project& project, Store& store,
                                               ? TextStream::Reader::program
                                               : TextStream::Reader::person);
   context.err.redact_with(view->redactor);
+  notifier.mask_with(view->redactor);
   if (context.arguments.has("add-mask")) {
     view->redactor->tell(
         [&context](std::string_view value) { context.err.write_unmasked(github_mask(value)); });

@@ -8,6 +8,7 @@
 
 namespace runbook {
 
+class Notifier;
 struct RunOptions;
 struct RunReport;
 
@@ -37,8 +38,10 @@ RunOptions session_options(const Arguments& arguments, const Project& project);
 /// Fails as place_of() does.
 void go_on_with(RunOptions& options, const Project& project, Store& store, const RunRow& run);
 /// Drives the session, shows it as --output says, and returns how it ended: with an error, too,
-/// which is not thrown. If `hides` returns true for that, the end is not shown.
-RunReport report_session(Context& context, const Project& project, Store& store, RunOptions options,
+/// which is not thrown. If `hides` returns true for that, the end is not shown. Chooses the
+/// profile and notifies a crash of the previous session; the caller notifies the end.
+RunReport report_session(Context& context, const Project& project, Notifier& notifier, Store& store,
+                         RunOptions options,
                          const std::function<bool(const RunReport&)>& hides = {});
 
 }  // namespace runbook

@@ -387,3 +387,12 @@ TEST_CASE("without its recorded source a run is neither cancelled nor undone, an
   CHECK_THAT(cancelled.err, ContainsSubstring("the recorded source of r.lua is missing"));
   CHECK(folder.read("log") == "set up\n");
 }
+
+TEST_CASE("--once-for does not repeat a cancelled run") {
+  const Folder folder;
+  folder.write("r.lua", std::string(kFailing));
+  CHECK(run(folder, {"run", "r.lua", "--once-for", "a", "--cancel-on-failure"}).exit == 1);
+  const Ran again = run(folder, {"run", "r.lua", "--once-for", "a"});
+  CHECK(again.exit == 12);
+  CHECK_THAT(again.err, ContainsSubstring("RB0123"));
+}

@@ -1,0 +1,337 @@
+#include "engine/cli/shared/notifier.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <exception>
+#include <filesystem>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "engine/base/command_text.h"
+#include "engine/base/file.h"
+#include "engine/base/id.h"
+#include "engine/base/identity.h"
+#include "engine/base/library_error.h"
+#include "engine/base/shown_text.h"
+#include "engine/cli/shared/profile.h"
+#include "engine/cli/shared/state_folder.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/journal/damaged_run.h"
+#include "engine/notify/delivery.h"
+#include "engine/step/item_limit.h"
+#include "engine/store/memory_store.h"
+#include "engine/view/next_commands.h"
+
+namespace runbook {
+namespace {
+
+constexpr int kExitOfCtrlC = 130;
+constexpr int kExitOfTimeout = 124;
+
+/// Returns the event that the end of a session is; empty if it is none. REQUIRES: it has begun.
+std::string event_of_end(const RunReport& report) {
+  switch (report.phase) {
+    case RunPhase::ok:
+      return "succeeded";
+    case RunPhase::waiting:
+      return "waiting";
+    case RunPhase::unknown:
+      return "unknown";
+    case RunPhase::failed:
+      return "failed";
+    case RunPhase::interrupted:
+      if (report.exit == kExitOfTimeout) {
+        return "timed_out";
+      }
+      return report.exit == 0 ? "" : "failed";
+    case RunPhase::cancelled:  // with an error if its own failure has cancelled it
+      return report.error && report.exit != 0 && report.exit != 143 ? "failed" : "";
+    case RunPhase::running:
+    case RunPhase::undone:
+      break;
+  }
+  return {};
+}
+
+/// Returns the run that is in the way, if the error is about one. `own` is the session's run.
+std::string blocking_run(const Error& error, const std::string& own) {
+  switch (error.code) {
+    case Code::run_locked:
+      return error.detail.contains("run") ? std::string(string_field(error.detail, "run")) : own;
+    case Code::unfinished_run:
+    case Code::lock_held:
+    case Code::once_for_ended:
+    case Code::outcome_unknown:
+    case Code::input_needed:
+      return std::string(string_field(error.detail, "run"));
+    default:
+      return {};
+  }
+}
+
+/// Returns the innermost step that has not finished, the latest first; empty if there is none.
+std::string unfinished_step(const RunState& state) {
+  if (!state.open_calls.empty()) {
+    return state.calls[state.open_calls.back()].step;
+  }
+  for (auto step = state.steps.rbegin(); step != state.steps.rend(); ++step) {
+    if (step->state == State::running || step->state == State::interrupted ||
+        step->state == State::waiting) {
+      return step->path;
+    }
+  }
+  return {};
+}
+
+std::vector<std::string> hint_lines(const Error& error) {
+  std::string hint = error.hint.empty() ? std::string(code_info(error.code).hint) : error.hint;
+  std::vector<std::string> lines;
+  while (!hint.empty()) {
+    const std::size_t end = std::min(hint.find('\n'), hint.size());
+    lines.push_back(hint.substr(0, end));
+    hint.erase(0, end + 1);
+  }
+  return lines;
+}
+
+}  // namespace
+
+void Notifier::choose_profile_for(Store& store, RunOptions& options) {
+  const bool is_named = context_.arguments.has("profile");
+  if (options.run.empty() && is_named && profile_ != nullptr) {
+    options.profile = profile_;
+  }
+  choose_profile(context_, store, options);
+  if (options.profile != nullptr && profile_ != nullptr &&
+      options.profile->name == profile_->name && options.profile->root == profile_->root) {
+    options.profile = profile_;  // it has the secrets that were already read
+  }
+  if (options.profile != nullptr || !is_named) {
+    profile_ = options.profile;
+  }
+  run_ = options.run;
+}
+
+bool Notifier::is_active() const {
+  return profile_ != nullptr && !profile_->notify.empty() && !context_.arguments.has("until");
+}
+
+std::string Notifier::masked(std::string text) const {
+  for (const auto& redactor : redactors_) {
+    text = redactor->redact(text);
+  }
+  return text;
+}
+
+void Notifier::warn_of_errors(const std::function<void()>& send) {
+  if (!is_active()) {
+    return;
+  }
+  try {
+    send();
+  } catch (const std::exception& error) {
+    context_.err.write(
+        fmt::format("warning: could not send a notification: {}\n", one_line(error.what())));
+  }
+}
+
+Notification Notifier::new_notification(std::string event) const {
+  const Arguments& arguments = context_.arguments;
+  Notification notification;
+  notification.event = std::move(event);
+  notification.id = fmt::format("{}-{}", context_.clock.now(), new_run_id());
+  notification.time = format_timestamp(context_.clock.now());
+  notification.host = host_name();
+  std::error_code removed;  // then the message has no directory
+  notification.directory = std::filesystem::current_path(removed).string();
+  notification.profile = profile_->name;
+  notification.recipe =
+      recipe_.empty() && arguments.has("recipe") ? arguments.text("recipe") : recipe_;
+  notification.once_for = arguments.has("once-for") ? arguments.text("once-for") : "";
+  notification.limit = fmt::format("{}", fmt::join(arguments.all("limit"), ","));
+  return notification;
+}
+
+void Notifier::add_error(Notification& notification, Error error) const {
+  error.message = masked(error.message);
+  notification.code = code_text(error.code);
+  notification.cause = notified_cause(error, *redactors_.back());
+  if (!error.path.empty()) {
+    notification.step = error.path;
+  }
+}
+
+void Notifier::add_run(Notification& notification, Store& store, const std::string& run) const {
+  notification.run = run;
+  const bool is_driven = store.driver_of(run).pid != 0;
+  const std::optional<RunRow> row = store.find_run(run);
+  const std::optional<RunState> state =
+      row && row->head > 0 ? read_intact_run_state(store, run) : std::nullopt;
+  if (!state) {  // starting, pruned or damaged
+    return;
+  }
+  const RunPhase phase = phase_now(*state, is_driven);
+  notification.state = phase_name(phase);
+  if (notification.recipe.empty()) {
+    notification.recipe = row->recipe;
+  }
+  if (notification.event != "blocked") {  // which is about the start that did not happen
+    notification.once_for = row->once_for;
+    notification.limit = recorded_limit(*state);
+  }
+  if (phase != RunPhase::ok) {
+    notification.step = state->session_open ? "" : string_field(state->error, "path");
+    if (notification.step.empty()) {
+      notification.step = unfinished_step(*state);
+    }
+  }
+  notification.next = next_commands(*state, run, phase, context_.clock.now());
+  if (is_driven) {
+    notification.next = {command_text("logs", {run}, "-f")};
+  } else if (notification.next.empty()) {
+    notification.next = {command_text("status", {run})};
+  }
+}
+
+Notification Notifier::refusal(Store* store, const Error& error) const {
+  const std::string blocker = blocking_run(error, run_);
+  Notification notification = new_notification(blocker.empty() ? "not_started" : "blocked");
+  const std::string& run = blocker.empty() ? run_ : blocker;
+  notification.run = run;
+  if (store != nullptr && !run.empty()) {
+    add_run(notification, *store, run);
+  }
+  if (blocker.empty() || notification.next.empty() || error.code == Code::once_for_ended) {
+    notification.next = hint_lines(error);
+  }
+  add_error(notification, error);
+  return notification;
+}
+
+/// Returns whether all targets were reached.
+bool Notifier::send(Notification notification) {
+  for (std::string* text :
+       {&notification.recipe, &notification.once_for, &notification.limit, &notification.step}) {
+    *text = masked(*text);
+  }
+  for (std::string& command : notification.next) {
+    command = masked(context_.state_option.put_into(command));
+  }
+  const std::vector<std::string> warnings =
+      deliver_notification(context_.clock, *profile_, notification);
+  for (const std::string& warning : warnings) {
+    context_.err.write(fmt::format("warning: {}\n", warning));
+  }
+  return warnings.empty();
+}
+
+void Notifier::report_crash(Store& store, const std::string& run) {
+  warn_of_errors([&] {
+    if (store.driver_of(run).pid != 0) {
+      return;
+    }
+    const std::optional<RunState> state = read_intact_run_state(store, run);
+    if (!state || !state->session_open || store.driver_of(run).pid != 0) {
+      return;
+    }
+    if (state->created.profile.is_string() && state->created.profile != Json(profile_->name)) {
+      return;  // the targets of its own profile are told
+    }
+    const std::filesystem::path marker = run_folder(project_of(context_.arguments), run) /
+                                         fmt::format("crash-{}.notified", state->sessions);
+    if (std::filesystem::exists(marker) || !crashes_.insert(run).second) {
+      return;
+    }
+    Notification notification = new_notification("crashed");
+    notification.id = fmt::format("{}-crash-{}", run, state->sessions);
+    add_run(notification, store, run);
+    notification.cause = why_not_moving(*state, RunPhase::interrupted, 0, context_.clock.now());
+    notification.next = {command_text("status", {run})};  // this command may still repair it
+    if (send(std::move(notification))) {                  // else the next start tries again
+      make_private_directory(marker.parent_path());
+      write_file_atomically(marker, "");
+    }
+  });
+}
+
+void Notifier::report_end(Store& store, const RunReport& report) {
+  warn_of_errors([&] {
+    if (report.exit == kExitOfCtrlC && report.phase != RunPhase::failed) {
+      return;
+    }
+    if (report.phase == RunPhase::running && report.error) {
+      send(refusal(&store, *report.error));
+      return;
+    }
+    Notification notification = new_notification(event_of_end(report));
+    if (notification.event.empty()) {
+      return;
+    }
+    if (!report.run.empty()) {
+      add_run(notification, store, report.run);
+    }
+    if (report.error) {
+      add_error(notification, *report.error);
+    } else if (report.phase == RunPhase::interrupted) {
+      notification.cause = "the run was stopped by a signal";
+    }
+    send(std::move(notification));
+  });
+}
+
+void Notifier::report_blocked(Store& store, const RunReport& earlier) {
+  warn_of_errors([&] {
+    if (earlier.exit == kExitOfCtrlC && earlier.phase != RunPhase::failed) {
+      return;
+    }
+    Notification notification = new_notification("blocked");
+    notification.also = event_of_end(earlier);
+    add_run(notification, store, earlier.run.empty() ? run_ : earlier.run);
+    if (earlier.error) {
+      add_error(notification, *earlier.error);
+    }
+    send(std::move(notification));
+  });
+}
+
+void Notifier::report_refusal(const Error& error) {
+  if (error.code == Code::unfinished_run && can_ask(context_.arguments)) {
+    return;  // a person has declined at the prompt
+  }
+  warn_of_errors([&] {
+    std::unique_ptr<Store> store;
+    if (!blocking_run(error, run_).empty()) {  // else the store may be what has failed
+      store = open_store(project_of(context_.arguments).state, OpenMode::read_only);
+    }
+    send(refusal(store.get(), error));
+  });
+}
+
+int with_notifier(Context& context, int (*command)(Context&, Notifier&)) {
+  Notifier notifier(context);
+  if (context.arguments.has("dry-run")) {
+    return command(context, notifier);
+  }
+  // `cancel --force` must work without runbook.yaml.
+  if (context.arguments.has("profile") && !context.arguments.has("force")) {
+    const Project project = project_of(context.arguments);
+    RunOptions options;
+    options.root = project.root;
+    options.state_folder = project.state;
+    notifier.choose_profile_for(*make_memory_store(), options);
+  }
+  try {
+    return command(context, notifier);
+  } catch (const Error& error) {
+    notifier.report_refusal(error);
+    throw;
+  } catch (const std::exception& error) {
+    notifier.report_refusal(error_of(error));
+    throw;
+  }
+}
+
+}  // namespace runbook

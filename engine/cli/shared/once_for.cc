@@ -1,0 +1,88 @@
+#include "engine/cli/shared/once_for.h"
+
+#include <fmt/format.h>
+
+#include <string>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/base/shown_text.h"
+#include "engine/cli/shared/profile.h"
+#include "engine/cli/shared/recorded_run.h"
+#include "engine/cli/shared/session.h"
+#include "engine/journal/load.h"
+#include "engine/session/admission.h"
+#include "engine/step/item_limit.h"
+#include "engine/view/wording.h"
+
+namespace runbook {
+namespace {
+
+std::string with_or_without(const char* option, const std::string& value) {
+  return value.empty() ? fmt::format("without {}", option)
+                       : fmt::format("with {} {}", option, shell_word(value));
+}
+
+/// Returns how the run differs from the one that is asked for; empty if it does not.
+std::string difference_of_run(Context& context, Store& store, const RunRow& row,
+                              RunOptions options) {
+  const RunState state = read_run_state(store, row.id);
+  const Json& recorded = state.created.profile;
+  const std::string profile = recorded.is_string() ? recorded.get<std::string>() : "";
+  if (profile != (context.arguments.has("profile") ? context.arguments.text("profile") : "")) {
+    return "was started " + with_or_without("--profile", profile);
+  }
+  const bool is_done = static_cast<RunPhase>(row.state) == RunPhase::ok;
+  // A session decides whether the pattern of an unfinished run can still be corrected.
+  if (const std::string limit = recorded_limit(state);
+      limit != options.limit && (is_done || options.limit.empty())) {
+    return "was started " + with_or_without("--limit", limit);
+  }
+  if (!is_done || (options.parameters.empty() && options.parameter_files.empty())) {
+    return {};
+  }
+  const Project project = options.project();
+  go_on_with(options, project, store, row);
+  choose_profile(context, store, options);
+  const std::optional<Error> refusal = refusal_of_resume(context, project, state, options);
+  if (refusal && refusal->code == Code::parameters_changed) {
+    return "succeeded with different parameters: " + refusal->message;
+  }
+  return {};
+}
+
+}  // namespace
+
+std::optional<RunRow> existing_run_for(Context& context, Store& store, const RunOptions& options) {
+  const std::optional<OnceForRun> found = find_once_for(
+      store, options.project(), options.recorded_recipe(), options.once_for, options.beside_others);
+  if (!found) {
+    return std::nullopt;
+  }
+  const RunRow& row = found->run;
+  const auto phase = static_cast<RunPhase>(row.state);
+  if (found->driver != 0 || phase == RunPhase::cancelled || phase == RunPhase::undone) {
+    throw found->refusal();
+  }
+  if (!store.find_run(row.id)) {  // pruned: there is nothing to compare
+    return row;
+  }
+  if (const std::string difference = difference_of_run(context, store, row, options);
+      !difference.empty()) {
+    throw Error(Code::parameters_changed,
+                fmt::format("run {} for {} {}", row.id, one_line(row.once_for), difference),
+                fmt::format("to see how it was started, run: {}\nfor a separate run, use another "
+                            "--once-for value",
+                            command_text("status", {row.id})));
+  }
+  return row;
+}
+
+void say_done_for(Context& context, Store& store, const RunRow& row) {
+  context.err.write(fmt::format("Nothing to do: run {} of {} for {} succeeded {}{}.\n", row.id,
+                                row.recipe, one_line(row.once_for),
+                                ago(row.updated, context.clock.now()),
+                                store.find_run(row.id) ? "" : ", and has been pruned"));
+}
+
+}  // namespace runbook

@@ -1,0 +1,80 @@
+#include "engine/cli/shared/recorded_run.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+#include <variant>
+
+#include "engine/base/secrets/secret.h"
+#include "engine/base/shown_text.h"
+#include "engine/cli/shared/secret_names.h"
+#include "engine/cli/shared/state_folder.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/journal/event_line.h"
+#include "engine/journal/load.h"
+#include "engine/journal/undo_order.h"
+#include "engine/operator/typed_secrets.h"
+#include "engine/recipe/header_reader.h"
+#include "engine/session/inputs.h"
+#include "engine/session/session_record.h"
+#include "engine/view/ending.h"
+
+namespace runbook {
+namespace {
+
+/// As `run` prints them: the outputs, and how the last session ended.
+std::string result_events(Store& store, const std::string& run) {
+  std::string outputs;
+  std::string end;
+  store.read_events(run, 0, [&](StoredEvent& stored) {
+    const Event event = decode(std::move(stored));
+    if (std::holds_alternative<event::OutputSet>(event.payload)) {
+      outputs += to_json_line(event, run).dump() + "\n";
+    } else if (std::holds_alternative<event::SessionStarted>(event.payload)) {
+      end.clear();
+    } else if (std::holds_alternative<event::SessionEnded>(event.payload) ||
+               std::holds_alternative<event::RunFinished>(event.payload)) {
+      end += to_json_line(event, run).dump() + "\n";
+    }
+  });
+  return outputs + end;
+}
+
+}  // namespace
+
+std::optional<Error> refusal_of_resume(Context& context, const Project& project,
+                                       const RunState& state, const RunOptions& resumed) {
+  if (undo_has_begun(state) && !state.cancel) {
+    return Error(Code::undo_begun,
+                 fmt::format("the run is being undone; continue the undo with runbook undo {}",
+                             resumed.run));
+  }
+  Header header =
+      read_recipe_file(resumed.root, resumed.recipe, context.modules).header.value_or(Header());
+  allow_changes(header, state, resumed);
+  Redactor redactor;
+  SecretVault vault(resumed.run, redactor);
+  add_kept_secrets(vault, run_folder(project, resumed.run));
+  try {
+    resumed_inputs(header, resumed, state, vault);
+  } catch (Error& error) {
+    if (error.code == Code::parameters_changed || error.code == Code::secret_changed) {
+      error.message = plain_text(redactor.redact(error.message));
+      return error;
+    }
+  }
+  return std::nullopt;
+}
+
+void print_recorded_results(Context& context, const Project& project, Store& store,
+                            const std::string& run) {
+  if (output_format(context.arguments, true) == OutputFormat::json) {
+    context.out.write(result_events(store, run));
+    return;
+  }
+  const RunState state = read_run_state(store, run);
+  show_secret_names(context, project, run, state);
+  context.out.write(output_lines(state));
+}
+
+}  // namespace runbook

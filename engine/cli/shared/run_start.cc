@@ -1,0 +1,272 @@
+#include "engine/cli/shared/run_start.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/base/file_lock.h"
+#include "engine/base/shown_text.h"
+#include "engine/cli/shared/confirmation.h"
+#include "engine/cli/shared/once_for.h"
+#include "engine/cli/shared/recorded_run.h"
+#include "engine/cli/shared/repeated_calls.h"
+#include "engine/cli/shared/session.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/journal/load.h"
+#include "engine/journal/open_call.h"
+#include "engine/journal/unattended.h"
+#include "engine/operator/cancelling.h"
+#include "engine/session/admission.h"
+#include "engine/step/item_limit.h"
+#include "engine/view/next_commands.h"
+
+namespace runbook {
+namespace {
+
+bool has_other_parameters(const RunReport& report) {
+  return report.error && report.error->code == Code::parameters_changed;
+}
+
+/// Returns whether the run was last driven with --cancel-on-failure.
+bool ends_by_failure(const RunState& state) {
+  const Json& options = state.session.options;
+  return options.is_object() && options.value("cancel_on_failure", false);
+}
+
+/// Throws Error(outcome_unknown | input_needed) if a person has to know of the run before it ends.
+void refuse_to_end(const RunState& state, const std::string& run) {
+  const RunPhase phase = phase_now(state, false);
+  const auto open = std::ranges::find_if(state.open_calls, [&state](std::uint32_t index) {
+    const CallState& call = state.calls[index];
+    return !call.resource.empty() || !is_unattended_step(state, call.step);
+  });
+  if (open != state.open_calls.end() || phase == RunPhase::unknown) {
+    const std::string what = open == state.open_calls.end() ? std::string("one of its steps")
+                                                            : open_call_text(state.calls[*open]);
+    throw Error(
+        Code::outcome_unknown,
+        fmt::format("run {} was interrupted, and the outcome of this operation is unknown: {}", run,
+                    what),
+        fmt::format("to see the details, run: {}\nto check the outcome and continue, run: {}\nto "
+                    "handle unknown outcomes automatically in later runs, set the step option "
+                    "on_unknown = \"fail\" or \"rerun\" (the option does not apply to payments)",
+                    command_text("status", {run}), command_text("resume", {run})),
+        Json{{"run", run}});
+  }
+  if (phase == RunPhase::waiting) {
+    throw Error(Code::input_needed, fmt::format("run {} is waiting for operator input", run),
+                fmt::format("to see the pending question, run: {}", command_text("status", {run})),
+                Json{{"run", run}});
+  }
+}
+
+}  // namespace
+
+void RunStart::report_crash() {
+  if (!context_.arguments.has("profile")) {
+    return;
+  }
+  for (const RunRow& row : store_.list_runs()) {
+    if (is_run_of(project_, store_, row, options_.recipe)) {
+      notifier_.report_crash(store_, row.id);
+      return;
+    }
+  }
+}
+
+std::optional<int> RunStart::use_existing_run() {
+  while (const std::optional<RunRow> row = existing_run_for(context_, store_, options_)) {
+    if (static_cast<RunPhase>(row->state) == RunPhase::ok) {
+      say_done_for(context_, store_, *row);
+      if (store_.find_run(row->id)) {
+        print_recorded_results(context_, project_, store_, row->id);
+      }
+      return 0;
+    }
+    const RunState state = read_run_state(store_, row->id);
+    if (is_cancelled(state)) {
+      if (const std::optional<int> exit = cancel(*row, "it was interrupted")) {
+        return exit;
+      }
+      continue;
+    }
+    const OutputFormat format = output_format(context_.arguments, true);
+    if (format != OutputFormat::json && format != OutputFormat::quiet) {
+      context_.err.write(fmt::format("Resuming run {} of {} for {}.\n", row->id, row->recipe,
+                                     one_line(row->once_for)));
+    }
+    context_.err.write(repeated_by_reruns(state, options_.rerun));
+    const RunReport report =
+        report_session(context_, project_, notifier_, store_, options_of(*row));
+    notifier_.report_end(store_, report);
+    return report.exit;
+  }
+  return std::nullopt;
+}
+
+int RunStart::start() {
+  for (;;) {
+    bool is_second = false;
+    std::optional<RunRow> in_the_way;
+    const RunReport report = report_session(context_, project_, notifier_, store_, options_,
+                                            [&](const RunReport& ended) {
+                                              is_second = has_lost_race(ended);
+                                              in_the_way = run_to_end(ended);
+                                              return is_second || in_the_way.has_value();
+                                            });
+    if (is_second) {
+      if (const std::optional<int> exit = use_existing_run()) {
+        return *exit;
+      }
+      continue;
+    }
+    if (!in_the_way) {
+      notifier_.report_end(store_, report);
+      return report.exit;
+    }
+    const bool was_said = ends_by_failure(read_run_state(store_, in_the_way->id));
+    if (!was_said &&
+        !is_confirmed(context_, fmt::format("{}.\nCancel that run permanently and start a new run?",
+                                            report.error->message))) {
+      throw Error(*report.error);
+    }
+    if (const std::optional<int> exit =
+            cancel(*in_the_way, was_said ? "it was interrupted" : "it is replaced by a new run")) {
+      return *exit;
+    }
+  }
+}
+
+int RunStart::go_on_or_start() {
+  const std::optional<Rival> rival = find_rival(store_, project_, options_.recorded_recipe());
+  if (!rival) {
+    return start();
+  }
+  if (!options_.once_for.empty() && rival->run.once_for == options_.once_for) {
+    const std::optional<int> exit = use_existing_run();  // it was started a moment ago
+    return exit ? *exit : start();
+  }
+  if (rival->driver != 0) {
+    throw Error(Code::run_locked,
+                fmt::format("run {} of this recipe is already running ({})", rival->run.id,
+                            process_text(rival->driver)),
+                fmt::format("follow it: {}", command_text("logs", {rival->run.id}, "-f")),
+                Json{{"run", rival->run.id}});
+  }
+  const std::optional<int> exit = finish(rival->run);
+  return exit ? *exit : start();
+}
+
+/// Goes on with a run until it ends. Returns nullopt if it is not the run that was asked for, and
+/// the new one can start; else the exit code.
+std::optional<int> RunStart::finish(const RunRow& row) {
+  const RunState state = read_run_state(store_, row.id);
+  if (is_cancelled(state) || ends_by_failure(state)) {
+    return cancel(row, "it was interrupted");
+  }
+  RunOptions options = options_of(row);
+  context_.err.write(repeated_by_reruns(state, options_.rerun));
+  if (!options_.once_for.empty()) {
+    context_.err.write(fmt::format("Run {}{} is unfinished. Finishing it first.\n", row.id,
+                                   row.once_for.empty() ? "" : " for " + one_line(row.once_for)));
+    return finish_earlier(row, std::move(options));
+  }
+  if (options.limit == recorded_limit(state)) {
+    const RunReport report =
+        report_session(context_, project_, notifier_, store_, options, has_other_parameters);
+    if (!has_other_parameters(report)) {
+      notifier_.report_end(store_, report);
+      return report.exit;
+    }
+  }
+  context_.err.write(fmt::format(
+      "Run {} was started with different parameters. Finishing it with those parameters first.\n",
+      row.id));
+  return finish_earlier(row, std::move(options));
+}
+
+/// Resumes a run with its own parameters, and cancels it if it fails again. Returns nullopt if the
+/// new run can start; else the exit code.
+std::optional<int> RunStart::finish_earlier(const RunRow& row, RunOptions options) {
+  options.own_parameters = true;
+  options.limit.clear();
+  const RunReport report =
+      report_session(context_, project_, notifier_, store_, std::move(options));
+  if (report.exit == 0 || report.phase == RunPhase::cancelled) {
+    notifier_.report_end(store_, report);
+    return std::nullopt;
+  }
+  if (report.error && report.error->code == Code::items_tolerated) {
+    context_.err.write(fmt::format(
+        "The new run was not started, because run {} still has failed items.\nRetry them:   "
+        "{}\nor give up:   {}\n",
+        row.id, command_text("resume", {row.id}, "--retry-failed"),
+        command_text("cancel", {row.id})));
+  } else if (report.phase == RunPhase::failed ||
+             (report.error && code_info(report.error->code).exit == 12)) {
+    const std::optional<int> exit = cancel(row, "it failed again");
+    if (!exit) {  // only now, so that the message does not suggest a resume
+      RunReport failure = report;
+      failure.phase = RunPhase::failed;
+      failure.run = row.id;
+      notifier_.report_end(store_, failure);
+    }
+    return exit;
+  }
+  notifier_.report_blocked(store_, report);
+  return report.exit;
+}
+
+/// Returns the options of a session that goes on with this run. Throws Error(parameters_changed) if
+/// the run belongs to another profile.
+RunOptions RunStart::options_of(const RunRow& row) {
+  RunOptions options = options_;
+  go_on_with(options, project_, store_, row);
+  notifier_.choose_profile_for(store_, options);
+  return options;
+}
+
+/// Returns whether no run was created, because another command has just started one for the value.
+bool RunStart::has_lost_race(const RunReport& report) {
+  return report.phase == RunPhase::running && report.run.empty() && options_.run.empty() &&
+         find_once_for(store_, project_, options_.recorded_recipe(), options_.once_for,
+                       options_.beside_others)
+             .has_value();
+}
+
+/// Returns the run that kept the new one out; nullopt if none did, or if nobody could end it.
+std::optional<RunRow> RunStart::run_to_end(const RunReport& report) {
+  if (!report.error || report.error->code != Code::unfinished_run) {
+    return std::nullopt;
+  }
+  std::optional<RunRow> row = store_.find_run(string_field(report.error->detail, "run"));
+  const bool is_driven = row && store_.driver_of(row->id).pid != 0;
+  const bool may_end =
+      row && !is_driven &&
+      (can_ask(context_.arguments) || ends_by_failure(read_run_state(store_, row->id)));
+  return may_end ? row : std::nullopt;
+}
+
+/// Returns nullopt if the run is cancelled; else the exit code.
+std::optional<int> RunStart::cancel(const RunRow& row, const std::string& why) {
+  RunOptions options = options_of(row);
+  notifier_.report_crash(store_, row.id);
+  refuse_to_end(read_run_state(store_, row.id), row.id);
+  context_.err.write(fmt::format("Cancelling run {} of {}: {}.\n", row.id, row.recipe, why));
+  options.purpose = Purpose::cancel;
+  options.own_parameters = true;
+  options.reason = why;
+  const RunReport report =
+      report_session(context_, project_, notifier_, store_, std::move(options));
+  if (report.phase == RunPhase::cancelled) {
+    return std::nullopt;
+  }
+  notifier_.report_blocked(store_, report);
+  return report.exit;
+}
+
+}  // namespace runbook

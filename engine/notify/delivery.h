@@ -1,0 +1,20 @@
+#pragma once
+// Delivers a notification to the webhooks and commands of a profile.
+
+#include <string>
+#include <vector>
+
+#include "engine/base/clock.h"
+#include "engine/notify/notification.h"
+#include "engine/recipe/profile.h"
+
+namespace runbook {
+
+/// Sends the message concurrently to each target that wants its event, and blocks until all have
+/// ended: at most three attempts of ten seconds each. Returns a warning for each target that was
+/// not reached; a warning never contains the URL or what the receiver said. REQUIRES: no session is
+/// running, and SIGPIPE is ignored.
+std::vector<std::string> deliver_notification(Clock& clock, const Profile& profile,
+                                              const Notification& notification);
+
+}  // namespace runbook

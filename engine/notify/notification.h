@@ -1,0 +1,36 @@
+#pragma once
+// One message about a run, and the forms in which it is sent.
+
+#include <string>
+#include <vector>
+
+#include "engine/base/error.h"
+
+namespace runbook {
+
+class Redactor;
+
+/// A field that does not apply is empty. Secrets are already masked in all fields.
+struct Notification {
+  std::string event;  ///< a name of NotificationTarget::on
+  /// For `blocked`: the event with which the blocking run has just ended. A target that wants
+  /// either of the two events gets the message once.
+  std::string also;
+  std::string id;  ///< the same in all attempts to deliver this event
+  std::string time, host, directory;
+  std::string recipe, profile, once_for, limit;
+  std::string run, state, step;  ///< for `blocked`, those of the blocking run
+  std::string code, cause;
+  std::vector<std::string> next;  ///< commands, the best first
+};
+
+/// Returns the JSON document that webhooks and commands receive. Its fields are only ever added to.
+std::string notification_json(const Notification& notification);
+/// Returns the JSON document for a Slack incoming webhook. Mentions and links in it are escaped.
+std::string notification_slack(const Notification& notification);
+
+/// Returns why something failed on one line, without secrets and without the output of a step,
+/// which messages quote from commands, tools and servers.
+std::string notified_cause(const Error& error, const Redactor& redactor);
+
+}  // namespace runbook

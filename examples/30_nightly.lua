@@ -1,0 +1,21 @@
+-- A nightly job: dumps a database, uploads the dump, and sends a report. In a crontab, where % must be escaped:
+--
+--   30 2 * * * d=$(date -u +\%F); cd /srv/site && runbook run 30_nightly.lua -p day=$d --once-for $d --continue
+--
+-- Add --profile NAME to get that profile's notifications: see docs/notifications.md.
+
+local process = require 'process'
+
+local p = recipe { summary = 'Back up the shop', params = { day = param.string { help = 'such as 2026-12-01' } } }
+local dump = 'shop-' .. p.day .. '.dump'
+
+step('dump', function()
+  process.run { 'pg_dump', '--format=custom', '--file', dump, 'shop', idempotent = true }
+end)
+step('upload', function()
+  process.run { 'rsync', dump, 'backup:/srv/dumps/', idempotent = true }
+end)
+-- A duplicate report is better than a job that waits for an operator after a crash.
+step('report', { on_unknown = 'rerun' }, function()
+  process.run { 'mail', '-s', 'Backup of ' .. p.day .. ' is done', 'ops@example.com' }
+end)
