@@ -120,6 +120,9 @@ std::string prune_listing(const std::vector<PruneEntry>& entries, Timestamp now)
 }
 
 std::string compaction_text(const PruneOutcome& outcome) {
+  if (outcome.compaction == "done" && outcome.store_bytes_freed == 0) {
+    return "Compacted the store.\n";
+  }
   if (outcome.compaction == "done") {
     return fmt::format("Compacted the store, which freed {}.\n",
                        pruned_bytes_text(outcome.store_bytes_freed));

@@ -42,6 +42,14 @@ std::error_code remove_run_files(const std::filesystem::path& path) {
   return failed;
 }
 
+/// The default hint for a store that cannot be written suggests resuming a run.
+Error with_prune_hint(Error error) {
+  if (error.code == Code::journal_unwritable && error.hint == Error(error.code, "").hint) {
+    error.hint = "free a few MiB of disk space or repair the disk, then run the same command again";
+  }
+  return error;
+}
+
 class RunRemover {
  public:
   RunRemover(const Project& project, Timestamp now)
@@ -72,7 +80,7 @@ class RunRemover {
         pruner_->forget_pruned(now_ - kPrunedRecordLifetime);
       }
     } catch (const Error& error) {
-      outcome_.errors.push_back(error);
+      outcome_.errors.push_back(with_prune_hint(error));
     }
     return outcome_;
   }
@@ -213,7 +221,11 @@ class RunRemover {
 
 PruneOutcome remove_selected_runs(const Project& project, Timestamp now,
                                   std::vector<PruneEntry>& entries) {
-  return RunRemover(project, now).remove(entries);
+  try {
+    return RunRemover(project, now).remove(entries);
+  } catch (const Error& error) {
+    throw with_prune_hint(error);
+  }
 }
 
 }  // namespace runbook

@@ -89,14 +89,19 @@ test('a kill at any sync or truncation, or at seeded writes, is finished by the 
   assert.ok(kills > 15);
 });
 
-test('a prune frees a disk that is completely full', async (t) => {
+test('on a full disk a prune makes room by deleting logs, or says what to do', async (t) => {
   const { project, assertPruned } = await filled(t, 60);
   const script = `mkdir disk; mount -t tmpfs -o size=8m tmpfs disk
 cp -r .runbook disk/state
+mv disk/state/runs runs
+if cat /dev/zero > disk/filler; then exit 9; fi
+if "$0" prune --keep ${KEEP} --state disk/state; then exit 8; fi
+rm -rf disk/filler disk/state/runs; cp -r runs disk/state/runs
 if cat /dev/zero > disk/filler; then exit 9; fi
 "$0" prune --keep ${KEEP} --state disk/state
 rm -r .runbook; cp -a disk/state .runbook`;
   const { code, output } = await project.start('unshare', '--map-root-user', '--mount', 'sh', '-ec', script, runbook).ended;
   assert.equal(code, 0, output);
+  assert.match(output, /No runs were removed[^]*RB5001.*\nhint: free a few MiB/);
   await assertPruned('after a full disk');
 });
