@@ -2,6 +2,7 @@
 
 #include "engine/base/shown_text.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/tolerated_items.h"
 #include "engine/view/next_commands.h"
 
 namespace runbook {
@@ -64,6 +65,22 @@ OrderedJson open_call_json(const CallState& call) {
   return json;
 }
 
+OrderedJson approvals_json(const RunState& state) {
+  OrderedJson list = OrderedJson::array();
+  for (const auto& [path, question] : state.questions) {
+    if (question.answer) {
+      OrderedJson json;
+      json["step"] = path;
+      json["verdict"] = question.answer->verdict;
+      json["by"] = question.answer->actor;
+      json["time"] = time_or_null(question.answered_time);
+      json["comment"] = text_or_null(question.answer->comment);
+      list.push_back(std::move(json));
+    }
+  }
+  return list;
+}
+
 }  // namespace
 
 OrderedJson run_head_json(const RunState& state, const RunFacts& facts) {
@@ -81,6 +98,8 @@ OrderedJson run_head_json(const RunState& state, const RunFacts& facts) {
   json["host"] = state.created.host;
   json["params"] = OrderedJson(state.created.parameters);
   json["target"] = OrderedJson(Json(state.targets));
+  json["profile"] = OrderedJson(state.created.profile);
+  json["once_for"] = OrderedJson(state.created.once_for);
   return json;
 }
 
@@ -99,9 +118,14 @@ OrderedJson status_json(const RunState& state, const RunFacts& facts) {
     json["open"].push_back(open_call_json(state.calls[index]));
   }
   json["next"] = OrderedJson::array();
-  for (const std::string& command :
-       next_commands(state, facts.row.id, phase_now(state, driven), facts.now)) {
-    json["next"].push_back(facts.state_option.put_into(command));
+  for (const NextStep& step : suggested_steps(state, facts)) {
+    json["next"].push_back(facts.state_option.put_into(step.command));
+  }
+  json["limit"] = text_or_null(facts.item_limit);
+  json["approvals"] = approvals_json(state);
+  json["tolerated"] = OrderedJson::array();
+  for (const StepState* item : tolerated_items(state)) {
+    json["tolerated"].push_back(item->path);
   }
   return json;
 }

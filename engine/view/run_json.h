@@ -6,10 +6,10 @@
 
 namespace runbook {
 
-/// Returns {v, run, recipe, state, exit, started, finished, host, params, target, outputs, steps,
-/// open, next}.
+/// Returns {v, run, recipe, state, exit, started, finished, host, params, target, profile,
+/// once_for, outputs, steps, open, next, limit, approvals, tolerated}.
 OrderedJson status_json(const RunState& state, const RunFacts& facts);
-/// Returns the same without outputs, steps, open and next: an element of `runs --output json`.
+/// Returns the fields up to once_for: an element of `runs --output json`.
 OrderedJson run_head_json(const RunState& state, const RunFacts& facts);
 
 }  // namespace runbook

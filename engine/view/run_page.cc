@@ -10,6 +10,7 @@
 #include "engine/base/path.h"
 #include "engine/base/value_outline.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/tolerated_items.h"
 #include "engine/view/answered_question.h"
 #include "engine/view/next_commands.h"
 #include "engine/view/transitions.h"
@@ -22,7 +23,7 @@ namespace {
 /// A loop with more finished items than this is shown as one line.
 constexpr std::size_t kItemsShown = 12;
 
-std::string step_remark(const StepState& step, State state) {
+std::string step_remark(const RunState& run, const StepState& step, State state) {
   if (state == State::waiting || (state == State::running && !step.waiting_for.empty())) {
     return one_line(step.waiting_for.text()) +
            (step.waiting_until == 0 ? "" : " until " + date_and_time(step.waiting_until));
@@ -30,13 +31,16 @@ std::string step_remark(const StepState& step, State state) {
   const bool failed = state == State::failed || state == State::unknown ||
                       state == State::cancelled || state == State::interrupted;
   if (!failed) {
-    return {};
+    return approval_text(run, step);
   }
   std::string text;
   if (!step.value.empty()) {
     text = one_line(error_text(step.value.parse()));
   } else if (state == State::interrupted) {
     text = "started " + date_and_time(step.started_time) + ", no outcome recorded";
+  }
+  if (is_tolerated(run, step)) {
+    return text + " (tolerated)";
   }
   return step.handled ? text + " (handled by the recipe)" : text;
 }
@@ -55,7 +59,7 @@ std::string step_line(const RunState& run, const StepState& step, const RunFacts
   }
   line += time.empty() ? "" : "  " + time;
   const std::string answered = answered_text(run, step);
-  const std::string remark = answered.empty() ? step_remark(step, state) : answered;
+  const std::string remark = answered.empty() ? step_remark(run, step, state) : answered;
   return line + (remark.empty() ? "" : "  " + remark) + "\n";
 }
 
@@ -163,6 +167,9 @@ std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase ph
       {"started",
        fmt::format("{} ({}) by {}@{}", date_and_time(state.created_time),
                    ago(state.created_time, facts.now), state.created.user, state.created.host)}};
+  for (auto& row : run_option_rows(state, facts.item_limit)) {
+    rows.push_back(std::move(row));
+  }
   if (state.sessions > 1) {
     rows.emplace_back("sessions", fmt::format("{}, the latest started {}", state.sessions,
                                               date_and_time(state.session_started_time)));
@@ -183,6 +190,36 @@ std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase ph
 }
 
 }  // namespace
+
+std::vector<std::pair<std::string, std::string>> run_option_rows(const RunState& state,
+                                                                 const std::string& item_limit) {
+  std::vector<std::pair<std::string, std::string>> rows;
+  if (!state.created.profile.is_null()) {
+    rows.emplace_back("profile", one_line(value_text(state.created.profile)));
+  }
+  if (!state.created.once_for.is_null()) {
+    rows.emplace_back("once for", one_line(value_text(state.created.once_for)));
+  }
+  if (!item_limit.empty()) {
+    rows.emplace_back("limit", one_line(item_limit, 1000));
+  }
+  return rows;
+}
+
+std::string approval_text(const RunState& state, const StepState& step) {
+  const auto question = state.questions.find(step.path);
+  if (question == state.questions.end() || !question->second.answer) {
+    return {};
+  }
+  const event::AnswerRecorded& answer = *question->second.answer;
+  return fmt::format("{} by {} at {}{}{}", answer.verdict, one_line(answer.actor),
+                     date_and_time(question->second.answered_time),
+                     answer.comment.empty() ? "" : ": ", one_line(answer.comment));
+}
+
+std::vector<NextStep> suggested_steps(const RunState& state, const RunFacts& facts) {
+  return next_steps(state, facts.row.id, phase_now(state, facts.driver != 0), facts.now);
+}
 
 std::string step_outline(const RunState& state) {
   return step_lines(state, RunFacts());
@@ -209,8 +246,8 @@ std::string status_page(const RunState& state, const RunFacts& facts) {
   page +=
       fmt::format("\nJournal  {} events, head {}\n", facts.row.head, to_hex(facts.row.head_hash));
   std::string next;
-  for (const std::string& command : next_commands(state, facts.row.id, phase, facts.now)) {
-    next += "  " + facts.state_option.put_into(command) + "\n";
+  for (const NextStep& step : suggested_steps(state, facts)) {
+    next += "  " + facts.state_option.put_into(step.command) + "\n";
   }
   add_section(page, "Next", next);
   return plain_text(page);

@@ -2,10 +2,12 @@
 // The page of `runbook status`: a run as people read it.
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "engine/journal/run_state.h"
 #include "engine/store/store.h"
+#include "engine/view/next_commands.h"
 #include "engine/view/state_option.h"
 
 namespace runbook {
@@ -21,8 +23,18 @@ struct RunFacts {
   Timestamp now = 0;
   std::vector<ServiceLine> services;
   StateOption state_option = {};
-  bool all_steps = false;  ///< list finished items of large loops one by one
+  bool all_steps = false;    ///< list finished items of large loops one by one
+  std::string item_limit{};  ///< the --limit pattern in effect; empty if there is none
 };
+
+/// Returns the profile, --once-for value and --limit pattern as labelled rows, omitting unset ones.
+std::vector<std::pair<std::string, std::string>> run_option_rows(const RunState& state,
+                                                                 const std::string& item_limit);
+/// Returns "approved by ada@host at TIME: COMMENT" if the step's question was answered; otherwise
+/// an empty string.
+std::string approval_text(const RunState& state, const StepState& step);
+/// Returns next_steps(), including `resume --retry-failed` if the run has tolerated failures.
+std::vector<NextStep> suggested_steps(const RunState& state, const RunFacts& facts);
 
 /// Returns the steps of a finished run with their times; the items of a large loop are one line.
 std::string step_outline(const RunState& state);

@@ -4,8 +4,11 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/value_outline.h"
+#include "engine/journal/tolerated_items.h"
 #include "engine/operator/typed_answer.h"
+#include "engine/step/item_limit.h"
 #include "engine/view/next_commands.h"
+#include "engine/view/run_page.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -80,19 +83,31 @@ std::string question_text(const Question& question) {
   return fmt::format("\nQuestion\n{}{}{}", text, text.empty() ? "" : "\n", aligned(rows, "  "));
 }
 
+std::string approval_lines(const RunState& state) {
+  Rows rows;
+  for (const StepState& step : state.steps) {
+    if (std::string text = approval_text(state, step); !text.empty()) {
+      rows.emplace_back(step.path, std::move(text));
+    }
+  }
+  return rows.empty() ? "" : "\nApprovals\n" + aligned(rows, "  ");
+}
+
 }  // namespace
 
 std::string journal_page(const RunState& state, const RunRow& row, bool driven) {
   std::string page = fmt::format("{}  run {}  {}\n", state.created.name, row.id,
                                  phase_name(phase_now(state, driven)));
-  page += aligned({{"recipe", state.created.recipe},
-                   {"root", state.created.root},
-                   {"created", fmt::format("{} by {}@{}", date_and_time(state.created_time),
-                                           state.created.user, state.created.host)},
-                   {"sessions", fmt::format("{}, the latest with pid {} on {}", state.sessions,
-                                            state.session.pid, state.session.host)},
-                   {"journal", fmt::format("{} events", row.head)}},
-                  "  ");
+  Rows rows = {{"recipe", state.created.recipe},
+               {"root", state.created.root},
+               {"created", fmt::format("{} by {}@{}", date_and_time(state.created_time),
+                                       state.created.user, state.created.host)},
+               {"sessions", fmt::format("{}, the latest with pid {} on {}", state.sessions,
+                                        state.session.pid, state.session.host)},
+               {"journal", fmt::format("{} events", row.head)}};
+  const Rows options = run_option_rows(state, recorded_limit(state));
+  rows.insert(rows.end(), options.begin(), options.end());
+  page += aligned(rows, "  ");
   if (state.created.parameters.is_object()) {
     add_map(page, "Parameters", state.created.parameters.get<std::map<std::string, Json>>());
   }
@@ -108,11 +123,13 @@ std::string journal_page(const RunState& state, const RunRow& row, bool driven) 
   for (const std::string& note : state.notes) {
     page += "\nNote\n" + plain_text(note) + "\n";
   }
+  page += approval_lines(state);
   lines.clear();
   for (const StepState& step : state.steps) {
-    lines += step.is_moved ? ""
-                           : fmt::format("  {:<11} {}\n", state_name(step_state_now(step, driven)),
-                                         step.path);
+    lines += step.is_moved
+                 ? ""
+                 : fmt::format("  {:<11} {}{}\n", state_name(step_state_now(step, driven)),
+                               step.path, is_tolerated(state, step) ? "  (tolerated)" : "");
   }
   return plain_text(page + (lines.empty() ? "" : "\nSteps\n" + lines));
 }
@@ -135,7 +152,9 @@ std::string journal_page(const RunState& state, const StepState& step, bool driv
   if (!step.waiting_for.empty()) {
     rows.emplace_back("waiting", one_line(step.waiting_for.text()));
   }
-  if (step.handled) {
+  if (is_tolerated(state, step)) {
+    rows.emplace_back("tolerated", "within max_failures; resume --retry-failed retries this item");
+  } else if (step.handled) {
     rows.emplace_back("handled", "the recipe caught this failure and continued");
   }
   page += aligned(rows, "  ");

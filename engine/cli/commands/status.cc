@@ -5,6 +5,7 @@
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/load.h"
+#include "engine/step/item_limit.h"
 #include "engine/view/run_json.h"
 
 namespace runbook {
@@ -21,6 +22,7 @@ int status(Context& context) {
   const RunState state = read_run_state(*store, row.id);
   RunFacts facts = run_facts(context, project, *store, row, state);
   facts.all_steps = arguments.has("all");
+  facts.item_limit = recorded_limit(state);
   if (format == OutputFormat::json) {
     context.out.write(status_json(state, facts).dump() + "\n");
   } else {

@@ -42,8 +42,9 @@ TEST_CASE("status as JSON has the documented keys in the documented order", "[vi
     keys.push_back(key);
   }
   CHECK(keys == std::vector<std::string>{"v", "run", "recipe", "state", "exit", "started",
-                                         "finished", "host", "params", "target", "outputs", "steps",
-                                         "open", "next"});
+                                         "finished", "host", "params", "target", "profile",
+                                         "once_for", "outputs", "steps", "open", "next", "limit",
+                                         "approvals", "tolerated"});
   CHECK(json["v"] == 1);
   CHECK(json["recipe"] == "recipes/deploy.lua");
   CHECK(json["state"] == "failed");

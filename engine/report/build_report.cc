@@ -1,0 +1,209 @@
+#include "engine/report/build_report.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <ctime>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "engine/base/hash.h"
+#include "engine/report/report_steps.h"
+#include "engine/report/run_history.h"
+#include "engine/report/time_axis.h"
+#include "engine/step/item_limit.h"
+#include "engine/view/next_commands.h"
+#include "engine/view/wording.h"
+
+namespace runbook {
+
+namespace {
+
+// docs/reports.md states these limits.
+constexpr std::size_t kListEntries = 200;
+constexpr std::size_t kListedDecisions = 1000;
+constexpr std::uint64_t kEmbeddedBytes = std::uint64_t{10} << 20U;
+
+/// Returns the latest `limit` entries, and states in the report that there are more.
+template <typename Entry>
+std::span<const Entry> latest_entries(Report& report, const std::vector<Entry>& all,
+                                      std::string_view what, std::size_t limit = kListEntries) {
+  if (all.size() > limit) {
+    report.omissions.push_back(
+        fmt::format("Only the last {} of {} {} are listed.", limit, all.size(), what));
+  }
+  return std::span(all).last(std::min(all.size(), limit));
+}
+
+ReportFields value_fields(Report& report, const ReportText& text,
+                          const std::map<std::string, Json>& values, std::string_view what) {
+  const std::vector<std::pair<std::string, Json>> all(values.begin(), values.end());
+  ReportFields fields;
+  for (const auto& [name, value] : latest_entries(report, all, what)) {
+    fields.emplace_back(text.line(name), text.value(value));
+  }
+  return fields;
+}
+
+std::string time_zone_text(Timestamp time) {
+  const auto seconds = static_cast<std::time_t>(time / 1000);
+  std::tm parts{};
+  localtime_r(&seconds, &parts);
+  std::array<char, 64> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), "%Z (%z)", &parts)};
+}
+
+std::string headline_of(RunPhase phase, const std::string& elapsed) {
+  switch (phase) {
+    case RunPhase::running:
+      return "Running for " + elapsed;
+    case RunPhase::interrupted:
+      return "Interrupted after " + elapsed;
+    case RunPhase::waiting:
+      return "Waiting";
+    case RunPhase::failed:
+      return "Failed after " + elapsed;
+    case RunPhase::unknown:
+      return "Stopped with an unknown outcome after " + elapsed;
+    case RunPhase::cancelled:
+      return "Cancelled after " + elapsed;
+    case RunPhase::ok:
+      return "Succeeded in " + elapsed;
+    case RunPhase::undone:
+      return "Undone";
+  }
+  return {};
+}
+
+void add_result(Report& report, const ReportSource& source, const RunFacts& facts) {
+  const RunState& state = source.state;
+  const RunPhase phase = phase_now(state, source.driven);
+  const RunHistory& history = source.history;
+  const Timestamp end =
+      history.sessions.empty() ? history.time.to : history.sessions.back().time.to;
+  report.name = source.text.line(state.created.name);
+  report.run = source.text.line(facts.row.id);
+  report.state = phase_name(phase);
+  report.headline = headline_of(phase, report_duration(history.time.from, end));
+  if (phase != RunPhase::failed && phase != RunPhase::unknown) {  // these have an error instead
+    report.cause = source.text.line(why_not_moving(state, phase, facts.driver, facts.now));
+  }
+  ReportFields rows = {
+      {"recipe", state.created.recipe},
+      {"started", date_and_time(state.created_time) + " " + time_zone_text(state.created_time)},
+      {"by", state.created.user + "@" + state.created.host}};
+  if (!source.driven && !state.session_open && state.exit >= 0) {
+    rows.emplace_back(state.finished ? "ended" : "stopped",
+                      fmt::format("{}, exit code {}", date_and_time(end), state.exit));
+  }
+  for (auto& row : run_option_rows(state, recorded_limit(state))) {
+    rows.push_back(std::move(row));
+  }
+  if (!state.finished && !source.driven) {
+    rows.emplace_back("cleanup", "pending, if the recipe has finally handlers");
+  }
+  if (!state.created.mocked.is_null()) {
+    rows.emplace_back("mocked", "mocks responded to the calls of this run");
+  }
+  for (const auto& [name, value] : rows) {
+    report.facts.emplace_back(name, source.text.line(value));
+  }
+  for (const NextStep& step : suggested_steps(state, facts)) {
+    report.next.emplace_back(source.text.line(facts.state_option.put_into(step.command), 4000),
+                             source.text.line(step.meaning));
+  }
+  report.provenance = source.text.line(
+      fmt::format("Generated {}. Times are in {}. Journal: {}, head {}.", date_and_time(facts.now),
+                  time_zone_text(facts.now), report_count(facts.row.head, "event"),
+                  to_hex(facts.row.head_hash)));
+}
+
+void add_history(Report& report, const ReportSource& source) {
+  const RunHistory& history = source.history;
+  report.first_time = date_and_time(history.time.from);
+  report.last_time = date_and_time(history.time.to);
+  for (const TimeInterval& pause : latest_entries(report, history.pauses, "pauses")) {
+    report.pauses.push_back(
+        source.axis.bar(pause, "pause", "paused for " + report_duration(pause.from, pause.to)));
+  }
+  for (const auto& session : latest_entries(report, history.sessions, "sessions")) {
+    const std::string state(phase_name(session.phase));
+    std::string description = fmt::format("{} by {}@{}", date_and_time(session.time.from),
+                                          session.started.user, session.started.host);
+    if (session.exit >= 0) {
+      description += fmt::format(", exit code {}", session.exit);
+    } else if (session.phase == RunPhase::interrupted) {
+      description += ", exited unexpectedly";
+    }
+    report.sessions.push_back({fmt::format("Session {}", &session - history.sessions.data() + 1),
+                               state, report_duration(session.time.from, session.time.to),
+                               source.text.line(description),
+                               source.axis.bar(session.time, "session", "")});
+  }
+  for (const auto& made :
+       latest_entries(report, history.decisions, "decisions", kListedDecisions)) {
+    report.decisions.push_back({date_and_time(made.time), source.text.line(made.actor),
+                                source.text.line(made.action), source.text.line(made.step),
+                                source.text.line(made.reason)});
+  }
+}
+
+void add_attachments(Report& report, const ReportSource& source, Store& store, bool embed) {
+  std::uint64_t room = kEmbeddedBytes;
+  for (const auto& added : latest_entries(report, source.state.attachments, "attachments")) {
+    ReportAttachment attachment{source.text.line(added.name), source.text.line(added.caption),
+                                report_count(added.size, "byte"), source.text.line(added.blob),
+                                std::nullopt};
+    if (embed && added.size <= room) {
+      attachment.content = store.get_blob(added.blob);
+      room -= added.size;
+    }
+    if (embed && !attachment.content) {
+      report.omissions.push_back(fmt::format(
+          "The attachment {} is not embedded: it is missing, or exceeds the total of 10 MiB.",
+          attachment.name));
+    }
+    report.attachments.push_back(std::move(attachment));
+  }
+}
+
+}  // namespace
+
+Report build_report(Store& store, const RunState& state, const RunFacts& facts,
+                    const ReportOptions& options) {
+  const bool driven = facts.driver != 0;
+  const RunHistory history = read_run_history(store, facts.row.id, state, driven, facts.now);
+  const TimeAxis axis(history);
+  const ReportText text(options.mask);
+  const ReportSource source{state, history, axis, text, options.logs, driven};
+  Report report;
+  add_result(report, source, facts);
+  add_report_steps(report, source);
+  add_history(report, source);
+  report.outputs = value_fields(report, text, state.outputs, "outputs");
+  report.targets = value_fields(report, text, state.targets, "targets");
+  if (state.created.parameters.is_object()) {
+    report.parameters = value_fields(
+        report, text, state.created.parameters.get<std::map<std::string, Json>>(), "parameters");
+  }
+  for (const ServiceLine& service : latest_entries(report, facts.services, "services")) {
+    report.services.emplace_back(text.line(service.name), text.line(service.status));
+  }
+  for (const std::string& note : latest_entries(report, state.notes, "notes")) {
+    report.notes.push_back(text.block(note));
+  }
+  add_attachments(report, source, store, options.embed_attachments);
+  if (options.logs.empty()) {
+    report.omissions.emplace_back("Logs and the results of calls are omitted (--no-logs).");
+  }
+  return report;
+}
+
+}  // namespace runbook

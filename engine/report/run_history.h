@@ -1,0 +1,53 @@
+#pragma once
+// What the journal records and RunState does not keep: earlier attempts, sessions and decisions.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "engine/journal/run_state.h"
+#include "engine/store/store.h"
+
+namespace runbook {
+
+struct TimeInterval {
+  Timestamp from = 0, to = 0;
+};
+
+struct RunHistory {
+  struct Wait {
+    TimeInterval time;
+    std::string why;
+  };
+  struct Attempt {
+    std::uint32_t number = 0;
+    TimeInterval time;
+    State state = State::running;
+    RawJson error;
+    std::string log;          ///< file name, from the path that the step had then
+    std::vector<Wait> waits;  ///< within the attempt, and before the retry that follows it
+  };
+  struct Session {
+    TimeInterval time;
+    event::SessionStarted started;
+    RunPhase phase = RunPhase::running;
+    int exit = -1;  ///< -1 if no end is recorded
+  };
+  struct Decision {
+    Timestamp time = 0;
+    std::string actor, action, step, reason;
+  };
+
+  std::vector<std::vector<Attempt>> attempts;  ///< by StepState::index
+  std::vector<Session> sessions;
+  std::vector<Decision> decisions;
+  std::vector<TimeInterval> pauses;  ///< between sessions and at prompts; ordered and disjoint
+  TimeInterval time;
+};
+
+/// Reads the events that `state` was made from. If `driven`, what has not ended lasts until `now`.
+/// Throws as read_run_state() does.
+RunHistory read_run_history(Store& store, const std::string& run, const RunState& state,
+                            bool driven, Timestamp now);
+
+}  // namespace runbook
