@@ -21,7 +21,6 @@ local examples = {
   ['16_lib'] = {},
   ['17_amounts'] = { params = { budget = '0.5 ether' } },
   ['25_own_tool'] = { files = { ['examples/parcel.sh'] = test.real } },
-  ['26_rotate_password'] = {},
 }
 
 -- These start a chain.

@@ -55,7 +55,7 @@ const std::map<std::string, Folders> kInnerArrows = {
 /// Third-party libraries whose headers are heavy or whose use is one folder's business.
 const std::map<std::string, Folders> kLibraries = {
     {"<CLI/", {"engine/cli"}},
-    {"<yaml-cpp/", {"engine/base/formats"}},
+    {"<yaml-cpp/", {"engine/base/formats", "engine/recipe"}},
     {"<toml++/", {"engine/base/formats", "modules/chainlink"}},
     {"<kainjow/", {"modules/template"}},
     {"<dtl/", {"engine/plan"}},

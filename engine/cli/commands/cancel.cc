@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "engine/cli/shared/notifier.h"
+#include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/steering_command.h"
@@ -66,6 +67,13 @@ int cancel_damaged(Context& context, const SteeringCommand& command) {
 int cancel_notifying(Context& context, Notifier& notifier) {
   const SteeringCommand command = begin_steering(context, Instruction::Kind::cancel);
   const bool force = context.arguments.has("force");
+  if (context.arguments.has("profile")) {  // another profile must not leave a cancel request behind
+    RunOptions checked;
+    checked.state_folder = command.project.state;
+    checked.force = force;
+    go_on_with(checked, command.project, *command.store, command.row);
+    choose_profile(context, *command.store, checked);
+  }
   if (!force) {  // before the request is recorded
     check_mocks(*command.store, command.row.id, context.arguments.has("mocks"), "cancel");
   }

@@ -13,6 +13,7 @@
 #include "engine/check/recipe_calls.h"
 #include "engine/cli/reference/definitions.h"
 #include "engine/cli/shared/command.h"
+#include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/lua/module.h"
@@ -134,6 +135,7 @@ std::vector<Mistake> add_called_recipes(const Project& project, const std::vecto
 int check(Context& context) {
   const std::vector<Module>& modules = context.modules.all();
   const Project project = project_of(context.arguments);
+  check_configuration(context, project);
   std::vector<fs::path> recipes = chosen_recipes(context, project, modules);
   const std::vector<Mistake> in_calls = add_called_recipes(project, modules, recipes);
   std::vector<Module> modules_of_tests = modules;

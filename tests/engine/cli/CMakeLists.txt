@@ -29,7 +29,8 @@ add_dependencies(test_recovery runbook)
 
 add_test(NAME "cli: debug log" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/debug_log_test.mjs)
 add_test(NAME "cli: operator mistakes" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/operator_mistakes_test.mjs)
+add_test(NAME "cli: profiles" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/profiles_test.mjs)
 add_test(NAME "cli: project state" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/project_state_test.mjs)
 add_test(NAME "cli: plan" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/plan_test.mjs)
-set_tests_properties("cli: debug log" "cli: operator mistakes" "cli: project state" "cli: plan"
+set_tests_properties("cli: profiles" "cli: debug log" "cli: operator mistakes" "cli: project state" "cli: plan"
   PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
