@@ -27,6 +27,10 @@ set(example_tests ${recipe_tests})
 list(FILTER example_tests INCLUDE REGEX "^examples/")
 recipe_test("the examples against their plans" --plan ${example_tests})
 recipe_test("a release through crashes" --crash --cuts 6 examples/20_release_test.lua)
+recipe_test("called recipes through crashes" --crash --cuts 1
+  tests/recipes/children/fleet_test.lua tests/recipes/children/parent_test.lua)
+recipe_test("everyday operations through crashes" --crash --cuts 2 examples/26_rotate_password_test.lua
+  examples/27_rolling_change_test.lua examples/28_download_test.lua examples/29_parent_test.lua examples/30_nightly_test.lua)
 recipe_test("a tool of one's own through crashes" --crash --cuts 6 examples/25_own_tool_test.lua)
 recipe_test("releases, infrastructure, jobs and hosts through crashes" --crash --cuts 3
   examples/21_helm_test.lua examples/22_terraform_test.lua examples/23_nomad_test.lua examples/24_ssh_test.lua)
@@ -75,6 +79,11 @@ foreach(suite modules/local_plan modules/chainlink/plan modules/devspace/plan mo
     modules/hardhat/plan modules/minikube/plan recipes/crib/plan_jobs engine/testing/plan)
   add_test(NAME "plan: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
   set_tests_properties("plan: ${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
+endforeach()
+
+foreach(suite modules/download modules/download_ranges engine/store/prune)
+  add_test(NAME "${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
+  set_tests_properties("${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
 endforeach()
 
 # The manual.

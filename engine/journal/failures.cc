@@ -4,6 +4,7 @@
 
 #include "engine/base/path.h"
 #include "engine/journal/child_records.h"
+#include "engine/journal/loop_records.h"
 #include "engine/journal/tolerated_items.h"
 
 namespace runbook {
@@ -160,7 +161,7 @@ void note_progress(RunState& state, std::string_view path, Progress progress) {
 void note_value(RunState& state, std::string_view path, std::string_view function) {
   // These are recorded for a wider scope than that of the code which causes them.
   const bool is_of_outer_scope = function == "secret" || function == "source" ||
-                                 function == "limit" || function == kChildFile ||
+                                 function == kItemLimit || function == kChildFile ||
                                  function == kChildOutputs || function == kChildFinally;
   if (function == kTolerated) {
     note_end(state, path, nullptr);  // later steps do not close the loop

@@ -14,7 +14,8 @@ namespace runbook {
 inline constexpr std::string_view kTolerated = "tolerated";
 
 bool is_tolerated(const RunState& state, const StepState& step);
-/// Returns the tolerated items of the run, in the order of their first start.
+/// Returns the tolerated items of the run, in the order of their first start. Items in a step that
+/// an operator has marked or skipped are left out.
 std::vector<const StepState*> tolerated_items(const RunState& state);
 
 }  // namespace runbook

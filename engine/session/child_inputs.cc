@@ -220,7 +220,8 @@ class ChildInputs {
                     "{}\nor run the whole recipe again:  {}",
                     command_text("resume", {run}),
                     command_text("resume", {run}, "--may-change " + shell_word(full_name(name))),
-                    command_text("resume", {run}, "--rerun " + shell_word(call_.recipe.path)))));
+                    command_text("resume", {run}, "--rerun " + shell_word(call_.recipe.path))),
+                Json{{"parameters", Json::array({full_name(name)})}}));
     }
   }
 

@@ -29,23 +29,6 @@ std::vector<std::string> finished_steps_around(const RunState& state, std::strin
   return finished;
 }
 
-/// Returns whether an operator has settled a step around the item, and so the item too.
-bool is_settled_around(const RunState& state, std::string_view path) {
-  for (path = parent_path(path); !path.empty(); path = parent_path(path)) {
-    const StepState* step = state.find_step(path);
-    if (step != nullptr && (step->marked || step->state == State::skipped)) {
-      return true;
-    }
-  }
-  return false;
-}
-
-std::vector<const StepState*> unsettled_items(const RunState& state) {
-  std::vector<const StepState*> items = tolerated_items(state);
-  std::erase_if(items, [&](const StepState* item) { return is_settled_around(state, item->path); });
-  return items;
-}
-
 }  // namespace
 
 void check_limit_applies(const RunOptions& options, const ModuleList& modules) {
@@ -80,7 +63,7 @@ void check_limit_unchanged(const RunOptions& options, const RunState& state) {
 }
 
 void record_retries(Journal& journal) {
-  for (const StepState* item : unsettled_items(journal.state())) {
+  for (const StepState* item : tolerated_items(journal.state())) {
     std::vector<std::string> around = finished_steps_around(journal.state(), item->path);
     if (!around.empty()) {
       journal.append(event::RunRewound{.kind = "retry",
@@ -106,7 +89,7 @@ void check_items_done(const EngineParts& parts) {
                             command_text("cancel", {run})));
   }
   std::vector<Error> failures;
-  for (const StepState* item : unsettled_items(state)) {
+  for (const StepState* item : tolerated_items(state)) {
     failures.push_back(Error::from_json(parts.vault.from_references(item->value.parse())));
     failures.back().path = item->path;
   }

@@ -6,10 +6,11 @@
 #include <charconv>
 #include <utility>
 
+#include "engine/journal/loop_records.h"
+
 namespace runbook {
 namespace {
 
-constexpr std::string_view kBatchFunction = "batch";
 constexpr double kWholePercent = 100;
 
 std::optional<ItemCount> read_item_count(const Json& value) {
@@ -84,7 +85,7 @@ std::optional<Batch> Batches::next() {
 
 const Json* Batches::find_recorded(std::size_t number) const {
   const auto& values = session_.state().values;
-  const auto found = values.find(value_key(scope_.path, kBatchFunction, std::to_string(number)));
+  const auto found = values.find(value_key(scope_.path, kBatchMembers, std::to_string(number)));
   return found == values.end() ? nullptr : &found->second;
 }
 
@@ -114,7 +115,7 @@ std::vector<std::size_t> Batches::take_new() {
       names.push_back(names_[first_waiting_]);
     }
   }
-  session_.journal.append(event::ValueRecorded{.function = std::string(kBatchFunction),
+  session_.journal.append(event::ValueRecorded{.function = std::string(kBatchMembers),
                                                .key = std::to_string(number_),
                                                .value = std::move(names)},
                           scope_.path, scope_.attempt->number);

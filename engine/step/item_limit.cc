@@ -15,10 +15,6 @@
 namespace runbook {
 namespace {
 
-constexpr const char* kLimitFunction = "limit";
-constexpr const char* kPatternKey = "pattern";
-constexpr const char* kMatchedKey = "matched";
-
 struct Glob {
   std::string text;
   bool excludes = false;
@@ -100,19 +96,9 @@ void report_selection(const Session& session, const std::string& path, const std
 
 }  // namespace
 
-std::string recorded_limit(const RunState& state) {
-  const auto found = state.values.find(value_key("", kLimitFunction, kPatternKey));
-  const Json& pattern = found == state.values.end() ? state.created.item_limit : found->second;
-  return pattern.is_string() ? pattern.get<std::string>() : std::string();
-}
-
-bool has_limit_matched(const RunState& state) {
-  return state.values.contains(value_key("", kLimitFunction, kMatchedKey));
-}
-
 void record_limit(Journal& journal, const std::string& pattern) {
   journal.append(
-      event::ValueRecorded{.function = kLimitFunction, .key = kPatternKey, .value = pattern});
+      event::ValueRecorded{.function = kItemLimit, .key = kLimitPattern, .value = pattern});
 }
 
 std::vector<std::size_t> select_items(Session& session, const std::string& path,
@@ -142,7 +128,7 @@ std::vector<std::size_t> select_items(Session& session, const std::string& path,
   }
   if (!selected.empty() && !has_limit_matched(session.state())) {
     session.journal.append(
-        event::ValueRecorded{.function = kLimitFunction, .key = kMatchedKey, .value = true});
+        event::ValueRecorded{.function = kItemLimit, .key = kLimitMatched, .value = true});
   }
   report_selection(session, path, pattern, keys, selected.size());
   return selected;

@@ -6,14 +6,11 @@
 #include <string>
 #include <vector>
 
+#include "engine/journal/loop_records.h"
 #include "engine/step/session.h"
 
 namespace runbook {
 
-/// Returns the run's pattern; empty if it has none.
-std::string recorded_limit(const RunState& state);
-/// Returns whether the pattern has selected an item in any session.
-bool has_limit_matched(const RunState& state);
 /// Replaces the pattern that run.created has.
 void record_limit(Journal& journal, const std::string& pattern);
 

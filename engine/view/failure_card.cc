@@ -12,6 +12,7 @@
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/tolerated_items.h"
 #include "engine/view/excerpt.h"
 #include "engine/view/loop_commands.h"
 #include "engine/view/next_commands.h"
@@ -122,7 +123,7 @@ void add_other_failures(Card& card, const RunState& state, const Error& why) {
 void add_tolerated_failures(Card& card, const RunState& state, const Error& why) {
   constexpr std::size_t kNamedItems = 5;
   const std::set<std::string> listed = listed_failures(why);
-  std::vector<const StepState*> items = items_to_retry(state);
+  std::vector<const StepState*> items = tolerated_items(state);
   std::erase_if(items, [&](const StepState* item) { return listed.contains(item->path); });
   if (items.empty() || why.code == Code::items_failed) {
     return;

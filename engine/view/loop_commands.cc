@@ -5,6 +5,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
+#include "engine/journal/loop_records.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/journal/undo_order.h"
 #include "engine/view/after_failure.h"
@@ -12,22 +13,12 @@
 namespace runbook {
 namespace {
 
-bool is_settled_by_operator(const RunState& state, std::string_view path) {
-  for (path = parent_path(path); !path.empty(); path = parent_path(path)) {
-    const StepState* step = state.find_step(path);
-    if (step != nullptr && (step->marked || step->state == State::skipped)) {
-      return true;
-    }
-  }
-  return false;
-}
-
 std::string retried_items_text(const std::vector<const StepState*>& items) {
   return items.size() == 1 ? items.front()->path : fmt::format("the {} failed items", items.size());
 }
 
 std::vector<NextStep> steps_for_tolerated(const RunState& state, const std::string& run) {
-  const std::vector<const StepState*> items = items_to_retry(state);
+  const std::vector<const StepState*> items = tolerated_items(state);
   if (items.empty()) {
     return {{command_text("resume", {run}), "finishes the run"}};
   }
@@ -41,7 +32,7 @@ std::vector<NextStep> steps_for_tolerated(const RunState& state, const std::stri
 
 std::vector<NextStep> steps_for_unmatched_limit(const RunState& state, const std::string& run) {
   const NextStep cancel{command_text("cancel", {run}), "cancels the run"};
-  if (state.values.contains(value_key("", "limit", "matched"))) {  // the pattern is final
+  if (has_limit_matched(state)) {  // the pattern is final
     return {
         {command_text("resume", {run}), "continues after you set limit = 'optional' on the loop"},
         cancel};
@@ -62,15 +53,8 @@ bool is_in_tolerated_item(const RunState& state, std::string_view path) {
   return false;
 }
 
-std::vector<const StepState*> items_to_retry(const RunState& state) {
-  std::vector<const StepState*> items = tolerated_items(state);
-  std::erase_if(items,
-                [&](const StepState* item) { return is_settled_by_operator(state, item->path); });
-  return items;
-}
-
 const StepState* first_tolerated_cause(const RunState& state) {
-  const std::vector<const StepState*> items = items_to_retry(state);
+  const std::vector<const StepState*> items = tolerated_items(state);
   if (items.empty() || string_field(state.error, "code") != code_text(Code::items_tolerated)) {
     return nullptr;
   }
@@ -81,7 +65,7 @@ const StepState* first_tolerated_cause(const RunState& state) {
 
 void add_retry_of_items(std::vector<NextStep>& steps, const RunState& state,
                         const std::string& run) {
-  const std::vector<const StepState*> items = items_to_retry(state);
+  const std::vector<const StepState*> items = tolerated_items(state);
   if (!items.empty() && !steps.empty() && steps.front().command == command_text("resume", {run})) {
     steps.insert(steps.begin() + 1,
                  {command_text("resume", {run}, "--retry-failed"),

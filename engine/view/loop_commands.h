@@ -11,8 +11,6 @@ namespace runbook {
 
 /// Returns whether the step is an item whose failure was tolerated, or is inside such an item.
 bool is_in_tolerated_item(const RunState& state, std::string_view path);
-/// Returns the tolerated items that `resume --retry-failed` would retry.
-std::vector<const StepState*> items_to_retry(const RunState& state);
 /// After RB1223, returns the step at which the first tolerated item failed; otherwise null.
 const StepState* first_tolerated_cause(const RunState& state);
 /// Adds `resume --retry-failed` after the first suggestion, if that is a resume and there are items

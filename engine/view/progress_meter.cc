@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "engine/base/path.h"
+#include "engine/journal/loop_records.h"
 #include "engine/view/text_width.h"
 
 namespace runbook {
@@ -198,7 +199,7 @@ std::string WorkMeter::text(std::size_t running, const Style& style, std::size_t
 
 void ProgressMeter::event(const Event& event) {
   if (const auto* value = std::get_if<event::ValueRecorded>(&event.payload)) {
-    if (value->function == "batch") {
+    if (value->function == kBatchMembers) {
       meters_[event.step].begin_batch(value->key, value->value.size(), event.time);
     }
   } else if (std::holds_alternative<event::AnswerRecorded>(event.payload)) {

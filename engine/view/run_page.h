@@ -33,7 +33,7 @@ std::vector<std::pair<std::string, std::string>> run_option_rows(const RunState&
 /// Returns "approved by ada@host at TIME: COMMENT" if the step's question was answered; otherwise
 /// an empty string.
 std::string approval_text(const RunState& state, const StepState& step);
-/// Returns next_steps(), including `resume --retry-failed` if the run has tolerated failures.
+/// Returns next_steps() for the state that the run has now.
 std::vector<NextStep> suggested_steps(const RunState& state, const RunFacts& facts);
 
 /// Returns the steps of a finished run with their times; the items of a large loop are one line.

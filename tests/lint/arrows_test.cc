@@ -75,7 +75,7 @@ const std::map<std::string, Folders> kLibraries = {
 /// Families of modules that build on others; all others stand alone.
 const std::map<std::string, Folders> kModuleArrows = {
     {"compose", {"docker"}}, {"devspace", {"helm"}}, {"hardhat", {"eth"}}, {"helm", {"kubectl"}},
-    {"process", {"fs"}},     {"systemd", {"ssh"}},   {"template", {"fs"}}};
+    {"http", {"fs"}},        {"process", {"fs"}},    {"systemd", {"ssh"}}, {"template", {"fs"}}};
 
 /// What every module in Lua may require by its bare name: no library of a project replaces these.
 const Folders kForAll = {"crypto",  "data",    "fs",   "http", "json",

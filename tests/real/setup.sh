@@ -2,7 +2,7 @@
 # Installs the real tools that the integration tests need, each once:
 #   sh tests/real/setup.sh [--seconds] [TOOL|GROUP]…     without a name: all
 # Tools come from conda-forge (conda-packages.txt) or Debian where either has them. The rest are built with Go
-# (tools/*.mod) or installed with npm and pip. Except for clang they go into a cache outside the tree
+# (tools/*.mod) or installed with npm and pip. Except for clang and the browser they go into a cache outside the tree
 # (RUNBOOK_REAL_CACHE, default ~/.cache/runbook-real), whose bin/ has the programs. Debian packages are unpacked there,
 # not installed. Fails with the reason if a tool is unavailable.
 # --seconds: prints the estimated installation time, 0 if everything is installed.
@@ -12,7 +12,7 @@ set -eu
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
-all='age arm64 aws aws1 aws_provider cfssl clang compose consul crane cue cue016 debian docker docker_cli geth git hardhat helm helm3
+all='age arm64 aws aws1 aws_provider browser cfssl clang compose consul crane cue cue016 debian docker docker_cli geth git hardhat helm helm3
 keystone_contracts kubernetes lua_language_server nginx nix nomad nomad16 provider pyinfra registry released sops ssh terraform
 terraform012 terraform15 terraform012_providers tofu vault'
 
@@ -28,6 +28,13 @@ need() { command -v "$1" >/dev/null 2>&1 || lack "$2" "$1 is not installed"; }
 
 have_clang() { command -v clang++-14 >/dev/null 2>&1 && command -v clang-tidy-14 >/dev/null 2>&1; }
 fetch_clang() { sh "$top/examples/setup.sh" real && have_clang || lack clang 'apt does not install it'; }
+
+have_browser() { command -v chromium >/dev/null 2>&1 && npm ls --prefix "$top/tests/browser" >/dev/null 2>&1; }
+fetch_browser() {
+  need npm browser
+  sh "$top/examples/setup.sh" browser || lack browser 'apt does not install chromium'
+  npm ci --prefix "$top/tests/browser" --no-audit --no-fund --ignore-scripts --loglevel=error >&2 || lack browser 'npm ci failed'
+}
 
 have_geth() { "$cache/bin/geth" version 2>/dev/null | grep -q "^Version: $geth_version"; }
 
@@ -311,7 +318,7 @@ seconds_for() {
     age | cfssl | nginx | nix | registry | ssh) echo 5 ;;
     docker) echo 20 ;;
     clang | cue | keystone_contracts | pyinfra) echo 40 ;;
-    arm64 | debian | hardhat) echo 60 ;;
+    arm64 | browser | debian | hardhat) echo 60 ;;
     aws_provider | provider | terraform012_providers) echo 70 ;;
     aws1 | geth | kwok) echo 100 ;;
     consul) echo 220 ;;

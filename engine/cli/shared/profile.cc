@@ -126,8 +126,8 @@ std::optional<std::string> recorded_profile(Store& store, const std::string& run
 /// Tells whoever starts a run without --profile that the file has no effect.
 void note_unused_configuration(Context& context, const RunOptions& options) {
   const Configuration configuration = read_configuration(options.root);
-  const OutputFormat format = output_format(context.arguments, true);
-  if (format == OutputFormat::json || format == OutputFormat::quiet) {
+  const std::vector<std::string> formats = context.arguments.all("output");
+  if (!formats.empty() && (formats.back() == "json" || formats.back() == "quiet")) {
     return;
   }
   if (!configuration.ignored.empty()) {

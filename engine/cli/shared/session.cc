@@ -85,7 +85,7 @@ std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> o
        optional},
       {"--approve", "STEP", "approve this gate when it is reached", many},
       {"--answer", "STEP.FIELD=VALUE", "answer one field of an `ask` or `manual` step", many},
-      {"--step", "", "prompt before each step", optional},
+      {"--step", "", "prompt before each step and each call with a side effect", optional},
       {"--until", "STEP", "stop after this step; the run can be resumed", optional},
       kAllowUnknownStepParameter,
       {"--paths", "WHERE",

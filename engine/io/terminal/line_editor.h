@@ -12,8 +12,6 @@ class LineEditor {
   /// Takes the next byte: text, backspace, Ctrl-W for a word, Ctrl-U for all, or return, with which
   /// it is done. Ctrl-D leaves if nothing is typed. All other keys do nothing.
   Outcome take(char byte);
-  /// Returns whether the bytes of an escape sequence are still to come.
-  bool in_escape() const { return escape_ != Escape::none; }
   const std::string& text() const { return text_; }
 
  private:

@@ -69,28 +69,6 @@ TerminalInput::TerminalInput(Loop& loop) : impl_(std::make_unique<Impl>(loop)) {
 
 TerminalInput::~TerminalInput() = default;
 
-Task<std::optional<char>> TerminalInput::key(CancelPtr cancel) {
-  constexpr char kControlD = 4;
-  LineEditor sequences;  // arrows and the like are no keys
-  for (;;) {
-    const std::optional<char> typed = co_await impl_->byte(cancel);
-    if (!typed || *typed == kControlD) {
-      co_return std::nullopt;
-    }
-    const bool was_escape = sequences.in_escape();
-    sequences.take(*typed);
-    if (was_escape || sequences.in_escape()) {
-      continue;
-    }
-    if (*typed == '\r' || *typed == '\n') {
-      co_return '\n';
-    }
-    if (*typed >= ' ' && *typed < 127) {
-      co_return *typed;
-    }
-  }
-}
-
 Task<std::optional<std::string>> TerminalInput::line(
     std::function<void(const std::string&)> changed, CancelPtr cancel) {
   LineEditor editor;

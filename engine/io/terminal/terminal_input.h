@@ -21,10 +21,8 @@ class TerminalInput {
   TerminalInput(const TerminalInput&) = delete;
   TerminalInput& operator=(const TerminalInput&) = delete;
 
-  /// Returns the next key that is a printable ASCII character or a return ('\n'). Returns nothing
-  /// for Ctrl-D, or if there is no terminal. Throws Cancelled; `cancel` may be null.
-  Task<std::optional<char>> key(CancelPtr cancel);
-  /// Returns the next line without its end, likewise, but Ctrl-D counts only if nothing is typed.
+  /// Returns the next line without its end. Returns nothing for Ctrl-D on an empty line, or if
+  /// there is no terminal. Throws Cancelled; `cancel` may be null.
   /// `changed`, which must be set, is called with what is typed so far.
   Task<std::optional<std::string>> line(std::function<void(const std::string&)> changed,
                                         CancelPtr cancel);

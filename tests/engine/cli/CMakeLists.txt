@@ -29,8 +29,12 @@ add_dependencies(test_recovery runbook)
 
 add_test(NAME "cli: debug log" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/debug_log_test.mjs)
 add_test(NAME "cli: operator mistakes" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/operator_mistakes_test.mjs)
-add_test(NAME "cli: profiles" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/profiles_test.mjs)
 add_test(NAME "cli: project state" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/project_state_test.mjs)
 add_test(NAME "cli: plan" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/plan_test.mjs)
-set_tests_properties("cli: profiles" "cli: debug log" "cli: operator mistakes" "cli: project state" "cli: plan"
+set_tests_properties("cli: debug log" "cli: operator mistakes" "cli: project state" "cli: plan"
   PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
+
+foreach(suite called_recipes new_recipe nights notifications once_for profiles report rolling step_prompts)
+  add_test(NAME "cli: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
+  set_tests_properties("cli: ${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
+endforeach()
