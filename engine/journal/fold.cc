@@ -40,6 +40,7 @@ class Fold {
     take_names("same", state_.said_same);
     state_.session_started_time = event_.time;
     state_.starts.push_back(event_.sequence);
+    state_.directories.emplace_back(string_field(state_.session.options, "directory"));
     ++state_.sessions;
     state_.session_open = true;
     if (std::exchange(state_.finished, false)) {  // --rerun or undo of a run that was done

@@ -100,6 +100,9 @@ struct RunState {
   std::optional<event::CancelRequested> cancel;            ///< nothing but `finally`s runs any more
 
   std::vector<Sequence> starts;  ///< of sessions
+  /// The working directory of each session in `starts`, from the option `directory` of
+  /// session.started. Empty for a session of a released version.
+  std::vector<std::string> directories;
   std::vector<Sequence> edits;   ///< when a source was loaded that had changed
   /// What people said of steps that look like former ones (--new, --same), in all sessions.
   std::vector<std::string> said_new, said_same;

@@ -222,6 +222,10 @@ class Call {
   /// numbers change, and once with `has_ended`.
   virtual void report_progress(WorkProgress /*progress*/) {}
 
+  /// Records the present state of a file or directory that the call has written or removed, so that
+  /// a resume in another working directory can compare it. Ignores paths outside the project.
+  virtual Task<void> record_file(std::filesystem::path /*path*/) { co_return; }
+
   /// Returns the newest intent of a once call. REQUIRES: in run or probe.
   const Json& intent() const { return intents_.back(); }
   /// Returns the first intent and then what was amended; empty in prepare.
@@ -325,6 +329,7 @@ struct Function {
   Task<Intent> (*prepare)(Call& call) = nullptr;
   /// Once: finds out what became of a call that was cut off. Null: a person is asked.
   Task<Outcome> (*probe)(Call& call) = nullptr;
+  Evidence evidence = Evidence::local;  ///< of the probe
 
   /// Returns the command or request that the call would be, for a plan. Secrets in the options are
   /// placeholders. Must not throw or do I/O. Null: the call is shown in Lua's notation.

@@ -2,6 +2,7 @@
 // What a call does to the outside world, and the two things that make a call safe that must not
 // happen twice: its intent, and the outcome that a probe finds.
 
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -27,6 +28,10 @@ struct Intent {
   std::string resource;
 };
 
+/// Where a probe looks. Local evidence (files, processes, the local Docker daemon) belongs to one
+/// working directory, so its absence in another one proves nothing.
+enum class Evidence { local, remote };
+
 /// What a probe found out about a call that was cut off.
 struct Outcome {
   enum class Kind { done, failed, not_done, in_progress, cannot_tell };
@@ -37,6 +42,8 @@ struct Outcome {
   std::string text;
   Json error;  ///< failed: the call's error. cannot_tell: an error to show instead of text
   bool is_over = false;  ///< cannot_tell: it cannot happen any more, so a person may settle it
+  /// Overrides the declaration of the probe, for one whose evidence depends on the call.
+  std::optional<Evidence> evidence{};
 
   // Each returns an outcome of its kind.
   static Outcome done(Json value) { return {Kind::done, std::move(value), {}, {}}; }
