@@ -10,6 +10,7 @@
 #include "engine/journal/given_up.h"
 #include "engine/journal/history.h"
 #include "engine/journal/moved_calls.h"
+#include "engine/journal/working_directories.h"
 
 namespace runbook {
 namespace {
@@ -40,7 +41,7 @@ class Fold {
     take_names("same", state_.said_same);
     state_.session_started_time = event_.time;
     state_.starts.push_back(event_.sequence);
-    state_.directories.emplace_back(string_field(state_.session.options, "directory"));
+    note_directory(state_);
     ++state_.sessions;
     state_.session_open = true;
     if (std::exchange(state_.finished, false)) {  // --rerun or undo of a run that was done

@@ -68,6 +68,12 @@ struct PathHash {
   }
 };
 
+/// The host and the project root of a session.
+struct SessionPlace {
+  std::string host, root;
+  bool operator==(const SessionPlace&) const = default;
+};
+
 struct RunState {
   // the run
   event::RunCreated created;
@@ -103,7 +109,8 @@ struct RunState {
   /// The working directory of each session in `starts`, from the option `directory` of
   /// session.started. Empty for a session of a released version.
   std::vector<std::string> directories;
-  std::vector<Sequence> edits;   ///< when a source was loaded that had changed
+  std::vector<SessionPlace> places;  ///< of each session in `starts`
+  std::vector<Sequence> edits;       ///< when a source was loaded that had changed
   /// What people said of steps that look like former ones (--new, --same), in all sessions.
   std::vector<std::string> said_new, said_same;
 

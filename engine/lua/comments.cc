@@ -67,6 +67,8 @@ bool read_fact(std::string_view line, Annotations& into) {
     into.also = line;
   } else if (behind("Effect: ")) {
     into.effect = line;
+  } else if (behind("Evidence: ")) {
+    into.evidence = line;
   } else if (line == "Dry run: execute") {
     into.executes_in_dry_run = true;
   } else if (behind("Program: ")) {

@@ -36,6 +36,7 @@ struct Annotations {
   std::string errors;                 ///< behind "Errors: "
   std::string also;                   ///< behind "Also: "
   std::string effect;                 ///< behind "Effect: "
+  std::string evidence;               ///< after "Evidence: "
   bool executes_in_dry_run = false;   ///< it has the line "Dry run: execute"
   std::vector<std::string> programs;  ///< behind "Program: "
   std::vector<std::string> checks;    ///< behind "Check "

@@ -132,6 +132,9 @@ class Declarations {
       if (!said.type.empty()) {
         classes_.emplace(said.type, said);
       }
+      if (!said.evidence.empty()) {
+        evidence_.push_back({comment.code, said, comment.line});
+      }
       functions_.push_back({function_in(comment.code), std::move(said), comment.line});
     }
     // A probe needs no comment.
@@ -184,10 +187,30 @@ class Declarations {
             .with_effect(EffectDone::none);
       }
     }
+    declare_evidence(module);
     return module;
   }
 
  private:
+  /// Applies the "Evidence:" lines, each of which belongs to the probe below it.
+  void declare_evidence(Module& module) const {
+    for (const CommentedFunction& probe : evidence_) {
+      const auto probed = std::ranges::find_if(module.functions, [&probe](const Function& one) {
+        return probe.name.find(fmt::format(".probe.{}(", one.name)) != std::string::npos;
+      });
+      const std::string& word = probe.said.evidence;
+      if (probed == module.functions.end() || (word != "local" && word != "remote")) {
+        throw Error(Code::module_invalid,
+                    fmt::format("{}: \"Evidence: {}\" must be local or remote, and belongs in the "
+                                "comment above a probe",
+                                name_, word),
+                    {}, {{"line", probe.line}})
+            .with_effect(EffectDone::none);
+      }
+      probed->evidence = word == "remote" ? Evidence::remote : Evidence::local;
+    }
+  }
+
   /// "put" of "function M.put(options)"; empty if the line is another.
   static std::string function_in(std::string_view code) {
     constexpr std::string_view kFunction = "function ";
@@ -300,6 +323,7 @@ class Declarations {
     int line;
   };
   std::vector<CommentedFunction> functions_;
+  std::vector<CommentedFunction> evidence_;       ///< with "Evidence:"; `name` is the line of code
   std::map<std::string, std::ptrdiff_t> probes_;  ///< the lines where they stand
 };
 

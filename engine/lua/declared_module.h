@@ -19,6 +19,7 @@
 //   --- @return { place: integer }
 //   function M.put(title, options) … end
 //
+//   --- Evidence: remote
 //   function M.probe.put(call) … end
 //   function M.preview.put(title, options) … end
 

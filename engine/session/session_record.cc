@@ -14,6 +14,7 @@
 #include "engine/journal/child_records.h"
 #include "engine/journal/rewind.h"
 #include "engine/recipe/profile.h"
+#include "engine/session/working_directory.h"
 #include "engine/step/item_limit.h"
 
 namespace runbook {
@@ -85,6 +86,10 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   started.options = Json{{"accept_new", options.accept_new},
                          {"rerun", options.rerun},
                          {"cancel_on_failure", options.cancel_on_failure}};
+  started.options["directory"] = working_directory_id(options);
+  if (options.root != journal.state().created.root) {
+    started.options["root"] = options.root.string();
+  }
   if (options.retry_failed) {
     started.options["retry_failed"] = true;
   }

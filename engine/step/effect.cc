@@ -16,6 +16,17 @@ std::string_view effect_name(Effect effect) {
   return "once";
 }
 
+std::string_view evidence_name(Evidence evidence) {
+  return evidence == Evidence::remote ? "remote" : "local";
+}
+
+Evidence read_evidence(const Json& value) {
+  if (value != "local" && value != "remote") {
+    refuse(Code::option_invalid, R"(evidence must be "local" or "remote")");
+  }
+  return value == "remote" ? Evidence::remote : Evidence::local;
+}
+
 std::string_view verdict_of(const Outcome& outcome) {
   switch (outcome.kind) {
     case Outcome::Kind::done:

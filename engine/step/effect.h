@@ -31,6 +31,10 @@ struct Intent {
 /// Where a probe looks. Local evidence (files, processes, the local Docker daemon) belongs to one
 /// working directory, so its absence in another one proves nothing.
 enum class Evidence { local, remote };
+/// Returns "local" or "remote".
+std::string_view evidence_name(Evidence evidence);
+/// Parses the value of an `evidence` option. Throws Error(option_invalid).
+Evidence read_evidence(const Json& value);
 
 /// What a probe found out about a call that was cut off.
 struct Outcome {

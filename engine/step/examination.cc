@@ -14,6 +14,8 @@
 #include "engine/journal/given_up.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/signed_nonce.h"
+#include "engine/journal/working_directories.h"
+#include "engine/step/local_evidence.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/step_events.h"
 
@@ -124,7 +126,7 @@ Task<Outcome> ask_primitive(Session& session, const CallState& call,
     if (session.probe_call) {
       found = co_await session.probe_call(call, cancel);
     }
-    co_return found.value_or(Outcome::cannot_tell({}));
+    co_return unless_unproven(session.state(), call, found.value_or(Outcome::cannot_tell({})));
   };
   Outcome outcome = co_await ask_until_settled(session, std::move(probe), call.step, limit, cancel);
   if (outcome.kind != Outcome::Kind::cannot_tell) {
@@ -158,7 +160,7 @@ Task<void> wait_for_open_call(Session& session, const CallState& call) {
     Outcome found = Outcome::cannot_tell({});
     try {
       const std::optional<Outcome> probed = co_await session.probe_call(call, session.root.cancel);
-      found = probed.value_or(found);
+      found = unless_unproven(session.state(), call, probed.value_or(found));
     } catch (const Error& error) {
       found = Outcome::cannot_tell(error.message);
     }
@@ -255,6 +257,10 @@ void StepExaminer::settle_unknown(const CallState& call, const Outcome& outcome)
   if (spec.options.on_unknown == OnUnknown::fail) {
     fail(Error(Code::outcome_unknown, evidence));
   }
+  if (was_elsewhere(session.state(), call.begun)) {
+    session.notice(fmt::format("{}: on_unknown repeats {}, which may have taken effect in {}", path,
+                               call.primitive, directory_text(session.state(), call.begun)));
+  }
 }
 
 }  // namespace
@@ -289,7 +295,10 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
       session.notice(fmt::format("{}: its probe cannot determine the outcome{}{}", path,
                                  outcome.text.empty() ? "" : ": ", outcome.text));
     }
-    if (outcome.kind == Outcome::Kind::not_done) {
+    outcome.evidence = outcome.evidence.value_or(spec.options.evidence);
+    if (const CallState* unproven = first_unproven(session.state(), path, outcome)) {
+      session.notice(ignored_probe_text(session.state(), *unproven));  // its primitive may know
+    } else if (outcome.kind == Outcome::Kind::not_done) {
       step.close_plain(Outcome::not_done(), "step probe");
     }
   }

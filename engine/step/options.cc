@@ -137,8 +137,8 @@ StepOptions read_step_options(const Json& options, const std::vector<std::string
   if (!options.is_object()) {
     refuse_option("the options of a step", "a table");
   }
-  std::vector<std::string_view> known{"retry", "timeout",    "probe",        "undo",  "idempotent",
-                                      "reads", "on_unknown", "renamed_from", "inputs"};
+  std::vector<std::string_view> known{"retry", "timeout",    "probe",        "undo",   "idempotent",
+                                      "reads", "on_unknown", "renamed_from", "inputs", "evidence"};
   known.insert(known.end(), also.begin(), also.end());
   refuse_unknown(options, known, "a step");
   for (const char* function : {"probe", "undo"}) {
@@ -156,6 +156,9 @@ StepOptions read_step_options(const Json& options, const std::vector<std::string
   result.reads = read_flag(options, "reads");
   if (options.contains("on_unknown")) {
     result.on_unknown = read_on_unknown(options["on_unknown"]);
+  }
+  if (options.contains("evidence")) {
+    result.evidence = read_evidence(options["evidence"]);
   }
   if (options.contains("renamed_from")) {
     if (!options["renamed_from"].is_string()) {

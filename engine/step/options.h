@@ -52,6 +52,8 @@ struct StepOptions {
   Json inputs;               ///< compared on resume, to say that they changed; null if none
   StepProbe probe;           ///< empty if none
   StepUndo undo;             ///< empty if none
+
+  Evidence evidence = Evidence::local;  ///< of the probe
 };
 
 /// Reads an option table whose functions were replaced by null: the caller sets those. Throws

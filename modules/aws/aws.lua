@@ -74,6 +74,7 @@ function M.call(options)
 end
 
 -- AWS keeps no record by which such a call could be found again.
+--- Evidence: remote
 function M.probe.call(call)
   if command.is_refused(call) then
     return outcome.not_done()
@@ -135,6 +136,7 @@ end
 
 M.preview.key = preview.key
 
+--- Evidence: remote
 function M.probe.key(call)
   local intent = call.intent
   local key = ask(intent.place, { 'kms', 'describe-key' }, { KeyId = intent.alias }, 'NotFoundException')
@@ -214,6 +216,7 @@ end
 
 -- Nobody can read the secret of a key a second time. Others may have made keys since: ours is as old as the call, and
 -- nobody has used it.
+--- Evidence: remote
 function M.probe.access_key(call)
   local place = call.intent.place
   for _, key in ipairs(access_keys(place, call.intent.user)) do

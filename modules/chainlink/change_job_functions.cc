@@ -219,6 +219,7 @@ Function create_job_declared() {
           .run = create_job,
           .prepare = prepare_create,
           .probe = probe_create,
+          .evidence = Evidence::remote,
           .describe = describe_create_job,
           .preview = preview_create_job};
 }
@@ -238,6 +239,7 @@ Function replace_job_declared() {
       .run = replace_job,
       .prepare = prepare_replace,
       .probe = probe_replace,
+      .evidence = Evidence::remote,
       .describe = describe_replace_job,
       .preview = preview_replace_job};
 }

@@ -140,6 +140,7 @@ Function creating(Function function) {
   function.run = create_key<kind_of>;
   function.prepare = prepare_key<kind_of>;
   function.probe = probe_key<kind_of>;
+  function.evidence = Evidence::remote;
   function.describe = describe_create_key;
   return function;
 }

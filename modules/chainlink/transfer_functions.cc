@@ -281,6 +281,7 @@ std::vector<Function> transfer_functions() {
            .run = send_transfer,
            .prepare = prepare_transfer,
            .probe = probe_transfer,
+           .evidence = Evidence::remote,
            .describe = describe_transfer}};
 }
 

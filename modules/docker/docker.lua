@@ -125,6 +125,7 @@ function M.run(options)
   return result
 end
 
+--- Evidence: remote
 function M.probe.run(call)
   return recovery.probe(call)
 end

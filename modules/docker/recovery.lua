@@ -45,7 +45,7 @@ local function without_container(call)
   if cidfile and fs.exists(cidfile:match '^(.*)/') then
     local id = fs.exists(cidfile) and fs.read(cidfile) or ''
     if id == '' then
-      return outcome.not_done()
+      return outcome.not_done { evidence = 'local' }
     end
     return unknown(('its container %s was removed before the result was recorded'):format(id:sub(1, 12)))
   elseif call.failure and call.failure.code == 'RB0612' and call.failure.detail.exit == 125 then

@@ -110,7 +110,8 @@ function M.probe.commit(call)
     return outcome.done { code = 0, stderr = '', stdout = ('[HEAD %s] was made'):format(commit) }
   end
   local newest = head(options).commit
-  if newest and look(options, 'diff', '--cached', '--quiet') then
+  -- The index of another checkout is clean whether or not there was anything to commit.
+  if newest and not call.elsewhere and look(options, 'diff', '--cached', '--quiet') then
     return outcome.done { code = 0, stderr = '', stdout = ('[HEAD %s] nothing has changed'):format(newest) }
   end
   return outcome.not_done()

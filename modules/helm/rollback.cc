@@ -145,6 +145,7 @@ Function rollback_function() {
           .run = rollback,
           .prepare = prepare_rollback,
           .probe = probe_change,
+          .evidence = Evidence::remote,
           .describe = describe_rollback};
 }
 

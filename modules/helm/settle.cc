@@ -128,15 +128,18 @@ Outcome for_person(std::string evidence) {
 }
 
 Outcome unless_hook_begun(const Call& call, const Json& record, const char* moment) {
+  // helm has begun. Only the local process table shows that it is no longer at work.
+  Outcome abandoned = Outcome::not_done();
+  abandoned.evidence = Evidence::local;
   if (call.flag("repeat_hooks")) {
-    return Outcome::not_done();
+    return abandoned;
   }
   if (record.is_null()) {
     return for_person("helm was interrupted, and its release record cannot be read");
   }
   const std::string hook = begun_hook(record, moment);
   if (hook.empty()) {
-    return Outcome::not_done();
+    return abandoned;
   }
   return for_person(fmt::format(
       "helm was interrupted after it started the chart hook {}. Repeating the call would run the "

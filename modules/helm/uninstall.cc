@@ -259,6 +259,7 @@ Function uninstall_function() {
           .run = uninstall,
           .prepare = prepare_uninstall,
           .probe = probe_uninstall,
+          .evidence = Evidence::remote,
           .describe = describe_uninstall,
           .preview = kubectl::if_permitted<preview_uninstall>};
 }

@@ -141,6 +141,7 @@ Function upgrade_function() {
           .run = upgrade,
           .prepare = prepare_upgrade,
           .probe = probe_change,
+          .evidence = Evidence::remote,
           .describe = describe_upgrade,
           .preview = kubectl::if_permitted<preview_upgrade>};
 }

@@ -182,6 +182,7 @@ Function patch_function() {
       .run = patch,
       .prepare = prepare_patch,
       .probe = probe_patch,
+      .evidence = Evidence::remote,
       .describe = describe_patch,
       .preview = if_permitted<preview_patch>};
 }

@@ -167,6 +167,7 @@ Function restart_function() {
       .run = restart,
       .prepare = prepare_restart,
       .probe = probe_restart,
+      .evidence = Evidence::remote,
       .describe = describe_restart};
 }
 
@@ -188,6 +189,7 @@ Function undo_function() {
           .run = undo,
           .prepare = prepare_undo,
           .probe = probe_undo,
+          .evidence = Evidence::remote,
           .describe = describe_undo};
 }
 

@@ -142,6 +142,7 @@ Function promote_function() {
           .run = promote,
           .prepare = prepare_change<begin_promote>,
           .probe = probe_promote,
+          .evidence = Evidence::remote,
           .describe = describe_promote};
 }
 

@@ -83,6 +83,7 @@ Function revert_function() {
           .run = revert,
           .prepare = prepare_change<begin_revert>,
           .probe = probe_change,
+          .evidence = Evidence::remote,
           .describe = describe_revert};
 }
 

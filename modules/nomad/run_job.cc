@@ -218,6 +218,7 @@ Function run_job_function() {
       .run = run_job,
       .prepare = prepare_change<begin_run_job>,
       .probe = probe_change,
+      .evidence = Evidence::remote,
       .describe = describe_run_job,
       .preview = preview_run_job};
 }

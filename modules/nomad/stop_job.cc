@@ -180,6 +180,7 @@ Function stop_job_function() {
           .run = stop,
           .prepare = prepare_change<begin_stop>,
           .probe = probe_stop,
+          .evidence = Evidence::remote,
           .describe = describe_stop_job,
           .preview = preview_stop};
 }

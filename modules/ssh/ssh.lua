@@ -99,6 +99,7 @@ function M.preview.run(options)
   return { changes = true, text = text }
 end
 
+--- Evidence: remote
 function M.probe.run(call)
   return command.outcome_of(call)
 end
@@ -128,6 +129,7 @@ function M.sh(script, options)
   return command.run(options, words, ('sh [[%s%s]]'):format(first, more:find '%S' and ' …' or ''), 'ssh.sh')
 end
 
+--- Evidence: remote
 function M.probe.sh(call)
   return command.outcome_of(call)
 end

@@ -326,6 +326,10 @@ end
 
 -- Each start has its own invocation id, so a new one shows that the unit was restarted.
 function M.probe.restart(call)
+  if call.elsewhere then -- on another machine the id always differs
+    return outcome.cannot_tell(('the restart began in another working directory (%s); check on that host with: '
+      .. 'systemctl%s status %s'):format(call.elsewhere, call.intent.user and ' --user' or '', call.intent.unit))
+  end
   local intent = call.intent
   local looked = run(intent, intent.unit, STATUS, { reads = true })
   local status, said = read_status(intent.unit, looked.stdout)

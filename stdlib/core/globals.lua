@@ -46,6 +46,7 @@ end
 --- @field retry? integer|step.Retry total number of attempts, such as retry = 3
 --- @field timeout? string duration that each attempt may take, such as "5m"
 --- @field probe? step.Probe determines the outcome of an interrupted attempt
+--- @field evidence? 'local'|'remote' 'remote' if the probe is valid in any working directory (default: 'local')
 --- @field undo? step.Undo rolls the step back
 --- @field idempotent? boolean true if an interrupted attempt or a failed call is safe to repeat
 --- @field on_unknown? 'ask'|'rerun'|'fail' action to take when the outcome of a call is unknown (default: 'ask')
@@ -713,7 +714,7 @@ G.target = host.target
 --- @class outcome
 --- @field done fun(value: any): table the attempt took effect; `value` becomes the step's result
 --- @field failed fun(problem: any): table the attempt finished with an error
---- @field not_done fun(): table the attempt did not take effect
+--- @field not_done fun(options?: { evidence: 'local'|'remote' }): table the attempt did not take effect
 --- @field in_progress fun(why: string): table the operation is still running; the probe is called again
 --- @field cannot_tell fun(seen: string): table the outcome is unknown; the operator decides
 G.outcome = {
@@ -723,8 +724,8 @@ G.outcome = {
   failed = function(problem)
     return { kind = 'failed', error = problem }
   end,
-  not_done = function()
-    return { kind = 'not_done' }
+  not_done = function(options)
+    return { kind = 'not_done', evidence = type(options) == 'table' and options.evidence or nil }
   end,
   in_progress = function(why)
     return { kind = 'in_progress', text = why }

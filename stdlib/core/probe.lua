@@ -8,8 +8,9 @@ end
 
 --- Without a call it only makes sure that there is somebody to ask.
 --- @param name string "git.push"
---- @param call? { arguments: table, intent: table, attempt: integer, begun: integer, failure: table? } failure: the
---- error that it ended with, if it did
+--- @param call? { arguments: table, intent: table, attempt: integer, begun: integer, failure: table?,
+--- elsewhere: string? } failure: the error that it ended with, if it did. elsewhere: "host:/path", if it began in
+--- another working directory
 --- @param is_real boolean
 --- @return table|true of outcome
 return function(name, call, is_real)

@@ -24,6 +24,18 @@ test('every once primitive has a row, or a reason why it cannot', () => {
   assert.deepEqual(new Set([...covered, ...Object.keys(WITHOUT_ROW)]), new Set(once.keys()));
 });
 
+// Their "not done" rests on files or processes of one working directory. All other probes ask a remote system.
+const LOCAL_EVIDENCE = [
+  'devspace.deploy', 'eth.keystore_write', 'eth.random_key', 'git.commit', 'hardhat.deploy', 'hardhat.node',
+  'kubectl.exec', 'kubectl.port_forward', 'process.run', 'process.sh', 'service.start', 'systemd.restart',
+  'terraform.apply', 'terraform.destroy',
+];
+
+test('the evidence of every probe has been reviewed', () => {
+  const local = [...once.values()].filter((one) => one.probe && one.evidence !== 'remote');
+  assert.deepEqual(local.map((one) => one.primitive).sort(), LOCAL_EVIDENCE);
+});
+
 /** The names of the interruptions that a primitive gets. */
 function casesOf(primitive) {
   const names = Object.keys(interruptions);

@@ -74,6 +74,16 @@ TEST_CASE("so does a run that is cut, and cut again while it resumes") {
   }
 }
 
+TEST_CASE("no effect is doubled if every resume happens in a fresh working directory") {
+  const Point point = GENERATE(Point::after_commit, Point::after_effect);
+  for (Recipe& recipe : nasty_recipes()) {
+    recipe.moves = true;
+    if (point != Point::after_effect || make_reference(recipe).effects > 0) {
+      cut_everywhere(recipe, {}, point);
+    }
+  }
+}
+
 TEST_CASE("every example, cut at any event, ends as if it had not been") {
   const Point point = GENERATE(Point::after_append, Point::after_commit);
   for (const Recipe& recipe : examples()) {

@@ -124,6 +124,10 @@ RunReport Rehearsal::drive_on_disk(const Cut& cut) {
 RunReport Rehearsal::drive_with(Store& store, const Cut& cut) {
   RunOptions options;
   options.root = folder_.path();
+  if (recipe_.moves) {
+    options.root /= fmt::format("checkout-{}", sessions_);
+    std::filesystem::create_directories(options.root / ".git");
+  }
   options.state_folder = folder_.path() / ".runbook";
   options.recipe = recipe_.file;
   options.run = run_;
@@ -230,8 +234,9 @@ void Rehearsal::settle_unknown(const std::string& step) {
   for (const CallState* call : now.calls_of(*found)) {
     const bool is_open = call->end == CallState::End::open;
     open += is_open ? 1U : 0U;
+    const Json& intent = call->intents.back();  // that of a service that never started has no id
     begun = begun || call->end == CallState::End::ok ||
-            (is_open && world_.has(call->intents.back().at("id").get<std::uint64_t>()));
+            (is_open && intent.contains("id") && world_.has(intent.at("id").get<std::uint64_t>()));
   }
   if (open == 0 || reference_ == nullptr) {
     throw std::runtime_error("unknown, and nothing to look at: " + step);

@@ -25,6 +25,7 @@ struct Recipe {
   std::vector<std::string> approve, answers;  ///< flags that answer its questions
   std::string ledger;                         ///< a file whose lines are effects of child processes
   bool is_steady = true;                      ///< results and attachments are the same in every run
+  bool moves = false;                         ///< every session has a fresh working directory
 };
 
 /// The once calls that a step made in a run that was not cut: what an operator would do by hand.

@@ -42,6 +42,26 @@ Task<Json> send(Call& call) {
   co_return report(call);
 }
 
+std::string stamp_of(Call& call) {
+  return (call.host().root / name_of(call)).string();
+}
+
+// Like a command with `creates`: only its own working directory shows that it happened.
+Task<Json> stamp(Call& call) {
+  World::current().act(name_of(call), id_of(call.intent()));
+  World::current().stamps.insert(stamp_of(call));
+  co_return report(call);
+}
+
+Task<Json> stamped(Call& call) {
+  co_return World::current().stamps.contains(stamp_of(call));
+}
+
+Task<Outcome> probe_stamp(Call& call) {
+  const bool is_there = World::current().stamps.contains(stamp_of(call));
+  co_return is_there ? Outcome::done(report(call)) : Outcome::not_done();
+}
+
 // Replaces its intent once before it acts, as a transaction does whose fee was too low.
 Task<Json> bump(Call& call) {
   Json second{{"id", World::current().new_id()}};
@@ -144,6 +164,7 @@ Function once(std::string_view name, Task<Json> (*run)(Call& call), std::vector<
   function.run = run;
   function.prepare = prepare;
   function.probe = probe;
+  function.evidence = Evidence::remote;
   return function;
 }
 
@@ -172,9 +193,14 @@ Module World::module() {
   module.summary = "The world of the crash tests.";
   Function fire = once("fire", send);
   fire.probe = nullptr;
+  Function local = once("stamp", stamp);
+  local.probe = probe_stamp;
+  local.evidence = Evidence::local;
   module.functions = {
       once("send", send),
       fire,
+      local,
+      other("stamped", Effect::read, stamped),
       once("bump", bump),
       once("flaky", flaky, {{.name = "failures", .type = Type::integer}}),
       once("slow", slow,

@@ -36,6 +36,7 @@ class World {
   std::map<std::string, int> done;   ///< how often each effect of a once call happened
   std::map<std::string, int> again;  ///< and those of idempotent calls
   std::map<std::string, int> asked;  ///< looks and tries, by name
+  std::set<std::string> stamps;      ///< what world.stamp has left, by project root and name
   bool mended = false;               ///< world.broken fails until it is
 
  private:

@@ -24,6 +24,9 @@ OrderedJson primitive_json(const Primitive& primitive) {
   json["class"] = effect_name(function.effect);
   json["class_depends_on_options"] = function.effect_of != nullptr;
   json["probe"] = function.probe != nullptr || function.probed_in_lua;
+  if (json["probe"] == true) {
+    json["evidence"] = evidence_name(function.evidence);
+  }
   json["preview"] = has_preview(function);
   json["summary"] = function.summary;
   json["options"] = OrderedJson::array();

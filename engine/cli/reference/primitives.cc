@@ -108,8 +108,11 @@ std::string_view settled_text(const Function& function) {
   if (function.effect != Effect::once && function.effect_of == nullptr) {
     return "runs again";
   }
-  return function.probe == nullptr && !function.probed_in_lua ? "the operator decides"
-                                                              : "checked by its probe";
+  if (function.probe == nullptr && !function.probed_in_lua) {
+    return "the operator decides";
+  }
+  return function.evidence == Evidence::remote ? "checked by its probe (remote evidence)"
+                                               : "checked by its probe (local evidence)";
 }
 
 std::string words_text(const Option& option) {

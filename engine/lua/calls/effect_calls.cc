@@ -159,6 +159,8 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
       }
     }
   }
+  spec.recorded_fingerprint = session_.relocated_calls.recorded_fingerprint(
+      session_.state(), session_.locations, *scope.attempt, spec);
   spec.prepare = preparation(asked, spec);
   spec.run = [this, asked](CancelPtr cancel, std::vector<Json> intents, CallSpec::Amend amend) {
     return run(asked, std::move(cancel), std::move(intents), std::move(amend));
@@ -348,7 +350,8 @@ Task<std::optional<Outcome>> EffectCalls::probe(const CallState& call, CancelPtr
   }
   if (is_named) {
     const bool is_real = host_.answers != nullptr && host_.answers->makes_real(call.primitive);
-    co_return co_await probes_.settle(call, is_real, std::move(cancel));
+    const Evidence evidence = known != nullptr ? known->function->evidence : Evidence::local;
+    co_return co_await probes_.settle(call, evidence, is_real, std::move(cancel));
   }
   const Function& function = *known->function;
   CallSpec::Amend amend_call = [this, begun = call.begun, step = call.step,
@@ -366,6 +369,7 @@ Task<std::optional<Outcome>> EffectCalls::probe(const CallState& call, CancelPtr
     outcome.value = function.tagged ? without_placeholders(vault, std::move(outcome.value))
                                     : stored_from_outside(vault, std::move(outcome.value));
     outcome.error = stored_from_outside(vault, std::move(outcome.error));
+    outcome.evidence = outcome.evidence.value_or(function.evidence);
     co_return outcome;
   } catch (const Error& error) {
     if (error.code != Code::secret_missing) {

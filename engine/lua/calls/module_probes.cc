@@ -7,6 +7,7 @@
 #include <lua.hpp>
 
 #include "engine/base/secrets/secret.h"
+#include "engine/journal/working_directories.h"
 #include "engine/lua/calls/outcome.h"
 #include "engine/lua/calls/passing.h"
 #include "engine/lua/loader.h"
@@ -78,7 +79,8 @@ Task<Json> ModuleProbes::ask(Scope& scope, std::string name, Json call, bool is_
   co_return found;
 }
 
-Task<Outcome> ModuleProbes::settle(const CallState& call, bool is_real, CancelPtr cancel) {
+Task<Outcome> ModuleProbes::settle(const CallState& call, Evidence declared, bool is_real,
+                                   CancelPtr cancel) {
   Attempt attempt;
   attempt.path = call.step;
   attempt.number = call.attempt;
@@ -92,8 +94,13 @@ Task<Outcome> ModuleProbes::settle(const CallState& call, bool is_real, CancelPt
   if (ended != failures_.end()) {
     record["failure"] = recordable(session_.vault, ended->second.to_json());
   }
-  co_return read_outcome(
+  if (was_elsewhere(session_.state(), call.begun)) {
+    record["elsewhere"] = directory_text(session_.state(), call.begun);
+  }
+  Outcome outcome = read_outcome(
       co_await ask(scope, call.primitive, session_.vault.from_references(record), is_real));
+  outcome.evidence = outcome.evidence.value_or(declared);
+  co_return outcome;
 }
 
 }  // namespace runbook::lua

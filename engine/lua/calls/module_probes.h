@@ -23,9 +23,10 @@ class ModuleProbes {
   Task<void> watch(Scope& scope, CallSpec& spec, Json known);
   /// Returns what the probe says of a call that was cut off, or that ended with an error. Throws
   /// what the probe throws, option_invalid if it returns no outcome, and Cancelled.
-  /// `is_real`: in a test, the calls of the probe itself are real. REQUIRES: watch() was called for
-  /// it, by this session or an earlier one.
-  Task<Outcome> settle(const CallState& call, bool is_real, CancelPtr cancel);
+  /// `declared` is the outcome's evidence unless the probe specifies it. `is_real`: in a test, the
+  /// calls of the probe itself are real. REQUIRES: watch() was called for it, by this session or an
+  /// earlier one.
+  Task<Outcome> settle(const CallState& call, Evidence declared, bool is_real, CancelPtr cancel);
 
   /// Returns core/probe.lua as the called recipe that a step belongs to runs it, so that it finds
   /// that recipe's modules. Returns an unset Ref for a step of the run's own recipe. May be empty.

@@ -28,7 +28,11 @@ Outcome read_outcome(const Json& found) {
     return Outcome::failed(problem_of(found));
   }
   if (kind == "not_done") {
-    return Outcome::not_done();
+    Outcome outcome = Outcome::not_done();
+    if (found.contains("evidence")) {
+      outcome.evidence = read_evidence(found.at("evidence"));
+    }
+    return outcome;
   }
   if (kind == "in_progress") {
     return Outcome::in_progress(text_of(found));

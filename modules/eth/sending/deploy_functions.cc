@@ -65,6 +65,7 @@ Function deploy_declared() {
           .run = run_request<deploy_request>,
           .prepare = prepare_request<deploy_request>,
           .probe = probe_deploy,
+          .evidence = Evidence::remote,
           .describe = describe_deploy,
           .preview = preview_request<deploy_request>};
 }

@@ -98,6 +98,7 @@ Function send_declared() {
           .run = run_request<send_request>,
           .prepare = prepare_send,
           .probe = probe_request<send_request>,
+          .evidence = Evidence::remote,
           .describe = describe_send,
           .preview = preview_request<send_request>};
 }
@@ -118,6 +119,7 @@ Function transfer_declared() {
       .run = run_request<transfer_request>,
       .prepare = prepare_request<transfer_request>,
       .probe = probe_request<transfer_request>,
+      .evidence = Evidence::remote,
       .describe = describe_transfer,
       .preview = preview_request<transfer_request>};
 }

@@ -244,6 +244,7 @@ Function top_up_declared() {
           .run = run_top_up,
           .prepare = prepare_top_up,
           .probe = probe_top_up,
+          .evidence = Evidence::remote,
           .describe = describe_top_up,
           .preview = preview_top_up};
 }

@@ -53,6 +53,7 @@ local function send(url)
   end
   step('send a transaction', {
     retry = { attempts = 60, max = '2s' }, -- a node answers before it has unlocked its account
+    evidence = 'remote',
     probe = function()
       return is_sent() and outcome.done() or outcome.not_done()
     end,

@@ -19,6 +19,7 @@ finally(function()
     world.send 'tear down third'
   end)
   step('blind', {
+    evidence = 'remote',
     probe = function()
       return world.get 'tear down blindly' > 0 and outcome.done() or outcome.not_done()
     end,

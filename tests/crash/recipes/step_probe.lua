@@ -3,6 +3,7 @@ local world = require 'world'
 
 local function balance(name)
   return {
+    evidence = 'remote',
     probe = function(intents)
       assert(#intents >= 1 and intents[1].primitive == 'world.fire')
       if world.get(name) > 0 then

@@ -129,8 +129,9 @@ TEST_CASE("reference has a page of each module, with options, errors and an exam
                        ContainsSubstring("\n```lua\n"));
   CHECK_THAT(runbook_in(folder, {"reference", "eth"}).out, ContainsSubstring("\n## eth.chain\n"));
   const std::string all = runbook_in(folder, {"reference"}).out;
-  CHECK_THAT(all, ContainsSubstring("| `eth.send` | once | checked by its probe |") &&
-                      ContainsSubstring("\n# json\n") && ContainsSubstring("\n# yaml\n"));
+  CHECK_THAT(all,
+             ContainsSubstring("| `eth.send` | once | checked by its probe (remote evidence) |") &&
+                 ContainsSubstring("\n# json\n") && ContainsSubstring("\n# yaml\n"));
 }
 
 TEST_CASE("meta is Lua that defines all globals, modules and handles", "[cli][tools]") {

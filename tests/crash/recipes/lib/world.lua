@@ -8,6 +8,6 @@ if is_tested then
 end
 
 return {
-  send = act, fire = act, bump = act, flaky = act, slow = act, broken = act, lose = act,
-  set = act, get = act, look = act,
+  send = act, fire = act, bump = act, flaky = act, slow = act, broken = act, lose = act, stamp = act,
+  set = act, get = act, look = act, stamped = act,
 }
