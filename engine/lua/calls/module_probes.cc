@@ -99,7 +99,9 @@ Task<Outcome> ModuleProbes::settle(const CallState& call, Evidence declared, boo
   }
   Outcome outcome = read_outcome(
       co_await ask(scope, call.primitive, session_.vault.from_references(record), is_real));
-  outcome.evidence = outcome.evidence.value_or(declared);
+  // A library of the project may have the name of a built-in module.
+  const bool is_built_in = record["intent"].value("built_in", Json()) == true;
+  outcome.evidence = outcome.evidence.value_or(is_built_in ? declared : Evidence::local);
   co_return outcome;
 }
 

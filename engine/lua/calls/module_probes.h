@@ -23,7 +23,7 @@ class ModuleProbes {
   Task<void> watch(Scope& scope, CallSpec& spec, Json known);
   /// Returns what the probe says of a call that was cut off, or that ended with an error. Throws
   /// what the probe throws, option_invalid if it returns no outcome, and Cancelled.
-  /// `declared` is the outcome's evidence unless the probe specifies it. `is_real`: in a test, the
+  /// `declared` is the evidence of the built-in primitive of that name. `is_real`: in a test, the
   /// calls of the probe itself are real. REQUIRES: watch() was called for it, by this session or an
   /// earlier one.
   Task<Outcome> settle(const CallState& call, Evidence declared, bool is_real, CancelPtr cancel);
