@@ -1,6 +1,4 @@
-// A saved plan carried out, once. What became of an apply that was cut off is told by the file
-// `end`, which a shell around terraform writes: it outlives the engine, and no later change of the
-// state can deceive it.
+// Applies a saved plan, once. apply_probe.h determines the outcome of an interrupted apply.
 
 #include <fmt/format.h>
 
@@ -11,14 +9,16 @@
 #include "engine/base/shown_text.h"
 #include "modules/declaration.h"
 #include "modules/terraform/apply_intent.h"
+#include "modules/terraform/apply_probe.h"
 #include "modules/terraform/approval.h"
-#include "modules/terraform/doubt.h"
+#include "modules/terraform/known_state.h"
 #include "modules/terraform/plan.h"
 #include "modules/terraform/plan_changes.h"
 #include "modules/terraform/plan_variables.h"
 #include "modules/terraform/preview.h"
 #include "modules/terraform/progress.h"
 #include "modules/terraform/state.h"
+#include "modules/terraform/state_file.h"
 #include "modules/terraform/unsaved_state.h"
 #include "modules/terraform/warnings.h"
 #include "modules/terraform/workspace.h"
@@ -30,12 +30,17 @@ namespace {
 // The shell gets the same INT as terraform, and waits for it. Before 0.15 terraform ends with 0
 // also where that has stopped it half-way. `sync`: after a power cut too it is known that it had
 // begun. `chmod` protects kErroredState even if the engine is gone; a umask would also change the
-// files that providers create.
+// files that providers create. $1 is the local state file, or empty; `version` writes what
+// SavedPlan::version_left() reads.
 constexpr const char* kScript =
+    "state_file=$1; shift; version() { test ! -f \"$1\" || "
+    "grep -oE '\"serial\": ?[0-9]+|\"lineage\": ?\"[^\"]*\"' \"$1\" 2>/dev/null | head -n 2; }; "
     "trap 'stopped=1' INT; echo begun >\"$0\" && sync \"$0\" || exit 125; test -z \"$stopped\" && "
     "\"$@\"; status=$?; test -z \"$stopped\" || test $status != 0 || ! \"$1\" version 2>/dev/null "
     "| grep -q '^Terraform v0\\.1[0-4]\\.' || status=1; "
-    "test ! -f errored.tfstate || chmod 600 errored.tfstate; echo $status >>\"$0\"; exit $status";
+    "test ! -f errored.tfstate || chmod 600 errored.tfstate; trap '' INT; "
+    "version \"$state_file\" >\"$0.state\"; version errored.tfstate >\"$0.unsaved\"; "
+    "echo $status >>\"$0\"; exit $status";
 
 // --- what is applied -----------------------------------------------------------------------------
 
@@ -69,6 +74,23 @@ SavedPlan get_plan(Call& call) {
   return *plan;
 }
 
+/// A plan freezes abspath(), path.cwd and variables, so it could read or write the old checkout.
+Task<void> refuse_former_paths(Call& call, const SavedPlan& plan) {
+  const std::string root = string_field(plan.about, "root");
+  if (root.empty() || root == call.host().root.string()) {
+    co_return;
+  }
+  const Json shown = co_await show_plan(call, plan);
+  const std::vector<std::string> users = users_of_path(shown, root);
+  if (!users.empty()) {
+    refuse(Code::terraform_stale,
+           fmt::format("the saved plan cannot be applied here: it was created in {}, and has that "
+                       "path in {}",
+                       root, fmt::join(users, ", ")),
+           plan_again(plan));
+  }
+}
+
 /// `applied`: the plan that terraform is given, if it changes something; null: there is none.
 Intent intent_of(Call& call, const SavedPlan& asked, const SavedPlan* applied) {
   const Json& shown = asked.shown();
@@ -80,6 +102,7 @@ Intent intent_of(Call& call, const SavedPlan& asked, const SavedPlan* applied) {
                                 call.text("workspace"))},
            {"plan", asked.id()},
            {"applied", is_empty ? Json() : Json(applied->id())},
+           {"begun", false},
            {"add", shown.at("add")},
            {"change", shown.at("change")},
            {"destroy", shown.at("destroy")}},
@@ -133,6 +156,7 @@ Task<Intent> prepare_saved(Call& call) {
            fmt::format("the file of the saved plan {} is missing or was modified", asked.id()),
            plan_again(asked));
   }
+  co_await refuse_former_paths(call, asked);
   if (is_same) {
     co_return intent_of(call, asked, &asked);
   }
@@ -191,7 +215,9 @@ Task<Json> apply_plan(Call& call, const SavedPlan& plan) {
       call, {"apply", "-input=false", "-no-color", lock_timeout(call), plan.file().string()});
   co_await add_apply_variables(call, plan, command);
   Warnings warnings;
+  const std::filesystem::path state = local_state_file(call);
   const std::vector<std::string> shell{"-c", kScript, plan.end_file().string(),
+                                       state.empty() ? "" : (call.host().root / state).string(),
                                        call.text("program")};
   command.arguments.insert(command.arguments.begin(), shell.begin(), shell.end());
   command.program = "/bin/sh";
@@ -208,12 +234,15 @@ Task<Json> apply_plan(Call& call, const SavedPlan& plan) {
       call.waits(progress.text(), 0);
     }
   };
+  co_await mark_begun(call);
+  begin_state_change(call, plan.id());
   std::optional<Error> failure;
   try {
     co_await run(call, std::move(command));
   } catch (const Error& error) {
     failure = error;
   }
+  co_await end_state_change(call);
   if (!failure) {
     co_return warnings.summary();
   }
@@ -226,17 +255,6 @@ Task<Json> apply_plan(Call& call, const SavedPlan& plan) {
   }
   throw partial(call, progress, errors.printed_state(), plan, *failure)
       .with_effect(EffectDone::none);
-}
-
-/// Plans that were begun are no longer needed once the whole is applied, and they hold secrets.
-void forget_plans(Call& call, const Json& intent) {
-  const std::optional<SavedPlan> asked = find_plan(call, intent.at("plan").get<std::string>());
-  for (const SavedPlan& plan : saved_plans(call)) {
-    if (asked && plan.about.at("workspace") == asked->about.at("workspace") &&
-        (plan.id() == asked->id() || !plan.end().empty())) {
-      std::filesystem::remove(plan.file());
-    }
-  }
 }
 
 Task<Json> run_apply(Call& call) {
@@ -252,39 +270,6 @@ Task<Json> run_apply(Call& call) {
     forget_plans(call, intent);
   }
   co_return result;
-}
-
-// --- what became of it ---------------------------------------------------------------------------
-
-Task<Outcome> probe_apply(Call& call) {
-  Json intent = call.intents().back();
-  const std::optional<SavedPlan> plan = applied_plan(call, intent);
-  if (!plan || plan->end().empty()) {
-    co_return Outcome::not_done();
-  }
-  if (plan->end() == "0") {
-    forget_plans(call, intent);
-    co_return Outcome::done(result_of(intent));
-  }
-  if (!plan->was_killed()) {  // what it made is in the state, and the next attempt does the rest
-    co_return Outcome::not_done();
-  }
-  const auto actions = actions_in_doubt(plan->shown().value("actions", Json::array()), intent);
-  co_await make_ready(call);
-  const Json state = co_await read_state(call);
-  const Json& changes = plan->shown().at("changes");
-  const Json ids = ids_in(state, changes);
-  const std::vector<std::string> doubt = in_doubt(changes, ids, intent);
-  if (doubt.empty() && actions.empty()) {
-    co_return Outcome::not_done();
-  }
-  if (!intent.contains("asked")) {
-    intent["asked"] = ids;
-    co_await call.amend(std::move(intent));
-  }
-  Outcome outcome = Outcome::cannot_tell(doubt_message(doubt, actions, typed(call)));
-  outcome.is_over = true;
-  co_return outcome;
 }
 
 // --- declarations --------------------------------------------------------------------------------

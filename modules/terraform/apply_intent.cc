@@ -22,4 +22,14 @@ Json planned_warnings(Call& call, const Json& intent) {
           {"warnings", shown.value("warnings", Json::array())}};
 }
 
+void forget_plans(Call& call, const Json& intent) {
+  const std::optional<SavedPlan> asked = find_plan(call, intent.at("plan").get<std::string>());
+  for (const SavedPlan& plan : saved_plans(call)) {
+    if (asked && plan.about.at("workspace") == asked->about.at("workspace") &&
+        (plan.id() == asked->id() || !plan.end().empty())) {
+      std::filesystem::remove(plan.file());
+    }
+  }
+}
+
 }  // namespace runbook::terraform

@@ -11,5 +11,7 @@ Json result_of(const Json& intent);
 std::optional<SavedPlan> applied_plan(Call& call, const Json& intent);
 /// Returns { failed_checks, warnings } of the requested plan.
 Json planned_warnings(Call& call, const Json& intent);
+/// Removes the requested plan and those that were begun, once all is applied: they hold secrets.
+void forget_plans(Call& call, const Json& intent);
 
 }  // namespace runbook::terraform

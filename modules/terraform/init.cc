@@ -10,6 +10,7 @@
 #include "modules/declaration.h"
 #include "modules/terraform/configuration.h"
 #include "modules/terraform/diagnosis.h"
+#include "modules/terraform/known_state.h"
 #include "modules/terraform/sandbox.h"
 #include "modules/terraform/variables.h"
 #include "modules/terraform/workspace.h"
@@ -216,6 +217,7 @@ Task<void> make_ready(Call& call) {
   require_current_configuration(call);
   co_await initialise_once(call);
   require_current_configuration(call);  // init has now found the modules
+  co_await require_known_state(call);
 }
 
 }  // namespace runbook::terraform

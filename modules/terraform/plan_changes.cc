@@ -274,4 +274,27 @@ bool is_named(const std::vector<std::string>& patterns, const std::string& addre
   });
 }
 
+std::vector<std::string> users_of_path(const Json& plan, const std::string& directory) {
+  const auto has_path = [&directory](const Json& value) {
+    const std::string text = value.dump();
+    return std::ranges::any_of(std::string_view("/\"\\ "), [&](char after) {
+      return text.find(directory + after) != std::string::npos;
+    });
+  };
+  std::vector<std::string> users;
+  const Json variables = plan.value("variables", Json::object());
+  for (const auto& [name, variable] : variables.items()) {
+    if (has_path(variable)) {
+      users.push_back("var." + name);
+    }
+  }
+  for (const Json& resource : plan.value("resource_changes", Json::array())) {
+    const Json& change = resource.at("change");
+    if (change.at("actions") != Json::array({"no-op"}) && has_path(change.value("after", Json()))) {
+      users.push_back(resource.at("address"));
+    }
+  }
+  return users;
+}
+
 }  // namespace runbook::terraform

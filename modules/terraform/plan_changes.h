@@ -21,4 +21,8 @@ std::vector<std::string> unapproved(const Json& approved, const Json& rest);
 /// itself.
 bool is_named(const std::vector<std::string>& patterns, const std::string& address);
 
+/// Returns the variables, and the resources to create or update, that have `directory` or a path
+/// below it in a planned value. `plan` is the result of show_plan().
+std::vector<std::string> users_of_path(const Json& plan, const std::string& directory);
+
 }  // namespace runbook::terraform

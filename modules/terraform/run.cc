@@ -2,8 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <exception>
+
 #include "modules/passed_command.h"
 #include "modules/terraform/diagnosis.h"
+#include "modules/terraform/known_state.h"
 #include "modules/terraform/preview.h"
 #include "modules/terraform/unsaved_state.h"
 #include "modules/terraform/variables.h"
@@ -12,6 +15,27 @@
 namespace runbook::terraform {
 
 namespace {
+
+/// Records the state files afterwards, also if the command fails.
+Task<Json> pass_and_record(Call& call, const tool::Tool& tool, tool::Command command) {
+  const ErroredStateGuard guard(folder_of(call));
+  if (call.flag("reads")) {
+    co_return co_await tool::pass(call, tool, std::move(command));
+  }
+  begin_state_change(call);
+  Json result;
+  std::exception_ptr failure;
+  try {
+    result = co_await tool::pass(call, tool, std::move(command));
+  } catch (...) {
+    failure = std::current_exception();
+  }
+  co_await end_state_change(call);
+  if (failure) {
+    std::rethrow_exception(failure);
+  }
+  co_return result;
+}
 
 Task<Json> run_other(Call& call) {
   co_await make_ready(call);
@@ -30,8 +54,7 @@ Task<Json> run_other(Call& call) {
   tool::Command command = command_of(call, std::move(argv));
   add_variables_beside_stdin(call, command, variables);
   const tool::Tool tool = tool_of(call);
-  const ErroredStateGuard guard(folder_of(call));
-  Json result = co_await tool::pass(call, tool, std::move(command));
+  Json result = co_await pass_and_record(call, tool, std::move(command));
   const std::string err = result.at("stderr");
   if (checks_errors && reports_error(err)) {
     throw tool.diagnose({name, "", err, 0});

@@ -2,7 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "engine/base/file.h"
+#include "engine/base/utf8.h"
 #include "modules/terraform/workspace.h"
 
 namespace runbook::terraform {
@@ -15,19 +18,6 @@ constexpr std::size_t kLargestPlan = std::size_t{1} << 30;
 constexpr std::chrono::days kOldest{14};
 constexpr const char* kUntilEnd = "until_end";  // the engine removes it when the run has ended
 constexpr const char* kPrefix = "terraform-";   // of our files there
-
-fs::path plans_folder(Call& call) {
-  return call.host().run_folder / "files" / "terraform";
-}
-
-/// A resumed dry run also reads the plans of the real run.
-std::vector<fs::path> readable_plans_folders(Call& call) {
-  std::vector<fs::path> folders{plans_folder(call)};
-  if (call.is_dry_run()) {
-    folders.push_back(call.host().runs_folder / call.host().run_id / "files" / "terraform");
-  }
-  return folders;
-}
 
 /// The same for all attempts: "FINGERPRINT.ATTEMPT STEP" without the attempt.
 std::string own_name(const Call& call) {
@@ -61,7 +51,26 @@ void remove_old_plans(const fs::path& runs) {
   }
 }
 
+/// Makes the directory in a workspace key relative. Older versions recorded it as an absolute path.
+std::string relative_key(Call& call, const std::string& key) {
+  const std::string root = call.host().root.string();
+  const bool is_inside = key.starts_with(root + "/") || key.starts_with(root + " ");
+  return is_inside ? "." + key.substr(root.size()) : key;
+}
+
 }  // namespace
+
+fs::path plans_folder(Call& call) {
+  return call.host().run_folder / "files" / "terraform";
+}
+
+std::vector<fs::path> readable_plans_folders(Call& call) {
+  std::vector<fs::path> folders{plans_folder(call)};
+  if (call.is_dry_run()) {
+    folders.push_back(call.host().runs_folder / call.host().run_id / "files" / "terraform");
+  }
+  return folders;
+}
 
 fs::path SavedPlan::file() const {
   const fs::path run = folder.parent_path().parent_path().parent_path();
@@ -71,6 +80,20 @@ fs::path SavedPlan::file() const {
 std::string SavedPlan::end() const {
   const std::string lines = fs::exists(end_file()) ? read_file(end_file()) : "";
   return tool::last_line(lines);
+}
+
+bool SavedPlan::has_ended() const {
+  const std::string status = end();
+  return !status.empty() && status != "begun";
+}
+
+Json SavedPlan::version_left(const std::string& which) const {
+  const fs::path record = folder / ("end." + which);
+  std::string fields(trimmed(fs::exists(record) ? read_file(record) : ""));
+  std::ranges::replace(fields, '\n', ',');
+  const Json version = Json::parse("{" + fields + "}", nullptr, false);
+  return version.is_object() && version.size() == 2 && version.at("lineage") != "" ? version
+                                                                                   : Json();
 }
 
 bool SavedPlan::was_killed() const {
@@ -95,6 +118,7 @@ SavedPlan new_plan(Call& call) {
 
 SavedPlan keep_plan(Call& call, const SavedPlan& made, Json about) {
   const std::string id = plan_id(made.file());
+  about["root"] = call.host().root.string();
   about["call"] = own_name(call);
   about["shown"]["id"] = id;
   const SavedPlan kept{.folder = plans_folder(call) / id, .about = std::move(about)};
@@ -120,7 +144,9 @@ std::optional<SavedPlan> find_plan(Call& call, const std::string& id) {
   for (const fs::path& plans : readable_plans_folders(call)) {
     const fs::path about = plans / id / "about.json";
     if (fs::exists(about)) {
-      return SavedPlan{plans / id, parse_json(read_file(about), "about.json of a plan")};
+      SavedPlan plan{plans / id, parse_json(read_file(about), "about.json of a plan")};
+      plan.about["workspace"] = relative_key(call, string_field(plan.about, "workspace"));
+      return plan;
     }
   }
   return std::nullopt;
@@ -144,8 +170,8 @@ bool is_whole(const SavedPlan& plan) {
 }
 
 std::string workspace_key(Call& call) {
-  return fmt::format("{} {} {}", folder_of(call).string(), backend_of(call),
-                     call.text("workspace"));
+  return relative_key(call, fmt::format("{} {} {}", folder_of(call).string(), backend_of(call),
+                                        call.text("workspace")));
 }
 
 }  // namespace runbook::terraform

@@ -14,7 +14,8 @@ struct SavedPlan {
   std::filesystem::path folder;
   /// { call, workspace, before, arguments, var_files, ephemeral, supplied, shown }: the call that
   /// made it, its workspace, the state's version before it, its inputs (plan_variables.h), and the
-  /// result of `plan`. Plans of older versions lack `var_files` and `supplied`.
+  /// result of `plan`. `root` is the project's path at that time. Plans of older versions lack
+  /// `var_files`, `supplied` and `root`.
   Json about;
 
   std::string id() const { return folder.filename(); }
@@ -28,11 +29,21 @@ struct SavedPlan {
   /// Returns how the terraform ended that applied it: its exit status, "begun" if nobody saw it
   /// end, or an empty string if it has not begun.
   std::string end() const;
+  /// Returns whether end() is an exit status.
+  bool has_ended() const;
+  /// Returns the version (state_file.h) that the apply left in the local state file ("state") or in
+  /// errored.tfstate ("unsaved"); null if there was no such file, or if it was not recorded.
+  Json version_left(const std::string& which) const;
   /// Returns whether terraform has begun to apply the plan and was not left to end by itself. Then
   /// something may exist that no state has. False for status 130: it was interrupted before it
   /// began anything.
   bool was_killed() const;
 };
+
+/// Returns RUN/files/terraform.
+std::filesystem::path plans_folder(Call& call);
+/// Returns plans_folder() and, in a resumed dry run, that of the real run.
+std::vector<std::filesystem::path> readable_plans_folders(Call& call);
 
 /// Returns the place where terraform is to save the plan of this call: `about` is null, and only
 /// the folder of file() is there. Removes the plan that an earlier attempt of the call has saved.
@@ -49,8 +60,8 @@ std::vector<SavedPlan> saved_plans(Call& call);
 /// Returns whether the file is there, and as terraform wrote it.
 bool is_whole(const SavedPlan& plan);
 
-/// Returns what tells the workspace of a call from others: folder, backend and name. REQUIRES:
-/// make_ready().
+/// Returns what tells the workspace of a call from others: its directory relative to the project,
+/// its backend and its name. REQUIRES: make_ready().
 std::string workspace_key(Call& call);
 
 }  // namespace runbook::terraform

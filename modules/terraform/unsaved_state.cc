@@ -4,6 +4,7 @@
 
 #include "engine/base/file.h"
 #include "engine/base/shown_text.h"
+#include "modules/terraform/known_state.h"
 #include "modules/terraform/saved_plan.h"
 #include "modules/terraform/workspace.h"
 
@@ -38,6 +39,7 @@ Task<void> push_state(Call& call, fs::path file) {
                        typed(call), shell_word(file.string())));
   }
   fs::remove(file);
+  co_await end_state_change(call);
 }
 
 /// Not if terraform was killed, or the disk was full, while it was written.
@@ -105,6 +107,7 @@ Task<void> store_unsaved_state(Call& call) {
       fs::create_directories(aside.parent_path());
       fs::copy_file(file, aside, fs::copy_options::overwrite_existing);
       fs::remove(file);
+      co_await call.record_file(file);
       co_return;
     }
     refuse(Code::terraform_state_unsaved,

@@ -242,14 +242,19 @@ std::string lock_timeout(const Call& call) {
   return fmt::format("-lock-timeout={}ms", timeout.count());
 }
 
-std::string backend_of(Call& call) {
+Json backend_record(Call& call) {
   const fs::path found = active_data_folder(call) / "terraform.tfstate";
-  if (!fs::exists(found)) {
+  return fs::exists(found)
+             ? parse_json(read_file(found), found.string()).value("backend", Json::object())
+             : Json::object();
+}
+
+std::string backend_of(Call& call) {
+  if (!fs::exists(active_data_folder(call) / "terraform.tfstate")) {
     const fs::path state = folder_of(call).lexically_relative(call.host().root);
     return "local " + (state / "terraform.tfstate").lexically_normal().string();
   }
-  const Json known = parse_json(read_file(found), found.string());
-  const Json backend = known.value("backend", Json::object());
+  const Json backend = backend_record(call);
   const std::string place = place_of(backend.value("config", Json::object()));
   return backend.value("type", "local") + (place.empty() ? "" : " " + place);
 }

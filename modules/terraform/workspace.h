@@ -60,9 +60,12 @@ std::string lock_timeout(const Call& call);
 Task<void> initialise(Call& call);
 /// Calls initialise() once per session, and again if the variables that init reads have changed.
 Task<void> initialise_once(Call& call);
-/// Calls initialise_once() and require_current_configuration().
+/// Calls initialise_once(), require_current_configuration() and require_known_state().
 Task<void> make_ready(Call& call);
 
+/// Returns { type, config } as init has recorded them; empty if there is no backend block. It may
+/// contain credentials. REQUIRES: make_ready().
+Json backend_record(Call& call);
 /// Returns the backend and its place, without credentials: "s3 states/infra.tfstate". REQUIRES:
 /// make_ready().
 std::string backend_of(Call& call);

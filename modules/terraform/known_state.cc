@@ -1,0 +1,197 @@
+#include "modules/terraform/known_state.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <filesystem>
+#include <optional>
+#include <set>
+
+#include "engine/base/file.h"
+#include "engine/base/hash.h"
+#include "engine/base/identity.h"
+#include "modules/terraform/saved_plan.h"
+#include "modules/terraform/state.h"
+#include "modules/terraform/state_file.h"
+#include "modules/terraform/unsaved_state.h"
+#include "modules/terraform/workspace.h"
+
+namespace runbook::terraform {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+// The fields of a record:
+//   directory, host, root  where it was written
+//   file, version          local_state_file() and its version; "" and null for other backends
+//   unsaved                the version of kErroredState
+//   writing                present while a command may change the state: the ID of its plan, or ""
+
+/// The workspace keys whose state a command of this session is writing.
+struct StateWriters {
+  std::set<std::string> keys;
+};
+
+std::string record_name(Call& call) {
+  return fmt::format("state-{}.json", to_hex(sha256(workspace_key(call))).substr(0, 12));
+}
+
+Json read_record(Call& call) {
+  for (const fs::path& folder : readable_plans_folders(call)) {
+    const fs::path file = folder / record_name(call);
+    if (fs::exists(file)) {
+      return parse_json(read_file(file), file.string());
+    }
+  }
+  return nullptr;
+}
+
+void write_record(Call& call, const Json& record) {
+  make_private_directory(plans_folder(call));
+  write_file_atomically(plans_folder(call) / record_name(call), dump_json(record));
+}
+
+/// Changes when the engine's ID of the working directory does, which modules cannot read: a copy
+/// or a restored cache has other inodes or birth times, while `mv` keeps them.
+std::string directory_identity(Call& call) {
+  const fs::path& root = call.host().root;
+  std::string facts = host_name();
+  for (const fs::path& path : {root, root / ".runbook" / "working-directory"}) {
+    struct statx status {};
+    ::statx(AT_FDCWD, path.c_str(), 0, STATX_BASIC_STATS | STATX_BTIME, &status);  // 0 if absent
+    const bool uses_change_time = status.stx_btime.tv_sec == 0 && S_ISREG(status.stx_mode);
+    const statx_timestamp time = uses_change_time ? status.stx_ctime : status.stx_btime;
+    facts += fmt::format("\n{} {}.{}", status.stx_ino, time.tv_sec, time.tv_nsec);
+  }
+  return to_hex(sha256(facts)).substr(0, 32);
+}
+
+Json present_record(Call& call) {
+  const fs::path file = local_state_file(call);
+  return {{"directory", directory_identity(call)},
+          {"host", host_name()},
+          {"root", call.host().root.string()},
+          {"file", file.string()},
+          {"version", file.empty() ? Json() : version_of_file(call.host().root / file)},
+          {"unsaved", version_of_file(folder_of(call) / kErroredState)}};
+}
+
+/// Completes the record of an apply that has outlived the engine.
+Json with_apply_result(Call& call, Json record) {
+  const std::optional<SavedPlan> plan = find_plan(call, string_field(record, "writing"));
+  if (plan && plan->has_ended()) {
+    record["version"] = plan->version_left("state");
+    record["unsaved"] = plan->version_left("unsaved");
+    record.erase("writing");
+  }
+  return record;
+}
+
+std::string former_location(const Json& record, const fs::path& file) {
+  return fmt::format("{}:{}", string_field(record, "host"),
+                     (string_field(record, "root") / file).lexically_normal().string());
+}
+
+void require_local_state(Call& call, const Json& known, const Json& present) {
+  const fs::path file = local_state_file(call);
+  const bool is_same_file = file.is_absolute() && known.at("file") == present.at("file") &&
+                            known.at("host") == present.at("host");
+  if (file.empty() || is_same_file) {
+    return;  // both directories use the same state
+  }
+  const Json& wanted = known.at("version");
+  const Json& found = present.at("version");
+  const bool is_current = is_at_least(found, wanted);
+  if (is_current && !(known.contains("writing") && found == wanted)) {
+    return;
+  }
+  const std::string problem =
+      found.is_null() ? "is missing or incomplete" : "has " + version_text(found);
+  const std::string expected =
+      is_current ? "an interrupted command of this run may have written it in another one"
+                 : fmt::format("the run last used {} in another one", version_text(wanted));
+  refuse(
+      Code::terraform_workspace,
+      fmt::format("the local state {} {} in this working directory, but {}; terraform could "
+                  "create resources twice",
+                  file.string(), problem, expected),
+      fmt::format("copy {} to {}, then runbook resume; or resume in that directory. If the "
+                  "state is lost, cancel the run, import the existing resources ({} import "
+                  "ADDRESS ID), and start a new run",
+                  former_location(known, string_field(known, "file")), file.string(), typed(call)));
+}
+
+Task<void> require_unsaved_state(Call& call, const Json& known, const Json& present) {
+  const Json& wanted = known.at("unsaved");
+  if (wanted.is_null() || is_at_least(present.at("unsaved"), wanted)) {
+    co_return;
+  }
+  const Json stored = co_await state_version(call);
+  if (!stored.is_null() && stored.at("serial") >= wanted.at("serial")) {
+    co_return;  // it was pushed manually
+  }
+  const fs::path file = (folder_of(call) / kErroredState).lexically_proximate(call.host().root);
+  refuse(Code::terraform_state_unsaved,
+         fmt::format("an apply could not save its state, and left it in another working "
+                     "directory: {}; without it, terraform could create resources twice",
+                     former_location(known, file)),
+         fmt::format("copy that file to {}, then runbook resume; or resume in that directory",
+                     file.string()));
+}
+
+/// `former`: the record before the change.
+Task<void> record_state_files(Call& call, const Json& former) {
+  if (const fs::path file = local_state_file(call); !file.empty()) {
+    co_await call.record_file(call.host().root / file);
+  }
+  const fs::path errored = folder_of(call) / kErroredState;
+  if (fs::exists(errored) || (former.is_object() && !former.at("unsaved").is_null())) {
+    co_await call.record_file(errored);
+  }
+}
+
+}  // namespace
+
+Task<void> require_known_state(Call& call) {
+  if (call.host().of_session<StateWriters>().keys.contains(workspace_key(call))) {
+    co_return;
+  }
+  const Json recorded = read_record(call);
+  const Json present = present_record(call);
+  if (!recorded.is_null() && recorded.at("directory") != present.at("directory")) {
+    const Json known = with_apply_result(call, recorded);
+    require_local_state(call, known, present);
+    co_await require_unsaved_state(call, known, present);
+  }
+  if (call.is_dry_run() || recorded == present) {
+    co_return;
+  }
+  write_record(call, present);
+  if (!recorded.is_null()) {  // the journal's records of these files are outdated too
+    co_await record_state_files(call, recorded);
+  }
+}
+
+void begin_state_change(Call& call, const std::string& plan) {
+  if (call.is_dry_run()) {
+    return;
+  }
+  Json record = present_record(call);
+  record["writing"] = plan;
+  write_record(call, record);
+  call.host().of_session<StateWriters>().keys.insert(workspace_key(call));
+}
+
+Task<void> end_state_change(Call& call) {
+  if (call.is_dry_run()) {
+    co_return;
+  }
+  call.host().of_session<StateWriters>().keys.erase(workspace_key(call));
+  const Json former = read_record(call);
+  write_record(call, present_record(call));
+  co_await record_state_files(call, former);
+}
+
+}  // namespace runbook::terraform
