@@ -4,6 +4,7 @@
 
 #include "engine/base/path.h"
 #include "engine/journal/child_records.h"
+#include "engine/journal/left_files.h"
 #include "engine/journal/loop_records.h"
 #include "engine/journal/tolerated_items.h"
 
@@ -163,9 +164,11 @@ void note_value(RunState& state, std::string_view path, std::string_view functio
   const bool is_of_outer_scope = function == "secret" || function == "source" ||
                                  function == kItemLimit || function == kChildFile ||
                                  function == kChildOutputs || function == kChildFinally;
+  const bool is_of_files = function == kFileState || function == kFileWriter ||
+                           function == kFilesUnverified || function == kLaterSources;
   if (function == kTolerated) {
     note_end(state, path, nullptr);  // later steps do not close the loop
-  } else if (!is_of_outer_scope) {
+  } else if (!is_of_outer_scope && !is_of_files) {
     note_progress(state, path, Progress::recorded);
   }
 }

@@ -1,9 +1,12 @@
 #include "engine/plan/plan_session.h"
 
+#include <fmt/core.h>
+
 #include "engine/journal/open_call.h"
 #include "engine/lua/session_end.h"
 #include "engine/operator/pending_questions.h"
 #include "engine/runner/resumption.h"
+#include "engine/session/directory_change.h"
 #include "engine/session/endings.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/run_services.h"
@@ -83,11 +86,30 @@ Task<void> plan_and_clean_up(RunOptions& options, PreparedRun& run, const Stops&
   run.parts.loop.stop();
 }
 
+/// A dry run shows what this working directory would do, so it only notes a rejection.
+void note_directory_change(const RunContext& context, const RunOptions& options, PreparedRun& run,
+                           Plan& plan) {
+  if (!run.opened.resumed) {
+    return;
+  }
+  DirectoryChange change(context.modules, options, run);
+  for (const auto check : {&DirectoryChange::check_sources, &DirectoryChange::check_files}) {
+    try {
+      (change.*check)();
+    } catch (const Error& error) {
+      plan.notes.push_back(
+          fmt::format("A resume would stop with {}: {}", code_text(error.code), error.message));
+    }
+  }
+  plan.notes.insert(plan.notes.end(), change.notices.begin(), change.notices.end());
+}
+
 }  // namespace
 
 void run_plan_session(const RunContext& context, RunOptions& options, PreparedRun& run,
                       Plan& plan) {
   EngineParts& parts = run.parts;
+  note_directory_change(context, options, run, plan);
   OperatorDialog dialog(parts, context.reporter);
   const PendingQuestions questions(dialog, options);
   parts.session.before_first_action = [&run] { return check_targets(run); };

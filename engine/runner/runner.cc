@@ -13,6 +13,7 @@
 #include "engine/journal/undo_order.h"
 #include "engine/operator/cancelling.h"
 #include "engine/runner/running_session.h"
+#include "engine/session/directory_change.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/recipe_lock.h"
 
@@ -104,7 +105,13 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
     throw Error(Code::undo_begun, fmt::format("run {} is being undone", parts.run_id),
                 fmt::format("continue the undo: runbook undo {}", parts.run_id));
   }
+  DirectoryChange change(context.modules, options, *run);
+  change.check_sources();  // first: another version may declare other parameters
   run->take_inputs();
+  change.check_files();
+  for (const std::string& notice : change.notices) {
+    context.reporter.notice(notice);
+  }
   for (const std::string& notice : run->inputs.path_notices) {
     context.reporter.notice(notice);
   }
@@ -114,7 +121,7 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
       warn_of_ignored_parameters(options, context.reporter);
     }
   }
-  return RunningSession(context, options, std::move(run), exit).run();
+  return RunningSession(context, options, std::move(run), change, exit).run();
 }
 
 /// Takes a session through its stages. Never throws.

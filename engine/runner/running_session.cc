@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/journal/tolerated_items.h"
+#include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/session_end.h"
 #include "engine/operator/cancelling.h"
 #include "engine/operator/prompts.h"
@@ -39,8 +40,13 @@ const StepState* find_failure(const RunState& state) {
 }  // namespace
 
 RunningSession::RunningSession(const RunContext& context, RunOptions& options,
-                               std::unique_ptr<PreparedRun> run, int exit)
-    : context_(context), options_(options), exit_(exit), run_(std::move(run)), parts_(run_->parts) {
+                               std::unique_ptr<PreparedRun> run, DirectoryChange& change, int exit)
+    : context_(context),
+      options_(options),
+      change_(change),
+      exit_(exit),
+      run_(std::move(run)),
+      parts_(run_->parts) {
   dialog_ = std::make_unique<OperatorDialog>(parts_, context.reporter);
   questions_ = std::make_unique<PendingQuestions>(*dialog_, options);
   confirmation_ = std::make_unique<StepConfirmation>(*dialog_, options);
@@ -226,6 +232,7 @@ Task<void> RunningSession::replay_record() {
 
 void RunningSession::begin() {
   record_start(parts_, run_->opened, options_, run_->inputs);
+  change_.record();
   result_.has_begun = true;
 }
 
@@ -306,6 +313,7 @@ Task<void> RunningSession::end() {
   } else if (options_.purpose == Purpose::run && is_final(report)) {
     record_cancel(parts_, "its recipe ended it: " + report.error->message);
   }
+  co_await parts_.host.of_session<lua::FileRecorder>().refresh(parts_.session, parts_.host);
   co_await tell_new_results();
   record_end(parts_, report);
   co_await parts_.journal.durable();

@@ -9,6 +9,7 @@
 #include "engine/operator/inbox.h"
 #include "engine/operator/pending_questions.h"
 #include "engine/operator/step_confirmation.h"
+#include "engine/session/directory_change.h"
 #include "engine/session/new_results.h"
 #include "engine/session/prepared_run.h"
 #include "engine/session/stops.h"
@@ -29,10 +30,10 @@ struct SessionResult {
 
 class RunningSession {
  public:
-  /// Takes the run over. `exit` is the exit code of a run that is cancelled. `context` and
-  /// `options` must outlive it. REQUIRES: run->take_inputs() was called.
+  /// Takes the run over. `exit` is the exit code of a run that is cancelled. `context`,
+  /// `options` and `change` must outlive it. REQUIRES: run->take_inputs() was called.
   RunningSession(const RunContext& context, RunOptions& options, std::unique_ptr<PreparedRun> run,
-                 int exit);
+                 DirectoryChange& change, int exit);
   RunningSession(const RunningSession&) = delete;
   RunningSession& operator=(const RunningSession&) = delete;
 
@@ -59,6 +60,7 @@ class RunningSession {
 
   const RunContext& context_;
   RunOptions& options_;
+  DirectoryChange& change_;
   const int exit_;
   // Before the run, whose loop may hold coroutines that refer to them.
   std::unique_ptr<OperatorDialog> dialog_;

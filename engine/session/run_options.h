@@ -36,7 +36,7 @@ struct RunOptions {
   std::vector<std::string> parameters;     ///< -p name=value, as typed
   std::vector<GivenFile> parameter_files;  ///< -P
   std::filesystem::path directory;  ///< where -p was typed; empty: relative paths start at base()
-  std::string paths;                ///< --paths: "old", "new" or empty (moved_project.h)
+  std::string paths;                ///< --paths: "old", "new", "parameters" or empty
   /// --may-change NAME: parameters and secrets that may have another value than the run began with.
   std::vector<std::string> may_change;
   /// The run keeps the parameters that it began with, whatever is given here. Secrets are taken all
@@ -56,6 +56,9 @@ struct RunOptions {
   std::string reason;                        ///< of a cancel or an undo
   std::vector<std::string> except;           ///< undo: steps that are left as they are
   bool force = false;                        ///< cancel: executes nothing of the run
+
+  bool accept_files = false;    ///< --accept-files (directory_change.h)
+  bool accept_changes = false;  ///< --accept-changes
 
   std::vector<std::string> approve;  ///< --approve STEP
   std::vector<std::string> answers;  ///< --answer STEP.field=value, as typed

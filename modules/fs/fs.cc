@@ -26,6 +26,13 @@ Task<Json> blocking(Call& call, std::function<Json()> work) {
   co_return result;
 }
 
+/// Runs a change on the blocking pool, and records the path in the option `target`.
+Task<Json> change_path(Call& call, const char* target, std::function<Json()> work) {
+  Json result = co_await blocking(call, std::move(work));
+  co_await call.record_file(call.text(target));
+  co_return result;
+}
+
 /// Runs a read on the blocking pool. `work` gets the overlay in a dry run, and null otherwise.
 Task<Json> inspect(Call& call, std::function<Json(const files::Overlay*)> work) {
   Json result;
@@ -122,30 +129,32 @@ Task<Json> file_sha256(Call& call) {
 
 Task<Json> write(Call& call) {
   const std::string content = call.text("content");
-  return blocking(
-      call, [path = call.text("path"), bytes = call.flag("bytes") ? from_base64(content) : content,
-             options = files::WriteOptions{call.text_or("mode", ""), call.flag("parents")}] {
+  return change_path(
+      call, "path",
+      [path = call.text("path"), bytes = call.flag("bytes") ? from_base64(content) : content,
+       options = files::WriteOptions{call.text_or("mode", ""), call.flag("parents")}] {
         return files::write(path, bytes, options);
       });
 }
 
 Task<Json> copy(Call& call) {
-  return blocking(call,
-                  [from = call.text("from"), to = call.text("to"), parents = call.flag("parents")] {
-                    files::copy_tree(from, to, parents);
-                    return Json{{"path", to}};
-                  });
+  return change_path(
+      call, "to", [from = call.text("from"), to = call.text("to"), parents = call.flag("parents")] {
+        files::copy_tree(from, to, parents);
+        return Json{{"path", to}};
+      });
 }
 
 Task<Json> remove(Call& call) {
-  return blocking(call, [path = call.text("path"), recursive = call.flag("recursive"),
-                         root = call.host().root] {
-    return Json{{"removed", files::remove_path(path, recursive, root)}};
-  });
+  return change_path(
+      call, "path",
+      [path = call.text("path"), recursive = call.flag("recursive"), root = call.host().root] {
+        return Json{{"removed", files::remove_path(path, recursive, root)}};
+      });
 }
 
 Task<Json> make_directory(Call& call) {
-  return blocking(call, [path = call.text("path")] {
+  return change_path(call, "path", [path = call.text("path")] {
     files::make_directory(path);
     return Json{{"path", path}};
   });

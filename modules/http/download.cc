@@ -264,9 +264,7 @@ Task<void> receive_with_progress(Download& download) {
   }
 }
 
-}  // namespace
-
-Task<Json> download(Call& call) {
+Task<Json> download_file(Call& call) {
   const std::string expected = read_sha256(call);
   const std::optional<int> mode = read_mode(call);
   const HttpRequest request = read_download_request(call);
@@ -311,6 +309,14 @@ Task<Json> download(Call& call) {
   }
   co_await loop.blocking([&part, &mode] { part.commit(mode); });
   co_return download_result(call, part.size(), actual, true);
+}
+
+}  // namespace
+
+Task<Json> download(Call& call) {
+  Json result = co_await download_file(call);
+  co_await call.record_file(call.text("path"));
+  co_return result;
 }
 
 std::string describe_download(Call& call) {

@@ -84,6 +84,7 @@ Task<Outcome> probe(Call& call) {
   if (!exists(path)) {
     co_return Outcome::not_done();
   }
+  co_await call.record_file(path);  // the operator may mark the call as done
   co_return Outcome::cannot_tell(fmt::format("{} exists, but may be incomplete", path));
 }
 
@@ -106,16 +107,27 @@ Task<Preview> preview_command(Call& call) {
   return command::preview(call, mark_name(call), skipped_result());
 }
 
+Task<void> record_created(Call& call) {
+  if (call.has("creates")) {
+    co_await call.record_file(call.text("creates"));
+  }
+}
+
 Task<Json> execute_marked(Call& call, ProcessSpec spec, std::string shown,
                           const command::FailedLine* script = nullptr) {
   CreationMark mark(call);
   Json result = co_await command::execute(call, std::move(spec), std::move(shown), script);
   mark.has_succeeded = true;
+  if (!call.flag("reads")) {
+    co_await call.record_file(call.host().root);  // it may have changed files of earlier calls
+  }
+  co_await record_created(call);
   co_return result;
 }
 
 Task<Json> run(Call& call) {
   if (is_to_be_skipped(call)) {
+    co_await record_created(call);
     co_return skipped(call);
   }
   ProcessSpec spec = command::spec_of(call);
@@ -142,6 +154,7 @@ std::string first_line(std::string_view script) {
 
 Task<Json> sh(Call& call) {
   if (is_to_be_skipped(call)) {
+    co_await record_created(call);
     co_return skipped(call);
   }
   const std::string script = call.text("script");
@@ -191,7 +204,8 @@ const Option kCreates{.name = "creates",
                       .help =
                           "a path that the command creates. The command is skipped if the path "
                           "exists before the first attempt. If the path is missing after an "
-                          "interruption, runbook assumes that the command did not take effect"};
+                          "interruption in the same working directory, runbook assumes that the "
+                          "command did not take effect"};
 const Option kKeep{.name = "keep",
                    .type = Type::data,
                    .help =

@@ -31,6 +31,12 @@ bool has_other_parameters(const RunReport& report) {
   return report.error && report.error->code == Code::parameters_changed;
 }
 
+/// Returns whether the run can continue, but not with this working directory as it is.
+bool is_in_wrong_directory(const RunReport& report) {
+  return report.error &&
+         (report.error->code == Code::files_differ || report.error->code == Code::sources_differ);
+}
+
 /// Returns whether the run was last driven with --cancel-on-failure.
 bool ends_by_failure(const RunState& state) {
   const Json& options = state.session.options;
@@ -206,6 +212,9 @@ std::optional<int> RunStart::finish_earlier(const RunRow& row, RunOptions option
         "{}\nor give up:   {}\n",
         row.id, command_text("resume", {row.id}, "--retry-failed"),
         command_text("cancel", {row.id})));
+  } else if (is_in_wrong_directory(report)) {
+    context_.err.write(
+        fmt::format("The new run was not started, because run {} is unfinished.\n", row.id));
   } else if (report.phase == RunPhase::failed ||
              (report.error && code_info(report.error->code).exit == 12)) {
     const std::optional<int> exit = cancel(row, "it failed again");

@@ -89,9 +89,9 @@ std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> o
       {"--until", "STEP", "stop after this step; the run can be resumed", optional},
       kAllowUnknownStepParameter,
       {"--paths", "WHERE",
-       "if the project has moved, choose whether path parameters refer to the old or the new "
-       "location",
-       optional, "old new"},
+       "if the project has moved, choose whether recorded paths refer to the old or the new "
+       "location, or whether only path parameters follow",
+       optional, "old new parameters"},
       {"--timeout", "DURATION",
        "stop the session after this duration (exit 124); the run can be resumed", optional},
       {"--grace", "DURATION",
@@ -104,7 +104,14 @@ std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> o
        "in loops with the option limit, run only the items that match, such as 'web*,!web3'", many},
       {"--retry-failed", "", "retry the items whose failure a loop has tolerated (max_failures)",
        optional},
-      {"--accept-new", "", "treat steps that appear to be renamed as new steps", optional}};
+      {"--accept-new", "", "treat steps that appear to be renamed as new steps", optional},
+      {"--accept-files", "",
+       "in another working directory, continue although files that earlier steps left are "
+       "different",
+       optional},
+      {"--accept-changes", "",
+       "in another working directory, continue although the recipe or its libraries are different",
+       optional}};
   own.insert(own.end(), shared);
   own.push_back(kMocksParameter);
   return own;
@@ -121,8 +128,9 @@ std::vector<CommandParameter> with_session_parameters(std::vector<CommandParamet
 
 std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> own) {
   own = with_session_parameters(
-      std::move(own), {"-p,--param", "-P,--params-file", "--profile", "--state", "-o,--output",
-                       "--color", "--no-input", "--timeout", "--paths", "--add-mask", "--mocks"});
+      std::move(own),
+      {"-p,--param", "-P,--params-file", "--profile", "--state", "-o,--output", "--color",
+       "--no-input", "--timeout", "--paths", "--add-mask", "--mocks", "--accept-files"});
   own.push_back(kMayChangeParameter);
   return own;
 }
@@ -171,6 +179,8 @@ RunOptions session_options(const Arguments& arguments, const Project& project) {
   }
   options.retry_failed = arguments.has("retry-failed");
   options.accept_new = arguments.has("accept-new");
+  options.accept_files = arguments.has("accept-files");
+  options.accept_changes = arguments.has("accept-changes");
   options.may_change = arguments.all("may-change");
   options.cancel_on_failure = arguments.has("cancel-on-failure");
   read_answers(arguments, options);

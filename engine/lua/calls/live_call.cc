@@ -4,6 +4,7 @@
 
 #include "engine/base/secrets/secret.h"
 #include "engine/journal/shared_rows.h"
+#include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/calls/outside.h"
 #include "engine/lua/values.h"
 #include "engine/step/fingerprint.h"
@@ -122,6 +123,17 @@ void LiveCall::report_progress(WorkProgress progress) {
     progress.path = scope_->attempt->path;
     session_.progress(progress);
   }
+}
+
+Task<void> LiveCall::record_file(std::filesystem::path path) {
+  if (is_dry_run()) {
+    co_return;
+  }
+  FileRecorder::Writer writer{.step = scope_ == nullptr ? std::string() : scope_->attempt->path,
+                              .is_once = !intents_.empty(),
+                              .creates = has("creates")};
+  FileRecorder& recorder = host().of_session<FileRecorder>();
+  co_await recorder.record(session_, host(), std::move(path), std::move(writer));
 }
 
 Task<void> LiveCall::amend(Json intent) {

@@ -1,6 +1,7 @@
 #pragma once
 // A Call in a run that is driven. module.h says what its functions do.
 
+#include <filesystem>
 #include <functional>
 #include <vector>
 
@@ -51,6 +52,8 @@ class LiveCall final : public Call {
   void end_log();
   void waits(const std::string& why, Timestamp until) override;
   void report_progress(WorkProgress progress) override;
+  /// With the project's root, notes that a command may have changed any recorded file.
+  Task<void> record_file(std::filesystem::path path) override;
   Task<void> amend(Json intent) override;
   Task<std::vector<OpenIntent>> open_intents(std::string resource_prefix) override;
   Task<std::vector<SignedNonce>> signed_nonces(std::string account, std::uint64_t from) override;

@@ -1,0 +1,36 @@
+#pragma once
+// Summarizes a file or directory, so that two working directories can be compared. It reads the
+// disk: call it on the blocking pool, or before the loop runs.
+
+#include <filesystem>
+#include <string>
+
+#include "engine/base/json.h"
+
+namespace runbook {
+class SecretVault;
+}
+
+namespace runbook::lua {
+
+struct FileState {
+  std::string type;  ///< "absent", "file", "directory", "link" or "other"
+  /// Covers content, the owner's execute bit, link targets and the names in a directory, except
+  /// `.git` and `.runbook`. Of a file over 16 MiB it covers the size and the first and last MiB. Of
+  /// a directory it covers the first 2,000 entries, and only their sizes after 32 MiB were read.
+  std::string digest;
+  bool is_partial = false;  ///< one of these limits was reached
+
+  bool operator==(const FileState&) const = default;
+};
+
+/// Throws no Error: what cannot be read has a digest of its own.
+FileState read_file_state(const std::filesystem::path& path);
+
+/// Returns the state as the journal has it. With a vault the hash is SecretVault::fingerprint() of
+/// the digest, so that the file is no easier to guess than a secret in it.
+Json file_record(const FileState& state, const SecretVault* vault);
+/// Returns whether file_record() has made `record` of this state, with or without the vault.
+bool matches_file_record(const FileState& state, const Json& record, const SecretVault& vault);
+
+}  // namespace runbook::lua

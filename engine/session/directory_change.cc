@@ -1,0 +1,272 @@
+#include "engine/session/directory_change.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <string_view>
+#include <utility>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/base/identity.h"
+#include "engine/base/shown_text.h"
+#include "engine/journal/left_files.h"
+#include "engine/journal/working_directories.h"
+#include "engine/lua/calls/file_state.h"
+#include "engine/session/reachable_sources.h"
+#include "engine/session/working_directory.h"
+
+namespace runbook {
+namespace {
+
+constexpr std::size_t kMostFilesListed = 20;
+
+std::string later_sources_key() {
+  return value_key("", kLaterSources, "");
+}
+
+bool is_other_directory(const RunOptions& options, const RunState& state) {
+  if (state.directories.empty()) {
+    return false;
+  }
+  if (state.directories.back().empty()) {  // a released version
+    return state.places.back() != SessionPlace{.host = host_name(), .root = options.root.string()};
+  }
+  return state.directories.back() != working_directory_id(options);
+}
+
+std::string file_list(std::vector<std::string> lines, std::string_view separator) {
+  if (const std::size_t all = lines.size(); all > kMostFilesListed) {
+    lines.resize(kMostFilesListed);
+    lines.push_back(fmt::format("and {} more", all - kMostFilesListed));
+  }
+  return fmt::format("{}", fmt::join(lines, separator));
+}
+
+/// Returns how each source differs from the previous working directory, by name.
+std::map<std::string, std::string> source_differences(
+    const RunState& state, const std::map<std::string, std::string>& here) {
+  std::map<std::string, std::string> differences;
+  const auto record = state.values.find(later_sources_key());
+  const Json later = record == state.values.end() ? Json::object() : record->second;
+  const bool knows_all = !state.directories.back().empty();  // a released version did not
+  for (const auto& [name, hash] : here) {
+    const auto loaded = state.values.find(value_key("", "source", name));
+    const Json expected = later.value(name, loaded == state.values.end() ? Json() : loaded->second);
+    if (expected.is_null() ? knows_all : expected != hash) {
+      differences[name] = expected.is_null() ? "is new" : "has changed";
+    }
+  }
+  for (const auto& entry : later.items()) {
+    if (!here.contains(entry.key())) {
+      differences[entry.key()] = "is missing or no longer used";
+    }
+  }
+  return differences;
+}
+
+std::string_view file_difference(const lua::FileState& here, const Json& recorded) {
+  if (here.type == "absent") {
+    return "is missing";
+  }
+  return string_field(recorded, "type") == "absent" ? "was removed there, but exists here"
+                                                    : "is different";
+}
+
+std::string writers_text(const std::vector<std::string>& steps) {
+  constexpr std::size_t kMostSteps = 3;
+  if (steps.empty()) {
+    return {};
+  }
+  const auto shown = static_cast<std::ptrdiff_t>(std::min(steps.size(), kMostSteps));
+  return fmt::format(" ({} \"{}\"{})", steps.size() == 1 ? "step" : "steps",
+                     fmt::join(steps.begin(), steps.begin() + shown, "\", \""),
+                     steps.size() > kMostSteps ? ", …" : "");
+}
+
+}  // namespace
+
+// Mocks answer a tested run, so it ships nothing.
+DirectoryChange::DirectoryChange(const ModuleList& modules, const RunOptions& options,
+                                 PreparedRun& run)
+    : options_(options), run_(run), state_(run.parts.journal.state()) {
+  if (options.call_answers != nullptr) {
+    return;
+  }
+  has_moved_ = is_other_directory(options, state_);
+  origin_ = directory_text(state_, state_.last);
+  if (options.purpose == Purpose::run) {
+    sources_ = reachable_sources(options, modules);
+  }
+}
+
+void DirectoryChange::check_sources() {
+  const bool has_loaded = state_.values.contains(value_key("", "source", state_.created.recipe));
+  if (!has_moved_ || !sources_ || (!has_loaded && state_.steps.empty())) {
+    return;
+  }
+  std::vector<std::string> names;
+  std::vector<std::string> lines;
+  for (const auto& [name, difference] : source_differences(state_, *sources_)) {
+    names.push_back(name);
+    lines.push_back(fmt::format("{} {}", name, difference));
+  }
+  if (names.empty()) {
+    return;
+  }
+  if (options_.accept_changes) {
+    notices.push_back(fmt::format("accepting a recipe that differs from the one in {}: {}", origin_,
+                                  file_list(lines, "; ")));
+    return;
+  }
+  throw Error(Code::sources_differ,
+              fmt::format("run {} last ran in {}, and its recipe is different in this working "
+                          "directory:\n  {}",
+                          run_.opened.id, origin_, file_list(lines, "\n  ")),
+              fmt::format("check out the version that the run used there, then: {}\n"
+                          "or run this version, under the approvals already given: {}",
+                          command(options_.accept_files ? "--accept-files" : ""),
+                          command(options_.accept_files ? "--accept-files --accept-changes"
+                                                        : "--accept-changes")),
+              Json{{"sources", names}, {"origin", origin_}});
+}
+
+void DirectoryChange::check_files() {
+  if (!has_moved_ && !are_files_unverified(state_)) {
+    return;
+  }
+  if (!has_moved_) {  // the cancel ran here
+    const auto other =
+        std::ranges::find_if(state_.starts.rbegin(), state_.starts.rend(),
+                             [this](Sequence start) { return was_elsewhere(state_, start); });
+    origin_ = other == state_.starts.rend() ? origin_ : directory_text(state_, *other);
+  }
+  const SecretVault& vault = run_.parts.vault;
+  const auto left = left_files(state_, options_.rerun);
+  std::vector<std::string> lines;
+  std::vector<std::string> partial;
+  for (const auto& [file, writers] : left) {
+    const Json* recorded = find_file_state(state_, file);
+    if (recorded == nullptr) {
+      continue;
+    }
+    const lua::FileState here = lua::read_file_state(run_.parts.host.root / file);
+    if (writers.steps.empty() && !writers.is_probed && here.type == "absent") {
+      continue;  // the command creates it again
+    }
+    if (!lua::matches_file_record(here, *recorded, vault)) {
+      differing_[file] = lua::file_record(here, recorded->contains("hash") ? nullptr : &vault);
+      lines.push_back(fmt::format("{} {}{}", file, file_difference(here, *recorded),
+                                  writers_text(writers.steps)));
+    } else if (here.is_partial) {
+      partial.push_back(file);
+    }
+  }
+  if (!lines.empty()) {
+    if (!options_.accept_files && options_.purpose != Purpose::cancel) {
+      refuse_files(left, file_list(lines, "\n  "));
+    }
+    notices.push_back(fmt::format("{} files that differ from those that the run left in {}: {}",
+                                  options_.accept_files ? "accepting" : "warning: cancelling with",
+                                  origin_, file_list(lines, "; ")));
+  }
+  if (!partial.empty()) {
+    notices.push_back(
+        fmt::format("warning: these paths are too large to compare in full with those in {}: {}",
+                    origin_, file_list(partial, ", ")));
+  }
+}
+
+void DirectoryChange::record() {
+  Journal& journal = run_.parts.journal;
+  const bool is_unverified = !differing_.empty() && !options_.accept_files;
+  if (is_unverified != are_files_unverified(state_)) {
+    journal.append(event::ValueRecorded{
+        .function = std::string(kFilesUnverified), .key = {}, .value = is_unverified});
+  }
+  if (!is_unverified) {
+    for (const auto& [file, here] : differing_) {
+      journal.append(
+          event::ValueRecorded{.function = std::string(kFileState), .key = file, .value = here});
+    }
+  }
+  if (!sources_) {
+    return;
+  }
+  Json later = Json::object();
+  for (const auto& [name, hash] : *sources_) {
+    if (!run_.opened.file.sources.contains(name)) {  // those are loaded and recorded at once
+      later[name] = hash;
+    }
+  }
+  const auto known = state_.values.find(later_sources_key());
+  if (known == state_.values.end() ? !later.empty() : known->second != later) {
+    journal.append(event::ValueRecorded{
+        .function = std::string(kLaterSources), .key = {}, .value = std::move(later)});
+  }
+}
+
+/// Returns the command that repeats this session with more flags.
+std::string DirectoryChange::command(const std::string& flags) const {
+  std::vector<std::string> all;
+  for (const std::string& step : options_.rerun) {
+    all.push_back("--rerun " + shell_word(step));
+  }
+  for (const std::string& step : options_.except) {
+    all.push_back("--except " + shell_word(step));
+  }
+  if (!options_.paths.empty()) {
+    all.push_back("--paths " + options_.paths);
+  }
+  if (options_.accept_changes) {
+    all.emplace_back("--accept-changes");
+  }
+  if (!flags.empty()) {
+    all.push_back(flags);
+  }
+  return command_text(options_.purpose == Purpose::undo ? "undo" : "resume", {run_.opened.id},
+                      fmt::format("{}", fmt::join(all, " ")));
+}
+
+void DirectoryChange::refuse_files(const std::map<std::string, LeftFile>& left,
+                                   const std::string& list) const {
+  constexpr std::size_t kMostReruns = 10;
+  Json files = Json::object();
+  std::vector<std::string> reruns;
+  std::vector<std::string> stale;  // a command would be skipped because they exist
+  bool can_rerun = options_.purpose == Purpose::run;
+  for (const auto& [file, here] : differing_) {
+    const LeftFile& writers = left.at(file);
+    files[file] = writers.steps;
+    can_rerun = can_rerun && !writers.is_probed;
+    if (writers.is_created && string_field(here, "type") != "absent") {
+      stale.push_back(shell_word(file));
+    }
+    for (const std::string& step : writers.steps) {
+      std::string flag = "--rerun " + shell_word(step);
+      if (reruns.size() <= kMostReruns && std::ranges::find(reruns, flag) == reruns.end()) {
+        reruns.push_back(std::move(flag));
+      }
+    }
+  }
+  std::string hint = fmt::format("copy the files from {}, then: {}", origin_, command({}));
+  if (can_rerun && reruns.size() <= kMostReruns) {
+    hint += fmt::format(
+        "\nor {}run the steps again, which repeats all their once calls, including payments: {}",
+        stale.empty() ? "" : "remove " + file_list(stale, ", ") + " here and ",
+        command(fmt::format("{}", fmt::join(reruns, " "))));
+  }
+  hint += "\nor continue with the files as they are here: " + command("--accept-files");
+  const std::string_view caveat =
+      state_.session_open
+          ? "\nThe last session was killed, so its latest changes to the files may not be recorded."
+          : "";
+  throw Error(Code::files_differ,
+              fmt::format("run {} left files in {} that are different in this working "
+                          "directory:\n  {}{}",
+                          run_.opened.id, origin_, list, caveat),
+              hint, Json{{"files", std::move(files)}, {"origin", origin_}});
+}
+
+}  // namespace runbook

@@ -1,0 +1,45 @@
+#pragma once
+// Compares a working directory with the one of the run's previous session, before anything is
+// recorded. A rejected session leaves no trace, so the next one is compared again.
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/journal/left_files.h"
+#include "engine/session/prepared_run.h"
+
+namespace runbook {
+
+class DirectoryChange {
+ public:
+  /// All arguments must outlive it. REQUIRES: the session is not recorded yet.
+  DirectoryChange(const ModuleList& modules, const RunOptions& options, PreparedRun& run);
+
+  /// Throws Error(sources_differ), unless --accept-changes is given. A cancel and an undo pass,
+  /// because they execute the recorded sources.
+  void check_sources();
+  /// Throws Error(files_differ), unless --accept-files is given or the session is a cancel.
+  void check_files();
+  /// Records the accepted files, and the sources that the run has yet to load. REQUIRES: both
+  /// checks have passed, and the start of the session is recorded.
+  void record();
+
+  std::vector<std::string> notices;  ///< from the checks
+
+ private:
+  std::string command(const std::string& flags) const;
+  [[noreturn]] void refuse_files(const std::map<std::string, LeftFile>& left,
+                                 const std::string& list) const;
+
+  const RunOptions& options_;
+  PreparedRun& run_;
+  const RunState& state_;
+  bool has_moved_ = false;
+  std::string origin_;  ///< "host:/root" of the previous session
+  std::optional<std::map<std::string, std::string>> sources_;  ///< of reachable_sources()
+  std::map<std::string, Json> differing_;                      ///< files, with their states here
+};
+
+}  // namespace runbook
