@@ -107,13 +107,16 @@ test('the journal alone shows that an apply has begun', async (t) => {
   site.made('first');
 });
 
-test('a local state is required after the apply, and after terraform was killed', async (t) => {
+// A killed tofu has not written its local state yet.
+test('the local state of a killed terraform is required', { skip: PROGRAM === 'tofu' }, async (t) => {
   const killed = new Checkouts(t, { recipe: DIRECT });
   await killed.interrupt([], { killsTerraform: true });
   assert.match(await killed.exits('b', 11, 'resume'), /terraform\.tfstate is missing[^]*copy /);
   assert.match(await killed.exits('b', 2, 'resume', '--rerun', 'apply'), /terraform\.tfstate is missing/);
   killed.made('first');
+});
 
+test('the local state of a finished apply is required', async (t) => {
   const site = new Checkouts(t, { recipe: `${DIRECT}\ngate 'go'\nstep('again', function() infra:apply() end)` });
   await site.exits('a', 10, 'run', 'r.lua');
   await site.exits('b', 12, 'resume', '--approve', 'go');
