@@ -82,7 +82,7 @@ std::vector<Undo> plan_undo(const Session& session, const std::string& run,
     if (function == session.undos.end()) {
       missing.push_back(step->path);
     } else {
-      undos.push_back({step->path, step->value, function->second});
+      undos.push_back({step->path, session.locations.result_of(*step), function->second});
     }
   }
   if (!missing.empty()) {

@@ -4,6 +4,7 @@
 
 #include "engine/lua/source.h"
 #include "engine/recipe/profile.h"
+#include "engine/session/moved_results.h"
 #include "engine/step/dry_run.h"
 
 namespace runbook {
@@ -116,6 +117,11 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
       scheduler(state, &vault),
       adapter(scheduler, session, host, context.modules,
               options.dry_run != nullptr ? std::filesystem::path() : run_folder / "secrets.json") {
+  SessionLocations found = session_locations(options, journal.state(), run_id);
+  session.locations = std::move(found.locations);
+  for (const std::string& notice : found.notices) {
+    context.reporter.notice(notice);
+  }
   host.answers = options.call_answers;
   host.runs_folder = options.state_folder / "runs";
   if (options.dry_run != nullptr) {

@@ -21,7 +21,8 @@
 namespace runbook {
 
 struct EngineParts {
-  /// Loads the journal of the run, and throws as load_run() does. `run` must outlive it.
+  /// Loads the journal of the run, and throws as load_run() and session_locations() do. `run` must
+  /// outlive it.
   EngineParts(const RunContext& context, const RunOptions& options, const OpenedRun& run);
   ~EngineParts();
 

@@ -10,7 +10,6 @@
 #include "engine/base/command_text.h"
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
-#include "engine/journal/former_steps.h"
 #include "engine/recipe/path_parameters.h"
 
 namespace runbook {
@@ -29,11 +28,6 @@ bool mentions_path(const std::string& json, std::string path) {
   return std::ranges::any_of(std::string_view("/\"' \\"), [&](char next) {
     return !quoted.empty() && json.find(quoted + next) != std::string::npos;
   });
-}
-
-/// Returns whether a resume takes the step's outcome from the journal, without running its body.
-bool is_replayed(const StepState& step) {
-  return has_result(step.state) || (step.state == State::failed && (step.handled || step.marked));
 }
 
 /// Decides which paths a session uses.
@@ -149,33 +143,6 @@ class ProjectMove {
     return nullptr;
   }
 
-  /// Returns whether --paths new may change the arguments of this call. Without --rerun or --new,
-  /// its step would stop at the changed call.
-  bool may_differ(const CallState& call) const {
-    return options_.paths == "new" &&
-           (options_.purpose != Purpose::run || is_named(options_.rerun, call.step) ||
-            is_named(options_.as_new, call.step));
-  }
-
-  /// Returns a once call with an old path in a step that will run again. With a new path it would
-  /// not be recognised as the same call.
-  const CallState* call_with_path() const {
-    const std::vector<std::string> paths = affected_paths();
-    for (const CallState& call : state_.calls) {
-      const StepState* step = state_.find_step(call.step);
-      if (step == nullptr || is_replayed(*step) || call.forgotten ||
-          call.end == CallState::End::failed || may_differ(call)) {
-        continue;
-      }
-      const std::string arguments = call.arguments.dump();
-      const auto is_given = [&](const std::string& path) { return mentions_path(arguments, path); };
-      if (std::ranges::any_of(paths, is_given)) {
-        return &call;
-      }
-    }
-    return nullptr;
-  }
-
   /// Returns why the paths cannot simply follow the project; empty if they can.
   std::string find_obstacle(bool old_exists) const {
     if (const StepState* step = step_named_by_path()) {
@@ -184,11 +151,7 @@ class ProjectMove {
           "name",
           step->path);
     }
-    if (const CallState* call = call_with_path()) {
-      return fmt::format("unfinished step \"{}\" has already called {} with an old path",
-                         call->step, call->primitive);
-    }
-    if (is_guessed_ && old_exists && options_.paths != "new") {
+    if (is_guessed_ && old_exists && options_.paths.empty()) {
       return "the run was started by an earlier release of runbook, which did not record which "
              "paths were relative";
     }
@@ -235,25 +198,16 @@ class ProjectMove {
       paths.notices.push_back(fmt::format("{}; these parameters now use the new location: {}",
                                           move_text(), affected_names()));
     }
-    const auto stale = std::ranges::find_if(state_.steps, [this](const StepState& step) {
-      return has_result(step.state) && mentions_path(std::string(step.value.text()), old_root_);
-    });
-    if (stale != state_.steps.end()) {
-      paths.notices.push_back(fmt::format("the recorded result of step \"{}\" still refers to {}",
-                                          stale->path, old_root_.string()));
-    }
     return paths;
   }
 
   /// Returns to the paths that the run used before they followed the project.
   SessionPaths restored() {
     new_root_ = record_.at("previous").get<std::string>();
-    const StepState* named = step_named_by_path();
-    const CallState* call = call_with_path();
-    if (named != nullptr || call != nullptr) {
+    if (const StepState* named = step_named_by_path()) {
       throw Error(Code::target_changed,
-                  fmt::format("--paths old: step \"{}\" has already used a path in {}",
-                              named != nullptr ? named->path : call->step, old_root_.string()),
+                  fmt::format("--paths old: step \"{}\" has already used a path in {}", named->path,
+                              old_root_.string()),
                   "run the command without --paths old");
     }
     SessionPaths paths;
@@ -269,25 +223,7 @@ class ProjectMove {
     }
     paths.notices.push_back(fmt::format("these parameters refer to paths in {} again: {}",
                                         new_root_.string(), affected_names()));
-    for (const StepState& step : state_.steps) {
-      if (step.state == State::unknown && state_.open_calls_of(step.path).empty()) {
-        paths.notices.push_back(fmt::format(
-            "if the paths are the only change in step \"{}\", you can continue the step without "
-            "repeating any call: {}",
-            step.path, command_text("resume", {options_.run}, "--new " + shell_word(step.path))));
-      }
-    }
     return paths;
-  }
-
-  /// Returns the hint lines for reaching the new location although `call` has an old path.
-  std::string ways_past(const CallState& call) const {
-    const std::string step = shell_word(call.step);
-    return fmt::format(
-        "\nor finish that step:   {}\n  and then switch:     {}\nor repeat its calls:   {}",
-        command_text("resume", {options_.run}, "--paths old --until " + step),
-        command_text("resume", {options_.run}, "--paths new"),
-        command_text("resume", {options_.run}, "--paths new --rerun " + step));
   }
 
   [[noreturn]] void reject(const std::string& obstacle) const {
@@ -295,12 +231,7 @@ class ProjectMove {
     std::string hint =
         "keep the old paths:    " + command_text(command, {options_.run}, "--paths old");
     if (step_named_by_path() == nullptr) {
-      const CallState* call = options_.purpose == Purpose::run ? call_with_path() : nullptr;
-      if (call != nullptr) {
-        hint += ways_past(*call);
-      } else {
-        hint += "\nuse the new location:  " + command_text(command, {options_.run}, "--paths new");
-      }
+      hint += "\nuse the new location:  " + command_text(command, {options_.run}, "--paths new");
     }
     throw Error(Code::target_changed,
                 fmt::format("{}, which affects these parameters: {}; {}", move_text(),

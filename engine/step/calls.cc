@@ -153,7 +153,6 @@ Task<Json> CallRunner::run_once() {
   co_return co_await act(call, std::move(intents));
 }
 
-/// Asks the record, and stops the session if the call may be a former step's under another name.
 /// Returns the finished call that differs from the request only in holding a value that has become
 /// a secret since, or null. Earlier versions recognised fewer secrets in responses.
 const CallState* recorded_before_it_was_secret(const Session& session, const Scope& scope,
@@ -169,6 +168,7 @@ const CallState* recorded_before_it_was_secret(const Session& session, const Sco
   return nullptr;
 }
 
+/// Asks the record, and stops the session if the call may be a former step's under another name.
 CallAction CallRunner::decide(const CallRequest& request) const {
   const RunState& state = session.state();
   CallAction action = next_call_action(state, request, scope.attempt->claimed);
@@ -313,10 +313,9 @@ Json CallRunner::record_end(Sequence call, Json result) const {
 }
 
 void CallRunner::record_failure(Sequence call, const Error& error) const {
-  Json recorded = recordable(session.vault, error.to_json());
-  session.journal.append(
-      event::CallEnded{.call = call, .result = {}, .error = std::move(recorded), .settled = {}},
-      scope.attempt->path, scope.attempt->number);
+  event::CallEnded ended{.call = call, .result = {}, .error = {}, .settled = {}};
+  ended.error = recordable(session.vault, error.to_json());
+  session.journal.append(std::move(ended), scope.attempt->path, scope.attempt->number);
 }
 
 /// Returns whether the call alone is made again. After a transient error the whole body is instead.
@@ -362,7 +361,8 @@ Task<void> CallRunner::pause(const Error& error) const {
 }  // namespace
 
 std::string CallSpec::fingerprint() const {
-  return runbook::fingerprint(identity.is_null() ? arguments : identity);
+  const Json& compared = identity.is_null() ? arguments : identity;
+  return recorded_fingerprint.empty() ? runbook::fingerprint(compared) : recorded_fingerprint;
 }
 
 Task<Json> make_call(Session& session, Scope& scope, CallSpec spec) {

@@ -16,6 +16,8 @@ struct CallSpec {
   Effect effect = Effect::once;
   Json arguments;  ///< in stored form: secrets are references
   Json identity;   ///< tells it from other calls of the primitive; null: its arguments do
+  /// The fingerprint that the call had before the project moved (relocated_calls.h); else empty.
+  std::string recorded_fingerprint{};
 
   /// Finds out what the intent has to say. Empty: the intent is empty. `occurrence` counts the
   /// equal calls of one attempt.

@@ -2,9 +2,12 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "engine/base/path.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/step/fingerprint.h"
 #include "engine/step/step_events.h"
 
 namespace runbook {
@@ -19,6 +22,14 @@ Error recorded_error(const Session& session, const StepState& step) {
   return error;
 }
 
+/// Returns whether the step's inputs have this fingerprint, here or at an earlier location.
+bool has_inputs(const Session& session, const StepSpec& spec, const std::string& recorded) {
+  return recorded == inputs_fingerprint(session, spec) ||
+         std::ranges::any_of(
+             session.locations.earlier_forms(recordable(session.vault, spec.options.inputs)),
+             [&recorded](const Json& form) { return fingerprint(form) == recorded; });
+}
+
 void note_changes(Session& session, const StepState& step, const StepSpec& spec) {
   ReplayedSteps& replayed = session.replayed;
   replayed.kept.push_back(step.index);
@@ -29,8 +40,7 @@ void note_changes(Session& session, const StepState& step, const StepSpec& spec)
     replayed.changed.push_back(step.path);
   }
   const auto inputs = session.state().inputs.find(step.path);
-  if (inputs != session.state().inputs.end() &&
-      inputs->second != inputs_fingerprint(session, spec)) {
+  if (inputs != session.state().inputs.end() && !has_inputs(session, spec, inputs->second)) {
     replayed.inputs.push_back(step.path);
   }
 }
@@ -46,7 +56,7 @@ RawJson recorded_end(Session& session, const StepState& step, const StepSpec& sp
     note_changes(session, step, spec);
   }
   if (has_result(step.state)) {
-    return step.value;
+    return session.locations.result_of(step);
   }
   throw recorded_error(session, step);
 }
@@ -104,6 +114,7 @@ Task<Json> recorded_result(Session& session, const Scope& scope, const CallState
     }
     result = parse_json(content, "the result of a call");
   }
+  result = session.locations.result_of(session.state(), call, std::move(result));
   co_return session.vault.from_references(result);
 }
 

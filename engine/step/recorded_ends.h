@@ -9,8 +9,9 @@
 
 namespace runbook {
 
-/// Returns the recorded result of a step that the recipe requests; throws its recorded error. Notes
-/// what has changed since, for the table of a resume. REQUIRES: the record has its end.
+/// Returns the recorded result of a step that the recipe requests, with the paths that have moved
+/// (run_locations.h); throws its recorded error. Notes what has changed since, for the table of a
+/// resume. REQUIRES: the record has its end.
 RawJson recorded_end(Session& session, const StepState& step, const StepSpec& spec);
 
 /// Returns whether the step has an end that no attempt of this session has to bring: a result, or a

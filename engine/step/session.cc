@@ -30,6 +30,9 @@ Session::Session(Loop& the_loop, Journal& the_journal, SecretVault& the_vault,
 }
 
 Task<void> Session::prepare_to_act() {
+  if (std::optional<event::ValueRecorded> record = locations.unsaved(state())) {
+    journal.append(std::move(*record));
+  }
   return first_action.prepare(settings.resumed ? before_first_action : nullptr, root.cancel);
 }
 

@@ -21,9 +21,11 @@
 #include "engine/journal/moved_calls.h"
 #include "engine/journal/next_action.h"
 #include "engine/journal/progress.h"
+#include "engine/journal/run_locations.h"
 #include "engine/step/first_action.h"
 #include "engine/step/item_names.h"
 #include "engine/step/options.h"
+#include "engine/step/relocated_calls.h"
 #include "engine/step/scope.h"
 #include "engine/step/step_log.h"
 #include "engine/step/unwind.h"
@@ -95,6 +97,7 @@ struct Session {
   // Set by the recipe runner. Each may be empty, but for `notice`.
 
   DryRun* dry_run = nullptr;  ///< null in a real run
+  RunLocations locations;     ///< saved in the journal before the first action
   /// Runs once in a resumed session, before the first request acts that is not a replay.
   std::function<Task<void>()> before_first_action;
   /// Asks the primitive of a call that was cut off what became of it. nullopt: it has no probe.
@@ -127,6 +130,7 @@ struct Session {
   std::unordered_set<std::string> above_undos;  ///< paths under which there are steps to undo
   std::optional<FormerCalls> former_calls;      ///< once a resumed session makes a call
   MovedCalls moved_calls;
+  RelocatedCalls relocated_calls;
   std::optional<ItemNames> item_names;                ///< once there are items
   std::chrono::steady_clock::time_point last_turn{};  ///< when the loop last had its turn
 };

@@ -14,6 +14,7 @@
 #include "engine/lua/calls/outside.h"
 #include "engine/lua/calls/plain_hint.h"
 #include "engine/lua/calls/probed_options.h"
+#include "engine/lua/calls/relocated_options.h"
 #include "engine/lua/calls/resumed_secrets.h"
 #include "engine/lua/calls/secret_numbers.h"
 #include "engine/lua/calls/told_calls.h"
@@ -321,9 +322,11 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
   co_return escape_keys(std::move(result));  // what a tool or a network said has no tags of ours
 }
 
-Task<std::optional<Outcome>> EffectCalls::probe(const CallState& call, CancelPtr cancel) {
-  const Primitive* known = primitives_.find(call.primitive);
+Task<std::optional<Outcome>> EffectCalls::probe(const CallState& recorded, CancelPtr cancel) {
+  const Primitive* known = primitives_.find(recorded.primitive);
   const bool is_named = known == nullptr || known->function->in_lua;
+  const CallState call =
+      with_present_paths(session_.locations, recorded, is_named ? nullptr : known->function);
   const bool is_probed =
       is_named ? is_probed_in_lua(call.intents) : known->function->probe != nullptr;
   if (CallAnswers* answers = host_.answers) {

@@ -48,7 +48,7 @@ class EffectCalls {
   Task<Json> perform(Scope& scope, const Primitive& primitive, Json options, Caller caller);
   /// Returns what the primitive's probe says of a cut-off call; nullopt if it has none, and
   /// cannot_tell if the call has a secret without a value. Throws what the probe throws.
-  Task<std::optional<Outcome>> probe(const CallState& call, CancelPtr cancel);
+  Task<std::optional<Outcome>> probe(const CallState& recorded, CancelPtr cancel);
 
   /// Tells the test that the body of a function in Lua begins, and returns what it was told. Throws
   /// Error(secret_missing), and as CallAnswers::begins(). REQUIRES: the run is under test.

@@ -67,7 +67,7 @@ TEST_CASE("a path that was given as absolute stays when the project moves", "[cl
   CHECK(project.folder.read("b/out.txt") == "old");
 }
 
-TEST_CASE("a move does not change the arguments of a finished once call", "[cli][paths]") {
+TEST_CASE("a finished once call is recognised after its path has followed the project", "[cli][paths]") {
   const CopyingProject project(R"(
 step('append', function()
   process.run { 'sh', '-c', 'echo once >> "$0"', p.to .. '.log', p.to }
@@ -76,13 +76,10 @@ end))");
   REQUIRE(project.type("a", {"run", "r.lua"}).exit == 1);
   project.copy_to("a", "b");
   project.folder.write("b/ready", "");
-  const Ran rejected = project.type("b", {"resume"});
-  CHECK(rejected.exit == 12);
-  CHECK_THAT(rejected.err, ContainsSubstring("\"append\"") && ContainsSubstring("--paths old"));
-  CHECK(project.type("b", {"resume", "--paths", "old"}).exit == 10);
-  CHECK(project.type("b", {"resume", "--approve", "go"}).exit == 0);  // the choice is remembered
+  CHECK(project.type("b", {"resume", "--approve", "go"}).exit == 0);
   CHECK(project.folder.read("a/out.txt.log") == "once\n");
-  CHECK(project.folder.read("a/out.txt") == "old");
+  CHECK(project.folder.read("b/out.txt.log") == "once\n");
+  CHECK(project.folder.read("b/out.txt") == "new in b");
 }
 
 TEST_CASE("a move does not rename steps, and never blocks a cancel", "[cli][paths]") {

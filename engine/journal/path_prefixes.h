@@ -1,0 +1,31 @@
+#pragma once
+// Replaces directories in the strings of a JSON value. Object keys are never changed.
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/base/json.h"
+
+namespace runbook {
+
+/// Two absolute directories. The directory "/" is never replaced.
+struct PrefixChange {
+  std::string from, to;
+};
+
+/// Returns whether the whole text is the directory or a path below it. Always false for "/".
+bool is_path_in(std::string_view text, std::string_view directory);
+
+/// Returns the path with its directory replaced. REQUIRES: is_path_in(path, change.from).
+std::string moved_path(std::string_view path, const PrefixChange& change);
+
+/// Calls `visit` for every string in the value.
+void visit_strings(Json& value, const std::function<void(std::string&)>& visit);
+
+/// Replaces the directories wherever they occur in a string, unless a longer name continues them
+/// (/app2). Where several match, the longest is used. Replaced text is not searched again.
+Json replace_directories(Json value, const std::vector<PrefixChange>& changes);
+
+}  // namespace runbook

@@ -1,0 +1,14 @@
+#pragma once
+// Lets a probe look in this session's project for a call that began at another location.
+
+#include "engine/journal/run_locations.h"
+#include "engine/lua/module.h"
+
+namespace runbook::lua {
+
+/// Returns the call with its options of Type::path at the present location. Other arguments and
+/// the intents are unchanged. `function` is null for a call that a Lua module has named with `as`.
+CallState with_present_paths(const RunLocations& locations, CallState call,
+                             const Function* function);
+
+}  // namespace runbook::lua

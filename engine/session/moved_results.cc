@@ -1,0 +1,212 @@
+#include "engine/session/moved_results.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include <boost/algorithm/string/replace.hpp>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/base/shown_text.h"
+
+namespace runbook {
+namespace {
+
+/// Returns an item of `each` whose key contains the directory. With a new key it would run again.
+const StepState* item_named_after(const RunState& state, std::string directory) {
+  for (const auto& [plain, escaped] :
+       {std::pair{"%", "%25"}, {"/", "%2F"}, {"*", "%2A"}, {"?", "%3F"}}) {
+    boost::replace_all(directory, plain, escaped);
+  }
+  const auto item = std::ranges::find_if(state.steps, [&directory](const StepState& step) {
+    return step.path.find(directory) != std::string::npos;
+  });
+  return item == state.steps.end() ? nullptr : &*item;
+}
+
+/// Adds this session's location to the record, and decides which results follow.
+class ResultRelocation {
+ public:
+  ResultRelocation(const RunOptions& options, const RunState& state, const std::string& run)
+      : options_(options),
+        state_(state),
+        run_(run),
+        here_{state.last, options.root.string(), (options.state_folder / "runs" / run).string()},
+        record_(recorded_locations(state, run)) {}
+
+  SessionLocations decide() {
+    const Location last = record_.locations.back();
+    if (record_.locations.size() == 1 && last.root == here_.root) {
+      return {};
+    }
+    if (last.root != here_.root || last.run_folder != here_.run_folder) {
+      record_.locations.push_back(here_);
+    }
+    follow_run_folder();
+    std::error_code absent;
+    if (record_.root != here_.root &&
+        !std::filesystem::equivalent(record_.root, here_.root, absent)) {
+      follow_root();
+    } else if (options_.paths == "old") {
+      return_to_old_root();
+    }
+    return {RunLocations(std::move(record_)), std::move(notices_)};
+  }
+
+ private:
+  void follow_run_folder() {
+    if (record_.run_folder != here_.run_folder &&
+        item_named_after(state_, record_.run_folder) == nullptr) {
+      record_.moves.push_back({state_.last, {record_.run_folder, here_.run_folder}, {}});
+      record_.run_folder = here_.run_folder;
+    }
+  }
+
+  void follow_root() {
+    if (options_.paths == "old" || (record_.keep && options_.paths.empty())) {
+      record_.keep = true;
+      return;
+    }
+    const std::string listed = list_old_paths();
+    if (listed.empty()) {
+      note_old_text();
+    } else if (options_.paths == "parameters") {
+      notices_.push_back("these recorded results are unchanged (--paths parameters):" + listed);
+    } else if (const StepState* item = item_named_after(state_, record_.root);
+               item == nullptr && options_.paths == "new") {
+      record_.moves.push_back({state_.last, {record_.root, here_.root}, record_.run_folder});
+      notices_.push_back(fmt::format("these recorded paths now lead to {}:{}", here_.root, listed));
+      note_old_text();
+    } else if (options_.purpose == Purpose::cancel || (state_.cancel && !state_.finished)) {
+      notices_.push_back(
+          fmt::format("these recorded results still refer to {}:{}", record_.root, listed));
+      return;
+    } else {
+      ask(listed, item);
+    }
+    record_.root = here_.root;
+    record_.keep = false;
+  }
+
+  /// Reports the first result that has the old root inside a longer text, which is never changed.
+  void note_old_text() {
+    const RunLocations so_far(record_);
+    const std::string old_root = escaped_directory(record_.root);
+    const std::vector<PrefixChange> changes{{record_.root, here_.root},
+                                            {here_.root, here_.root},
+                                            {record_.run_folder, record_.run_folder}};
+    const auto stale = std::ranges::find_if(state_.steps, [&](const StepState& step) {
+      const RawJson result = has_result(step.state) ? so_far.result_of(step) : RawJson();
+      return result.text().find(old_root) != std::string::npos &&
+             replace_directories(result.parse(), changes) != result.parse();
+    });
+    if (stale != state_.steps.end()) {
+      notices_.push_back(fmt::format("text in the result of step \"{}\" still refers to {}",
+                                     stale->path, record_.root));
+    }
+  }
+
+  /// Reverts the last --paths new.
+  void return_to_old_root() {
+    if (record_.moves.empty() || record_.moves.back().except.empty() ||
+        record_.moves.back().change.to != here_.root) {
+      return;
+    }
+    if (const StepState* item = item_named_after(state_, here_.root)) {
+      throw Error(Code::target_changed,
+                  fmt::format("--paths old: step \"{}\" has already used a path in {}", item->path,
+                              here_.root),
+                  "run the command without --paths old");
+    }
+    record_.root = record_.moves.back().change.from;
+    record_.keep = true;
+    record_.moves.pop_back();
+    notices_.push_back(fmt::format("recorded results refer to paths in {} again", record_.root));
+  }
+
+  /// Returns a line for each of the first replayed strings that are paths in the old root.
+  std::string list_old_paths() const {
+    constexpr std::size_t kListed = 20;
+    const RunLocations so_far(record_);
+    std::string lines;
+    std::size_t count = 0;
+    const auto search = [&](const std::string& step, Json result) {
+      std::vector<std::string> seen;
+      visit_strings(result, [&](const std::string& text) {
+        if (!is_path_in(text, record_.root) || is_path_in(text, record_.run_folder) ||
+            std::ranges::find(seen, text) != seen.end()) {
+          return;
+        }
+        if (++count <= kListed) {
+          lines += fmt::format("\n  step \"{}\": {}", step, one_line(text));
+          seen.push_back(text);
+        }
+      });
+    };
+    const std::string old_root = escaped_directory(record_.root);
+    for (const StepState& step : state_.steps) {
+      if (has_result(step.state)) {
+        const RawJson result = so_far.result_of(step);
+        if (result.text().find(old_root) != std::string::npos) {
+          search(step.path, result.parse());
+        }
+        continue;
+      }
+      for (const CallState* call : state_.calls_of(step)) {
+        if (call->end == CallState::End::ok && !call->result.empty()) {
+          search(step.path, so_far.result_of(state_, *call, call->result.parse()));
+        }
+      }
+    }
+    return count > kListed ? fmt::format("{}\n  and {} more", lines, count - kListed) : lines;
+  }
+
+  [[noreturn]] void ask(const std::string& listed, const StepState* item) const {
+    const auto command = [this](const char* flag) {
+      return command_text(options_.purpose == Purpose::undo ? "undo" : "resume", {run_}, flag);
+    };
+    std::string hint;
+    std::string why =
+        "runbook cannot tell whether these recorded results are paths in the project or on "
+        "another system";
+    if (item == nullptr) {
+      hint = fmt::format("if they are in the project:  {}\n", command("--paths new"));
+    } else {
+      why = fmt::format(
+          "the name of step \"{}\" contains an old path, so the step would run again if these "
+          "recorded results changed",
+          item->path);
+    }
+    hint += fmt::format("to leave them unchanged:     {}\nto keep all old paths:       {}",
+                        command("--paths parameters"), command("--paths old"));
+    throw Error(Code::target_changed,
+                fmt::format("the project has moved from {} to {}; {}:{}", record_.root, here_.root,
+                            why, listed),
+                std::move(hint));
+  }
+
+  const RunOptions& options_;
+  const RunState& state_;
+  const std::string& run_;
+  Location here_;
+  LocationRecord record_;
+  std::vector<std::string> notices_;
+};
+
+}  // namespace
+
+SessionLocations session_locations(const RunOptions& options, const RunState& state,
+                                   const std::string& run) {
+  if (state.created.root.empty() || !options.files.empty()) {  // a new run, or one under test
+    return {};
+  }
+  return ResultRelocation(options, state, run).decide();
+}
+
+}  // namespace runbook

@@ -1,0 +1,177 @@
+// A run whose calls and results contain project paths is resumed at another path.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Project, runbook } from '../../conformance/project.mjs';
+
+/** Runs runbook in a directory of the scratch project, and returns its output. */
+async function exits(project, code, directory, ...args) {
+  const ran = await project.start('sh', '-c', 'cd "$0" && "$@"', directory, runbook, ...args).ended;
+  assert.equal(ran.code, code, `${args.join(' ')}\n${ran.output}`);
+  return ran.output;
+}
+
+/** Writes a recipe. `did(text, options)` appends to the shared file `effects`; `need(file)` fails until that exists. */
+function projectWith(t, body, directory = 'a') {
+  const project = new Project(t);
+  project.write(`${directory}/.git/HEAD`, '');
+  project.write(`${directory}/sub/keep`, '');
+  project.write(`${directory}/r.lua`, `local fs, process = require 'fs', require 'process'
+    local p = recipe { params = { out = param.path { default = 'out' } } }
+    local function did(text, options)
+      local call = options or {}
+      call[1], call[2], call[3], call[4] = 'sh', '-c', 'printf "%s\\\\n" "$0" >> "$HOME/effects"', text
+      return process.run(call)
+    end
+    local function need(file) process.run { 'sh', '-c', 'test -e "$HOME/$0"', file, reads = true } end
+    ${body.replaceAll('$TOP', project.root)}`);
+  return project;
+}
+
+const effects = (project) => project.lines('effects').map((line) => line.replaceAll(project.root, '').replace(/runs\/.*/, 'runs'));
+
+for (const [how, command, state] of [
+  ['mv', 'mv FROM TO', []],
+  ['cp -a', 'cp -a FROM TO', []],
+  ['a fresh checkout with --state', 'cp -a FROM TO && rm -rf FROM TO/.runbook', ['--state', '../state']],
+]) {
+  test(`finished calls are not repeated after ${how}, twice`, async (t) => {
+    const project = projectWith(t, `
+      local temp = step('temp', function() return fs.temp() end)
+      step('work', function()
+        did('cwd', { cwd = 'sub', creates = 'never' })
+        did('to=' .. p.out .. '.log') did('to=' .. p.out .. '.log')
+        did(temp)
+        need 'one'
+        did('then ' .. p.out, { cwd = 'sub' })
+        need 'two'
+        fs.write(temp .. '/file', '')
+        did('last ' .. p.out) did(temp .. '/file')
+      end)`);
+    await exits(project, 1, 'a', 'run', 'r.lua', ...state);
+    await project.sh(`${command.replaceAll('FROM', 'a').replaceAll('TO', 'b')} && touch one`);
+    await exits(project, 1, 'b', 'resume', '--accept-files', ...state);
+    await project.sh(`${command.replaceAll('FROM', 'b').replaceAll('TO', 'c')} && touch two`);
+    await exits(project, 0, 'c', 'resume', '--accept-files', ...state);
+    const temp = (root) => (state.length > 0 ? '/state/runs' : `/${root}/.runbook/runs`);
+    assert.deepEqual(effects(project), ['cwd', 'to=/a/out.log', 'to=/a/out.log', temp('a'), 'then /b/out', 'last /c/out', temp('c')]);
+    for (const args of [['status', '@last', '-o', 'json'], ['show', '@last', 'work'], ['report', '@last']]) {
+      await exits(project, 0, 'c', ...args, ...state);
+    }
+  });
+}
+
+test('the probe of an open call looks at the new location', async (t) => {
+  const project = projectWith(t, `step('make', function()
+    process.run { 'sh', '-c', 'echo made >> "$HOME/effects"; touch "$0"; kill -9 $PPID', p.out, creates = p.out }
+    did('after ' .. p.out)
+  end)`);
+  await exits(project, 137, 'a', 'run', 'r.lua');
+  await project.sh('mv a b');
+  assert.match(await exits(project, 11, 'b', 'resume'), /\/b\/out exists/);
+  await exits(project, 0, 'b', 'mark', '@last', 'make', 'call-done', '--reason', 'checked');
+  await exits(project, 0, 'b', 'resume');
+  assert.deepEqual(effects(project), ['made', 'after /b/out']);
+});
+
+test('a remote path that looks like the old or the new root is neither changed nor repeated', async (t) => {
+  const project = projectWith(t, `step('work', function()
+    for _, path in ipairs { p.out, '$TOP/a/out', '$TOP/b/out' } do did(path, { cwd = 'sub' }) end
+    need 'one'
+    did '$TOP/a/cache'
+  end)`);
+  await exits(project, 1, 'a', 'run', 'r.lua');
+  await project.sh('mv a b && touch one');
+  await exits(project, 0, 'b', 'resume');
+  assert.deepEqual(effects(project), ['/a/out', '/a/out', '/b/out', '/a/cache']);
+});
+
+const RETURNS_PATH = `
+  local built = step('build', { undo = function(result) did('undo ' .. result.file) end }, function()
+    return { file = p.out .. '/x', text = 'see ' .. p.out, other = '$TOP/a2/x' }
+  end)
+  step('ship', function()
+    did('first ' .. built.file)
+    need 'one'
+    did(table.concat({ built.file, built.text, built.other, p.out }, ' '))
+  end)
+  gate 'go'`;
+
+for (const [choice, result, parameter] of [['new', 'b', 'b'], ['parameters', 'a', 'b'], ['old', 'a', 'a']]) {
+  test(`a result in the old root needs a choice, which an undo remembers: --paths ${choice}`, async (t) => {
+    const project = projectWith(t, RETURNS_PATH);
+    await exits(project, 1, 'a', 'run', 'r.lua');
+    await project.sh('cp -a a b && touch one');
+    for (const command of [['resume'], ['undo', '@last', '--yes']]) {
+      const asked = await exits(project, 12, 'b', ...command);
+      assert.match(asked, /step "build": \S+\/a\/out\/x/);
+      assert.ok(asked.includes(`--paths ${choice}`), asked);
+    }
+    await exits(project, 10, 'b', 'resume', '--paths', choice);
+    await exits(project, 0, 'b', 'undo', '@last', '--yes');
+    assert.deepEqual(effects(project),
+      ['first /a/out/x', `/${result}/out/x see /a/out /a2/x /${parameter}/out`, `undo /${result}/out/x`]);
+  });
+}
+
+test('--paths new leaves later results alone, and --paths old reverts it', async (t) => {
+  const project = projectWith(t, `local file = step('build', function() return p.out end)
+    gate 'one'
+    local remote = step('remote', function() return '$TOP/a/remote' end)
+    gate 'two'
+    step('use', function() did(file .. ' ' .. remote) need 'never' end)`);
+  await exits(project, 10, 'a', 'run', 'r.lua');
+  await project.sh('mv a b');
+  await exits(project, 10, 'b', 'resume', '--paths', 'new', '--approve', 'one');
+  await exits(project, 1, 'b', 'resume', '--paths', 'new', '--approve', 'two');
+  await exits(project, 1, 'b', 'resume', '--paths', 'old', '--rerun', 'use');
+  assert.deepEqual(effects(project), ['/b/out /a/remote', '/a/out /a/remote']);
+});
+
+test('items that are named after recorded paths do not run again, and a cancel is never blocked', async (t) => {
+  const project = projectWith(t, `
+    local paths = step('list', function() return { fs.temp(), p.out:gsub('out$', 'x') .. '' } end)
+    each('visit', paths, function(path) did(path) end)
+    gate 'go'`);
+  await exits(project, 10, 'a', 'run', 'r.lua');
+  await project.sh('cp -a a b && cp -a a c');
+  assert.match(await exits(project, 12, 'b', 'resume', '--paths', 'new'), /would run again/);
+  await exits(project, 0, 'b', 'resume', '--paths', 'old', '--approve', 'go');
+  assert.match(await exits(project, 0, 'c', 'cancel', '@last'), /still refer to/);
+  assert.deepEqual(effects(project), ['/a/.runbook/runs', '/a/x']);
+});
+
+test('a call that an edit has moved to another step is still recognised', async (t) => {
+  const project = projectWith(t, `step('work', function() did(p.out) need 'one' end)`);
+  await exits(project, 1, 'a', 'run', 'r.lua');
+  await project.sh('mv a b');
+  project.write('b/r.lua', project.read('b/r.lua').replace(`step('work', function() did(p.out)`,
+    `step('first', function() did(p.out) end) step('work', function()`));
+  assert.match(await exits(project, 12, 'b', 'resume', '--accept-changes'), /about to repeat a call/);
+  assert.deepEqual(effects(project), ['/a/out']);
+});
+
+// Nested roots, roots that contain each other, and characters that JSON escapes.
+for (const [seed, from, to] of [[1, 'app', 'app/in'], [2, 'app/in', 'app'], [3, 'a "b', 'a "b2'], [4, 'é%2F', 'x/é%2F']]) {
+  test(`random text is never changed or repeated: from ${from} to ${to}, seed ${seed}`, async (t) => {
+    let state = seed;
+    const pick = (list) => list[(state = (state * 48271) % 2147483647) % list.length];
+    const pieces = [`$TOP/${from}`, `$TOP/${to}`, '/', '2', ':', '\\', '"', ' ', '$root', '/.runbook/runs'];
+    const texts = Array.from({ length: 25 }, () => [0, 1, 2].map(() => pick(pieces)).join(''));
+    const project = projectWith(t, `local texts = { ${texts.map((text) => JSON.stringify(text)).join(', ')} }
+      local marked = step('mark', function()
+        local all = {}
+        for i, text in ipairs(texts) do all[i] = '>' .. text end
+        return all
+      end)
+      step('work', function()
+        for i, text in ipairs(texts) do did(text, { cwd = i % 2 == 0 and 'sub' or nil }) end
+        need 'one'
+        for _, text in ipairs(marked) do did(text) end
+      end)`, from);
+    await exits(project, 1, from, 'run', 'r.lua');
+    await project.sh(`mv '${from}' moving && mkdir -p '${to}' && mv -T moving '${to}' && touch one`);
+    await exits(project, 0, to, 'resume', '--paths', 'new');
+    const expected = texts.map((text) => text.replaceAll('$TOP', project.root));
+    assert.deepEqual(project.lines('effects'), [...expected, ...expected.map((text) => `>${text}`)]);
+  });
+}
