@@ -67,7 +67,8 @@ TEST_CASE("a path that was given as absolute stays when the project moves", "[cl
   CHECK(project.folder.read("b/out.txt") == "old");
 }
 
-TEST_CASE("a finished once call is recognised after its path has followed the project", "[cli][paths]") {
+TEST_CASE("a finished once call is recognised after its path has followed the project",
+          "[cli][paths]") {
   const CopyingProject project(R"(
 step('append', function()
   process.run { 'sh', '-c', 'echo once >> "$0"', p.to .. '.log', p.to }
