@@ -44,7 +44,8 @@ std::string directory_text(const RunState& state, Sequence event) {
     return state.created.host + ":" + state.created.root;
   }
   const SessionPlace& place = state.places.at(session_index_at(state, event));
-  return place.host + ":" + place.root;
+  const bool was_replaced = place == state.places.back() && was_elsewhere(state, event);
+  return place.host + ":" + place.root + (was_replaced ? ", since replaced or cleaned" : "");
 }
 
 void note_directory(RunState& state) {

@@ -48,8 +48,9 @@ class Checkouts extends Project {
     await session.ended;
   }
 
+  /** Creates b/, and hides a/: with --state, a run resumes in its own directory as long as that exists. */
   clone() {
-    return this.sh('cp -a a b; rm -rf b/.runbook');
+    return this.sh('cp -a a b; rm -rf b/.runbook; mv a hidden');
   }
 
   effects() {
@@ -79,6 +80,7 @@ test('an interrupted `creates` command', CONCURRENT, async (t) => {
       await project.interrupt();
       await project.clone();
       await project.expect(EXIT_UNKNOWN, 'b');
+      await project.sh('mv hidden a');
       await project.expect(0, 'a');
     },
     'is repeated after mv, but not after cp -a': async (own) => {
@@ -100,7 +102,7 @@ test('an interrupted `creates` command', CONCURRENT, async (t) => {
       const project = new Checkouts(own, step('', CREATES));
       await project.interrupt();
       await project.sh('rm -r a/.runbook');
-      await project.expect(EXIT_UNKNOWN, 'a');
+      assert.match(await project.expect(EXIT_UNKNOWN, 'a'), /since replaced or cleaned/);
     },
     'is repeated by on_unknown, with a notice': async (own) => {
       const project = new Checkouts(own, step(`on_unknown = 'rerun'`, CREATES));
@@ -160,6 +162,7 @@ test('a payment settles by itself in a fresh checkout, also under a local step p
   const project = new Checkouts(t, '');
   const { url } = await startAnvil(project);
   const nonce = await fundAccount(project, url);
+  await project.sh('rm -r .runbook'); // it would make the parent of both checkouts the project root
   project.write('a/recipe.lua', `local chain = require('eth').chain {
       url = '${await trapRequest(project, url, /eth_sendRawTransaction/)}', key = secret('key', { env = 'KEY' }) }
     ${step('probe = function() return outcome.not_done() end', `chain:transfer { to = '0x${'11'.repeat(20)}', value = 1 }`)}`);
@@ -178,9 +181,9 @@ test('an ssh command settles by itself in a fresh checkout, done or not begun', 
     project.env.XDG_RUNTIME_DIR = project.root;
     project.defer(() => project.sh('for socket in $(find . -type s); do ssh -F config -S $socket -O exit server || :; done'));
     project.write('a/recipe.lua', `local host = require('ssh').host { 'server', config = '${project.path('config')}' }
-      ${step('', `host:sh { script = [=[${effect(project.root)}]=] }`)}`);
+      ${step('', `host:run { 'sh', '-c', [=[${effect(project.root)}]=], env = { A = 'b' } }`)}`);
     if (!hasBegun) {
-      // The client that would start the command is held instead.
+      // With `env` the command has a client of its own, which is held instead.
       project.install('ssh', `case "$*" in *ledger*) [ -e ${project.path('held')} ] || { ${hold(project.root)}; exit 255; } ;; esac
         exec ${await project.sh('command -v ssh')} "$@"`);
     }

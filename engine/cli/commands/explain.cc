@@ -14,6 +14,7 @@
 #include "engine/cli/shared/command.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/recipe/libraries.h"
+#include "engine/step/effect.h"
 #include "engine/testing/test_module.h"
 #include "engine/view/wording.h"
 
@@ -79,6 +80,9 @@ std::string module_text(const Module& module) {
 std::string function_text(const Module& module, const Function& function) {
   std::string text = fmt::format("{}  {}\n", full_name(module, function), function.summary);
   text += fmt::format("\neffect   {}\n", effect_text(function));
+  if (function.probe != nullptr || function.probed_in_lua) {
+    text += fmt::format("probe    {} evidence\n", evidence_name(function.evidence));
+  }
   text += fmt::format("returns  {}\n", result_text(function.returns));
   std::vector<std::pair<std::string, std::string>> options;
   for (const Option& option : function.options) {
