@@ -244,6 +244,8 @@ int Loader::push_functions(lua_State* L, const Module& module) {
     }
     host_.push_primitive(L, module, function);
     lua_setfield(L, -2, "take");
+    lua_pushboolean(L, function.evidence == Evidence::remote ? 1 : 0);
+    lua_setfield(L, -2, "is_remote");
     lua_setfield(L, functions + 2, name.c_str());
   }
   return 3;

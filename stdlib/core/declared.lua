@@ -42,6 +42,17 @@ local function preview_of(module, name, primitive, options)
   end
 end
 
+-- Returns the probe, with remote evidence as the default of its outcomes.
+local function remote(probe)
+  return function(call)
+    local found = probe(call)
+    if type(found) == 'table' then
+      found.evidence = found.evidence or 'remote'
+    end
+    return found
+  end
+end
+
 --- Puts into the module, in the place of each such function, one that checks its arguments.
 --- @param module table what the source returned
 --- @param primitives table<string, table> of each its parameters by position, and `take`, which returns whether the
@@ -49,6 +60,9 @@ end
 --- a dry run its fourth result is true if the body must execute, or a function to call in place of the body
 return function(module, primitives)
   for name, primitive in pairs(primitives) do
+    if primitive.is_remote then
+      module.probe[name] = remote(module.probe[name])
+    end
     local body = module[name]
     module[name] = function(...)
       local is_answered, value, ends, dry_run = primitive.take(...)

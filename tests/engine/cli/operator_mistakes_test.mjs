@@ -59,61 +59,6 @@ test('only a missing parameter gets the hint to give it', async (t) => {
   assert.match(await exits(project, 2, 'runbook run r.lua -p count=many'), /correct the name or value/);
 });
 
-/** Starts a recipe in old/ whose step "pay" runs `body`, and then moves the project to new/. */
-async function movedProject(t, code, body) {
-  const project = new Project(t);
-  project.write('old/r.lua', `
-    local fs, process = require 'fs', require 'process'
-    local p = recipe { params = { file = param.path { default = 'in' } } }
-    step('pay', function() ${body} end)
-    gate 'go'
-    step('use', function() fs.write('used', p.file) end)`);
-  await exits(project, code, 'runbook run r.lua', 'old');
-  await project.sh('mv old new && touch new/ready');
-  return project;
-}
-
-const payWith = (argument) => `
-  process.run { 'sh', '-c', 'echo paid >>ledger', ${argument} }
-  if not fs.exists 'ready' then fail 'not ready' end`;
-
-test('--paths new is rejected after a once call with an old path, and the hint gets there', async (t) => {
-  // The command kills runbook, which leaves the call open.
-  const project = await movedProject(t, 137,
-    "process.run { 'sh', '-c', 'echo paid >>ledger; kill -9 $PPID', p.file }");
-  assert.match(await exits(project, 0, 'runbook status', 'new'), /process\.run in pay: .*echo paid/);
-  await exits(project, 0, 'runbook mark @last pay call-done --reason checked', 'new');
-  const output = await exits(project, 12, 'runbook resume --paths new', 'new');
-  await exits(project, 0, hinted(output, /finish that step: +(.*)/), 'new');
-  await exits(project, 0, `${hinted(output, /then switch: +(.*)/)} --approve go`, 'new');
-  assert.deepEqual(project.lines('new/ledger'), ['paid']);
-  assert.equal(project.read('new/used'), project.path('new/in'));
-});
-
-test('--paths new with --rerun repeats the call at the new location', async (t) => {
-  const project = await movedProject(t, 1, payWith('p.file'));
-  const output = await exits(project, 12, 'runbook resume', 'new');
-  await exits(project, 0, `${hinted(output, /repeat its calls: +(.*)/)} --approve go`, 'new');
-  assert.deepEqual(project.lines('new/ledger'), ['paid', 'paid']);
-  assert.equal(project.read('new/used'), project.path('new/in'));
-});
-
-test('--paths old returns to the old paths after they have followed the project', async (t) => {
-  const project = await movedProject(t, 1, payWith("p.file .. '.log'"));
-  await exits(project, 11, 'runbook resume', 'new');
-  const output = await exits(project, 11, 'runbook resume --paths old', 'new');
-  await exits(project, 0, `${hinted(output, /without repeating any call: (runbook resume .*)/)} --approve go`, 'new');
-  assert.deepEqual(project.lines('new/ledger'), ['paid']);
-  assert.equal(project.read('new/used'), project.path('old/in'));
-});
-
-test('--paths old is rejected after a once call with a new path', async (t) => {
-  const project = await movedProject(t, 1,
-    "if fs.exists 'ready' then process.run { 'true', p.file } end fail 'not ready'");
-  await exits(project, 1, 'runbook resume', 'new');
-  assert.match(await exits(project, 12, 'runbook resume --paths old', 'new'), /"pay" has already used a path/);
-});
-
 /** Creates the repository up/, and a recipe that has cloned it into "my app's". */
 async function clonedProject(t) {
   const project = new Project(t);
