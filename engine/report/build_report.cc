@@ -33,7 +33,7 @@ constexpr std::uint64_t kEmbeddedBytes = std::uint64_t{10} << 20U;
 
 /// Returns the latest `limit` entries, and states in the report that there are more.
 template <typename Entry>
-std::span<const Entry> latest_entries(Report& report, const std::vector<Entry>& all,
+std::span<const Entry> latest_entries(ReportModel& report, const std::vector<Entry>& all,
                                       std::string_view what, std::size_t limit = kListEntries) {
   if (all.size() > limit) {
     report.omissions.push_back(
@@ -42,7 +42,7 @@ std::span<const Entry> latest_entries(Report& report, const std::vector<Entry>& 
   return std::span(all).last(std::min(all.size(), limit));
 }
 
-ReportFields value_fields(Report& report, const ReportText& text,
+ReportFields value_fields(ReportModel& report, const ReportText& text,
                           const std::map<std::string, Json>& values, std::string_view what) {
   const std::vector<std::pair<std::string, Json>> all(values.begin(), values.end());
   ReportFields fields;
@@ -82,7 +82,7 @@ std::string headline_of(RunPhase phase, const std::string& elapsed) {
   return {};
 }
 
-void add_result(Report& report, const ReportSource& source, const RunFacts& facts) {
+void add_result(ReportModel& report, const ReportSource& source, const RunFacts& facts) {
   const RunState& state = source.state;
   const RunPhase phase = phase_now(state, source.driven);
   const RunHistory& history = source.history;
@@ -125,7 +125,7 @@ void add_result(Report& report, const ReportSource& source, const RunFacts& fact
                   to_hex(facts.row.head_hash)));
 }
 
-void add_history(Report& report, const ReportSource& source) {
+void add_history(ReportModel& report, const ReportSource& source) {
   const RunHistory& history = source.history;
   report.first_time = date_and_time(history.time.from);
   report.last_time = date_and_time(history.time.to);
@@ -155,7 +155,7 @@ void add_history(Report& report, const ReportSource& source) {
   }
 }
 
-void add_attachments(Report& report, const ReportSource& source, Store& store, bool embed) {
+void add_attachments(ReportModel& report, const ReportSource& source, Store& store, bool embed) {
   std::uint64_t room = kEmbeddedBytes;
   for (const auto& added : latest_entries(report, source.state.attachments, "attachments")) {
     ReportAttachment attachment{source.text.line(added.name), source.text.line(added.caption),
@@ -176,14 +176,14 @@ void add_attachments(Report& report, const ReportSource& source, Store& store, b
 
 }  // namespace
 
-Report build_report(Store& store, const RunState& state, const RunFacts& facts,
-                    const ReportOptions& options) {
+ReportModel build_report(Store& store, const RunState& state, const RunFacts& facts,
+                         const ReportOptions& options) {
   const bool driven = facts.driver != 0;
   const RunHistory history = read_run_history(store, facts.row.id, state, driven, facts.now);
   const TimeAxis axis(history);
   const ReportText text(options.mask);
   const ReportSource source{state, history, axis, text, options.logs, driven};
-  Report report;
+  ReportModel report;
   add_result(report, source, facts);
   add_report_steps(report, source);
   add_history(report, source);

@@ -18,7 +18,7 @@ struct ReportOptions {
 };
 
 /// Throws as read_run_state() does. Logs that are missing or unreadable are left out.
-Report build_report(Store& store, const RunState& state, const RunFacts& facts,
-                    const ReportOptions& options);
+ReportModel build_report(Store& store, const RunState& state, const RunFacts& facts,
+                         const ReportOptions& options);
 
 }  // namespace runbook

@@ -28,7 +28,7 @@ std::string policy_hash(std::string_view text) {
   return "'sha256-" + to_base64(std::string(digest.begin(), digest.end())) + "'";
 }
 
-std::string html_errors(const Report& report) {
+std::string html_errors(const ReportModel& report) {
   std::string html;
   for (const ReportError& error : report.errors) {
     std::string title = error.path.empty() ? "The run" : html_text(error.path);
@@ -49,7 +49,7 @@ std::string html_list(const std::string& items) {
   return items.empty() ? items : "<ul>" + items + "</ul>";
 }
 
-std::string html_next(const Report& report) {
+std::string html_next(const ReportModel& report) {
   std::string items;
   for (const auto& [command, meaning] : report.next) {
     items += fmt::format("<li>{}{}</li>", html_element("code", "command", command),
@@ -58,7 +58,7 @@ std::string html_next(const Report& report) {
   return html_list(items);
 }
 
-std::string html_decisions(const Report& report) {
+std::string html_decisions(const ReportModel& report) {
   std::string items;
   for (const ReportDecision& made : report.decisions) {
     items += fmt::format("<li>{} {} {} {}{}</li>", html_element("b", "actor", made.actor),
@@ -74,7 +74,7 @@ std::string html_decisions(const Report& report) {
                       "Names are operating system accounts, as the runbook process reported them.");
 }
 
-std::string html_attachments(const Report& report) {
+std::string html_attachments(const ReportModel& report) {
   std::string items;
   for (const ReportAttachment& file : report.attachments) {
     std::string name = html_text(file.name);
@@ -98,7 +98,7 @@ std::string html_paragraphs(const std::vector<std::string>& texts) {
   return html_list(items);
 }
 
-std::string html_main(const Report& report) {
+std::string html_main(const ReportModel& report) {
   struct Section {
     std::string_view id, title;
     std::string html;
@@ -129,7 +129,7 @@ std::string html_main(const Report& report) {
 
 }  // namespace
 
-std::string html_report(const Report& report) {
+std::string html_report(const ReportModel& report) {
   const std::string_view style = report_asset("report.css");
   const std::string_view script = report_asset("report.js");
   return fmt::format(

@@ -7,6 +7,6 @@
 
 namespace runbook {
 
-std::string html_report(const Report& report);
+std::string html_report(const ReportModel& report);
 
 }  // namespace runbook

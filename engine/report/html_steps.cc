@@ -73,7 +73,7 @@ std::string html_folded_steps(std::span<const ReportStep> steps) {
       html_element("pre", "text", lines));
 }
 
-std::string html_sessions(const Report& report) {
+std::string html_sessions(const ReportModel& report) {
   std::string html;
   for (const ReportSession& session : report.sessions) {
     std::vector<ReportBar> bars;
@@ -92,7 +92,7 @@ std::string html_sessions(const Report& report) {
 
 }  // namespace
 
-std::string html_timeline(const Report& report) {
+std::string html_timeline(const ReportModel& report) {
   std::string html = R"(<div class="tools" hidden>)"
                      R"(<input type="search" id="filter" aria-label="Filter steps" )"
                      R"(placeholder="Filter steps">)"

@@ -7,6 +7,6 @@
 
 namespace runbook {
 
-std::string html_timeline(const Report& report);
+std::string html_timeline(const ReportModel& report);
 
 }  // namespace runbook

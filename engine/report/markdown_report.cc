@@ -59,7 +59,7 @@ MarkdownEntries field_entries(const ReportFields& fields) {
   return entries;
 }
 
-MarkdownEntries error_entries(const Report& report) {
+MarkdownEntries error_entries(const ReportModel& report) {
   MarkdownEntries entries;
   for (const ReportError& error : report.errors) {
     entries.push_back(
@@ -70,7 +70,7 @@ MarkdownEntries error_entries(const Report& report) {
   return entries;
 }
 
-MarkdownEntries next_entries(const Report& report) {
+MarkdownEntries next_entries(const ReportModel& report) {
   std::string lines;
   for (const auto& [command, meaning] : report.next) {
     lines += fmt::format("{}# {}\n{}", lines.empty() ? "" : "\n", meaning, command);
@@ -78,7 +78,7 @@ MarkdownEntries next_entries(const Report& report) {
   return {fenced(lines)};
 }
 
-MarkdownEntries decision_entries(const Report& report) {
+MarkdownEntries decision_entries(const ReportModel& report) {
   MarkdownEntries entries;
   for (const ReportDecision& made : report.decisions) {
     entries.push_back(fmt::format("- {}: {} {}{}{}{}{}\n", made.time, code_span(made.actor),
@@ -104,7 +104,7 @@ std::string text_track(const std::vector<ReportBar>& bars) {
 }
 
 /// Steps that are not ok keep their line when successful steps no longer fit.
-std::string timeline_block(const Report& report, std::size_t limit) {
+std::string timeline_block(const ReportModel& report, std::size_t limit) {
   std::string text;
   std::size_t omitted = 0;
   const auto add = [&](bool is_routine, const std::string& line) {
@@ -132,7 +132,7 @@ std::string timeline_block(const Report& report, std::size_t limit) {
   return text.empty() ? text : markdown_block(text);
 }
 
-MarkdownEntries attachment_entries(const Report& report) {
+MarkdownEntries attachment_entries(const ReportModel& report) {
   MarkdownEntries entries;
   for (const ReportAttachment& file : report.attachments) {
     entries.push_back(fmt::format("- {} ({}, SHA-256 {}) {}\n", code_span(file.name), file.size,
@@ -151,7 +151,7 @@ MarkdownEntries fenced_entries(const std::vector<std::string>& texts) {
 
 }  // namespace
 
-std::string markdown_report(const Report& report) {
+std::string markdown_report(const ReportModel& report) {
   std::string page = fmt::format("## {}: {}\n\nRun {}, {}.\n\n", code_span(report.name),
                                  report.headline, code_span(report.run), report.counts);
   for (const auto& [name, value] : report.facts) {

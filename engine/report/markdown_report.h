@@ -9,6 +9,6 @@ namespace runbook {
 
 /// Recorded text appears only in code spans and fenced blocks, where markup, links and @mentions
 /// have no effect. There are no tables, because renderers disagree on how to escape `|` in them.
-std::string markdown_report(const Report& report);
+std::string markdown_report(const ReportModel& report);
 
 }  // namespace runbook

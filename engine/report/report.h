@@ -50,7 +50,7 @@ struct ReportAttachment {
   std::optional<std::string> content;  ///< the stored bytes; present only on request
 };
 
-struct Report {
+struct ReportModel {
   std::string name, run, state;
   std::string headline;  ///< "Failed after 2m04s"
   std::string cause;     ///< why the run is not moving; may be empty

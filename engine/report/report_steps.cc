@@ -286,7 +286,7 @@ ReportError step_error_entry(const ReportSource& source, const StepState& step) 
   return entry;
 }
 
-void add_errors(Report& report, const ReportSource& source,
+void add_errors(ReportModel& report, const ReportSource& source,
                 const std::vector<const StepState*>& ordered) {
   const RunState& state = source.state;
   std::vector<const StepState*> failed;
@@ -334,7 +334,7 @@ std::string counts_text(const ReportSource& source, const std::vector<const Step
 
 }  // namespace
 
-void add_report_steps(Report& report, const ReportSource& source) {
+void add_report_steps(ReportModel& report, const ReportSource& source) {
   auto [ordered, notable] = by_importance(source);
   report.counts = counts_text(source, ordered);
   add_errors(report, source, ordered);

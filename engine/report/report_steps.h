@@ -21,6 +21,6 @@ struct ReportSource {
 };
 
 /// Sets the steps, errors and counts of the report, and adds to its omissions.
-void add_report_steps(Report& report, const ReportSource& source);
+void add_report_steps(ReportModel& report, const ReportSource& source);
 
 }  // namespace runbook

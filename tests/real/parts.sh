@@ -9,7 +9,7 @@ parts() {
   cat <<'END'
 linters | 480 | 480 | linters | modules stdlib recipes tests .clang-tidy .luarc.json
 conformance | 420 | 140 | conformance | modules stdlib/core tests/conformance
-browser | 20 | 20 | browser | tests/browser
+browser | 20 | 20 | browser | tests/engine/report
 prune_kills | 40 | 40 | | tests/engine/store
 everyday_kills | 90 | 90 | | examples tests/recipes/children modules/http
 campaign | 240 | 60 | | modules/eth tests/modules/eth
@@ -120,7 +120,7 @@ prove_campaign() {
   [ -z "$1" ] || return  # it has played again, alone, what failed
   RUNBOOK_CAMPAIGN_SECONDS=$((240 * RUNBOOK_SHARE / 100)) program modules/eth/campaign/test_campaign '[.campaign]'
 }
-prove_browser() { node --test tests/browser/report_test.mjs; }
+prove_browser() { node --test tests/engine/report/report_test.mjs; }
 prove_prune_kills() { node --test tests/engine/store/prune_kill_test.mjs; }
 prove_everyday_kills() {
   build/runbook test --crash --cuts all examples/2[6-9]_*_test.lua examples/30_nightly_test.lua &&

@@ -29,11 +29,11 @@ need() { command -v "$1" >/dev/null 2>&1 || lack "$2" "$1 is not installed"; }
 have_clang() { command -v clang++-14 >/dev/null 2>&1 && command -v clang-tidy-14 >/dev/null 2>&1; }
 fetch_clang() { sh "$top/examples/setup.sh" real && have_clang || lack clang 'apt does not install it'; }
 
-have_browser() { command -v chromium >/dev/null 2>&1 && npm ls --prefix "$top/tests/browser" >/dev/null 2>&1; }
+have_browser() { command -v chromium >/dev/null 2>&1 && npm ls --prefix "$top/tests/engine/report" >/dev/null 2>&1; }
 fetch_browser() {
   need npm browser
   sh "$top/examples/setup.sh" browser || lack browser 'apt does not install chromium'
-  npm ci --prefix "$top/tests/browser" --no-audit --no-fund --ignore-scripts --loglevel=error >&2 || lack browser 'npm ci failed'
+  npm ci --prefix "$top/tests/engine/report" --no-audit --no-fund --ignore-scripts --loglevel=error >&2 || lack browser 'npm ci failed'
 }
 
 have_geth() { "$cache/bin/geth" version 2>/dev/null | grep -q "^Version: $geth_version"; }

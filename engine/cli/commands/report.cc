@@ -86,7 +86,7 @@ int write_run_report(Context& context) {
   }
   options.embed_attachments = arguments.has("attachments");
   options.mask = [&mask](std::string_view text) { return mask.apply_to(text); };
-  const Report model = build_report(*store, loaded.state, facts, options);
+  const ReportModel model = build_report(*store, loaded.state, facts, options);
   const std::string document = markdown ? markdown_report(model) : html_report(model);
   if (file == "-") {
     context.out.write(document);

@@ -6,7 +6,7 @@ import { after, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { Parser } from 'commonmark';
 import { chromium } from 'playwright-core';
-import { exits, failedRollout, largeRun, MARKUP, untidyRun } from '../engine/cli/report_runs.mjs';
+import { exits, failedRollout, largeRun, MARKUP, untidyRun } from '../cli/report_runs.mjs';
 
 const executablePath = process.env.CHROMIUM
   ?? process.env.PATH.split(delimiter).map((directory) => join(directory, 'chromium')).find(fs.existsSync);
