@@ -1,6 +1,8 @@
 #pragma once
 // The records of batches and of --limit. Each is a function of value.recorded.
 
+#include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -14,6 +16,9 @@ inline constexpr std::string_view kBatchMembers = "batch";
 inline constexpr const char* kItemLimit = "limit";
 inline constexpr const char* kLimitPattern = "pattern";  ///< replaces the pattern in run.created
 inline constexpr const char* kLimitMatched = "matched";
+
+/// Returns the names of the items in the batch of this item; none if its loop has no batches.
+std::set<std::string, std::less<>> batch_of_item(const RunState& state, std::string_view item);
 
 /// Returns the run's pattern; empty if it has none.
 std::string recorded_limit(const RunState& state);

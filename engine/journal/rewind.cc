@@ -11,6 +11,7 @@
 #include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/base/suggestion.h"
+#include "engine/journal/loop_records.h"
 
 namespace runbook {
 namespace {
@@ -34,18 +35,27 @@ class Beside {
   Beside(const RunState& state, std::string_view path) {
     for (; !path.empty(); path = parent_path(path)) {
       if (is_item(state, path)) {
-        items_.push_back(path);
+        items_.push_back({path, batch_of_item(state, path)});
       }
     }
   }
   bool holds(std::string_view path) const {
-    return std::ranges::any_of(items_, [&](std::string_view item) {
-      return is_under(path, parent_path(item)) && !is_under(path, item);
+    return std::ranges::any_of(items_, [&](const Item& item) {
+      const std::string_view loop = parent_path(item.path);
+      if (!is_under(path, loop) || path == loop || is_under(path, item.path)) {
+        return false;
+      }
+      const std::string_view rest = path.substr(loop.size() + 1);
+      return item.batch.empty() || item.batch.contains(rest.substr(0, rest.find('/')));
     });
   }
 
  private:
-  std::vector<std::string_view> items_;
+  struct Item {
+    std::string_view path;
+    std::set<std::string, std::less<>> batch;  ///< only these ran beside it; empty: all items did
+  };
+  std::vector<Item> items_;
 };
 
 bool is_in_reserved(std::string_view path, std::string_view first) {

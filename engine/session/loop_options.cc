@@ -29,6 +29,21 @@ std::vector<std::string> finished_steps_around(const RunState& state, std::strin
   return finished;
 }
 
+/// Names the items that --retry-failed could not retry, because their loop no longer has them.
+void report_dropped_items(const Session& session) {
+  const RunState& state = session.state();
+  for (const StepState& step : state.steps) {
+    if (step.state == State::failed && step.session != state.sessions && !step.handled) {
+      const auto record = state.values.find(value_key(step.path, kTolerated, ""));
+      if (record != state.values.end() && record->second == 0) {
+        session.notice(
+            fmt::format("warning: {} failed, and was not retried because its loop no longer has it",
+                        step.path));
+      }
+    }
+  }
+}
+
 }  // namespace
 
 void check_limit_applies(const RunOptions& options, const ModuleList& modules) {
@@ -88,6 +103,7 @@ void check_items_done(const EngineParts& parts) {
                             command_text("resume", {run}, "--limit PATTERN"),
                             command_text("cancel", {run})));
   }
+  report_dropped_items(parts.session);
   std::vector<Error> failures;
   for (const StepState* item : tolerated_items(state)) {
     failures.push_back(Error::from_json(parts.vault.from_references(item->value.parse())));

@@ -8,6 +8,7 @@
 #include "engine/base/text_file.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/journal/load.h"
+#include "engine/view/loop_commands.h"
 #include "engine/view/next_commands.h"
 
 namespace runbook {
@@ -47,8 +48,11 @@ InstructionResult give_instruction(const Context& context, const SteeringCommand
   context.err.write(done.sentence + "\n");
   if (!done.by_driver && command.instruction.kind != Instruction::Kind::cancel) {
     const RunState state = read_run_state(*command.store, command.row.id);
-    context.err.write(context.state_option.put_into(
-        fmt::format("Next:  {}\n", continue_command(state, command.row.id))));
+    const bool needs_retry = is_in_tolerated_item(state, command.instruction.step) ||
+                             first_tolerated_cause(state) != nullptr;
+    const std::string next =
+        continue_command(state, command.row.id, needs_retry ? "--retry-failed" : "");
+    context.err.write(context.state_option.put_into(fmt::format("Next:  {}\n", next)));
   }
   return done;
 }

@@ -76,9 +76,17 @@ test('tolerated failures let the run go on, and only --retry-failed retries them
   assert.deepEqual(effects(project), []);
   assert.doesNotMatch(await exits(project, 1, 'resume', '--retry-failed'), /roll\/h2: /);
   assert.deepEqual(effects(project), ['check 1: h1 h2; failed: ']);
-  await exits(project, 0, 'skip', '@last', 'roll/h3', '--reason', 'decommissioned');
+  assert.match(await exits(project, 0, 'skip', '@last', 'roll/h3', '--reason', 'decommissioned'), /resume \S+\n/);
   await exits(project, 0, 'resume');
   assert.deepEqual(effects(project), ['finally']);
+});
+
+test('after a skip, the next command retries the items that are still failed', async (t) => {
+  const project = new Project(t);
+  writeRecipe(project, 'max_failures = 2', { hosts: 2 });
+  setDown(project, 'h1', 'h2');
+  await exits(project, 1, 'run', 'roll.lua');
+  assert.match(await exits(project, 0, 'skip', '@last', 'roll/h1', '--reason', 'gone'), /resume \S+ --retry-failed/);
 });
 
 test('max_failures counts over all batches and all sessions', async (t) => {
@@ -131,6 +139,25 @@ test('a caught loop stays failed, and a cancel finds what follows a tolerated fa
   await exits(project, 1, 'resume');
   await exits(project, 0, 'cancel', '@last');
   assert.deepEqual(effects(project), ['3 at the end']);
+});
+
+test('a rewind to an item repeats the later batches, but not the rest of its own', async (t) => {
+  const project = new Project(t);
+  writeRecipe(project, 'batches = 2, jobs = 1, check = check', { hosts: 5, body: `LOOP gate 'end'` });
+  await exits(project, 10, 'run', 'roll.lua');
+  effects(project);
+  await exits(project, 0, 'rewind', '@last', '--to', 'roll/h3', '--yes');
+  await exits(project, 10, 'resume');
+  assert.deepEqual(effects(project), ['drain h3', 'check 2: h3 h4; failed: ', 'drain h5', 'check 3: h5; failed: ; last']);
+});
+
+test('a failed item that was removed from the list is named', async (t) => {
+  const project = new Project(t);
+  writeRecipe(project, 'max_failures = 1', { hosts: 2 });
+  setDown(project, 'h2');
+  await exits(project, 1, 'run', 'roll.lua');
+  writeRecipe(project, 'max_failures = 1', { hosts: 1 });
+  assert.match(await exits(project, 0, 'resume', '--retry-failed'), /roll\/h2 failed, and was not retried/);
 });
 
 test('--limit applies to loops that opt in, and is kept by a resume', async (t) => {
