@@ -13,7 +13,8 @@ namespace runbook {
 /// The file that a name in run_recipe() meant, for sessions that use only recorded sources. Unlike
 /// the others, this record is in the scope of the run. Its key is "CALLER: NAME".
 inline constexpr std::string_view kChildFile = "child file";
-/// { file, parameters, passed: the names of the parameters that the caller passed }
+/// { file, prefix, parameters, passed, arguments }. `prefix` is lua::ChildRecipe::prefix, `passed`
+/// names the parameters that the caller passed, and `arguments` is a fingerprint of their values.
 inline constexpr std::string_view kChildCall = "child";
 /// All outputs of the child so far.
 inline constexpr std::string_view kChildOutputs = "child outputs";

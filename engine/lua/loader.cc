@@ -115,7 +115,7 @@ Loader::Loader(State& state, std::filesystem::path root, const std::filesystem::
     lua_pushlightuserdata(L, this);
     lua_pushcclosure(L, native, 1);
   }
-  lua_pushlstring(L, host_.recipe_path.data(), host_.recipe_path.size());
+  lua_pushlstring(L, host_.name_prefix.data(), host_.name_prefix.size());
   run_stdlib(state_, "core/handles", 1, host_.environment);
   run_stdlib(state_, "core/declared", 0, host_.environment);
   luaL_newmetatable(L, kSessionEndCallbacks);  // one list for all recipes of the session

@@ -42,7 +42,7 @@ struct LoaderHost {
   bool hides_null_fields = true;
   /// The globals of a called recipe, which must outlive the loader. Null: the sandbox's.
   Environment* environment = nullptr;
-  std::string recipe_path{};  ///< the group of a called recipe, for handles.unique_name
+  std::string name_prefix{};  ///< of a called recipe, for handles.unique_name
 };
 
 class Loader {

@@ -15,6 +15,7 @@
 #include "engine/lua/globals/value_globals.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/path_parameters.h"
+#include "engine/session/renamed_children.h"
 #include "engine/session/session_record.h"
 
 namespace runbook {
@@ -82,7 +83,7 @@ class ChildInputs {
  private:
   const RunState& state() const { return parts_.journal.state(); }
   std::string full_name(const std::string& name) const {
-    return join_path(call_.recipe.path, name);
+    return join_path(call_.recipe.prefix, name);
   }
 
   bool is_passed(const Parameter& parameter) const {
@@ -132,10 +133,19 @@ class ChildInputs {
     } else if (!parameter.fallback.is_null()) {
       accept(parameter, read_parameter_data(parameter, parameter.fallback, {}), "the default");
     } else if (parameter.required || is_recorded) {
-      problems_.push_back(fmt::format(
-          "{} is missing: pass it to run_recipe{}", name,
-          parameter.env.empty() ? "" : ", or set the environment variable " + parameter.env));
+      problems_.push_back(missing_text(parameter));
     }
+  }
+
+  std::string missing_text(const Parameter& parameter) const {
+    std::string text = fmt::format("{} is missing: pass it to run_recipe", parameter.name);
+    if (!parameter.env.empty()) {
+      text += ", or set the environment variable " + parameter.env;
+    }
+    if (parameter.type == ParameterType::secret && parts_.session.profile_secret) {
+      text += fmt::format(", or add \"{}\" to the profile's secrets", full_name(parameter.name));
+    }
+    return text;
   }
 
   bool has_secret_source(const Parameter& parameter, bool has_variable) const {
@@ -233,6 +243,8 @@ class ChildInputs {
       }
     }
     Json record{{"file", call_.recipe.file},
+                {"prefix", call_.recipe.prefix},
+                {"arguments", arguments_fingerprint(call_.passed, parts_.vault)},
                 {"parameters", parts_.vault.to_references(values_)},
                 {"passed", std::move(passed)}};
     if (record != record_) {

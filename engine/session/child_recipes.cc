@@ -17,6 +17,7 @@
 #include "engine/recipe/needs.h"
 #include "engine/session/child_inputs.h"
 #include "engine/session/recipe_lock.h"
+#include "engine/session/renamed_children.h"
 #include "engine/step/steps.h"
 
 namespace runbook {
@@ -103,6 +104,10 @@ Task<Json> ChildRecipes::call(Scope& scope, lua::RecipeCall call) {
       find_child_record(session.state(), group->path, kChildCall) == nullptr) {
     throw RecordEnds();
   }
+  if (!session.settings.replay_only) {
+    host_.loaded(file.name, file.source(file.name).value());
+    check_child_renamed(session, group->path, file.name, call.parameters);
+  }
   Child& child = open(file, group->path, call.caller);
   co_await run(child, *group, std::move(call.parameters));
   const Json* outputs = find_child_record(session.state(), group->path, kChildOutputs);
@@ -115,7 +120,7 @@ Task<void> ChildRecipes::run(Child& child, Scope& scope, Json passed) {
   const std::vector<Parameter> declared = header ? header->parameters : std::vector<Parameter>();
   for (const Parameter& parameter : declared) {
     if (parameter.may_change) {
-      changeable_.insert(join_path(recipe.path, parameter.name));
+      changeable_.insert(join_path(recipe.prefix, parameter.name));
     }
   }
   recipe.step = scope.attempt->path;
@@ -169,8 +174,18 @@ Task<void> ChildRecipes::replay_for_finally() {
   }
   for (const std::string& path : children_with(parts_.journal.state(), kChildFinally)) {
     if (!called_.contains(path)) {
+      co_await read_recorded_sources();
       co_await replay(path);
     }
+  }
+}
+
+Task<void> ChildRecipes::read_recorded_sources() {
+  if (recorded_.empty()) {
+    std::function<void(Store&)> read = [this](Store& store) {
+      recorded_ = recorded_sources(store, parts_.run_id);
+    };
+    co_await parts_.journal.on_store(std::move(read));
   }
 }
 
@@ -248,11 +263,12 @@ ChildRecipes::File& ChildRecipes::read_file_named(const std::string& name) {
   const std::filesystem::path path = recipe_of_name(options_.root, name);
   File file{.name = name,
             .source = read_once(lua::project_source(options_.root, path.parent_path()))};
-  if (host_.source) {  // a cancel or an undo, whose own steps may call a recipe for the first time
-    file.source = [recorded = host_.source, disk = std::move(file.source),
-                   is_recorded = host_.source(name).has_value()](const std::string& asked) {
-      return is_recorded ? recorded(asked) : disk(asked);
-    };
+  // A cancel or an undo has recorded sources, but its own steps may call a new recipe.
+  if (host_.source && host_.source(name)) {
+    file.source = host_.source;
+  }
+  if (recorded_.contains(name) && !file.source(name)) {  // it was renamed or removed since its call
+    file.source = source_of(recorded_);
   }
   file.header = read_recipe_file(options_.root, path, host_.modules, file.source).header;
   return files_.emplace(name, std::move(file)).first->second;
@@ -274,6 +290,7 @@ ChildRecipes::Child& ChildRecipes::open(File& file, const std::string& path,
                                         const lua::ChildRecipe* parent) {
   Child& child = children_.emplace_back(parts_.state, file);
   child.recipe.path = path;
+  child.recipe.prefix = child_prefix(parts_.journal.state(), path);
   child.recipe.file = file.name;
   child.recipe.parent = parent;
   if (file.header) {
@@ -284,7 +301,7 @@ ChildRecipes::Child& ChildRecipes::open(File& file, const std::string& path,
   host.source = file.source;
   host.hides_null_fields = true;
   host.environment = &child.environment;
-  host.recipe_path = path;
+  host.name_prefix = child.recipe.prefix;
   host.push_primitive = [this, &child](lua_State* L, const Module& module,
                                        const Function& function) {
     parts_.adapter.push_primitive(L, module, function, &child.recipe);

@@ -27,7 +27,7 @@ class ChildRecipes {
   ChildRecipes(const ChildRecipes&) = delete;
   ChildRecipes& operator=(const ChildRecipes&) = delete;
 
-  /// Returns whether a child has declared this secret parameter, "PATH/NAME", with may_change.
+  /// Returns whether a child has declared this secret parameter, "PREFIX/NAME", with may_change.
   bool may_change(const std::string& secret) const { return changeable_.contains(secret); }
 
  private:
@@ -52,6 +52,7 @@ class ChildRecipes {
   Task<void> run(Child& child, Scope& scope, Json passed);
   Task<void> require_tools(Child& child);
   Task<void> replay_for_finally();
+  Task<void> read_recorded_sources();
   Task<void> replay(std::string path);
   lua::Ref probe_of(const std::string& step);
 
@@ -71,6 +72,7 @@ class ChildRecipes {
   std::map<std::string, Child*> latest_;   ///< by path
   std::set<std::string> called_;           ///< paths whose code has run in this session
   std::set<std::string> changeable_;
+  std::map<std::string, std::string> recorded_;  ///< sources by name, once the run is ending
 };
 
 }  // namespace runbook

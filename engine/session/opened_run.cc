@@ -58,27 +58,6 @@ std::unique_ptr<RunLock> lock_run(Store& store, const std::string& run, const Ru
   return lock;
 }
 
-/// Returns the text of all files that the run has loaded, as they were when it last did.
-std::map<std::string, std::string> recorded_sources(Store& store, const std::string& run) {
-  static const std::string kPrefix = value_key("", "source", "");
-  const RunState state = read_run_state(store, run);
-  std::map<std::string, std::string> sources;
-  for (const auto& [key, hash] : state.values) {
-    if (!key.starts_with(kPrefix)) {
-      continue;
-    }
-    const std::string path = key.substr(kPrefix.size());
-    const std::optional<std::string> content = store.get_blob(hash.get<std::string>());
-    if (!content) {
-      throw Error(Code::journal_corrupt, fmt::format("the recorded source of {} is missing", path),
-                  fmt::format("restore the store from a backup, or force-cancel the run: {}",
-                              command_text("cancel", {run}, "--force")));
-    }
-    sources[path] = *content;
-  }
-  return sources;
-}
-
 /// Returns the name of the recipe's lock; empty if it has none. REQUIRES: `run` has its inputs.
 std::string lock_name(const RunContext& context, const RunOptions& options, OpenedRun& run) {
   if (!run.file.header) {
@@ -224,6 +203,26 @@ RunRow new_row(Clock& clock, const OpenedRun& run, const RunOptions& options) {
 std::string run_name(const RunOptions& options, const RecipeFile& file) {
   return file.header && !file.header->name.empty() ? file.header->name
                                                    : options.recipe.stem().string();
+}
+
+std::map<std::string, std::string> recorded_sources(Store& store, const std::string& run) {
+  static const std::string kPrefix = value_key("", "source", "");
+  const RunState state = read_run_state(store, run);
+  std::map<std::string, std::string> sources;
+  for (const auto& [key, hash] : state.values) {
+    if (!key.starts_with(kPrefix)) {
+      continue;
+    }
+    const std::string path = key.substr(kPrefix.size());
+    const std::optional<std::string> content = store.get_blob(hash.get<std::string>());
+    if (!content) {
+      throw Error(Code::journal_corrupt, fmt::format("the recorded source of {} is missing", path),
+                  fmt::format("restore the store from a backup, or force-cancel the run: {}",
+                              command_text("cancel", {run}, "--force")));
+    }
+    sources[path] = *content;
+  }
+  return sources;
 }
 
 SourceReader source_of(const std::map<std::string, std::string>& recorded) {

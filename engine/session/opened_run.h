@@ -63,6 +63,8 @@ RunRow new_row(Clock& clock, const OpenedRun& run, const RunOptions& options);
 /// Returns what the run is called: the recipe's own name, else that of its file.
 std::string run_name(const RunOptions& options, const RecipeFile& file);
 
+/// Returns the text of all files that the run has loaded, as they were when it last did.
+std::map<std::string, std::string> recorded_sources(Store& store, const std::string& run);
 /// Returns a reader of recorded sources, which must outlive it.
 SourceReader source_of(const std::map<std::string, std::string>& recorded);
 

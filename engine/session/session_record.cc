@@ -169,9 +169,9 @@ void allow_changes(Header& header, const RunState& state, const RunOptions& opti
   }
   if (!options.may_change.empty()) {
     for (const std::string& path : children_with(state, kChildCall)) {
-      const Json& parameters = find_child_record(state, path, kChildCall)->at("parameters");
-      for (const auto& parameter : parameters.items()) {
-        known.push_back(path + "/" + parameter.key());
+      const Json& child = *find_child_record(state, path, kChildCall);
+      for (const auto& parameter : child.at("parameters").items()) {
+        known.push_back(child.at("prefix").get<std::string>() + "/" + parameter.key());
       }
     }
   }

@@ -35,9 +35,12 @@ bool is_question(Kind kind) {
   return kind == Kind::gate || kind == Kind::ask || kind == Kind::manual;
 }
 
-std::string_view why_cut(CancelReason reason, bool interrupted) {
-  if (interrupted) {
+std::string_view why_cut(CancelReason reason, bool has_open_call) {
+  if (has_open_call) {
     return "interrupted before its outcome was known";
+  }
+  if (reason == CancelReason::stop) {
+    return "stopped before it had finished";
   }
   return reason == CancelReason::timeout ? "cancelled because the enclosing step timed out"
                                          : "cancelled because a parallel step failed";
@@ -167,10 +170,10 @@ void AttemptRunner::end_cut_off(CancelReason reason) const {
   if (reason == CancelReason::stop && step.state == State::waiting && is_question(step.kind)) {
     return;
   }
-  const bool interrupted =
-      reason == CancelReason::stop || !session.state().open_calls_of(path).empty();
+  const bool has_open_call = !session.state().open_calls_of(path).empty();
+  const bool interrupted = reason == CancelReason::stop || has_open_call;
   record_error(session, path, number, interrupted ? State::interrupted : State::cancelled,
-               Error(Code::cancelled, std::string(why_cut(reason, interrupted))));
+               Error(Code::cancelled, std::string(why_cut(reason, has_open_call))));
 }
 
 // `nothing_done`: the attempt was cut off, and what it had begun did not happen or may happen

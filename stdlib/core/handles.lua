@@ -1,7 +1,7 @@
 -- What the modules share: handles, which are tables of options with the primitives of their module as methods; lists of
 -- words; and what a tool's own words mean.
 
-local recipe_path = ... -- the group of a called recipe; empty in the run's own recipe
+local name_prefix = ... -- of a called recipe; empty in the run's own recipe
 
 --- @param declared table<string, table<string, true>> the options of each primitive
 --- @param in_lua table<string, string[]> parameters by position of those whose body is Lua; "" is the table of options
@@ -188,10 +188,10 @@ return function(declared, in_lua)
   --- @param name string
   --- @return string
   function M.unique_name(name)
-    if recipe_path == '' then
+    if name_prefix == '' then
       return name
     end
-    return recipe_path .. '/' .. name
+    return name_prefix .. '/' .. name
   end
 
   --- Makes a new handle that is a target of the run.

@@ -7,10 +7,10 @@
 namespace runbook::lua {
 
 std::string name_in_run(const ChildRecipe* recipe, std::string_view name) {
-  if (recipe == nullptr || name.starts_with(recipe->path + "/")) {
+  if (recipe == nullptr || name.starts_with(recipe->prefix + "/")) {
     return std::string(name);
   }
-  return join_path(recipe->path, name);
+  return join_path(recipe->prefix, name);
 }
 
 void qualify_kept_names(const ChildRecipe* recipe, Json& options) {

@@ -10,7 +10,10 @@
 namespace runbook::lua {
 
 struct ChildRecipe {
-  std::string path;                     ///< of its group
+  std::string path;  ///< of its group
+  /// Of its secrets, targets and chain handles: the path that it had when it was first called.
+  /// These names identify once calls, so they must not change when the group is renamed.
+  std::string prefix;
   std::string file;                     ///< as the journal names it: "recipes/db/backup.lua"
   const ChildRecipe* parent = nullptr;  ///< null: the run's own recipe has called it
   Permissions permissions;              ///< its own; those of all its callers apply, too

@@ -188,6 +188,38 @@ test('a changed argument stops the run once the child has used the old one', asy
   assert.deepEqual(project.lines('effects'), ['dump shop', 'alarm shop', 'clean blog', 'dump blog', 'clean blog']);
 });
 
+for (const [how, options] of [['--same', ''], ['renamed_from', `, renamed_from = 'old'`]]) {
+  test(`a child that is renamed with ${how} keeps its work, its secrets and its finally`, async (t) => {
+    const project = projectWith(t, {
+      'child.lua': `local p = recipe { params = { password = param.secret { env = 'PASSWORD' } } }
+        finally(function() did 'clean' end)
+        step('dump', function()
+          require('process').run { 'sh', '-c', 'echo dump >> effects', env = { PASSWORD = p.password } }
+          need 'ready'
+        end)`,
+      'main.lua': `run_recipe('child', {}, { name = 'old' })`,
+    }, { PASSWORD: 'correct-horse' });
+    await exits(project, 1, 'run', 'main.lua');
+    project.write('ready', '');
+    project.write('main.lua', `run_recipe('child', {}, { name = 'new'${options} })`);
+    if (how === '--same') assert.match(await exits(project, 12, 'resume'), /RB1208[^]*--same new/);
+    await exits(project, 0, 'resume', ...(how === '--same' ? ['--same', 'new'] : []));
+    assert.deepEqual(project.lines('effects'), ['dump', 'clean']);
+  });
+}
+
+test('the finally of a child in a finished step runs although its file is gone', async (t) => {
+  const project = projectWith(t, {
+    'child.lua': `finally(function() did 'clean' end) step('work', function() end)`,
+    'main.lua': `step('outer', function() run_recipe 'child' end) step('end', function() need 'ready' end)`,
+  });
+  await exits(project, 1, 'run', 'main.lua');
+  fs.rmSync(project.path('child.lua'));
+  project.write('ready', '');
+  await exits(project, 0, 'resume');
+  assert.deepEqual(project.lines('effects'), ['clean']);
+});
+
 test('a child may catch a failure, record things, and continue', async (t) => {
   const project = projectWith(t, {
     'lib/late.lua': 'return 1',
