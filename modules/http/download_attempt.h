@@ -6,7 +6,6 @@
 #include <string>
 
 #include "engine/io/http/http.h"
-#include "engine/journal/progress.h"
 #include "engine/lua/module.h"
 #include "modules/http/partial_file.h"
 

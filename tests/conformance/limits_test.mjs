@@ -46,6 +46,14 @@ const CASES = {
     });
     return { recipe: inStep(`require('http').get '${url}'`) };
   },
+  'error response to `http.download` (the download itself has no limit)': async (project) => {
+    const url = await listen(project, (request, body, response) => {
+      response.statusCode = 404;
+      response.end(Buffer.alloc(5 * MIB, 'a'));
+    });
+    return { recipe: inStep(`require('http').download('${url}', 'file')`) };
+  },
+  '`--once-for` value': () => ({ recipe: inStep(''), args: ['--once-for', 'a'.repeat(201)] }),
   'command output with `decode`': inStep(
     `require('process').run { 'head', '-c', '70000000', '/dev/zero', decode = 'json', reads = true, quiet = true }`,
   ),

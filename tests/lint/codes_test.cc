@@ -45,13 +45,14 @@ bool is_made(std::string_view before) {
 }
 
 bool is_asked_for(std::string_view before) {
-  const std::vector<std::string_view> asking = {"CHECK", "REQUIRE", "expect_", "check_", "refus"};
+  const std::vector<std::string_view> asking = {"CHECK", "REQUIRE", "expect_",   "check_",
+                                                "refus", "assert.", "test.equal"};
   return std::ranges::any_of(
       asking, [&](std::string_view word) { return before.find(word) != std::string_view::npos; });
 }
 
 bool is_code(const File& file) {
-  return is_cpp(file) || file.path.ends_with(".lua");
+  return is_cpp(file) || file.path.ends_with(".lua") || file.path.ends_with(".mjs");
 }
 
 /// A file that makes the error itself shows nothing of who raises it.

@@ -100,6 +100,15 @@ describe('http.download', { concurrency: 3 }, () => {
     });
   }
 
+  test('a resume after a wrong checksum downloads the whole file again', async (t) => {
+    const project = new DownloadProject(t);
+    await project.prepare((q, r, count) => send(q, r, count === 0 ? { body: OTHER } : {}), VERIFIED);
+    assert.match((await project.runbook('run', 'r.lua')).output, /RB0709/);
+    assert.equal((await project.runbook('resume')).code, 0);
+    assert.equal(project.requests.length, 2);
+    project.assertFile(FILE);
+  });
+
   test('a disk that fills up is freed again', async (t) => {
     const project = new DownloadProject(t);
     const mount = 'mount -t tmpfs -o size=64k none small';

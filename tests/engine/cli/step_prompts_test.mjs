@@ -139,7 +139,7 @@ describe('prompts', { concurrency: 3 }, () => {
     await run.expect('your choice:');
     await sleep(2500);
     run.press('y', 'Enter');
-    await run.expect('outer did not finish within 2s');
+    await run.expect('outer did not finish within 2.0s');
     assert.deepEqual(project.lines('effects'), ['one']);
   });
 

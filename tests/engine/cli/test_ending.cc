@@ -388,7 +388,7 @@ TEST_CASE("without its recorded source a run is neither cancelled nor undone, an
   CHECK(folder.read("log") == "set up\n");
 }
 
-TEST_CASE("--once-for does not repeat a cancelled run") {
+TEST_CASE("A cancelled run is not repeated by --once-for") {
   const Folder folder;
   folder.write("r.lua", std::string(kFailing));
   CHECK(run(folder, {"run", "r.lua", "--once-for", "a", "--cancel-on-failure"}).exit == 1);

@@ -47,6 +47,9 @@ class Place {
           "migrate.sh", "switch.sh", "check.sh"}) {
       fs::permissions(folder_.write(program, "#!/bin/sh\necho 1f0c2aa\n"), fs::perms::owner_all);
     }
+    folder_.write("recipes/db/backup.lua",
+                  "local p = recipe { params = { database = param.string {} } }\n"
+                  "output { file = p.database .. '.sql' }\n");
     folder_.write("hosts.yaml", "web1: { ip: 10.0.0.1 }\n");
     folder_.write("nodes.csv", "name,password\nada,hunter2hunter2\n");
     folder_.write("logins.txt", "ada hunter2hunter2\n");

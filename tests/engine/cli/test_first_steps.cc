@@ -47,7 +47,7 @@ TEST_CASE("requiring a recipe is found by check, and explained by run", "[cli]")
     CHECK(checked.exit == 3);
     CHECK_THAT(checked.out, ContainsSubstring("p.lua:2:9: RB0205 lib/child.lua calls recipe{}"));
     CHECK_THAT(run_runbook({"run", "p.lua", "--fresh"}, folder.path()).err,
-               ContainsSubstring("a function in lib/"));
+               ContainsSubstring("call it with run_recipe"));
   }
   folder.write("p.lua", "require 'child'\nstep('a', function() end)");  // a shared header
   CHECK(run_runbook({"check", "p.lua"}, folder.path()).exit == 0);
