@@ -34,7 +34,8 @@ add_test(NAME "cli: plan" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/plan_test.mjs
 set_tests_properties("cli: debug log" "cli: operator mistakes" "cli: project state" "cli: plan"
   PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
 
-foreach(suite called_recipes left_files new_recipe nights notifications once_for profiles report rolling step_prompts)
+foreach(suite called_recipes left_files new_recipe nights notifications once_for portable_paths profiles report rolling
+    step_prompts)
   add_test(NAME "cli: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
   set_tests_properties("cli: ${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
 endforeach()

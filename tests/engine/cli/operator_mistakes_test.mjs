@@ -118,7 +118,7 @@ test('git.clone: an equivalent origin is accepted, and the hint corrects any oth
 
 const terraform = join(cache, 'bin/terraform');
 
-test('terraform: the hint plans again in a copy of the project', { skip: !existsSync(terraform) }, async (t) => {
+test('terraform: a saved plan is applied in a copy of the project', { skip: !existsSync(terraform) }, async (t) => {
   const project = new Project(t, { CHECKPOINT_DISABLE: '1' });
   project.install('terraform', `exec '${terraform}' "$@"`);
   project.write('old/main.tf', 'resource "terraform_data" "a" { input = "x" }');
@@ -129,8 +129,7 @@ test('terraform: the hint plans again in a copy of the project', { skip: !exists
     step('apply', function() return infra:apply(planned) end)`);
   await exits(project, 10, 'runbook run r.lua', 'old');
   await project.sh('cp -a old new');
-  const output = await exits(project, 1, 'runbook resume --approve go', 'new');
-  await exits(project, 0, hinted(output, /plan again .*kept\): (runbook resume .*--rerun 'make plan')/), 'new');
+  await exits(project, 0, 'runbook resume --approve go', 'new');
   assert.match(project.read('new/terraform.tfstate'), /terraform_data/);
   assert.doesNotMatch(project.read('old/terraform.tfstate'), /terraform_data/);
 });
