@@ -20,8 +20,21 @@ bool exists(const std::string& path) {
   return std::filesystem::exists(std::filesystem::symlink_status(path, ignored));
 }
 
-std::string mark_name(const Call& call) {
-  return "until_end/creates-" + to_hex(sha256(call.text_or("creates", ""))).substr(0, 12);
+std::string mark_name_for(const std::string& path) {
+  return "until_end/creates-" + to_hex(sha256(path)).substr(0, 12);
+}
+
+/// A path in the project is hashed relative to the root, so that its mark survives a move.
+/// Released versions hashed the absolute path; a mark that they left is still used.
+std::string mark_name(Call& call) {
+  const std::string path = call.text_or("creates", "");
+  const std::string prefix = (call.host().root / "").string();
+  std::string released = mark_name_for(path);
+  const std::filesystem::path real_run = call.host().runs_folder / call.host().run_id;
+  if (!path.starts_with(prefix) || exists((real_run / released).string())) {
+    return released;
+  }
+  return mark_name_for(path.substr(prefix.size()));
 }
 
 std::filesystem::path mark_of(Call& call) {

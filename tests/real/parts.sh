@@ -113,7 +113,8 @@ prove_conformance() {
   systems=$(grep -l '^export const isReal' tests/conformance/systems/*.mjs | sed 's|.*/||; s|\.mjs$||' | shuf)
   count=$(printf '%s\n' "$systems" | wc -l)
   systems=$(printf '%s\n' "$systems" | head -n $(((count * RUNBOOK_SHARE + 99) / 100)) | paste -s -d ' ' -)
-  offline env CONFORMANCE="$systems" node tests/conformance/once_test.mjs
+  offline env CONFORMANCE="$systems" node tests/conformance/once_test.mjs &&
+    offline env CONFORMANCE="$systems" node tests/conformance/elsewhere_test.mjs
 }
 
 prove_campaign() {

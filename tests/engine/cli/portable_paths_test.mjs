@@ -175,3 +175,13 @@ for (const [seed, from, to] of [[1, 'app', 'app/in'], [2, 'app/in', 'app'], [3, 
     assert.deepEqual(project.lines('effects'), [...expected, ...expected.map((text) => `>${text}`)]);
   });
 }
+
+test('the partial file of a failed idempotent command does not count as created after a move', async (t) => {
+  const project = projectWith(t, `step('build', function()
+    process.run { 'sh', '-c', 'echo half > made; test -e "$HOME/ready" && echo whole > made', creates = 'made', idempotent = true }
+  end)`);
+  await exits(project, 1, 'a', 'run', 'r.lua');
+  await project.sh('mv a b; touch ready');
+  await exits(project, 0, 'b', 'resume');
+  assert.deepEqual(project.lines('b/made'), ['whole']);
+});
