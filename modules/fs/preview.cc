@@ -337,7 +337,7 @@ Task<Preview> simulate(Call& call, std::function<Json(FileEdit&)> change) {
 
 }  // namespace
 
-Task<Preview> preview_file(Call& call, Node file) {
+Task<Preview> preview_file(Call& call, const Node& file) {
   const WriteOptions options{call.text_or("mode", ""), call.flag("parents")};
   return simulate(call, [path = call.text("path"), file, options](FileEdit& edit) {
     return Json{{"path", path}, {"changed", edit.write(path, file, options)}};

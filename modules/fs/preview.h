@@ -10,7 +10,7 @@ namespace runbook::files {
 
 /// Simulates replacing the call's `path` with `file`, under its `mode` and `parents` options. The
 /// result is { path, changed }.
-Task<Preview> preview_file(Call& call, Node file);
+Task<Preview> preview_file(Call& call, const Node& file);
 Task<Preview> preview_write(Call& call);
 Task<Preview> preview_copy(Call& call);
 Task<Preview> preview_remove(Call& call);
