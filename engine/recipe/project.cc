@@ -220,7 +220,8 @@ RunPlace place_of(const Project& project, Store& store, const RunRow& run) {
     const fs::path root = recorded_root(store, run.id);
     const fs::path recipe = recipe_of_name(root, name);
     std::error_code unreadable;  // then it is there
-    if (fs::exists(root, unreadable) || unreadable) {
+    const bool is_present = fs::exists(root, unreadable) && !fs::is_empty(root, unreadable);
+    if (is_present || unreadable) {
       return {root, recipe};
     }
     name = recipe_name({root, {}}, recipe);  // it has moved, or each start has a folder of its own

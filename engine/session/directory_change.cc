@@ -15,6 +15,7 @@
 #include "engine/journal/working_directories.h"
 #include "engine/lua/calls/file_state.h"
 #include "engine/session/reachable_sources.h"
+#include "engine/session/repeated_command.h"
 #include "engine/session/working_directory.h"
 
 namespace runbook {
@@ -50,7 +51,9 @@ std::map<std::string, std::string> source_differences(
   std::map<std::string, std::string> differences;
   const auto record = state.values.find(later_sources_key());
   const Json later = record == state.values.end() ? Json::object() : record->second;
-  const bool knows_all = !state.directories.back().empty();  // a released version did not
+  // Released versions recorded only loaded sources, and a crash before the first step may have
+  // interrupted the recording.
+  const bool knows_all = !state.directories.back().empty() && !state.steps.empty();
   for (const auto& [name, hash] : here) {
     const auto loaded = state.values.find(value_key("", "source", name));
     const Json expected = later.value(name, loaded == state.values.end() ? Json() : loaded->second);
@@ -70,8 +73,7 @@ std::string_view file_difference(const lua::FileState& here, const Json& recorde
   if (here.type == "absent") {
     return "is missing";
   }
-  return string_field(recorded, "type") == "absent" ? "was removed there, but exists here"
-                                                    : "is different";
+  return string_field(recorded, "type") == "absent" ? "exists here, but not there" : "is different";
 }
 
 std::string writers_text(const std::vector<std::string>& steps) {
@@ -207,26 +209,8 @@ void DirectoryChange::record() {
   }
 }
 
-/// Returns the command that repeats this session with more flags.
 std::string DirectoryChange::command(const std::string& flags) const {
-  std::vector<std::string> all;
-  for (const std::string& step : options_.rerun) {
-    all.push_back("--rerun " + shell_word(step));
-  }
-  for (const std::string& step : options_.except) {
-    all.push_back("--except " + shell_word(step));
-  }
-  if (!options_.paths.empty()) {
-    all.push_back("--paths " + options_.paths);
-  }
-  if (options_.accept_changes) {
-    all.emplace_back("--accept-changes");
-  }
-  if (!flags.empty()) {
-    all.push_back(flags);
-  }
-  return command_text(options_.purpose == Purpose::undo ? "undo" : "resume", {run_.opened.id},
-                      fmt::format("{}", fmt::join(all, " ")));
+  return repeated_command(options_, run_.opened.id, flags);
 }
 
 void DirectoryChange::refuse_files(const std::map<std::string, LeftFile>& left,

@@ -7,10 +7,10 @@
 
 #include <boost/algorithm/string/replace.hpp>
 
-#include "engine/base/command_text.h"
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
 #include "engine/recipe/path_parameters.h"
+#include "engine/session/repeated_command.h"
 
 namespace runbook {
 namespace {
@@ -227,11 +227,10 @@ class ProjectMove {
   }
 
   [[noreturn]] void reject(const std::string& obstacle) const {
-    const char* const command = options_.purpose == Purpose::undo ? "undo" : "resume";
     std::string hint =
-        "keep the old paths:    " + command_text(command, {options_.run}, "--paths old");
+        "keep the old paths:    " + repeated_command(options_, options_.run, "--paths old");
     if (step_named_by_path() == nullptr) {
-      hint += "\nuse the new location:  " + command_text(command, {options_.run}, "--paths new");
+      hint += "\nuse the new location:  " + repeated_command(options_, options_.run, "--paths new");
     }
     throw Error(Code::target_changed,
                 fmt::format("{}, which affects these parameters: {}; {}", move_text(),

@@ -11,9 +11,9 @@
 
 #include <boost/algorithm/string/replace.hpp>
 
-#include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
+#include "engine/session/repeated_command.h"
 
 namespace runbook {
 namespace {
@@ -46,6 +46,7 @@ class ResultRelocation {
       return {};
     }
     if (last.root != here_.root || last.run_folder != here_.run_folder) {
+      check_step_names(last);
       record_.locations.push_back(here_);
     }
     follow_run_folder();
@@ -60,6 +61,39 @@ class ResultRelocation {
   }
 
  private:
+  bool is_cancelling() const {
+    return options_.purpose == Purpose::cancel || (state_.cancel && !state_.finished);
+  }
+
+  /// A name that the recipe computes from its location changes with it, so the step would run
+  /// again, or never. Only the operator knows where the name comes from.
+  void check_step_names(const Location& last) const {
+    const bool has_chosen = options_.paths == "old" || options_.paths == "parameters" ||
+                            (record_.keep && options_.paths.empty());
+    if (has_chosen || is_cancelling()) {
+      return;
+    }
+    for (const auto& [from, to] :
+         {std::pair{last.run_folder, here_.run_folder}, {last.root, here_.root}}) {
+      std::error_code absent;
+      const StepState* item = item_named_after(state_, from + "/");
+      if (item == nullptr || from == to || std::filesystem::equivalent(from, to, absent)) {
+        continue;
+      }
+      RunOptions at_old_root = options_;
+      at_old_root.paths.clear();
+      throw Error(
+          Code::target_changed,
+          fmt::format("the project has moved from {} to {}; the name of step \"{}\" contains an "
+                      "old path, so the step would run again or be omitted",
+                      last.root, here_.root, item->path),
+          fmt::format("move the project back to {}, then: {}\nor, only if the name comes from a "
+                      "parameter or a step's result, keep the old paths: {}",
+                      last.root, repeated_command(at_old_root, run_, ""),
+                      repeated_command(options_, run_, "--paths old")));
+    }
+  }
+
   void follow_run_folder() {
     if (record_.run_folder != here_.run_folder &&
         item_named_after(state_, record_.run_folder) == nullptr) {
@@ -83,7 +117,7 @@ class ResultRelocation {
       record_.moves.push_back({state_.last, {record_.root, here_.root}, record_.run_folder});
       notices_.push_back(fmt::format("these recorded paths now lead to {}:{}", here_.root, listed));
       note_old_text();
-    } else if (options_.purpose == Purpose::cancel || (state_.cancel && !state_.finished)) {
+    } else if (is_cancelling()) {
       notices_.push_back(
           fmt::format("these recorded results still refer to {}:{}", record_.root, listed));
       return;
@@ -169,7 +203,7 @@ class ResultRelocation {
 
   [[noreturn]] void ask(const std::string& listed, const StepState* item) const {
     const auto command = [this](const char* flag) {
-      return command_text(options_.purpose == Purpose::undo ? "undo" : "resume", {run_}, flag);
+      return repeated_command(options_, run_, flag);
     };
     std::string hint;
     std::string why =

@@ -2,14 +2,19 @@
 
 #include <fmt/format.h>
 
+#include <filesystem>
 #include <string>
+#include <system_error>
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
+#include "engine/base/file.h"
+#include "engine/base/hash.h"
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/recorded_run.h"
 #include "engine/cli/shared/session.h"
+#include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
 #include "engine/session/admission.h"
 #include "engine/step/item_limit.h"
@@ -51,9 +56,57 @@ std::string difference_of_run(Context& context, Store& store, const RunRow& row,
   return {};
 }
 
+bool has_same_source(Store& store, const RunRow& row, const std::filesystem::path& recipe) {
+  if (!store.find_run(row.id)) {  // pruned
+    return false;
+  }
+  const RunState state = read_run_state(store, row.id);
+  const auto source = state.values.find(value_key("", "source", row.recipe));
+  return source != state.values.end() && source->second == to_hex(sha256(read_file(recipe)));
+}
+
+/// In a shared state directory, a run of another root may belong to another checkout of this
+/// project, or to another project. A wrong guess would repeat or omit the work, so the run only
+/// counts as this project's if its root is gone and its recipe is identical.
+void reject_run_of_other_root(Store& store, const RunOptions& options) {
+  const Project project = options.project();
+  if (options.once_for.empty() || !shares_state(project)) {
+    return;
+  }
+  const std::string recipe = options.recorded_recipe();
+  for (const RunRow& row : store.runs_once_for(options.once_for)) {
+    const auto phase = static_cast<RunPhase>(row.state);
+    const bool may_repeat = options.beside_others && is_for_good(phase) && phase != RunPhase::ok;
+    if (row.recipe != recipe || row.head == 0 || may_repeat) {
+      continue;
+    }
+    const std::string root = recorded_root(store, row.id);
+    std::error_code absent;
+    if (root.empty() || std::filesystem::equivalent(root, project.root, absent)) {
+      continue;
+    }
+    const bool is_root_gone = place_of(project, store, row).root == project.root;
+    if (is_root_gone && has_same_source(store, row, options.recipe)) {
+      continue;
+    }
+    const std::string if_same = is_for_good(phase)
+                                    ? fmt::format("the run for this value is {}", phase_name(phase))
+                                    : "continue the run: " + command_text("resume", {row.id});
+    throw Error(Code::target_changed,
+                fmt::format("run {} of {} for {} was started in {}, which shares this state "
+                            "directory; runbook cannot tell whether that is the same project",
+                            row.id, recipe, one_line(row.once_for), root),
+                fmt::format("if it is the same project, {}\nif it is another project, use another "
+                            "--once-for value, or a separate state directory",
+                            if_same),
+                Json{{"run", row.id}});
+  }
+}
+
 }  // namespace
 
 std::optional<RunRow> existing_run_for(Context& context, Store& store, const RunOptions& options) {
+  reject_run_of_other_root(store, options);
   const std::optional<OnceForRun> found = find_once_for(
       store, options.project(), options.recorded_recipe(), options.once_for, options.beside_others);
   if (!found) {

@@ -89,7 +89,7 @@ describe('files', { concurrency: 2 }, () => {
     await p.clone('a', 'b');
     await p.sh('printf 1 > b/version; mkdir b/dist; cp -a a c');
     const refusal = await p.exits(12, 'b', ...GO);
-    assert.match(refusal, /dist is different \(steps "write", "edit"\)\n.*old was removed there.*\n.*version is different[^]*killed/);
+    assert.match(refusal, /dist is different \(steps "write", "edit"\)\n.*old exists here, but not there.*\n.*version is different[^]*killed/);
     assert.doesNotMatch(refusal, /scratch/);
     await p.exits(12, 'b', ...GO, '--rerun', 'write');
     await p.exits(0, 'c', ...GO);

@@ -185,3 +185,49 @@ test('the partial file of a failed idempotent command does not count as created 
   await exits(project, 0, 'b', 'resume');
   assert.deepEqual(project.lines('b/made'), ['whole']);
 });
+
+for (const [source, items] of [
+  ['the run directory', "setup(function() return fs.glob(temp .. '/*') end)"],
+  ['the working directory', "setup(function() return process.run { 'pwd', reads = true }.text end):gsub('.+', '%0/al')"],
+]) {
+  test(`a step that is named after ${source} stops a moved run, which continues at its old path`, async (t) => {
+    const project = projectWith(t, `
+      local temp = step('temp', function() local d = fs.temp() fs.write(d .. '/al', '') return d end)
+      local items = ${items}
+      each('pay', type(items) == 'table' and items or { items }, function() did 'pay' end)
+      step('wait', function() need 'ready' end)`);
+    await exits(project, 1, 'a', 'run', 'r.lua');
+    await project.sh('mv a b; touch ready');
+    for (const flags of [[], ['--paths', 'new']]) {
+      assert.match(await exits(project, 12, 'b', 'resume', ...flags), /contains an old path[^]*move the project back/);
+    }
+    await project.sh('mv b a');
+    await exits(project, 0, 'a', 'resume');
+    assert.deepEqual(effects(project), ['pay']);
+  });
+}
+
+test('the commands that a rejection suggests keep --until', async (t) => {
+  const project = projectWith(t, `step('conf', function() fs.write('app.conf', 'x') end)
+    step('stage', function() need 'ready' end)`);
+  await exits(project, 1, 'a', 'run', 'r.lua');
+  await project.sh('cp -a a b; rm b/app.conf');
+  const commands = (await exits(project, 12, 'b', 'resume', '--until', 'stage')).match(/: runbook resume .*/g);
+  assert.equal(commands.length, 3);
+  for (const command of commands) assert.match(command, /--until stage/);
+});
+
+test('--once-for does not guess the project of a run in a shared state directory', async (t) => {
+  const project = projectWith(t, `step('pay', function() did 'pay' end)`);
+  const night = (code, directory, value = 'monday') =>
+    exits(project, code, directory, 'run', 'r.lua', '--once-for', value, '--state', project.path('state'));
+  await project.sh('cp -a a second; cp -a a other; echo "log [[other]]" >> other/r.lua');
+  await night(0, 'a');
+  assert.match(await night(12, 'second'), /cannot tell whether that is the same project/);
+  await project.sh('rm -rf a; mkdir a');
+  assert.match(await night(0, 'second'), /Nothing to do/);
+  await night(12, 'other');
+  assert.deepEqual(effects(project), ['pay']);
+  await night(0, 'other', 'other-monday');
+  assert.deepEqual(effects(project), ['pay', 'pay']);
+});
