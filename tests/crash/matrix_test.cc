@@ -77,6 +77,9 @@ TEST_CASE("so does a run that is cut, and cut again while it resumes") {
 TEST_CASE("no effect is doubled if every resume happens in a fresh working directory") {
   const Point point = GENERATE(Point::after_commit, Point::after_effect);
   for (Recipe& recipe : nasty_recipes()) {
+    if (recipe.file.stem() == "says") {
+      continue;  // it needs a file that it wrote, so a resume elsewhere is rejected
+    }
     recipe.moves = true;
     if (point != Point::after_effect || make_reference(recipe).effects > 0) {
       cut_everywhere(recipe, {}, point);
