@@ -1,4 +1,5 @@
--- Called recipes: at the top level, and in concurrent items, whose bodies a resume does not enter. Each `finally` runs once.
+-- Called recipes: at the top level, and in concurrent items, whose bodies a resume does not enter.
+-- Each `finally` runs once.
 local world = require 'world'
 
 local first = run_recipe('lib/tenant', { name = 'first' }, { name = 'first' })
