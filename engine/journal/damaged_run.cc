@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/error.h"
+#include "engine/journal/first_event.h"
 #include "engine/journal/load.h"
 #include "engine/journal/signed_nonce.h"
 #include "engine/journal/valid_event.h"
@@ -33,23 +34,7 @@ std::optional<RunState> read_intact_run_state(Store& store, std::string_view run
 }
 
 std::string recorded_root(Store& store, std::string_view run) {
-  std::string root;
-  const auto read_root = [&root](const StoredEvent& event) {
-    if (event.sequence == 1) {
-      const Json created = Json::parse(event.payload, nullptr, false);
-      if (created.is_object() && created.value("root", Json()).is_string()) {
-        root = created.at("root").get<std::string>();
-      }
-    }
-  };
-  try {
-    store.read_events(run, 0, read_root);
-  } catch (const Error& error) {
-    if (error.code != Code::run_not_found) {  // it may have been pruned since it was listed
-      throw;
-    }
-  }
-  return root;
+  return std::string(string_field(read_first_event(store, run), "root"));
 }
 
 std::vector<OpenIntent> set_aside(Store& store, const RunRow& row, Timestamp now,

@@ -2,39 +2,18 @@
 
 #include <fmt/format.h>
 
-#include <exception>
 #include <optional>
-#include <utility>
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
+#include "engine/journal/first_event.h"
 
 namespace runbook {
 namespace {
 
-/// Returns the payload of the run's first event, without reading the rest of a long journal.
-std::string first_payload(Store& store, const std::string& run) {
-  struct EnoughRead : std::exception {};
-  std::string payload;
-  try {
-    store.read_events(run, 0, [&payload](StoredEvent& event) {
-      if (event.sequence == 1) {
-        payload = std::move(event.payload);
-      }
-      throw EnoughRead();
-    });
-  } catch (const EnoughRead&) {
-    return payload;
-  }
-  return {};
-}
-
 /// Returns nullopt if the run has no first event, or a damaged one.
 std::optional<bool> was_started_with_mocks(Store& store, const std::string& run) {
-  if (!store.find_run(run)) {
-    return std::nullopt;
-  }
-  const Json created = Json::parse(first_payload(store, run), nullptr, false);
+  const Json created = read_first_event(store, run);
   if (!created.is_object()) {
     return std::nullopt;
   }

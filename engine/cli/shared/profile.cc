@@ -17,7 +17,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/base/suggestion.h"
 #include "engine/cli/shared/terminal.h"
-#include "engine/journal/load.h"
+#include "engine/journal/first_event.h"
 #include "engine/recipe/catalogue.h"
 #include "engine/recipe/configuration.h"
 #include "engine/recipe/profile.h"
@@ -104,12 +104,11 @@ std::shared_ptr<Profile> load_profile(const Context& context, const RunOptions& 
 
 /// Returns the run's profile, or "" if it has none; nullopt if there is no recorded run yet.
 std::optional<std::string> recorded_profile(Store& store, const std::string& run) {
-  const std::optional<RunRow> row = run.empty() ? std::nullopt : store.find_run(run);
-  if (!row || row->head == 0) {
+  const Json created = read_first_event(store, run);
+  if (created.is_null()) {
     return std::nullopt;
   }
-  const Json name = read_run_state(store, run).created.profile;
-  return name.is_string() ? name.get<std::string>() : "";
+  return std::string(string_field(created, "profile"));
 }
 
 [[noreturn]] void refuse_other_profile(const std::string& run, const std::string& recorded,
