@@ -1,9 +1,9 @@
 // Starts a run with the released version (`sh tests/real/setup.sh released`), kills it, upgrades the installation in place
 // and resumes the run. UPGRADE_SEED repeats a sample of kill points, and UPGRADE_KILLS sets the size of the sample.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { createHash, randomInt } from 'node:crypto';
-import { copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -29,6 +29,21 @@ export function stepPaths(events) {
   return [...new Set(events.filter((event) => event.type === 'step.started').map((event) => event.step))].sort();
 }
 
+const TO_FORMAT_2 = `
+import sqlite3, sys
+database = sqlite3.connect(sys.argv[1], timeout=30)
+if database.execute('PRAGMA user_version').fetchone()[0] == 3:
+    database.executescript("""BEGIN; DROP TABLE pruned; ALTER TABLE run DROP COLUMN child_locks;
+        ALTER TABLE run DROP COLUMN once_for; PRAGMA user_version = 2; COMMIT;""")
+`;
+
+/// Reverts the migration of a project's store. The tests alternate between the two versions in one project, and the
+/// released version rejects a store that the current build has migrated.
+function restoreReleasedFormat(project) {
+  const database = join(project, '.runbook/state.db');
+  if (existsSync(database)) execFileSync('python3', ['-c', TO_FORMAT_2, database]);
+}
+
 /// An installation prefix that holds either the released version or the current build, each with its own recipes.
 export class Installation {
   constructor(t) {
@@ -42,10 +57,12 @@ export class Installation {
 
   installReleased() {
     this.#install(join(released, 'runbook'), join(released, 'recipes'));
+    this.isReleased = true;
   }
 
   installCurrent() {
     this.#install(join(top, 'build/runbook'), join(top, 'recipes'));
+    this.isReleased = false;
   }
 
   #install(program, recipes) {
@@ -60,6 +77,7 @@ export class Installation {
   /// `options` has `cwd` and `env`, and may have `killAt`, an event's sequence number, and `wrap`, a command prefix that
   /// ends by executing its arguments. Returns { exit, killed, events, stderr }.
   async runbook(args, { cwd, env = process.env, killAt = Infinity, wrap = [] }) {
+    if (this.isReleased) restoreReleasedFormat(cwd);
     const [program, ...rest] = [...wrap, this.program, ...args, '--output', 'json'];
     const child = spawn(program, rest, { cwd, env: { ...env, PATH: `${this.bin}:${env.PATH}` }, stdio: ['ignore', 'pipe', 'pipe'] });
     const result = { events: [], stderr: '' };

@@ -17,6 +17,7 @@
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
 #include "engine/session/admission.h"
+#include "engine/session/opened_run.h"
 #include "engine/step/item_limit.h"
 #include "engine/view/wording.h"
 
