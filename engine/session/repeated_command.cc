@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "engine/base/command_text.h"
+#include "engine/base/shown_text.h"
 
 namespace runbook {
 

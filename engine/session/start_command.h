@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/json.h"
 #include "engine/session/run_options.h"
 
 namespace runbook {

@@ -8,6 +8,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
+#include "engine/base/shown_text.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/undo_order.h"
 #include "engine/view/loop_commands.h"

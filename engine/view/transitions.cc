@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <tuple>
+#include <utility>
 
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
@@ -221,8 +221,8 @@ RunningSteps Transitions::running_in(std::string_view path) const {
     if (parent_path(step) != path) {
       continue;
     }
-    if (++running.count == 1 ||
-        std::tie(started, step) < std::tie(running.oldest_started, running.oldest)) {
+    if (++running.count == 1 || std::pair(started, std::string_view(step)) <
+                                    std::pair(running.oldest_started, running.oldest)) {
       running.oldest = step;
       running.oldest_started = started;
     }

@@ -46,6 +46,8 @@ function restoreReleasedFormat(project) {
 
 /// An installation prefix that holds either the released version or the current build, each with its own recipes.
 export class Installation {
+  #projects = new Set();
+
   constructor(t) {
     this.prefix = mkdtempSync(join(tmpdir(), 'installation-'));
     this.bin = join(this.prefix, 'bin');
@@ -57,12 +59,11 @@ export class Installation {
 
   installReleased() {
     this.#install(join(released, 'runbook'), join(released, 'recipes'));
-    this.isReleased = true;
+    this.#projects.forEach(restoreReleasedFormat);
   }
 
   installCurrent() {
     this.#install(join(top, 'build/runbook'), join(top, 'recipes'));
-    this.isReleased = false;
   }
 
   #install(program, recipes) {
@@ -77,7 +78,7 @@ export class Installation {
   /// `options` has `cwd` and `env`, and may have `killAt`, an event's sequence number, and `wrap`, a command prefix that
   /// ends by executing its arguments. Returns { exit, killed, events, stderr }.
   async runbook(args, { cwd, env = process.env, killAt = Infinity, wrap = [] }) {
-    if (this.isReleased) restoreReleasedFormat(cwd);
+    this.#projects.add(cwd);
     const [program, ...rest] = [...wrap, this.program, ...args, '--output', 'json'];
     const child = spawn(program, rest, { cwd, env: { ...env, PATH: `${this.bin}:${env.PATH}` }, stdio: ['ignore', 'pipe', 'pipe'] });
     const result = { events: [], stderr: '' };
