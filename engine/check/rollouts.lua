@@ -40,8 +40,10 @@ local function check_options(program, file, tree)
     program:report(file, options.max_failures, 'RB0306', 'max_failures must be a number of items or a percentage '
       .. 'such as "10%"')
   end
-  for _, name in ipairs(options.keep_going and options.keep_going.tag == 'True'
-    and { 'batches', 'max_failures', 'check' } or {}) do
+  if not options.keep_going or options.keep_going.tag ~= 'True' then
+    return
+  end
+  for _, name in ipairs { 'batches', 'max_failures', 'check' } do
     if options[name] and options[name].tag ~= 'Nil' then
       program:report(file, options.keep_going, 'RB0306',
         ('keep_going cannot be combined with %s; use max_failures = "100%%"'):format(name))

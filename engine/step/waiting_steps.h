@@ -75,8 +75,8 @@ class WaitingSteps {
   class Pause {
    public:
     Pause(const WaitingSteps& steps, const std::string& path);
-    /// Resumes the timeouts. This is no destructor, because a coroutine that is dropped with the
-    /// loop must not start timers.
+    /// Resumes the timeouts. The destructor does not do this, because a coroutine that is
+    /// destroyed with the event loop must not start timers.
     void end();
 
    private:

@@ -102,7 +102,7 @@ Task<Outcome> probe_apply(Call& call) {
     forget_plans(call, intent);
     co_return Outcome::done(result_of(intent));
   }
-  // What terraform created is in the state, and the next attempt does the rest.
+  // The state lists the created resources, so the next attempt creates only the remaining ones.
   co_return not_done_by(has_state || intent.value("shared", false) ? Evidence::remote
                                                                    : Evidence::local);
 }

@@ -18,7 +18,7 @@ struct ChildRecipe {
   const ChildRecipe* parent = nullptr;  ///< null: the run's own recipe has called it
   Permissions permissions;              ///< its own; those of all its callers apply, too
   std::string step;                     ///< the step in which it was called; empty if none
-  /// What its recipe{} returns, in stored form. Empty if it has no header.
+  /// The result of the child's recipe{} call, in stored form. Empty if the child has no header.
   std::optional<Json> parameters;
   bool has_called_header = false;
 };
