@@ -13,8 +13,8 @@ top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
 all='age arm64 aws aws1 aws_provider browser cfssl clang compose consul crane cue cue016 debian docker docker_cli geth git hardhat helm helm3
-keystone_contracts kubernetes lua_language_server nginx nix nomad nomad16 provider pyinfra registry released sops ssh terraform
-terraform012 terraform15 terraform012_providers tofu vault'
+keystone_contracts kubernetes lua_language_server nginx nix nomad nomad16 postgres provider pyinfra registry released sops ssh
+terraform terraform012 terraform15 terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
 lack() {
@@ -194,6 +194,13 @@ fetch_nginx() {
   : >"$cache/debian/nginx/complete"
 }
 
+# The PostgreSQL server, its client programs and library, and PgBouncer. tests/support/postgres.mjs starts them.
+have_postgres() { [ -f "$cache/debian/postgres/complete" ]; }
+fetch_postgres() {
+  unpack postgres postgresql-15 postgresql-client-15 libpq5 libicu72 libxml2 libxslt1.1 pgbouncer libevent-2.1-7 libc-ares2
+  : >"$cache/debian/postgres/complete"
+}
+
 have_age() { [ -x "$cache/bin/age" ]; }
 fetch_age() {
   unpack age age
@@ -316,7 +323,7 @@ fetch_keystone_contracts() {
 seconds_for() {
   case $1 in
     age | cfssl | nginx | nix | registry | ssh) echo 5 ;;
-    docker) echo 20 ;;
+    docker | postgres) echo 20 ;;
     clang | cue | keystone_contracts | pyinfra) echo 40 ;;
     arm64 | browser | debian | hardhat) echo 60 ;;
     aws_provider | provider | terraform012_providers) echo 70 ;;
