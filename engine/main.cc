@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/store/shared_store.h"
 #include "engine/cli/cli.h"
 #include "engine/io/process/reaper_process.h"
 #include "engine/service/supervisor.h"
@@ -30,7 +31,7 @@ int main(int argc, char* argv[]) {
   const std::vector<std::string> arguments(argv + 1, argv + argc);
   // Hidden commands: this program as the companion of another one. Nothing else is initialised.
   if (!arguments.empty() && arguments[0] == "__reaper") {
-    return runbook::reaper_main({arguments.begin() + 1, arguments.end()});
+    return runbook::reaper_main({arguments.begin() + 1, arguments.end()}, runbook::adopt_lease);
   }
   if (!arguments.empty() && arguments[0] == "__service") {
     return runbook::supervisor_main({arguments.begin() + 1, arguments.end()});

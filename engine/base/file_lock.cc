@@ -199,6 +199,9 @@ FileLock::Holder FileLock::find_holder(const fs::path& path) {
 }
 
 std::string process_text(int pid) {
+  if (pid == kRemoteProcess) {
+    return "a process on another host";
+  }
   return pid < 0 ? "a process in another container" : fmt::format("pid {}", pid);
 }
 

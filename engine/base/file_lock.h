@@ -43,8 +43,11 @@ class FileLock {
   std::string holder_;
 };
 
-/// Returns "pid 7"; for -1, "a process in another container", since its number means nothing
-/// here.
+/// Stands for the pid of a process on another host.
+inline constexpr int kRemoteProcess = -2;
+
+/// Returns "pid 7". For -1 it returns "a process in another container", and for kRemoteProcess "a
+/// process on another host", because their numbers mean nothing here.
 std::string process_text(int pid);
 
 }  // namespace runbook

@@ -3,7 +3,7 @@ runbook_library(runbook_io HOT
           terminal/line_editor.cc terminal/signals.cc terminal/terminal.cc terminal/terminal_input.cc
           terminal/terminal_mode.cc
           process/child.cc process/child_host.cc process/child_streams.cc process/children_record.cc process/first_process.cc
-          process/last_lines.cc process/last_words.cc process/launcher.cc process/line_splitter.cc process/process.cc
+          process/last_lines.cc process/last_words.cc process/launcher.cc process/lease_watch.cc process/line_splitter.cc process/process.cc
           process/process_log.cc process/process_table.cc process/program.cc process/reaper.cc process/reaper_process.cc process/survivors.cc
           process/tool_program.cc process/watched_command.cc
           http/http.cc http/http_curl.cc http/http_headers.cc http/http_multi.cc http/http_sockets.cc http/http_text.cc

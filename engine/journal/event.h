@@ -236,8 +236,9 @@ RB_EVENT(GateOpened, "gate.opened", shown, text, digest, fields, by, expires);
 struct AnswerRecorded {
   Json answer;
   std::string verdict, actor, comment;
+  Json role{};  ///< in a shared store: the actor's authenticated database role
 };
-RB_EVENT(AnswerRecorded, "answer.recorded", answer, verdict, actor, comment);
+RB_EVENT(AnswerRecorded, "answer.recorded", answer, verdict, actor, comment, role);
 
 struct TargetRecorded {
   std::string name;

@@ -10,6 +10,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 
+#include "engine/store/shared_store.h"
 #include "engine/base/log.h"
 #include "engine/journal/batch_writer.h"
 #include "engine/journal/effects.h"
@@ -68,6 +69,7 @@ struct Journal::Impl : std::enable_shared_from_this<Journal::Impl> {
       : loop(the_loop),
         run(std::move(the_run)),
         hooks(std::move(the_hooks)),
+        shared(store.shared()),
         state(std::move(loaded.state)),
         requested(loaded.head),
         writer(store, run, loaded.head, loaded.head_hash, hooks.after_commit) {}
@@ -91,6 +93,7 @@ struct Journal::Impl : std::enable_shared_from_this<Journal::Impl> {
   Loop& loop;
   const std::string run;
   const JournalHooks hooks;
+  SharedStore* const shared;  ///< null for a local store
   RunState state;
   Sequence requested;  ///< a commit was asked for up to here
   std::vector<std::function<void(const Event&)>> observers;
@@ -224,6 +227,10 @@ const std::string& Journal::run() const {
   return impl_->run;
 }
 
+const SharedStore* Journal::shared_store() const {
+  return impl_->shared;
+}
+
 Sequence Journal::append(Payload payload, std::string step, std::uint32_t attempt) {
   return impl_->append(std::move(payload), std::move(step), attempt);
 }
@@ -270,6 +277,12 @@ Task<void> Journal::durable() {
     }
   }
   impl->throw_failure();
+  while (impl->shared != nullptr && !impl->shared->is_lease_valid(impl->run)) {
+    std::function<void(Store&)> wait = [impl](Store& /*store*/) {
+      impl->shared->wait_for_lease(impl->run);
+    };
+    co_await on_store(std::move(wait));
+  }
 }
 
 Task<void> Journal::on_store(std::function<void(Store&)> work) {

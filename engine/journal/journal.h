@@ -37,6 +37,8 @@ class Journal {
 
   const RunState& state() const;
   const std::string& run() const;
+  /// Returns Store::shared(). Only its thread-safe functions may be used outside of on_store().
+  const SharedStore* shared_store() const;
 
   /// Adds an event and returns its sequence. It is applied to the state, and not durable yet.
   /// Throws as apply() does, and then adds nothing. REQUIRES: close() was not called.
@@ -44,7 +46,8 @@ class Journal {
   /// Keeps the content with the next commit, so that no later event is durable without it. Returns
   /// its sha256 in hex. If no event follows, durable() does not wait for it.
   std::string put_blob(std::string content);
-  /// Waits until everything appended so far is durable.
+  /// Waits until everything appended so far is durable and, in a shared store, until this process
+  /// has a valid lease. A side effect may start when this returns.
   Task<void> durable();
   /// Returns whether everything appended so far is on the disk.
   bool is_durable() const;

@@ -10,6 +10,7 @@
 #include <thread>
 #include <utility>
 
+#include "engine/store/encrypted_event.h"
 #include "engine/base/error.h"
 #include "engine/journal/effects.h"
 #include "engine/journal/fold.h"
@@ -130,6 +131,9 @@ bool follow_chain(LoadedRun& loaded, const RunRow& row, const StoredEvent& event
   }
   loaded.head_hash = chain(loaded.head_hash, event);
   if (link_of(loaded.head_hash) != event.link) {
+    loaded.head_hash = recorded_chain_hash(event).value_or(loaded.head_hash);
+  }
+  if (link_of(loaded.head_hash) != event.link) {
     damaged(row.id, event.sequence, "its content does not match its hash");
   }
   loaded.head = event.sequence;
@@ -206,9 +210,13 @@ LoadedRun load_run(Store& store, std::string_view run, bool driving) {
 void link_events(Append& append, Sequence head, const Digest& head_hash) {
   append.expected_head = head;
   append.head_hash = head_hash;
+  append.intent_hashes.clear();
   for (StoredEvent& event : append.events) {
     append.head_hash = chain(append.head_hash, event);
     event.link = link_of(append.head_hash);
+    if (holds_intent(event.type)) {
+      append.intent_hashes.emplace_back(event.sequence, append.head_hash);
+    }
   }
 }
 

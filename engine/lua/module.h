@@ -145,6 +145,8 @@ struct Host {
   Simulation* simulation = nullptr;
   /// .runbook/runs, with the directories of the project's real runs. A dry run may only read them.
   std::filesystem::path runs_folder{};
+  /// Null unless the run is recorded in a shared store. Only its thread-safe functions may be used.
+  const SharedStore* shared_store = nullptr;
 
   /// Returns the session's object of this type.
   template <typename T>

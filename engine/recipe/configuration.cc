@@ -1,5 +1,6 @@
 // parse_yaml() validates the text and gives typed values. yaml-cpp's tree adds line numbers and the
 // spelling of scalars.
+#include "engine/recipe/project_store.h"
 #include "engine/recipe/configuration.h"
 
 #include <fmt/format.h>
@@ -278,6 +279,36 @@ Profile read_profile_setting(const Setting& setting, const Json& typed) {
   return profile;
 }
 
+std::chrono::milliseconds read_lease_time(const Setting& setting) {
+  const std::optional<std::chrono::milliseconds> time = parse_lease_time(setting.text());
+  if (!time) {
+    setting.reject(kLeaseTimeRule);
+  }
+  return *time;
+}
+
+SharedStoreSettings read_store_settings(const std::map<std::string, Setting>& fields) {
+  SharedStoreSettings store;
+  if (fields.contains("state")) {
+    store.url = fields.at("state").text();
+    if (const std::string problem = database_url_problem(store.url); !problem.empty()) {
+      fields.at("state").reject(problem);
+    }
+  }
+  if (fields.contains("project")) {
+    store.project = fields.at("project").text();
+    if (!is_project_name(store.project)) {
+      fields.at("project").reject(kProjectNameRule);
+    }
+  }
+  if (fields.contains("lease")) {
+    for (const auto& [name, setting] : fields.at("lease").fields({"duration", "outage", "grace"})) {
+      lease_time(store.lease, name) = read_lease_time(setting);
+    }
+  }
+  return store;
+}
+
 /// Tells a broken file of ours from another tool's file, which must not get in the way.
 bool has_version_line(const std::string& text) {
   std::istringstream lines(text);
@@ -340,7 +371,8 @@ Configuration read_configuration(const std::filesystem::path& root) {
     configuration.ignored = "it does not have \"version: 1\"";
     return configuration;
   }
-  const auto fields = Setting(YAML::Load(text), "", "", 1).fields({"version", "profiles"});
+  const auto fields = Setting(YAML::Load(text), "", "", 1).fields({"version", "profiles", "state", "project", "lease"});
+  configuration.store = read_store_settings(fields);
   if (fields.contains("profiles")) {
     for (const Setting& entry : fields.at("profiles").entries("a map of names to profiles")) {
       Profile profile = read_profile_setting(entry, data.at("profiles").at(entry.key()));

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "engine/store/shared_store.h"
 #include "engine/recipe/profile.h"
 
 namespace runbook {
@@ -17,6 +18,7 @@ struct Configuration {
   /// Why the file is not used, such as `it does not have "version: 1"`; empty if it is used.
   std::string ignored;
   std::map<std::string, Profile> profiles;
+  SharedStoreSettings store;  ///< state, project and lease; the first two may be empty
 };
 
 /// Returns the project's configuration; an empty one if there is no file. Executes nothing. Throws

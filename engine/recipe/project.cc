@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/recipe/project_store.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/file.h"
@@ -34,7 +35,13 @@ std::optional<fs::path> folder_above(const fs::path& start, const char* name) {
   }
 }
 
+/// A fresh checkout has no .runbook yet, so a runbook.yaml that names a database marks a root, too.
 fs::path find_root(const fs::path& start) {
+  const std::optional<fs::path> configured = folder_above(start, "runbook.yaml");
+  if (configured && mentions_database(*configured)) {
+    const std::optional<fs::path> nearer = folder_above(start, kStateFolder);
+    return nearer && lies_below(*nearer, *configured) ? *nearer : *configured;
+  }
   return folder_above(start, kStateFolder).value_or(folder_above(start, ".git").value_or(start));
 }
 
@@ -133,9 +140,9 @@ std::vector<std::string> files_named(const Project& project, const std::string& 
 Project find_project(const fs::path& start, const std::string& state_option,
                      const std::string& state_environment) {
   const std::string& state = state_option.empty() ? state_environment : state_option;
-  if (state.empty()) {
+  if (state.empty() || is_state_url(state)) {
     const fs::path root = find_root(start);
-    return {root, root / kStateFolder};
+    return {root, root / kStateFolder, shared_store_settings(root, state)};
   }
   const fs::path folder = absolute_folder(start, state);
   if (folder.filename() != kStateFolder) {

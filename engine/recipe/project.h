@@ -2,6 +2,7 @@
 // Finds the project: the folder of .runbook/, the state in it, and recipes by name.
 
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -11,16 +12,26 @@
 
 namespace runbook {
 
+struct SharedStoreSettings;
+
 struct Project {
   std::filesystem::path root;   ///< absolute: relative paths of a recipe start here
   std::filesystem::path state;  ///< absolute: .runbook, or what --state said; may not exist yet
+  /// Null unless the runs are in a shared store. `state` then holds only their directories.
+  std::shared_ptr<const SharedStoreSettings> shared{};
 };
+
+/// Opens the project's store. Fails as the other open_store() or open_shared_store() does.
+std::unique_ptr<Store> open_store(const Project& project, OpenMode mode);
+/// Returns whether the project has a store. A shared store is assumed to exist.
+bool has_store(const Project& project);
 
 /// Returns the project. Its state folder is `state_option` (--state), else `state_environment`
 /// (RUNBOOK_STATE), else the nearest .runbook at or above `start`, else the .runbook that is to be
 /// made in the nearest folder at or above `start` that holds .git, or in `start` itself. The root
 /// is the folder in which .runbook lies, without links on the way to it; with a given state folder
-/// of another name it is found as if none had been given. REQUIRES: `start` is canonical.
+/// of another name it is found as if none had been given. A URL, given or in runbook.yaml,
+/// selects a shared store; see project_store.h, also for errors. REQUIRES: `start` is canonical.
 Project find_project(const std::filesystem::path& start, const std::string& state_option,
                      const std::string& state_environment);
 

@@ -7,6 +7,7 @@
 
 #include <boost/algorithm/string/replace.hpp>
 
+#include "engine/session/takeover.h"
 #include "engine/base/command_text.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/load.h"
@@ -139,6 +140,9 @@ SessionResult run_session(const RunContext& context, RunOptions options, Previou
     run = opened.id;
     if (is_first) {
       context.reporter.observer.begun(run);
+    }
+    for (const std::string& warning : fetch_run_directory(context.store, options, run)) {
+      context.reporter.notice(warning);
     }
     result = drive_opened(context, options, std::move(opened), previous.exit, is_first);
   } catch (const LockNotFound& not_found) {

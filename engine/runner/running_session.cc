@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "engine/session/takeover.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/session_end.h"
@@ -250,6 +251,7 @@ Task<void> RunningSession::wait_for_dead_session() {
     context_.reporter.notice("waiting: " + holder);
   };
   co_await parts_.reaper.wait_for_dead_session(parts_.loop, waiting, parts_.session.root.cancel);
+  co_await wait_for_lost_sessions(parts_, options_);
 }
 
 /// Stops the session if nothing but people could go on with the run, and nobody is being asked.

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <csignal>
 
+#include "engine/store/shared_store.h"
+
 namespace runbook {
 namespace {
 
@@ -45,6 +47,20 @@ std::string what_a_stop_does(StopLevel level, const Processes& processes) {
   }
 }
 
+/// During an outage of a shared store, the end of the session cannot be recorded.
+void stop_without_database(StopLevel level, const EngineParts& parts, RunReporter& reporter) {
+  const SharedStore* store = parts.journal.shared_store();
+  if (store == nullptr || store->is_lease_valid(parts.run_id)) {
+    return;
+  }
+  if (level == StopLevel::kill) {
+    store->lease_of(parts.run_id)->revoke();
+  } else {
+    reporter.notice(
+        "waiting for the database, to record the stop; the third Ctrl-C exits without that");
+  }
+}
+
 Task<void> stop_after(Loop& loop, std::chrono::milliseconds limit, CancelPtr root, bool& passed) {
   co_await loop.sleep(limit, Cancel::root());
   passed = true;
@@ -60,6 +76,7 @@ Stops::Stops(EngineParts& parts, RunReporter& reporter,
         signal_ = signal_ == 0 ? signal : signal_;
         root->request(CancelReason::stop, level);
         reporter.notice(what_a_stop_does(level, parts.processes));
+        stop_without_database(level, parts, reporter);
       }) {
   if (timeout) {
     parts.loop.spawn(stop_after(parts.loop, *timeout, parts.session.root.cancel, timed_out_));

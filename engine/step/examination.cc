@@ -126,7 +126,7 @@ Task<Outcome> ask_primitive(Session& session, const CallState& call,
     if (session.probe_call) {
       found = co_await session.probe_call(call, cancel);
     }
-    co_return unless_unproven(session.state(), call, found.value_or(Outcome::cannot_tell({})));
+    co_return unless_unproven(session, call, found.value_or(Outcome::cannot_tell({})));
   };
   Outcome outcome = co_await ask_until_settled(session, std::move(probe), call.step, limit, cancel);
   if (outcome.kind != Outcome::Kind::cannot_tell) {
@@ -160,7 +160,7 @@ Task<void> wait_for_open_call(Session& session, const CallState& call) {
     Outcome found = Outcome::cannot_tell({});
     try {
       const std::optional<Outcome> probed = co_await session.probe_call(call, session.root.cancel);
-      found = unless_unproven(session.state(), call, probed.value_or(found));
+      found = unless_unproven(session, call, probed.value_or(found));
     } catch (const Error& error) {
       found = Outcome::cannot_tell(error.message);
     }
@@ -296,8 +296,8 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
                                  outcome.text.empty() ? "" : ": ", outcome.text));
     }
     outcome.evidence = outcome.evidence.value_or(spec.options.evidence);
-    if (const CallState* unproven = first_unproven(session.state(), path, outcome)) {
-      session.notice(ignored_probe_text(session.state(), *unproven));  // its primitive may know
+    if (const CallState* unproven = first_unproven(session, path, outcome)) {
+      session.notice(ignored_probe_text(session, *unproven, outcome));  // its primitive may know
     } else if (outcome.kind == Outcome::Kind::not_done) {
       step.close_plain(Outcome::not_done(), "step probe");
     }

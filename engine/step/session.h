@@ -30,6 +30,7 @@
 #include "engine/step/step_log.h"
 #include "engine/step/unwind.h"
 #include "engine/step/waiting_steps.h"
+#include "engine/store/lost_session.h"
 
 namespace runbook {
 
@@ -98,6 +99,8 @@ struct Session {
 
   DryRun* dry_run = nullptr;  ///< null in a real run
   RunLocations locations;     ///< saved in the journal before the first action
+  /// Earlier sessions whose lease expired on another host, and whose commands may still be running.
+  std::vector<LostSession> lost_sessions;
   /// Runs once in a resumed session, before the first request acts that is not a replay.
   std::function<Task<void>()> before_first_action;
   /// Asks the primitive of a call that was cut off what became of it. nullopt: it has no probe.

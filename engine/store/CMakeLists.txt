@@ -1,5 +1,6 @@
 runbook_library(runbook_sqlite HOT
-  SOURCES sqlite.cc sqlite_version.cc sqlite_migration.cc sqlite_schema.cc lock_holder.cc
+  SOURCES sqlite.cc sqlite_version.cc sqlite_migration.cc sqlite_run_query.cc sqlite_schema.cc
+    sqlite_move_mark.cc lock_holder.cc
   LINK runbook_base)
 target_link_libraries(runbook_sqlite PRIVATE dependency_sqlite)
 
@@ -10,7 +11,25 @@ set(empty ${CMAKE_CURRENT_BINARY_DIR}/empty.db)
 add_custom_command(OUTPUT ${empty} COMMAND write_empty_database ${empty} DEPENDS write_empty_database VERBATIM)
 runbook_embed(new_store_source new_store_files ${CMAKE_CURRENT_BINARY_DIR} ${empty})
 
+# Later files use the tables and functions of the first three.
+set(first_sql tables.sql leases.sql runs.sql)
+file(GLOB other_sql CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/postgres/sql postgres/sql/*.sql)
+list(REMOVE_ITEM other_sql ${first_sql})
+list(TRANSFORM first_sql PREPEND postgres/sql/)
+list(TRANSFORM other_sql PREPEND postgres/sql/)
+runbook_embed(postgres_schema_source postgres_schema_files ${CMAKE_CURRENT_SOURCE_DIR}/postgres/sql ${first_sql} ${other_sql})
+
 runbook_library(runbook_store HOT
-  SOURCES store.cc sqlite_shared.cc sqlite_store.cc sqlite_pruner.cc store_files.cc memory_store.cc
-    ${new_store_source}
+  SOURCES store.cc sqlite_shared.cc sqlite_store.cc pruner.cc sqlite_pruner.cc store_files.cc memory_store.cc run_cursor.cc
+    encrypted_event.cc sqlite_move_source.cc ${new_store_source}
   LINK runbook_sqlite)
+
+runbook_library(runbook_postgres
+  SOURCES postgres/changes.cc postgres/connection.cc postgres/file_listing.cc postgres/libpq.cc postgres/open_project.cc
+    postgres/postgres_store.cc postgres/run_directory.cc postgres/run_files.cc postgres/run_lease.cc postgres/run_logs.cc
+    postgres/schema.cc postgres/shared_tables.cc postgres/signed_transactions.cc postgres/values.cc
+    postgres/health.cc postgres/setup.cc postgres/shared_pruner.cc postgres/staging.cc postgres/store_move.cc
+    ${postgres_schema_source}
+  LINK runbook_store)
+target_link_libraries(runbook_postgres PRIVATE dependency_libpq)
+target_link_libraries(runbook_store PUBLIC runbook_postgres)

@@ -14,6 +14,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "engine/base/clock.h"
@@ -53,6 +54,23 @@ struct RunRow {
   std::string lock;                        ///< recipe{ lock = }, empty if none
   std::vector<std::string> child_locks{};  ///< taken by recipes that it has called
   std::string once_for{};                  ///< --once-for, empty if none
+
+  // Set by the store.
+  std::int64_t number = 0;   ///< grows with each run: orders runs created in one millisecond
+  std::string started_by{};  ///< in a shared store: "user@host"; otherwise empty
+  bool is_own = true;        ///< false for a run that another user of a shared store started
+};
+
+/// Selects runs. A member that has its default value selects all.
+struct RunFilter {
+  std::vector<int> states{};  ///< values of RunRow::state
+  std::string id_prefix{};
+  std::string file_name{};  ///< last component of RunRow::recipe: "deploy.lua"
+  bool only_own = false;    ///< see RunRow::is_own
+  bool with_empty = false;  ///< also selects runs without an event
+  std::size_t limit = 0;
+  /// Continues a list after the run with this `created` and `number`.
+  std::optional<std::pair<Timestamp, std::int64_t>> after{};
 };
 
 /// A call that began and has no recorded end, indexed by the resource its intent names.
@@ -103,6 +121,8 @@ struct StateEntry {
 struct InboxMessage {
   std::int64_t id = 0;
   std::string payload;  ///< JSON text
+  /// In a shared store: the sender's authenticated role, then the roles that it is a member of.
+  std::vector<std::string> roles{};
 };
 
 /// What one commit changes. All of it or nothing.
@@ -118,6 +138,9 @@ struct Append {
   std::vector<SignedNonce> nonces;  ///< as keep_nonce() would, in the same commit
   std::vector<StateEntry> state;    ///< project state written by these events
   std::vector<std::string> blobs;   ///< contents to keep, as put_blob() would, in the same commit
+  /// The chain hash after each event that holds an intent. A store that encrypts part of such an
+  /// event keeps the hash, so that a reader without the key can verify the other events.
+  std::vector<std::pair<Sequence, Digest>> intent_hashes{};
 };
 
 /// The right of this process to drive a run, and to append to it. Given back when this goes, also
@@ -134,11 +157,17 @@ class RunLock {
 struct Driver {
   int pid = 0;       ///< as process_text() takes it; 0: nobody drives the run
   std::string name;  ///< what it called itself when it took the lock
+  std::string host{};  ///< set if `pid` is kRemoteProcess
 };
+
+class SharedStore;
 
 class Store {
  public:
   virtual ~Store() = default;
+
+  /// Returns the functions of a store that several machines share; null for a local store.
+  virtual SharedStore* shared() { return nullptr; }
 
   /// Takes the lock of a run, which need not exist yet. `name` tells others who has it. Throws
   /// Error(run_locked), which names who has it already. On any thread.
@@ -150,20 +179,23 @@ class Store {
   virtual void create_run(const RunRow& row) = 0;
   /// Returns the row of a run; nullopt if there is no such run.
   virtual std::optional<RunRow> find_run(std::string_view id) = 0;
-  /// Returns the runs that have an event, the newest first.
-  virtual std::vector<RunRow> list_runs() = 0;
+  /// Returns whether a new run needs another ID. In a shared store, IDs are unique across projects.
+  virtual bool is_id_taken(std::string_view id) { return find_run(id).has_value(); }
+  /// Returns the selected runs, the newest first.
+  virtual std::vector<RunRow> select_runs(const RunFilter& filter) = 0;
+  /// Returns the number of selected runs. `limit` and `after` are ignored.
+  virtual std::size_t count_runs(const RunFilter& filter) = 0;
+  /// Returns all runs that have an event, the newest first.
+  std::vector<RunRow> list_runs() { return select_runs({}); }
   /// Returns the runs of all recipes with this RunRow::once_for, the newest first. Runs without an
   /// event are included. So are pruned runs, which find_run() does not find: they have only id,
   /// recipe, created, updated, state, exit and once_for, and read_events() visits one event for
   /// them: a run.created that has only root, profile, item_limit and mocked.
   virtual std::vector<RunRow> runs_once_for(std::string_view value) = 0;
-  /// Creates the run, or gives its name and locks to the one that exists, and returns nothing. If
-  /// another run keeps it out, returns that one and changes nothing. `keeps_out` is asked about
-  /// each other run, the newest first, also about those without an event; it may read the store.
-  /// All of it is one transaction: of runs that begin at the same moment, each sees those let in
-  /// before.
-  virtual std::optional<RunRow> admit_run(const RunRow& row,
-                                          const std::function<bool(const RunRow&)>& keeps_out) = 0;
+  /// Creates the run, or gives its name and locks to the existing one, and returns true. Returns
+  /// false and changes nothing unless `is_admitted` returns true. That function may read the store,
+  /// and may be called several times; no other run is admitted between its last call and this one.
+  virtual bool admit_run(const RunRow& row, const std::function<bool()>& is_admitted) = 0;
 
   /// Writes all of it or nothing, durably. Throws Error(run_not_found), and Error(journal_conflict)
   /// if the run's last event is not the expected one; without events it does not look at the run.
@@ -173,7 +205,8 @@ class Store {
   virtual void read_events(std::string_view run, Sequence after,
                            const std::function<void(StoredEvent&)>& visit) = 0;
 
-  /// Returns the open calls of all runs whose resource begins so, by run and sequence.
+  /// Returns the open calls whose resource has this prefix, by run and sequence. A shared store
+  /// returns those of all its projects, unless the prefix is empty.
   virtual std::vector<OpenIntent> open_intents(std::string_view resource_prefix) = 0;
 
   /// Adds it, or replaces the one of the same account, nonce, run and call. The intent of that call

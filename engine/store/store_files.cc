@@ -103,9 +103,17 @@ bool has_store_files(const std::filesystem::path& folder) {
                 fmt::format("cannot access {}: {}", folder.string(), hidden.message()),
                 "diagnose the problem with runbook doctor");
   }
-  return std::filesystem::exists(status) ||
-         std::filesystem::directory_iterator(folder / "runs", hidden) !=
-             std::filesystem::directory_iterator();
+  return std::filesystem::exists(status) || has_local_run_directories(folder);
+}
+
+bool has_local_run_directories(const std::filesystem::path& folder) {
+  std::error_code absent;
+  for (const auto& run : std::filesystem::directory_iterator(folder / "runs", absent)) {
+    if (!std::filesystem::exists(run.path() / kSharedMarker, absent)) {
+      return true;
+    }
+  }
+  return false;
 }
 
 void create_store_folder(const std::filesystem::path& folder) {

@@ -6,6 +6,12 @@
 
 namespace runbook {
 
+/// The file that marks a run's directory as the local copy of a run in a shared store.
+inline constexpr const char* kSharedMarker = "shared.json";
+
+/// Returns whether the state folder has the directory of a run that is not in a shared store.
+bool has_local_run_directories(const std::filesystem::path& folder);
+
 /// Returns the path of the database in a state folder.
 std::filesystem::path database_file(const std::filesystem::path& folder);
 

@@ -86,13 +86,15 @@ bool LogFollower::is_wanted(const StepState& step) const {
   return path_.empty() || step.path == path_ || step.path.starts_with(path_ + "/");
 }
 
-/// Earlier attempts are printed to their end before the next one's first line.
+// In a shared store, the end of an attempt's log can arrive after the next attempt has started.
 void LogFollower::print_new(const StepState& step) {
-  Log& log = printed_[step.index];
-  print_rest(step, log);
-  while (log.attempt < step.attempts) {
-    log = {log.attempt + 1, 0};
-    print_rest(step, log);
+  std::vector<Log>& logs = printed_[step.index];
+  const std::size_t first = store_.shared() != nullptr || logs.empty() ? 0 : logs.size() - 1;
+  while (logs.size() < step.attempts) {
+    logs.push_back({static_cast<std::uint32_t>(logs.size() + 1), 0});
+  }
+  for (std::size_t index = first; index < logs.size(); ++index) {
+    print_rest(step, logs[index]);
   }
 }
 

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "engine/journal/run_state.h"
 #include "engine/store/store.h"
@@ -46,7 +47,7 @@ class LogFollower {
   std::string path_;
   TextStream& out_;
   RunState state_;
-  std::map<std::uint32_t, Log> printed_;  ///< by the step's index
+  std::map<std::uint32_t, std::vector<Log>> printed_;  ///< by the step's index, then by attempt
   std::string last_heading_;
   bool begun_ = false;
 };

@@ -22,6 +22,7 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr std::chrono::milliseconds kLookEvery{100};
+constexpr std::chrono::milliseconds kSharedLookEvery{250};
 
 fs::path log_of(const fs::path& logs, const StepState& step, std::uint32_t attempt) {
   return logs / step_log_name(step.index + 1, step.path, attempt);
@@ -133,6 +134,7 @@ int follow(Context& context, const Project& project, Store& store, const LogTarg
   for (;;) {
     // Asked before looking: what the driver wrote before it went is then there to be read.
     const bool driven = store.driver_of(what.row.id).pid != 0;
+    update_logs(store, what.row.id);
     follower.look();
     if (!driven || context.out.failure() != 0) {
       break;
@@ -141,7 +143,7 @@ int follow(Context& context, const Project& project, Store& store, const LogTarg
       context.err.write(fmt::format("{} has not started yet\n", what.step));
       said = true;
     }
-    std::this_thread::sleep_for(kLookEvery);
+    std::this_thread::sleep_for(store.shared() != nullptr ? kSharedLookEvery : kLookEvery);
   }
   if (!what.step.empty() && !follower.has_begun()) {
     get_step(follower.state(), what.step);
@@ -152,7 +154,7 @@ int follow(Context& context, const Project& project, Store& store, const LogTarg
 int logs(Context& context) {
   const Arguments& arguments = context.arguments;
   const Project project = existing_project(arguments);
-  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_only);
   LogTarget what = meant(arguments, project, *store);
   const RunState state = read_run_state(*store, what.row.id);
   const fs::path folder = run_folder(project, what.row.id) / "logs";
@@ -167,6 +169,7 @@ int logs(Context& context) {
     }
     return follow(context, project, *store, what);
   }
+  update_logs(*store, what.row.id);
   std::vector<const StepState*> steps;
   if (what.step.empty()) {
     for (const StepState& step : state.steps) {

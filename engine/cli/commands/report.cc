@@ -70,7 +70,7 @@ int write_run_report(Context& context) {
                 "remove --attachments, or use --format html");
   }
   const Project project = existing_project(arguments);
-  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_only);
   const RunRow row =
       choose_run_or_recipe(*store, project, arguments.has("run") ? arguments.text("run") : "");
   const std::string file = report_destination(context, row.id, markdown);
@@ -82,6 +82,7 @@ int write_run_report(Context& context) {
   ReportMask mask(context.out);
   ReportOptions options;
   if (!arguments.has("no-logs")) {
+    update_logs(*store, row.id);
     options.logs = run_folder(project, row.id) / "logs";
   }
   options.embed_attachments = arguments.has("attachments");

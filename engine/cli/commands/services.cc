@@ -28,8 +28,8 @@ int stop_service(Context& context) {
                 "runbook services stop RUN NAME");
   }
   const Project project = existing_project(arguments);
-  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
-  const std::string run = choose_run_or_recipe(*store, project, arguments.text("of")).id;
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_only);
+  const std::string run = choose_run_to_change(*store, project, arguments.text("of")).id;
   const std::string name = arguments.text("service");
   Loop loop(context.clock);
   Services services(loop, run_folder(project, run), run);
@@ -55,7 +55,7 @@ int services(Context& context) {
                 "to stop a service: runbook services stop RUN NAME");
   }
   const Project project = existing_project(arguments);
-  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_only);
   const RunRow row =
       choose_run_or_recipe(*store, project, arguments.has("run") ? arguments.text("run") : "");
   const RunState state = read_run_state(*store, row.id);

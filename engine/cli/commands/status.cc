@@ -16,7 +16,7 @@ int status(Context& context) {
   const Arguments& arguments = context.arguments;
   const OutputFormat format = output_format(arguments, false);
   const Project project = existing_project(arguments);
-  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_only);
   const RunRow row =
       choose_run_or_recipe(*store, project, arguments.has("run") ? arguments.text("run") : "");
   const RunState state = read_run_state(*store, row.id);

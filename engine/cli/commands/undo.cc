@@ -56,8 +56,8 @@ int undo_notifying(Context& context, Notifier& notifier) {
   const Arguments& arguments = context.arguments;
   const Project project = existing_project(arguments);
   RunOptions options = session_options(arguments, project);
-  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_write);
-  const RunRow row = choose_run_or_recipe(*store, project, arguments.text("run"));
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_write);
+  const RunRow row = choose_run_to_change(*store, project, arguments.text("run"));
   check_mocks(*store, row.id, arguments.has("mocks"), "undo");
   refuse_driven(*store, row.id);
   const RunState state = read_run_state(*store, row.id);

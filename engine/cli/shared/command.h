@@ -68,9 +68,9 @@ struct Command {
 
 // Parameters that several commands share.
 inline constexpr CommandParameter kStateParameter{
-    "--state", "DIR",
-    "state directory (default: $RUNBOOK_STATE, or the nearest .runbook in or above the current "
-    "directory)",
+    "--state", "DIR|URL",
+    "state directory or postgres:// URL (default: $RUNBOOK_STATE, state: in runbook.yaml, or the "
+    "nearest .runbook in or above the current directory)",
     CommandParameter::Count::optional};
 inline constexpr CommandParameter kOutputParameter{
     "-o,--output", "FORMAT", "output format: plain or json", CommandParameter::Count::optional,

@@ -105,6 +105,9 @@ std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> o
       {"--retry-failed", "", "retry the items whose failure a loop has tolerated (max_failures)",
        optional},
       {"--accept-new", "", "treat steps that appear to be renamed as new steps", optional},
+      {"--host-gone", "",
+       "in a shared store: confirm that the host that lost its lease runs no command of this run",
+       optional},
       {"--accept-files", "",
        "in another working directory, continue although files that earlier steps left are "
        "different",
@@ -130,7 +133,7 @@ std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> ow
   own = with_session_parameters(
       std::move(own),
       {"-p,--param", "-P,--params-file", "--profile", "--state", "-o,--output", "--color",
-       "--no-input", "--timeout", "--paths", "--add-mask", "--mocks", "--accept-files"});
+       "--no-input", "--timeout", "--paths", "--add-mask", "--mocks", "--accept-files", "--host-gone"});
   own.push_back(kMayChangeParameter);
   return own;
 }
@@ -180,6 +183,7 @@ RunOptions session_options(const Arguments& arguments, const Project& project) {
   options.retry_failed = arguments.has("retry-failed");
   options.accept_new = arguments.has("accept-new");
   options.accept_files = arguments.has("accept-files");
+  options.host_gone = arguments.has("host-gone");
   options.accept_changes = arguments.has("accept-changes");
   options.may_change = arguments.all("may-change");
   options.cancel_on_failure = arguments.has("cancel-on-failure");

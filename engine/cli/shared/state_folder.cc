@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "engine/recipe/project_store.h"
 #include "engine/base/error.h"
 #include "engine/cli/shared/commands.h"
 #include "engine/step/step_log.h"
@@ -32,7 +33,7 @@ Project project_of(const Arguments& arguments) {
 
 Project existing_project(const Arguments& arguments) {
   Project project = project_of(arguments);
-  if (has_store(project.state)) {
+  if (has_store(project)) {
     return project;
   }
   std::error_code absent;
@@ -51,6 +52,12 @@ fs::path run_folder(const Project& project, std::string_view run) {
   return project.state / "runs" / run;
 }
 
+void update_logs(Store& store, const std::string& run) {
+  if (SharedStore* shared = store.shared()) {
+    shared->fetch_logs(run);
+  }
+}
+
 bool takes_state(const Command& command) {
   return std::ranges::any_of(command.parameters, [](const CommandParameter& parameter) {
     return parameter.name == kStateParameter.name;
@@ -59,8 +66,11 @@ bool takes_state(const Command& command) {
 
 StateOption state_option_for(const Arguments& arguments) {
   const Project project = project_of(arguments);
+  if (project.shared && !arguments.has("state")) {
+    return {};
+  }
   const Project found = find_project(fs::current_path(), "", "");
-  if (project.state == found.state) {
+  if (!project.shared && !found.shared && project.state == found.state) {
     return {};
   }
   std::vector<std::string_view> commands;
@@ -69,7 +79,7 @@ StateOption state_option_for(const Arguments& arguments) {
       commands.push_back(command.name);
     }
   }
-  return {shortened(project.state).string(), std::move(commands)};
+  return {project.shared ? project.shared->url : shortened(project.state).string(), std::move(commands)};
 }
 
 LogFile log_files(const Project& project) {

@@ -24,6 +24,8 @@ StateOption state_option_for(const Arguments& arguments);
 
 /// Returns the folder of a run, which may not exist yet: its logs, secrets and files.
 std::filesystem::path run_folder(const Project& project, std::string_view run);
+/// Downloads the run's new log output into its folder, if the store is shared.
+void update_logs(Store& store, const std::string& run);
 /// Returns a function that says where the log of a step is, relative to the current folder if it
 /// lies below it.
 LogFile log_files(const Project& project);

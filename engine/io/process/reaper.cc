@@ -1,5 +1,6 @@
 // The engine's side; the other one is in reaper_process.cc.
 
+#include "engine/base/shared_lease.h"
 #include "engine/io/process/reaper.h"
 
 #include <errno.h>
@@ -87,8 +88,18 @@ void Reaper::mask(std::string_view name, std::string_view value) {
 }
 
 int Reaper::socket() {
+  if (lease_ && lease_->is_overdue()) {
+    refuse(Code::lease_lost, "the command was not started, because the lease on the run has expired");
+  }
   if (!socket_.valid()) {
-    socket_ = start();
+    FileDescriptor started = start();
+    if (lease_) {
+      if (!send_message(started.get(), {.kind = ReaperMessage::Kind::lease}, lease_->descriptor())) {
+        fail("the lease could not be sent to the process");
+      }
+      lease_->add_reaper();
+    }
+    socket_ = std::move(started);
   }
   return socket_.get();
 }

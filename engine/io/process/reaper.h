@@ -8,6 +8,7 @@
 #include <chrono>
 #include <filesystem>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -17,6 +18,8 @@
 #include "engine/io/loop.h"
 
 namespace runbook {
+
+class SharedLease;
 
 class Reaper {
  public:
@@ -33,6 +36,10 @@ class Reaper {
   /// Masks a secret in what it writes into logs, unless it is shorter than kShortestSecret. Throws
   /// Error(spawn_failed) if the reaper was started and cannot be told.
   void mask(std::string_view name, std::string_view value);
+
+  /// Makes the reaper end all commands when the lease is overdue, and keep the lease if the engine
+  /// dies. `lease` may be null. REQUIRES: socket() was not called.
+  void guard(std::shared_ptr<SharedLease> lease) { lease_ = std::move(lease); }
 
   /// Returns the socket on which commands are announced (watched_command.h). The first call starts
   /// the reaper, and throws Error(spawn_failed) if it cannot.
@@ -60,6 +67,7 @@ class Reaper {
   std::filesystem::path program_;
   std::chrono::milliseconds grace_;
   std::vector<std::pair<std::string, std::string>> secrets_;
+  std::shared_ptr<SharedLease> lease_;
   FileDescriptor socket_;
 };
 

@@ -7,6 +7,7 @@
 #include <fmt/core.h>
 #include <signal.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -38,12 +39,12 @@ constexpr milliseconds kRarestLook{10'000};
 
 class ReaperProcess {
  public:
-  ReaperProcess(std::string run_id, milliseconds grace)
-      : run_id_(std::move(run_id)), grace_(grace) {}
+  ReaperProcess(std::string run_id, milliseconds grace, AdoptLease adopt)
+      : run_id_(std::move(run_id)), grace_(grace), lease_(std::move(adopt)) {}
 
   /// False if somebody else holds the lock. Throws Error(file_unwritable).
   bool begin(const std::string& lock_path);
-  /// Until the engine is gone.
+  /// Returns when the engine is gone, or its lease is overdue.
   void watch(int socket);
   /// Ends what it has left, and says so in the lock's file.
   void end_commands();
@@ -62,6 +63,7 @@ class ReaperProcess {
 
   std::string run_id_;
   milliseconds grace_;
+  LeaseWatch lease_;
   ChildrenRecord record_;
   std::vector<WatchedCommand> commands_;
   std::map<int, std::vector<FileDescriptor>> pipes_;  // by group
@@ -83,6 +85,7 @@ bool ReaperProcess::begin(const std::string& lock_path) {
 }
 
 void ReaperProcess::record() {
+  lease_.request_grace(commands_);
   record_.write(fmt::format("watching the processes of run {}: pid {}", run_id_, getpid()),
                 commands_);
 }
@@ -93,6 +96,9 @@ void ReaperProcess::watch(int socket) {
   auto next_look = clock.steady() + interval;
   for (bool is_over = false; !is_over;) {
     const auto begun = clock.steady();
+    if (lease_.is_overdue()) {
+      shutdown(socket, SHUT_RD);  // no further command can be announced, and so none can start
+    }
     bool has_news = false;
     while (std::optional<ReaperMessage> message = receive_message(socket, is_over)) {
       hear(std::move(*message));
@@ -106,7 +112,7 @@ void ReaperProcess::watch(int socket) {
       interval = kFirstLook;
       next_look = std::min(next_look, clock.steady() + interval);
     } else if (!is_over) {
-      words_.read_for(commands_.empty() ? kRarestLook : interval, socket);
+      words_.read_for(lease_.limit_pause(commands_.empty() ? kRarestLook : interval), socket);
     }
     if (!commands_.empty() && clock.steady() >= next_look) {
       note_descendants(commands_, run_id_);
@@ -150,6 +156,9 @@ void ReaperProcess::hear(ReaperMessage message) {
         command->had = static_cast<StopLevel>(message.head.detail);
         command->signalled = ticks_since_boot();
       }
+      break;
+    case Kind::lease:
+      lease_.begin(std::move(message.sent.at(0)));
       break;
     case Kind::secret:
       if (!message.sent.empty()) {
@@ -252,6 +261,10 @@ void ReaperProcess::end_commands() {
         log_descendants(survivors);
       }
       find_pipes(survivors.found(), survivors.commands());
+      lease_.keep();
+      if (lease_.must_kill()) {
+        survivors.kill_all();
+      }
       survivors.end();
       if (std::string text = survivors.description("the previous session"); text != told) {
         told = std::move(text);
@@ -264,6 +277,7 @@ void ReaperProcess::end_commands() {
   words_.read_for(milliseconds{0});  // all that is in the pipes, and their ends
   words_.read_for(milliseconds{0});
   record_.close();
+  lease_.finish();
 }
 
 void prepare_process() {
@@ -289,7 +303,7 @@ void answer(const std::string& line) {
 
 }  // namespace
 
-int reaper_main(const std::vector<std::string>& arguments) {
+int reaper_main(const std::vector<std::string>& arguments, AdoptLease adopt) {
   long grace = 0;
   if (arguments.size() == 3) {
     std::from_chars(arguments[2].data(), arguments[2].data() + arguments[2].size(), grace);
@@ -298,7 +312,7 @@ int reaper_main(const std::vector<std::string>& arguments) {
     return 2;
   }
   prepare_process();
-  ReaperProcess reaper(arguments[1], milliseconds(grace));
+  ReaperProcess reaper(arguments[1], milliseconds(grace), std::move(adopt));
   try {
     if (!reaper.begin(arguments[0])) {
       answer(fmt::format("{} is held by {}\n", arguments[0],

@@ -282,6 +282,12 @@ bool Survivors::look() {
   return !found_.empty();
 }
 
+void Survivors::kill_all() {
+  for (const Survivor& survivor : found_) {
+    signal(survivor.command, StopLevel::kill);
+  }
+}
+
 void Survivors::end() {
   std::set<std::size_t> alive;
   for (const Survivor& survivor : found_) {

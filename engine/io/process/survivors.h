@@ -47,6 +47,8 @@ class Survivors {
   bool look();
   /// Sends those that look() has found the signals that are due.
   void end();
+  /// Sends SIGKILL to those that look() has found, whatever grace period is left.
+  void kill_all();
   const std::vector<Survivor>& found() const { return found_; }
   const std::vector<WatchedCommand>& commands() const { return commands_; }
   /// Returns what is waited for, for people: "ends processes of the previous session: pids 4133

@@ -43,7 +43,7 @@ struct WatchedCommand {
 };
 
 struct ReaperMessage {
-  enum class Kind : int { started, ended, released, signalled, secret };
+  enum class Kind : int { started, ended, released, signalled, secret, lease };
   struct Head {
     Kind kind = Kind::started;
     int group = 0;
@@ -52,7 +52,7 @@ struct ReaperMessage {
   Head head;
   std::string text;                  ///< started: the command
   std::vector<FileDescriptor> sent;  ///< started: its pipes' read ends; secret: the name, a zero
-                                     ///< byte and the value in a file of memory
+                                     ///< byte and the value in a file of memory; lease: a SharedLease
 };
 
 /// Sends a message without text, with a descriptor unless it is -1. Returns false if that fails.

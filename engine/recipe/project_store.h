@@ -1,0 +1,42 @@
+#pragma once
+// Selects a project's store from --state, the environment and runbook.yaml, in that order.
+
+#include <chrono>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "engine/store/shared_store.h"
+
+namespace runbook {
+
+/// Returns whether the value of --state or RUNBOOK_STATE is a URL rather than a directory.
+bool is_state_url(std::string_view state);
+/// Returns whether the runbook.yaml in this directory mentions a database. Does not parse it.
+bool mentions_database(const std::filesystem::path& root);
+
+/// Returns the settings for the database at `url`, or for the one in runbook.yaml if `url` is
+/// empty; null if there is none. The project may be empty. Throws Error(usage |
+/// configuration_invalid), which never quotes the URL.
+std::shared_ptr<const SharedStoreSettings> shared_store_settings(const std::filesystem::path& root,
+                                                                 const std::string& url);
+
+/// Returns the URL of the store that find_project() selects; empty if that store is local.
+std::string database_url(const std::filesystem::path& start, const std::string& state_option,
+                         const std::string& state_environment);
+
+// The rules for settings. Each text continues a sentence that starts with the setting's name.
+
+/// Returns an empty string for a valid URL.
+std::string database_url_problem(std::string_view url);
+inline constexpr const char* kProjectNameRule =
+    "must have 1 to 100 letters, digits, _, -, . and /, and start with a letter or digit";
+bool is_project_name(std::string_view name);
+inline constexpr const char* kLeaseTimeRule = "must be a duration from 500ms to 1d, such as 30s or 2m";
+std::optional<std::chrono::milliseconds> parse_lease_time(std::string_view text);
+/// Returns the member "duration", "outage" or "grace".
+std::chrono::milliseconds& lease_time(LeaseTimes& times, std::string_view name);
+
+}  // namespace runbook

@@ -1,0 +1,102 @@
+#include "engine/session/takeover.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <utility>
+
+#include "engine/base/command_text.h"
+#include "engine/base/duration.h"
+#include "engine/base/error.h"
+#include "engine/journal/lost_work.h"
+#include "engine/store/shared_store.h"
+
+namespace runbook {
+namespace {
+
+constexpr std::chrono::milliseconds kLostSessionPoll{500};
+
+/// Forgets the lost sessions that cannot act any more, and returns the others.
+std::vector<LostSession> remaining_sessions(Store& store, const std::string& run,
+                                            const RunOptions& options) {
+  std::vector<LostSession> remaining;
+  for (LostSession& lost : store.shared()->lost_sessions(run)) {
+    // The commands of this directory have been waited for. This host is awake, so its reaper works.
+    const bool is_over = lost.place == LostSession::Place::this_directory || options.host_gone ||
+                         (lost.place == LostSession::Place::this_host && lost.remaining.count() == 0);
+    if (is_over || steps_under_way(store, run, lost).empty()) {
+      store.shared()->forget_lost_session(run, lost.token);
+    } else {
+      remaining.push_back(std::move(lost));
+    }
+  }
+  return remaining;
+}
+
+std::string takeover_notice(const EngineParts& parts, const RunOptions& options,
+                            const LostSession& lost) {
+  const char* command = options.purpose == Purpose::run      ? "resume"
+                        : options.purpose == Purpose::cancel ? "cancel"
+                                                             : "undo";
+  return fmt::format(
+      "waiting {} for the commands of the previous session on {} to end: its lease expired while a "
+      "step was running. If you know that they have ended, press Ctrl-C and run: {}",
+      format_duration(std::chrono::ceil<std::chrono::seconds>(lost.remaining)), lost.host,
+      command_text(command, {parts.run_id}, "--host-gone"));
+}
+
+}  // namespace
+
+std::vector<std::string> fetch_run_directory(Store& store, const RunOptions& options,
+                                             const std::string& run) {
+  SharedStore* shared = store.shared();
+  if (shared == nullptr) {
+    return {};
+  }
+  shared->fetch_logs(run);
+  if (options.force) {
+    return {};  // a run can be ended without its key
+  }
+  const std::vector<std::string> missing = shared->fetch_files(run);
+  if (missing.empty()) {
+    return {};
+  }
+  const std::string problem = fmt::format(
+      "these files in the directory of run {} were too large or unreadable, and stayed on the host "
+      "that wrote them: {}",
+      run, fmt::join(missing, ", "));
+  if (options.accept_files || options.purpose == Purpose::cancel) {
+    return {"warning: " + problem};
+  }
+  refuse(Code::files_differ, problem,
+         fmt::format("continue in the directory of the last session, which {} names\n"
+                     "or continue without them: {}",
+                     command_text("status", {run}),
+                     command_text(options.purpose == Purpose::undo ? "undo" : "resume", {run},
+                                  "--accept-files")));
+}
+
+Task<void> wait_for_lost_sessions(EngineParts& parts, const RunOptions& options) {
+  if (parts.journal.shared_store() == nullptr || options.force) {
+    co_return;
+  }
+  std::vector<LostSession>& sessions = parts.session.lost_sessions;
+  std::function<void(Store&)> read = [&](Store& store) {
+    sessions = remaining_sessions(store, parts.run_id, options);
+  };
+  for (bool has_waited = false;; has_waited = true) {
+    co_await parts.journal.on_store(read);
+    const auto latest = std::ranges::max_element(sessions, {}, &LostSession::remaining);
+    if (latest == sessions.end() || latest->remaining.count() == 0) {
+      co_return;
+    }
+    if (!has_waited) {
+      parts.session.notice(takeover_notice(parts, options, *latest));
+    }
+    co_await parts.loop.sleep(std::min(latest->remaining, kLostSessionPoll), parts.session.root.cancel);
+  }
+}
+
+}  // namespace runbook

@@ -1,0 +1,242 @@
+#include "engine/store/postgres/connection.h"
+
+#include <fmt/core.h>
+#include <poll.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <sstream>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "engine/base/duration.h"
+#include "engine/base/error.h"
+#include "engine/base/id.h"
+#include "engine/base/log.h"
+#include "engine/store/postgres/libpq.h"
+
+namespace runbook::postgres {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::steady_clock;
+
+constexpr milliseconds kDefaultRetryTime{60'000};
+constexpr milliseconds kFirstRetryPause{20};
+constexpr milliseconds kLongestRetryPause{1'000};
+constexpr int kPollMilliseconds = 100;
+constexpr std::size_t kBytesPerMillisecond = 1'000;  // the server needs time for a large statement
+
+/// libpq's messages have several lines, indented with tabs.
+std::string single_line(const char* text) {
+  std::istringstream words(text == nullptr ? "" : text);
+  std::string line;
+  for (std::string word; words >> word;) {
+    line += line.empty() ? word : " " + word;
+  }
+  return line;
+}
+
+Failure failure_of(const PGresult* result) {
+  const char* primary = libpq().PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
+  return {.state = single_line(libpq().PQresultErrorField(result, PG_DIAG_SQLSTATE)),
+          .message = single_line(primary != nullptr ? primary : libpq().PQresultErrorMessage(result)),
+          .hint = single_line(libpq().PQresultErrorField(result, PG_DIAG_MESSAGE_HINT))};
+}
+
+Error error_of(const Failure& failure, const std::string& url) {
+  const std::string& state = failure.state;
+  if (state.starts_with('R')) {
+    const Code code = Error::from_json({{"code", "RB" + state.substr(1)}, {"message", ""}}).code;
+    return {code, failure.message, failure.hint};
+  }
+  if (is_transient(failure)) {
+    return {Code::store_unreachable, fmt::format("cannot reach {}: {}", url, failure.message)};
+  }
+  const Json detail{{"sqlstate", state}};
+  if (state == "3F000" || state == "42P01" || state == "42883") {
+    return {Code::store_not_initialized,
+            fmt::format("{} is not set up for runbook: {}", url, failure.message), "", detail};
+  }
+  if (state == "42501") {
+    return {Code::store_not_initialized,
+            fmt::format("your role may not use {}: {}", url, failure.message),
+            "ask the owner of the database to add your role to the group role that runbook store "
+            "init has set up; by default: GRANT runbook TO YOUR_ROLE",
+            detail};
+  }
+  return {state.starts_with("53") ? Code::journal_unwritable
+                                                      : Code::store_unreadable,
+          fmt::format("{} rejected a statement: {} (SQLSTATE {})", url, failure.message, state),
+          "check the database with runbook doctor, then repeat the command", detail};
+}
+
+void log_server_notice(void* /*context*/, const char* message) {
+  log_debug("database: " + single_line(message));
+}
+
+}  // namespace
+
+// 08: connection; 57: shutdown, start-up or a statement timeout; 40: deadlock or serialization;
+// 53300: no free slot; 55P03: a lock timeout; 25006: the server has become a standby.
+bool is_transient(const Failure& failure) {
+  const std::string& state = failure.state;
+  return state.empty() || state.starts_with("08") || state.starts_with("57") ||
+         state.starts_with("40") || state == "53300" || state == "55P03" || state == "25006";
+}
+
+/// One established connection. Its functions throw Failure.
+struct Connection::Socket {
+  Socket(const std::string& url, milliseconds limit);
+
+  [[noreturn]] void fail() const {
+    throw Failure{.state = "", .message = single_line(libpq().PQerrorMessage(handle.get()))};
+  }
+  void wait(short events, milliseconds limit, const std::function<bool()>& is_abandoned) const;
+  /// Sends the queued statement, and returns its last result.
+  Result finish(milliseconds limit, const std::function<bool()>& is_abandoned) const;
+
+  std::unique_ptr<PGconn, void (*)(PGconn*)> handle{nullptr, libpq().PQfinish};
+};
+
+Connection::Socket::Socket(const std::string& url, milliseconds limit) {
+  // An empty value is ignored, and the URL overrides the keywords before it.
+  const std::string seconds =
+      std::getenv("PGCONNECT_TIMEOUT") != nullptr
+          ? ""
+          : std::to_string(std::clamp<std::int64_t>(limit.count() / 1'000, 2, 10));
+  const std::array<const char*, 5> keywords{"connect_timeout", "fallback_application_name", "dbname",
+                                            "client_encoding", nullptr};
+  const std::array<const char*, 5> values{seconds.c_str(), "runbook", url.c_str(), "UTF8", nullptr};
+  handle.reset(libpq().PQconnectdbParams(keywords.data(), values.data(), 1));
+  if (libpq().PQstatus(handle.get()) != CONNECTION_OK ||
+      libpq().PQsetnonblocking(handle.get(), 1) != 0) {
+    fail();
+  }
+  libpq().PQsetNoticeProcessor(handle.get(), log_server_notice, nullptr);
+}
+
+void Connection::Socket::wait(short events, milliseconds limit,
+                              const std::function<bool()>& is_abandoned) const {
+  const auto start = steady_clock::now();
+  pollfd socket{.fd = libpq().PQsocket(handle.get()), .events = events, .revents = 0};
+  while (socket.fd >= 0 && poll(&socket, 1, kPollMilliseconds) <= 0) {
+    const auto waited = std::chrono::duration_cast<milliseconds>(steady_clock::now() - start);
+    if (waited >= limit || (is_abandoned && is_abandoned())) {
+      throw Failure{.state = "", .message = "no response for " + format_duration(waited)};
+    }
+  }
+  if (libpq().PQconsumeInput(handle.get()) == 0) {
+    fail();
+  }
+}
+
+Result Connection::Socket::finish(milliseconds limit,
+                                  const std::function<bool()>& is_abandoned) const {
+  while (const int unsent = libpq().PQflush(handle.get())) {
+    if (unsent < 0) {
+      fail();
+    }
+    wait(POLLIN | POLLOUT, limit, is_abandoned);
+  }
+  // A result can arrive before the commit, so the statement counts only after the last one.
+  Result last;
+  std::optional<Failure> failure;
+  for (;;) {
+    while (libpq().PQisBusy(handle.get()) != 0) {
+      wait(POLLIN, limit, is_abandoned);
+    }
+    PGresult* result = libpq().PQgetResult(handle.get());
+    if (result == nullptr) {
+      break;
+    }
+    last = Result(result);
+    if (!failure && libpq().PQresultStatus(result) == PGRES_FATAL_ERROR) {
+      failure = failure_of(result);
+    }
+  }
+  if (failure) {
+    throw *failure;
+  }
+  return last;
+}
+
+Connection::Connection(std::string url) : url_(std::move(url)) {}
+Connection::~Connection() = default;
+
+Result Connection::execute(const char* sql, const Arguments& arguments) {
+  std::vector<Oid> types;
+  std::vector<const char*> values;
+  std::vector<int> lengths;
+  std::size_t size = 0;
+  for (const Arguments::Value& value : arguments.values()) {
+    types.push_back(value.type);
+    values.push_back(value.bytes ? value.bytes->data() : nullptr);
+    lengths.push_back(value.bytes ? static_cast<int>(value.bytes->size()) : 0);
+    size += static_cast<std::size_t>(lengths.back());
+  }
+  const std::vector<int> binary(types.size(), 1);
+  return with_retries([&] {
+    if (libpq().PQsendQueryParams(socket_->handle.get(), sql, static_cast<int>(types.size()),
+                                  types.data(), values.data(), lengths.data(), binary.data(),
+                                  1) == 0) {
+      socket_->fail();
+    }
+    return socket_->finish(timeout + milliseconds(size / kBytesPerMillisecond), is_abandoned);
+  });
+}
+
+void Connection::execute_script(const std::string& sql) {
+  with_retries([&] {
+    if (libpq().PQsendQuery(socket_->handle.get(), sql.c_str()) == 0) {
+      socket_->fail();
+    }
+    return socket_->finish(timeout, is_abandoned);
+  });
+}
+
+Result Connection::with_retries(const std::function<Result()>& attempt) {
+  const std::lock_guard lock(mutex_);
+  const auto start = steady_clock::now();
+  has_retried_ = false;
+  for (milliseconds pause = kFirstRetryPause;; pause = std::min(pause * 2, kLongestRetryPause)) {
+    try {
+      if (!socket_) {
+        socket_ = std::make_unique<Socket>(url_, timeout);
+        has_connected_ = true;
+      }
+      return attempt();
+    } catch (const Failure& failure) {
+      if (!is_transient(failure)) {
+        throw error_of(failure, url_);
+      }
+      if (!failure.state.starts_with("40")) {
+        socket_.reset();
+      }
+      log_debug("database: " + failure.message);
+      if (!may_retry(failure,
+                     std::chrono::duration_cast<milliseconds>(steady_clock::now() - start))) {
+        throw error_of(failure, url_);
+      }
+    }
+    has_retried_ = true;
+    std::this_thread::sleep_for(pause * (1 + random_unit()) / 2);
+  }
+}
+
+bool Connection::may_retry(const Failure& failure, milliseconds elapsed) const {
+  const std::optional<bool> decision = should_retry ? should_retry(failure, elapsed) : std::nullopt;
+  return decision.value_or(has_connected_ && elapsed < kDefaultRetryTime);
+}
+
+bool Connection::is_encrypted() const {
+  return libpq().PQsslInUse(socket_->handle.get()) != 0;
+}
+
+std::string Connection::host() const {
+  return libpq().PQhost(socket_->handle.get());
+}
+
+}  // namespace runbook::postgres

@@ -1,0 +1,78 @@
+#pragma once
+// A project in a database: the connection, the caller's identity and keys, and the ownership of
+// runs. The tables that Store describes are in postgres_store.cc and shared_tables.cc.
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/store/postgres/changes.h"
+#include "engine/store/postgres/connection.h"
+#include "engine/store/postgres/run_lease.h"
+#include "engine/store/shared_store.h"
+
+namespace runbook::postgres {
+
+/// Returns whether the text can be sent as an ID. No run has any other ID.
+bool is_plain_id(std::string_view text);
+
+/// The lease that guards a write. The token is 0 if this process holds none.
+struct Fence {
+  std::string run;
+  std::uint64_t token = 0;
+};
+
+class OpenProject final : public SharedStore {
+ public:
+  /// Throws as open_shared_store() does.
+  OpenProject(SharedStoreSettings settings, std::filesystem::path state_folder, OpenMode mode);
+  ~OpenProject() override;
+
+  std::int64_t id() const { return id_; }
+  /// Throws Error(lease_lost) if this process has lost a lease, so that the session stops.
+  Connection& connection();
+  /// Returns null unless this process has the run's lock.
+  std::shared_ptr<RunLease> held_lease(const std::string& run) const;
+  /// Returns the lease of `run` if this process has it, or else the lease that it took last.
+  /// Throws Error(journal_unwritable) if the store is open for reading.
+  Fence fence(const std::string& run = {}) const;
+  /// Commits changes that have no events.
+  void write(const Fence& fence, const Changes& changes);
+
+  std::unique_ptr<RunLock> lock_run(const std::string& run, const std::string& name);
+  Driver driver_of(const std::string& run);
+
+  const std::vector<std::string>& roles() const override { return roles_; }
+  const StateKeys& keys() const override { return keys_; }
+  void fetch_logs(const std::string& run) override;
+  std::vector<std::string> fetch_files(const std::string& run) override;
+  bool is_lease_valid(const std::string& run) const override;
+  void wait_for_lease(const std::string& run) override;
+  std::shared_ptr<SharedLease> lease_of(const std::string& run) const override;
+  std::vector<LostSession> lost_sessions(const std::string& run) override;
+  void forget_lost_session(const std::string& run, std::uint64_t token) override;
+
+ private:
+  std::filesystem::path folder_of(const std::string& run) const;
+  std::shared_ptr<RunLease> newest_lease() const;
+  std::shared_ptr<RunLease> take_lease(const std::string& run, const std::string& name);
+
+  const SharedStoreSettings settings_;
+  const std::filesystem::path state_folder_;
+  const OpenMode mode_;
+  const StateKeys keys_ = StateKeys::from_environment();
+  const std::shared_ptr<Connection> connection_;
+  std::int64_t id_ = 0;
+  std::vector<std::string> roles_;
+  std::map<std::string, std::int64_t> fetched_logs_;  ///< the last part, by run
+
+  mutable std::mutex mutex_;
+  std::vector<std::weak_ptr<RunLease>> leases_;  ///< the oldest first
+};
+
+}  // namespace runbook::postgres

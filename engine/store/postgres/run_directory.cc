@@ -1,0 +1,70 @@
+#include "engine/store/postgres/run_directory.h"
+
+#include <fcntl.h>
+#include <fmt/core.h>
+#include <sys/stat.h>
+
+#include <system_error>
+
+#include "engine/base/file.h"
+#include "engine/base/hash.h"
+#include "engine/base/id.h"
+#include "engine/base/identity.h"
+#include "engine/base/json.h"
+#include "engine/store/store_files.h"
+
+namespace runbook::postgres {
+namespace {
+
+/// Returns an empty object if the marker is missing or damaged.
+Json read_marker(const std::filesystem::path& folder) {
+  std::error_code absent;
+  if (!std::filesystem::exists(folder / kSharedMarker, absent)) {
+    return Json::object();
+  }
+  Json marker = Json::parse(read_file(folder / kSharedMarker), nullptr, false);
+  return string_field(marker, "seed").empty() ? Json::object() : marker;
+}
+
+}  // namespace
+
+void mark_shared_directory(const std::filesystem::path& folder) {
+  if (!read_marker(folder).empty()) {
+    return;
+  }
+  create_store_folder(folder.parent_path().parent_path());
+  make_private_directory(folder);
+  const std::string marker = dump_json({{"seed", new_uuid()}});
+  if (!write_new_file(folder / kSharedMarker, marker) && read_marker(folder).empty()) {
+    write_file_atomically(folder / kSharedMarker, marker);
+  }
+}
+
+std::string run_directory_id(const std::filesystem::path& folder) {
+  const Json marker = read_marker(folder);
+  struct statx status = {};
+  if (marker.empty() || statx(AT_FDCWD, folder.c_str(), 0, STATX_INO | STATX_BTIME, &status) != 0) {
+    return {};
+  }
+  return to_hex(sha256(fmt::format("{} {} {} {}.{}", string_field(marker, "seed"), host_name(),
+                                   status.stx_ino, status.stx_btime.tv_sec,
+                                   status.stx_btime.tv_nsec)));
+}
+
+std::uint64_t current_token(const std::filesystem::path& folder) {
+  const Json marker = read_marker(folder);
+  const Json token = marker.value("token", Json());
+  if (!token.is_number_unsigned() || string_field(marker, "directory") != run_directory_id(folder)) {
+    return 0;
+  }
+  return token.get<std::uint64_t>();
+}
+
+void set_current_token(const std::filesystem::path& folder, std::uint64_t token) {
+  Json marker = read_marker(folder);
+  marker["directory"] = run_directory_id(folder);
+  marker["token"] = token;
+  write_file_atomically(folder / kSharedMarker, dump_json(marker));
+}
+
+}  // namespace runbook::postgres

@@ -1,0 +1,293 @@
+#include "engine/store/postgres/run_lease.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <csignal>
+#include <utility>
+
+#include "engine/base/command_text.h"
+#include "engine/base/duration.h"
+#include "engine/base/hash.h"
+#include "engine/base/json.h"
+#include "engine/store/lock_holder.h"
+#include "engine/store/postgres/run_directory.h"
+
+namespace runbook {
+namespace postgres {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr int kRenewalsPerLease = 6;
+constexpr milliseconds kLogInterval{250};
+constexpr int kRestPerLogScan = 20;  // a run with many logs is scanned less often
+constexpr milliseconds kValidityPoll{20};
+constexpr milliseconds kClosingTime{3'000};  // of retries, when the lease is released
+
+}  // namespace
+
+// Paths need not be valid UTF-8.
+std::string LeaseGrant::to_text() const {
+  return dump_json(Json::array({to_hex(url), project, run, token, to_hex(folder.string()),
+                                times.duration.count(), times.outage.count(), times.grace.count()}));
+}
+
+LeaseGrant LeaseGrant::from_text(const std::string& text) {
+  const Json values = parse_json(text, "the lease");
+  const auto time = [&values](std::size_t index) {
+    return milliseconds(values.at(index).get<std::int64_t>());
+  };
+  return {.url = from_hex(values.at(0).get<std::string>()),
+          .project = values.at(1).get<std::int64_t>(),
+          .run = values.at(2).get<std::string>(),
+          .token = values.at(3).get<std::uint64_t>(),
+          .folder = from_hex(values.at(4).get<std::string>()),
+          .times = {.duration = time(5), .outage = time(6), .grace = time(7)}};
+}
+
+RunLease::RunLease(LeaseGrant grant, milliseconds requested,
+                   std::shared_ptr<Connection> store_connection)
+    : grant_(std::move(grant)),
+      shared_(std::make_shared<SharedLease>(grant_.to_text(),
+                                            requested + grant_.times.duration + grant_.times.outage,
+                                            grant_.times.grace)),
+      store_connection_(std::move(store_connection)),
+      valid_until_(requested + grant_.times.duration) {
+  start();
+}
+
+RunLease::RunLease(std::shared_ptr<SharedLease> shared)
+    : grant_(LeaseGrant::from_text(shared->description())),
+      shared_(std::move(shared)),
+      uploads_logs_(true) {
+  start();
+}
+
+RunLease::~RunLease() {
+  close();
+}
+
+void RunLease::start() {
+  connection_.timeout = std::max(grant_.times.duration / 3, milliseconds(1'000));
+  connection_.should_retry = [](const Failure& /*failure*/, milliseconds elapsed) {
+    return elapsed < kValidityPoll;  // a pooler may have closed the idle connection
+  };
+  thread_ = std::thread([this] {
+    sigset_t all;
+    sigfillset(&all);
+    pthread_sigmask(SIG_BLOCK, &all, nullptr);
+    work();
+  });
+}
+
+bool RunLease::is_valid() const {
+  return time_since_boot() < valid_until_.load() && !shared_->is_overdue();
+}
+
+void RunLease::require() const {
+  if (!shared_->is_overdue()) {
+    return;
+  }
+  if (is_taken_over_) {
+    throw Error(Code::lease_lost, fmt::format("another process has taken over run {}", grant_.run),
+                "see how the run is doing: " + command_text("status", {grant_.run}));
+  }
+  throw Error(Code::lease_lost,
+              fmt::format("the lease on run {} was not renewed in time: {} was unreachable, or this "
+                          "process was suspended",
+                          grant_.run, grant_.url),
+              fmt::format("check the connection: runbook doctor\nthen continue:        {}",
+                          command_text("resume", {grant_.run})));
+}
+
+void RunLease::wait_until_valid() const {
+  while (!is_valid()) {
+    require();
+    std::this_thread::sleep_for(kValidityPoll);
+  }
+}
+
+void RunLease::mark_taken_over() {
+  is_taken_over_ = true;
+  shared_->revoke();
+}
+
+void RunLease::work() {
+  const milliseconds interval = grant_.times.duration / kRenewalsPerLease;
+  const milliseconds tick = std::min(interval, kLogInterval);
+  milliseconds next_upload{0};
+  while (!is_closing_ && !shared_->is_overdue()) {
+    try {
+      if (time_since_boot() >= valid_until_.load() - grant_.times.duration + interval) {
+        renew();
+      }
+      if (const milliseconds begun = time_since_boot(); begun >= next_upload) {
+        upload_logs(connection_);
+        next_upload = begun + std::min((time_since_boot() - begun) * kRestPerLogScan, interval);
+      }
+    } catch (const Error& error) {
+      if (error.code == Code::lease_lost) {
+        mark_taken_over();
+      } else {
+        report_outage(error);
+      }
+    }
+    if (has_more_logs_ && unsent_logs_.empty() && is_valid()) {
+      next_upload = {};
+    } else {
+      std::unique_lock lock(mutex_);
+      closing_.wait_for(lock, tick, [this] { return is_closing_.load(); });
+    }
+  }
+}
+
+void RunLease::renew() {
+  const LeaseTimes& times = grant_.times;
+  const milliseconds grace = std::max(times.grace, shared_->wanted_grace());
+  const milliseconds requested = time_since_boot();
+  connection_.query("SELECT runbook.renew_run($1, $2, $3, $4, $5)", grant_.run, grant_.token,
+                    times.duration.count(), (times.duration + times.outage + grace).count(),
+                    store_connection_ == nullptr);
+  if (shared_->extend(requested + times.duration + times.outage, grace)) {
+    valid_until_ = requested + times.duration;
+    if (std::exchange(has_reported_outage_, false)) {
+      say_on_stderr("The database is reachable again, and the run continues.");
+    }
+  }
+}
+
+void RunLease::report_outage(const Error& error) {
+  const milliseconds left = valid_until_.load() + grant_.times.outage - time_since_boot();
+  const bool is_brief = left > grant_.times.outage + grant_.times.duration / 2;
+  if (!is_brief && left.count() > 0 && !std::exchange(has_reported_outage_, true)) {
+    say_on_stderr(fmt::format("warning: {}. Retrying for {}; running commands continue until then",
+                            error.message,
+                            format_duration(std::chrono::ceil<std::chrono::seconds>(left))));
+  }
+}
+
+void RunLease::write(Connection& connection, const Changes& changes) const {
+  if (!changes.empty()) {
+    connection.query("SELECT runbook.write_changes($1, $2, $3, $4, $5)", grant_.project, grant_.run,
+                     grant_.token, changes.text(), changes.contents());
+  }
+}
+
+// A retry sends the same parts again, so that their offsets never overlap.
+void RunLease::upload_logs(Connection& connection) {
+  std::error_code absent;
+  if (!uploads_logs_ || !std::filesystem::exists(grant_.folder / "logs", absent)) {
+    return;
+  }
+  if (!logs_) {
+    LogUpload logs(grant_.folder);
+    logs.load(connection, grant_.run);
+    logs_ = std::move(logs);
+  }
+  const bool is_retry = !unsent_logs_.empty();
+  has_more_logs_ = is_retry || logs_->collect(unsent_logs_);
+  write(connection, unsent_logs_);
+  unsent_logs_ = {};
+}
+
+std::vector<std::string> RunLease::fetch_files(Connection& connection) {
+  if (files_) {
+    return {};
+  }
+  std::uint64_t token = current_token(grant_.folder);
+  if (token > grant_.token) {  // the database has been restored from a backup
+    token = 0;
+  }
+  RunFiles files(grant_.folder, grant_.run, keys_);
+  files.load(connection);
+  std::vector<std::string> missing = files.download(connection, token, true);
+  files_.emplace(std::move(files));
+  return missing;
+}
+
+// The directory counts as current only once it writes: a session may still be refused before that.
+void RunLease::collect_files(Changes& changes) {
+  if (!files_) {
+    return;
+  }
+  if (!has_recorded_token_) {
+    set_current_token(grant_.folder, grant_.token);
+    has_recorded_token_ = true;
+    uploads_logs_ = true;
+  }
+  files_->collect(changes);
+}
+
+void RunLease::upload_rest(Connection& connection) {
+  if (store_connection_ == nullptr && current_token(grant_.folder) == grant_.token) {
+    files_.emplace(grant_.folder, grant_.run, keys_).load(connection);
+    has_recorded_token_ = true;
+  }
+  if (files_ && has_recorded_token_) {
+    Changes changes;
+    files_->collect(changes);
+    write(connection, changes);
+  }
+  do {
+    upload_logs(connection);
+  } while (has_more_logs_ && !shared_->is_overdue());
+}
+
+void RunLease::close() {
+  if (!thread_.joinable()) {
+    return;
+  }
+  {
+    const std::lock_guard lock(mutex_);
+    is_closing_ = true;
+  }
+  closing_.notify_one();
+  thread_.join();
+  if (!is_settled_) {
+    shared_->leave();  // before the count is read: either this process or the reaper sees both
+    if (shared_->reapers() > 0) {
+      return;
+    }
+  }
+  // The store's connection saves a second login, but would retry for too long.
+  Connection& connection = store_connection_ ? *store_connection_ : connection_;
+  const auto policy = std::exchange(
+      connection.should_retry,
+      [](const Failure& /*failure*/, milliseconds elapsed) { return elapsed < kClosingTime; });
+  const auto is_abandoned = std::exchange(connection.is_abandoned, nullptr);
+  const milliseconds timeout = std::exchange(connection.timeout, connection_.timeout);
+  const bool was_lost = shared_->is_overdue();
+  try {
+    if (!was_lost) {
+      upload_rest(connection);
+    }
+  } catch (const Error& error) {
+    say_on_stderr("warning: the last logs and files of the run were not uploaded: " + error.message);
+  }
+  try {
+    connection.query("SELECT runbook.release_run($1, $2)", grant_.run, grant_.token);
+  } catch (const Error& error) {
+    if (!was_lost) {
+      say_on_stderr(fmt::format("warning: the lease on run {} was not released, and expires within {}: {}",
+                              grant_.run, format_duration(grant_.times.duration), error.message));
+    }
+  }
+  connection.should_retry = policy;
+  connection.is_abandoned = is_abandoned;
+  connection.timeout = timeout;
+  shared_->set_released();
+  shared_->leave();
+}
+
+}  // namespace postgres
+
+std::unique_ptr<RunLock> adopt_lease(std::shared_ptr<SharedLease> lease) {
+  struct AdoptedLease final : RunLock {
+    explicit AdoptedLease(std::shared_ptr<SharedLease> shared) : held(std::move(shared)) {}
+    postgres::RunLease held;
+  };
+  return std::make_unique<AdoptedLease>(std::move(lease));
+}
+
+}  // namespace runbook

@@ -1,0 +1,101 @@
+-- The tables of format 1. Users' text is bytea, because it may contain NUL or invalid UTF-8 and is
+-- covered by hashes. Times that runbook records are milliseconds since 1970.
+
+CREATE SCHEMA IF NOT EXISTS runbook;
+
+CREATE TABLE IF NOT EXISTS runbook.version (format integer PRIMARY KEY);
+INSERT INTO runbook.version SELECT 1 WHERE NOT EXISTS (SELECT FROM runbook.version);
+
+-- admissions: grows whenever a run is admitted. key_ids: the IDs of the keys that have been used.
+CREATE TABLE IF NOT EXISTS runbook.project (
+  id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, name text NOT NULL UNIQUE,
+  admissions bigint NOT NULL DEFAULT 0, key_ids text[] NOT NULL DEFAULT '{}');
+
+-- token: that of the run's lease, or 0. role and os_user identify the user who started the run.
+CREATE TABLE IF NOT EXISTS runbook.run (
+  number bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, project bigint NOT NULL,
+  id text COLLATE "C" NOT NULL UNIQUE, recipe bytea NOT NULL, file_name bytea NOT NULL,
+  name bytea NOT NULL, created bigint NOT NULL, updated bigint NOT NULL, state integer NOT NULL,
+  exit integer NOT NULL, head bigint NOT NULL, head_hash bytea NOT NULL, lock bytea NOT NULL,
+  child_locks bytea[] NOT NULL, once_for bytea NOT NULL, role text NOT NULL,
+  os_user bytea NOT NULL, started_by bytea NOT NULL, token bigint NOT NULL DEFAULT 0)
+  WITH (fillfactor = 70);
+CREATE INDEX IF NOT EXISTS run_by_time ON runbook.run (project, created, number);
+CREATE INDEX IF NOT EXISTS run_by_state ON runbook.run (project, state, created, number);
+CREATE INDEX IF NOT EXISTS run_by_file ON runbook.run (project, file_name, created, number);
+CREATE INDEX IF NOT EXISTS run_by_user ON runbook.run (project, role, os_user, created, number);
+CREATE INDEX IF NOT EXISTS run_by_once_for ON runbook.run (project, once_for) WHERE once_for <> '';
+
+-- Runs that were removed at `time`. origin: the part of run.created that --once-for compares.
+CREATE TABLE IF NOT EXISTS runbook.pruned (
+  id text COLLATE "C" PRIMARY KEY, project bigint NOT NULL, number bigint NOT NULL,
+  recipe bytea NOT NULL, created bigint NOT NULL, updated bigint NOT NULL, state integer NOT NULL,
+  exit integer NOT NULL, once_for bytea NOT NULL, origin bytea NOT NULL, time bigint NOT NULL,
+  stage integer NOT NULL);
+CREATE INDEX IF NOT EXISTS pruned_by_once_for ON runbook.pruned (project, once_for);
+
+-- run: the run's number.
+CREATE TABLE IF NOT EXISTS runbook.event (
+  run bigint NOT NULL, sequence bigint NOT NULL, time bigint NOT NULL, body bigint NOT NULL,
+  link bigint NOT NULL, attempt bigint NOT NULL, type smallint NOT NULL, state smallint NOT NULL,
+  kind smallint NOT NULL, step bytea NOT NULL, payload bytea NOT NULL, PRIMARY KEY (run, sequence));
+
+CREATE TABLE IF NOT EXISTS runbook.blob (
+  project bigint, hash text COLLATE "C", content bytea NOT NULL, PRIMARY KEY (project, hash));
+
+CREATE TABLE IF NOT EXISTS runbook.state (
+  id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, project bigint NOT NULL, key bytea NOT NULL,
+  value bytea NOT NULL, run text NOT NULL, step bytea NOT NULL, time bigint NOT NULL);
+CREATE INDEX IF NOT EXISTS state_by_key ON runbook.state (project, key, id);
+
+-- A removed message keeps its row for an hour, without a payload, so that a retry cannot add it again.
+CREATE TABLE IF NOT EXISTS runbook.message (
+  id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, project bigint NOT NULL, inbox text NOT NULL,
+  request text NOT NULL UNIQUE, payload bytea, roles text[] NOT NULL, time timestamptz NOT NULL);
+CREATE INDEX IF NOT EXISTS message_by_inbox ON runbook.message (project, inbox)
+  WHERE payload IS NOT NULL;
+
+-- Open calls, nonces and their leases are shared by all projects.
+CREATE TABLE IF NOT EXISTS runbook.intent (
+  run text COLLATE "C", call bigint, project bigint NOT NULL, step bytea NOT NULL,
+  primitive bytea NOT NULL, resource bytea NOT NULL, intent bytea NOT NULL, PRIMARY KEY (run, call));
+CREATE TABLE IF NOT EXISTS runbook.nonce (
+  account bytea, nonce bigint, run text COLLATE "C", call bigint, state integer NOT NULL,
+  step bytea NOT NULL, intent bytea NOT NULL, PRIMARY KEY (account, nonce, run, call));
+CREATE TABLE IF NOT EXISTS runbook.lease (
+  name bytea PRIMARY KEY, holder text NOT NULL, token bigint NOT NULL, expires timestamptz NOT NULL);
+
+-- The right to execute a run. owner: a random ID of the holder; NULL once the lease is released.
+-- stop_by: the holder's commands have ended by then. is_closing: the holder is the reaper.
+CREATE TABLE IF NOT EXISTS runbook.run_lease (
+  run text COLLATE "C" PRIMARY KEY, token bigint NOT NULL DEFAULT 0, owner text, name bytea,
+  host bytea, boot text, directory text, pid bigint, first_event bigint, expires timestamptz,
+  stop_by timestamptz, is_closing boolean);
+
+-- Leases that were taken over without having been released.
+CREATE TABLE IF NOT EXISTS runbook.lost_session (
+  run text COLLATE "C", token bigint, host bytea NOT NULL, boot text NOT NULL, directory text NOT NULL,
+  first_event bigint NOT NULL, last_event bigint NOT NULL, stop_by timestamptz NOT NULL,
+  PRIMARY KEY (run, token));
+
+-- The files in a run's directory. kind: see run_files.h. token: of the lease that wrote the file.
+-- A part's data is encrypted unless `is_encrypted` is false; `start` counts plain bytes.
+CREATE TABLE IF NOT EXISTS runbook.file (
+  run text COLLATE "C", name bytea, token bigint NOT NULL, kind integer NOT NULL,
+  mode integer NOT NULL, size bigint NOT NULL, digest text NOT NULL, is_encrypted boolean NOT NULL,
+  PRIMARY KEY (run, name));
+CREATE TABLE IF NOT EXISTS runbook.file_part (
+  run text COLLATE "C", name bytea, start bigint, data bytea NOT NULL, PRIMARY KEY (run, name, start));
+
+-- Step logs, which are masked before they are written.
+CREATE TABLE IF NOT EXISTS runbook.log_part (
+  run text COLLATE "C", name bytea, start bigint, id bigint GENERATED ALWAYS AS IDENTITY,
+  data bytea NOT NULL, PRIMARY KEY (run, name, start));
+CREATE INDEX IF NOT EXISTS log_part_by_id ON runbook.log_part (run, id);
+
+-- The events, for people with psql.
+CREATE OR REPLACE VIEW runbook.journal AS
+  SELECT p.name AS project, r.id AS run, e.sequence, to_timestamp(e.time / 1000.0) AS time, e.type,
+    e.state, e.kind, e.attempt, convert_from(e.step, 'UTF8') AS step,
+    convert_from(e.payload, 'UTF8') AS payload
+  FROM runbook.event e JOIN runbook.run r ON r.number = e.run JOIN runbook.project p ON p.id = r.project;

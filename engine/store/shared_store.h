@@ -1,0 +1,83 @@
+#pragma once
+// The additional functions of a store that several machines share. See Store::shared().
+//
+// Const functions are thread-safe. The others have the threading rules and errors of Store, and
+// may also throw Error(store_unreachable | lease_lost).
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/base/shared_lease.h"
+#include "engine/base/state_keys.h"
+#include "engine/store/lost_session.h"
+#include "engine/store/store.h"
+
+namespace runbook {
+
+struct LeaseTimes {
+  /// A lease that is not renewed expires after this time.
+  std::chrono::milliseconds duration{15'000};
+  /// Running commands continue for this time after the lease has expired.
+  std::chrono::milliseconds outage{120'000};
+  /// Commands then have this time to exit. Tools that save state, such as terraform, get longer.
+  std::chrono::milliseconds grace{20'000};
+};
+
+struct SharedStoreSettings {
+  std::string url;  ///< has no password
+  std::string project;
+  LeaseTimes lease{};
+};
+
+class SharedStore {
+ public:
+  SharedStore() = default;
+  virtual ~SharedStore() = default;
+  SharedStore(const SharedStore&) = delete;
+  SharedStore& operator=(const SharedStore&) = delete;
+
+  /// Returns the authenticated role, followed by the roles that it is a member of.
+  virtual const std::vector<std::string>& roles() const = 0;
+  /// Returns the keys of RUNBOOK_STATE_KEY, which may be empty.
+  virtual const StateKeys& keys() const = 0;
+
+  /// Downloads the parts of the run's step logs that its local directory lacks.
+  virtual void fetch_logs(const std::string& run) = 0;
+  /// Updates the other files in the run's local directory. If this process has the run's lock, each
+  /// later append() also uploads the files that have changed. Returns the names of the directories
+  /// and files that exceeded the size limit on another host and are missing here. Throws
+  /// Error(state_key_missing) if a file cannot be decrypted.
+  virtual std::vector<std::string> fetch_files(const std::string& run) = 0;
+
+  /// Returns false if this process has taken the run's lock and cannot be sure that it still has it.
+  virtual bool is_lease_valid(const std::string& run) const = 0;
+  /// Waits until is_lease_valid(). Throws Error(lease_lost) if the lease cannot be renewed any more.
+  virtual void wait_for_lease(const std::string& run) = 0;
+  /// Returns the state of the run's lease, for its reaper; null if this process has no lock.
+  virtual std::shared_ptr<SharedLease> lease_of(const std::string& run) const = 0;
+
+  /// Returns the run's leases that expired, or were taken over, without being released.
+  virtual std::vector<LostSession> lost_sessions(const std::string& run) = 0;
+  /// Records that the commands of a lost session have ended. REQUIRES: the run's lock.
+  virtual void forget_lost_session(const std::string& run, std::uint64_t token) = 0;
+};
+
+/// Throws Error(state_key_missing) if `store` is not null and has no key. `subject` names the data
+/// that would be encrypted: "a signed transaction".
+void require_state_key(const SharedStore* store, std::string_view subject);
+
+/// Connects to the database. `state_folder` holds the local directories of runs. Throws
+/// Error(store_unreachable | store_not_initialized | store_too_new | state_key_missing).
+std::unique_ptr<Store> open_shared_store(const SharedStoreSettings& settings,
+                                         const std::filesystem::path& state_folder, OpenMode mode);
+
+/// For the reaper of an engine that has died: renews the engine's lease until the result is
+/// destroyed, and then uploads the run's logs and files and releases the lease. Does not block.
+std::unique_ptr<RunLock> adopt_lease(std::shared_ptr<SharedLease> lease);
+
+}  // namespace runbook
