@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "engine/store/shared_store.h"
 #include "engine/cli/cli.h"
 #include "engine/io/process/reaper_process.h"
 #include "engine/service/supervisor.h"
+#include "engine/store/shared_store.h"
 #include "engine/testing/tested_run.h"
 #include "modules/modules.h"
 

@@ -54,7 +54,8 @@ SharedLease::SharedLease(const std::string& description, milliseconds deadline, 
   const std::string content = std::string(sizeof(Memory), '\0') + description;
   const struct flock lock = whole_file_lock(F_WRLCK);  // see has_engine()
   if (write(descriptor_.get(), content.data(), content.size()) !=
-      static_cast<ssize_t>(content.size()) || fcntl(descriptor_.get(), F_SETLK, &lock) != 0) {
+          static_cast<ssize_t>(content.size()) ||
+      fcntl(descriptor_.get(), F_SETLK, &lock) != 0) {
     reject_lease_memory();
   }
   map();

@@ -37,9 +37,10 @@ std::string team_key_bytes(const std::string& text, std::size_t position) {
     bytes.clear();  // reported below, because this error would quote the key
   }
   if (bytes.size() != kTeamKeyBytes) {
-    refuse(Code::state_key_missing,
-           fmt::format("key {} in {} is not 32 bytes in hex or base64", position, kStateKeyVariable),
-           "copy the whole key of your team; to create the first one, run: openssl rand -hex 32");
+    refuse(
+        Code::state_key_missing,
+        fmt::format("key {} in {} is not 32 bytes in hex or base64", position, kStateKeyVariable),
+        "copy the whole key of your team; to create the first one, run: openssl rand -hex 32");
   }
   return bytes;
 }
@@ -139,7 +140,8 @@ std::optional<std::string> StateKeys::decrypt(std::string_view encrypted,
   if (key == keys_.end()) {
     return std::nullopt;
   }
-  std::string data(encrypted.substr(kCipherHeader, encrypted.size() - kCipherHeader - kGcmTagBytes));
+  std::string data(
+      encrypted.substr(kCipherHeader, encrypted.size() - kCipherHeader - kGcmTagBytes));
   std::string tag(encrypted.substr(encrypted.size() - kGcmTagBytes));
   if (!run_gcm(false, key->cipher_key, encrypted.substr(1 + kKeyIdBytes, kGcmNonceBytes), context,
                data, tag)) {

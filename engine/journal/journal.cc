@@ -10,13 +10,13 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 
-#include "engine/store/shared_store.h"
 #include "engine/base/log.h"
 #include "engine/journal/batch_writer.h"
 #include "engine/journal/effects.h"
 #include "engine/journal/fold.h"
 #include "engine/journal/load.h"
 #include "engine/journal/valid_event.h"
+#include "engine/store/shared_store.h"
 
 namespace runbook {
 namespace {

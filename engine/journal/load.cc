@@ -10,11 +10,11 @@
 #include <thread>
 #include <utility>
 
-#include "engine/store/encrypted_event.h"
 #include "engine/base/error.h"
 #include "engine/journal/effects.h"
 #include "engine/journal/fold.h"
 #include "engine/journal/valid_event.h"
+#include "engine/store/encrypted_event.h"
 
 namespace runbook {
 namespace {

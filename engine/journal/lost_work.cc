@@ -28,7 +28,8 @@ std::vector<std::string> steps_under_way(Store& store, const std::string& run,
   std::vector<const StepState*> active;
   std::set<std::string> parents;  // their bodies are waiting for an inner step
   for (const StepState& step : state.steps) {
-    if (step.started >= lost.first && (step.state == State::running || step.state == State::waiting)) {
+    if (step.started >= lost.first &&
+        (step.state == State::running || step.state == State::waiting)) {
       active.push_back(&step);
       for (std::size_t end = step.path.find('/'); end != std::string::npos;
            end = step.path.find('/', end + 1)) {
@@ -42,7 +43,8 @@ std::vector<std::string> steps_under_way(Store& store, const std::string& run,
     const bool is_paying = std::ranges::any_of(open, [&](const CallState* call) {
       return call->begun >= step->started && is_signed_payment(*call);
     });
-    if (state.session_open && !only_waits(step->kind) && !is_paying && !parents.contains(step->path)) {
+    if (state.session_open && !only_waits(step->kind) && !is_paying &&
+        !parents.contains(step->path)) {
       steps.push_back(step->path);
     }
   }

@@ -1,6 +1,5 @@
 // parse_yaml() validates the text and gives typed values. yaml-cpp's tree adds line numbers and the
 // spelling of scalars.
-#include "engine/recipe/project_store.h"
 #include "engine/recipe/configuration.h"
 
 #include <fmt/format.h>
@@ -21,6 +20,7 @@
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/suggestion.h"
 #include "engine/base/text_file.h"
+#include "engine/recipe/project_store.h"
 
 namespace runbook {
 namespace {
@@ -371,7 +371,8 @@ Configuration read_configuration(const std::filesystem::path& root) {
     configuration.ignored = "it does not have \"version: 1\"";
     return configuration;
   }
-  const auto fields = Setting(YAML::Load(text), "", "", 1).fields({"version", "profiles", "state", "project", "lease"});
+  const auto fields = Setting(YAML::Load(text), "", "", 1)
+                          .fields({"version", "profiles", "state", "project", "lease"});
   configuration.store = read_store_settings(fields);
   if (fields.contains("profiles")) {
     for (const Setting& entry : fields.at("profiles").entries("a map of names to profiles")) {

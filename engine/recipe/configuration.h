@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "engine/store/shared_store.h"
 #include "engine/recipe/profile.h"
+#include "engine/store/shared_store.h"
 
 namespace runbook {
 

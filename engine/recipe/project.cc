@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <set>
 
-#include "engine/recipe/project_store.h"
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/file.h"
@@ -13,6 +12,7 @@
 #include "engine/base/suggestion.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/recipe/catalogue.h"
+#include "engine/recipe/project_store.h"
 
 namespace runbook {
 namespace {

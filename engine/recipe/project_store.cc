@@ -55,8 +55,8 @@ void apply_store_environment(SharedStoreSettings& settings) {
     settings.project = name;
   }
   for (const auto& [name, variable] :
-       {std::pair{"duration", "RUNBOOK_LEASE_DURATION"}, std::pair{"outage", "RUNBOOK_LEASE_OUTAGE"},
-        std::pair{"grace", "RUNBOOK_LEASE_GRACE"}}) {
+       {std::pair{"duration", "RUNBOOK_LEASE_DURATION"},
+        std::pair{"outage", "RUNBOOK_LEASE_OUTAGE"}, std::pair{"grace", "RUNBOOK_LEASE_GRACE"}}) {
     if (const std::string text = environment_text(variable); !text.empty()) {
       const std::optional<std::chrono::milliseconds> time = parse_lease_time(text);
       if (!time) {
@@ -81,17 +81,16 @@ bool mentions_database(const std::filesystem::path& root) {
   }
   std::ifstream file(root / kConfigurationFile);
   bool has_state = false;
+  bool is_ours = false;  // another tool's runbook.yaml may have a key "state", too
   for (std::string line; std::getline(file, line);) {
     line.erase(std::min(line.find('#'), line.size()));
-    std::erase_if(line, [](char letter) { return letter == '"' || letter == '\''; });
-    const bool is_flow_map = line.starts_with('{') && line.find("state:") != std::string::npos;
-    has_state = has_state || is_flow_map || line.starts_with("state:") || line.starts_with("state :") ||
-                line.starts_with("\xEF\xBB\xBFstate:");
-    if (has_state && line.find("postgres") != std::string::npos) {
-      return true;
-    }
+    const bool is_top_level = !line.starts_with(' ') && !line.starts_with('-');
+    std::erase_if(line,
+                  [](char letter) { return letter == ' ' || letter == '"' || letter == '\''; });
+    has_state = has_state || (is_top_level && line.find("state:") != std::string::npos);
+    is_ours = is_ours || line == "version:1" || line.find("postgres") != std::string::npos;
   }
-  return false;
+  return has_state && is_ours;
 }
 
 std::string database_url_problem(std::string_view url) {
@@ -172,8 +171,9 @@ std::unique_ptr<Store> open_store(const Project& project, OpenMode mode) {
   if (project.shared->project.empty()) {
     refuse(Code::configuration_invalid,
            "the project has no name, which a database needs because it can hold many projects",
-           fmt::format("add the lines \"version: 1\" and \"project: NAME\" to {}, or set RUNBOOK_PROJECT",
-                       (project.root / kConfigurationFile).string()));
+           fmt::format(
+               "add the lines \"version: 1\" and \"project: NAME\" to {}, or set RUNBOOK_PROJECT",
+               (project.root / kConfigurationFile).string()));
   }
   return open_shared_store(*project.shared, project.state, mode);
 }

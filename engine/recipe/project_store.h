@@ -14,7 +14,8 @@ namespace runbook {
 
 /// Returns whether the value of --state or RUNBOOK_STATE is a URL rather than a directory.
 bool is_state_url(std::string_view state);
-/// Returns whether the runbook.yaml in this directory mentions a database. Does not parse it.
+/// Returns whether the runbook.yaml in this directory may name a database. Does not parse it,
+/// so that other mistakes in the file do not disturb projects with a local store.
 bool mentions_database(const std::filesystem::path& root);
 
 /// Returns the settings for the database at `url`, or for the one in runbook.yaml if `url` is
@@ -34,7 +35,8 @@ std::string database_url_problem(std::string_view url);
 inline constexpr const char* kProjectNameRule =
     "must have 1 to 100 letters, digits, _, -, . and /, and start with a letter or digit";
 bool is_project_name(std::string_view name);
-inline constexpr const char* kLeaseTimeRule = "must be a duration from 500ms to 1d, such as 30s or 2m";
+inline constexpr const char* kLeaseTimeRule =
+    "must be a duration from 500ms to 1d, such as 30s or 2m";
 std::optional<std::chrono::milliseconds> parse_lease_time(std::string_view text);
 /// Returns the member "duration", "outage" or "grace".
 std::chrono::milliseconds& lease_time(LeaseTimes& times, std::string_view name);

@@ -7,7 +7,6 @@
 
 #include <boost/algorithm/string/replace.hpp>
 
-#include "engine/session/takeover.h"
 #include "engine/base/command_text.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/load.h"
@@ -17,6 +16,7 @@
 #include "engine/session/directory_change.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/recipe_lock.h"
+#include "engine/session/takeover.h"
 
 namespace runbook {
 namespace {

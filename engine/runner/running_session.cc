@@ -4,7 +4,6 @@
 #include <iterator>
 #include <utility>
 
-#include "engine/session/takeover.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/session_end.h"
@@ -17,6 +16,7 @@
 #include "engine/session/endings.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/session_record.h"
+#include "engine/session/takeover.h"
 #include "engine/step/examination.h"
 
 namespace runbook {

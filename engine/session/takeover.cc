@@ -24,8 +24,9 @@ std::vector<LostSession> remaining_sessions(Store& store, const std::string& run
   std::vector<LostSession> remaining;
   for (LostSession& lost : store.shared()->lost_sessions(run)) {
     // The commands of this directory have been waited for. This host is awake, so its reaper works.
-    const bool is_over = lost.place == LostSession::Place::this_directory || options.host_gone ||
-                         (lost.place == LostSession::Place::this_host && lost.remaining.count() == 0);
+    const bool is_over =
+        lost.place == LostSession::Place::this_directory || options.host_gone ||
+        (lost.place == LostSession::Place::this_host && lost.remaining.count() == 0);
     if (is_over || steps_under_way(store, run, lost).empty()) {
       store.shared()->forget_lost_session(run, lost.token);
     } else {
@@ -95,7 +96,8 @@ Task<void> wait_for_lost_sessions(EngineParts& parts, const RunOptions& options)
     if (!has_waited) {
       parts.session.notice(takeover_notice(parts, options, *latest));
     }
-    co_await parts.loop.sleep(std::min(latest->remaining, kLostSessionPoll), parts.session.root.cancel);
+    co_await parts.loop.sleep(std::min(latest->remaining, kLostSessionPoll),
+                              parts.session.root.cancel);
   }
 }
 

@@ -11,9 +11,9 @@
 
 namespace runbook {
 
-/// Brings the run's local directory up to date, and returns warnings. Does nothing for a local store.
-/// Throws Error(state_key_missing), and Error(files_differ) if a directory was too large to travel.
-/// REQUIRES: the run's lock.
+/// Brings the run's local directory up to date, and returns warnings. Does nothing for a local
+/// store. Throws Error(state_key_missing), and Error(files_differ) if a directory was too large to
+/// travel. REQUIRES: the run's lock.
 std::vector<std::string> fetch_run_directory(Store& store, const RunOptions& options,
                                              const std::string& run);
 

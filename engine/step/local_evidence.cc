@@ -16,14 +16,15 @@ bool lacks_local_evidence(const Session& session, const CallState& call, const O
 }
 
 const LostSession* lost_session_of(const Session& session, const CallState& call) {
-  const auto found = std::ranges::find_if(
-      session.lost_sessions, [&call](const LostSession& lost) { return may_still_act(lost, call); });
+  const auto found = std::ranges::find_if(session.lost_sessions, [&call](const LostSession& lost) {
+    return may_still_act(lost, call);
+  });
   return found == session.lost_sessions.end() ? nullptr : &*found;
 }
 
 bool is_unproven(const Session& session, const CallState& call, const Outcome& outcome) {
-  return outcome.kind == Outcome::Kind::not_done &&
-         (lacks_local_evidence(session, call, outcome) || lost_session_of(session, call) != nullptr);
+  return outcome.kind == Outcome::Kind::not_done && (lacks_local_evidence(session, call, outcome) ||
+                                                     lost_session_of(session, call) != nullptr);
 }
 
 std::string silent_host_text(const Session& session, const CallState& call) {
@@ -62,7 +63,8 @@ const CallState* first_unproven(const Session& session, std::string_view step,
   return nullptr;
 }
 
-std::string ignored_probe_text(const Session& session, const CallState& call, const Outcome& outcome) {
+std::string ignored_probe_text(const Session& session, const CallState& call,
+                               const Outcome& outcome) {
   if (!lacks_local_evidence(session, call, outcome)) {
     return fmt::format("{}: {}", call.step, silent_host_text(session, call));
   }

@@ -23,6 +23,7 @@ const CallState* first_unproven(const Session& session, std::string_view step,
                                 const Outcome& outcome);
 
 /// Returns the notice for a call that first_unproven() has found.
-std::string ignored_probe_text(const Session& session, const CallState& call, const Outcome& outcome);
+std::string ignored_probe_text(const Session& session, const CallState& call,
+                               const Outcome& outcome);
 
 }  // namespace runbook

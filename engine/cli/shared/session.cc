@@ -131,9 +131,9 @@ std::vector<CommandParameter> with_session_parameters(std::vector<CommandParamet
 
 std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> own) {
   own = with_session_parameters(
-      std::move(own),
-      {"-p,--param", "-P,--params-file", "--profile", "--state", "-o,--output", "--color",
-       "--no-input", "--timeout", "--paths", "--add-mask", "--mocks", "--accept-files", "--host-gone"});
+      std::move(own), {"-p,--param", "-P,--params-file", "--profile", "--state", "-o,--output",
+                       "--color", "--no-input", "--timeout", "--paths", "--add-mask", "--mocks",
+                       "--accept-files", "--host-gone"});
   own.push_back(kMayChangeParameter);
   return own;
 }

@@ -6,9 +6,9 @@
 #include <cstdlib>
 #include <utility>
 
-#include "engine/recipe/project_store.h"
 #include "engine/base/error.h"
 #include "engine/cli/shared/commands.h"
+#include "engine/recipe/project_store.h"
 #include "engine/step/step_log.h"
 
 namespace runbook {
@@ -79,7 +79,8 @@ StateOption state_option_for(const Arguments& arguments) {
       commands.push_back(command.name);
     }
   }
-  return {project.shared ? project.shared->url : shortened(project.state).string(), std::move(commands)};
+  return {project.shared ? project.shared->url : shortened(project.state).string(),
+          std::move(commands)};
 }
 
 LogFile log_files(const Project& project) {

@@ -1,6 +1,5 @@
 // The engine's side; the other one is in reaper_process.cc.
 
-#include "engine/base/shared_lease.h"
 #include "engine/io/process/reaper.h"
 
 #include <errno.h>
@@ -15,6 +14,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/file_lock.h"
+#include "engine/base/shared_lease.h"
 #include "engine/io/process/children_record.h"
 #include "engine/io/process/launcher.h"
 #include "engine/io/process/watched_command.h"
@@ -89,12 +89,14 @@ void Reaper::mask(std::string_view name, std::string_view value) {
 
 int Reaper::socket() {
   if (lease_ && lease_->is_overdue()) {
-    refuse(Code::lease_lost, "the command was not started, because the lease on the run has expired");
+    refuse(Code::lease_lost,
+           "the command was not started, because the lease on the run has expired");
   }
   if (!socket_.valid()) {
     FileDescriptor started = start();
     if (lease_) {
-      if (!send_message(started.get(), {.kind = ReaperMessage::Kind::lease}, lease_->descriptor())) {
+      if (!send_message(started.get(), {.kind = ReaperMessage::Kind::lease},
+                        lease_->descriptor())) {
         fail("the lease could not be sent to the process");
       }
       lease_->add_reaper();

@@ -41,9 +41,10 @@ std::string single_line(const char* text) {
 
 Failure failure_of(const PGresult* result) {
   const char* primary = libpq().PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
-  return {.state = single_line(libpq().PQresultErrorField(result, PG_DIAG_SQLSTATE)),
-          .message = single_line(primary != nullptr ? primary : libpq().PQresultErrorMessage(result)),
-          .hint = single_line(libpq().PQresultErrorField(result, PG_DIAG_MESSAGE_HINT))};
+  return {
+      .state = single_line(libpq().PQresultErrorField(result, PG_DIAG_SQLSTATE)),
+      .message = single_line(primary != nullptr ? primary : libpq().PQresultErrorMessage(result)),
+      .hint = single_line(libpq().PQresultErrorField(result, PG_DIAG_MESSAGE_HINT))};
 }
 
 Error error_of(const Failure& failure, const std::string& url) {
@@ -67,8 +68,7 @@ Error error_of(const Failure& failure, const std::string& url) {
             "init has set up; by default: GRANT runbook TO YOUR_ROLE",
             detail};
   }
-  return {state.starts_with("53") ? Code::journal_unwritable
-                                                      : Code::store_unreadable,
+  return {state.starts_with("53") ? Code::journal_unwritable : Code::store_unreadable,
           fmt::format("{} rejected a statement: {} (SQLSTATE {})", url, failure.message, state),
           "check the database with runbook doctor, then repeat the command", detail};
 }
@@ -107,8 +107,8 @@ Connection::Socket::Socket(const std::string& url, milliseconds limit) {
       std::getenv("PGCONNECT_TIMEOUT") != nullptr
           ? ""
           : std::to_string(std::clamp<std::int64_t>(limit.count() / 1'000, 2, 10));
-  const std::array<const char*, 5> keywords{"connect_timeout", "fallback_application_name", "dbname",
-                                            "client_encoding", nullptr};
+  const std::array<const char*, 5> keywords{"connect_timeout", "fallback_application_name",
+                                            "dbname", "client_encoding", nullptr};
   const std::array<const char*, 5> values{seconds.c_str(), "runbook", url.c_str(), "UTF8", nullptr};
   handle.reset(libpq().PQconnectdbParams(keywords.data(), values.data(), 1));
   if (libpq().PQstatus(handle.get()) != CONNECTION_OK ||

@@ -107,7 +107,8 @@ std::vector<std::string> travelling_entries(const std::filesystem::path& folder)
   for (const std::string& name : required_names_in(folder)) {
     if (name == "files" || name == "until_end") {
       for (const std::string& child : required_names_in(folder / name)) {
-        (child.starts_with("tmp-") ? temporary : entries).push_back(fmt::format("{}/{}", name, child));
+        (child.starts_with("tmp-") ? temporary : entries)
+            .push_back(fmt::format("{}/{}", name, child));
       }
     } else if (name == "secrets.json" || name == "secrets.json.log" ||
                name.starts_with("devspace-purge-") || name.starts_with("crash-")) {
@@ -126,7 +127,8 @@ std::map<std::string, ListedFile> list_run_files(const std::filesystem::path& fo
   std::uint64_t bytes = 0;
   for (const std::string& name : travelling_entries(folder)) {
     EntryListing entry;
-    if (oversized.contains(name) || !entry.add(folder, name) || bytes + entry.bytes > kMostRunBytes) {
+    if (oversized.contains(name) || !entry.add(folder, name) ||
+        bytes + entry.bytes > kMostRunBytes) {
       oversized.insert(name);
       files[name] = {FileKind::oversized, 0, {}};
     } else {

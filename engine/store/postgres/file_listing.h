@@ -20,7 +20,8 @@ enum class FileKind : int {
   oversized = 4,  ///< an entry that exceeds the limits or cannot be read; its content is not stored
 };
 
-/// Changes whenever the file does. All zero if the file is too new for its timestamps to prove that.
+/// Changes whenever the file does. All zero if the file is too new for its timestamps to prove
+/// that.
 using FileStamp = std::array<std::int64_t, 4>;
 
 struct ListedFile {

@@ -11,9 +11,10 @@ namespace {
 
 [[noreturn]] void reject_library() {
   const char* reason = dlerror();
-  refuse(Code::store_unreachable,
-         std::string("a PostgreSQL store needs libpq: ") + (reason != nullptr ? reason : "not found"),
-         "install it; on Debian and Ubuntu: sudo apt install libpq5");
+  refuse(
+      Code::store_unreachable,
+      std::string("a PostgreSQL store needs libpq: ") + (reason != nullptr ? reason : "not found"),
+      "install it; on Debian and Ubuntu: sudo apt install libpq5");
 }
 
 template <typename Function>

@@ -6,11 +6,13 @@
 
 namespace runbook::postgres {
 
-#define RB_LIBPQ_FUNCTIONS(X) \
-  X(PQconnectdbParams) X(PQstatus) X(PQerrorMessage) X(PQfinish) X(PQsocket) X(PQhost) X(PQlibVersion) \
-  X(PQsslInUse) X(PQsetnonblocking) X(PQsetNoticeProcessor) X(PQsendQuery) X(PQsendQueryParams) \
-  X(PQflush) X(PQconsumeInput) X(PQisBusy) X(PQgetResult) X(PQresultStatus) X(PQresultErrorField) \
-  X(PQresultErrorMessage) X(PQclear) X(PQntuples) X(PQgetisnull) X(PQgetvalue) X(PQgetlength)
+#define RB_LIBPQ_FUNCTIONS(X)                                                                    \
+  X(PQconnectdbParams)                                                                           \
+  X(PQstatus) X(PQerrorMessage) X(PQfinish) X(PQsocket) X(PQhost) X(PQlibVersion) X(PQsslInUse)  \
+      X(PQsetnonblocking) X(PQsetNoticeProcessor) X(PQsendQuery) X(PQsendQueryParams) X(PQflush) \
+          X(PQconsumeInput) X(PQisBusy) X(PQgetResult) X(PQresultStatus) X(PQresultErrorField)   \
+              X(PQresultErrorMessage) X(PQclear) X(PQntuples) X(PQgetisnull) X(PQgetvalue)       \
+                  X(PQgetlength)
 
 struct Libpq {
 // NOLINTNEXTLINE(bugprone-macro-parentheses): the argument is a member's name

@@ -76,9 +76,9 @@ std::string waiting_text(const std::string& run, const LiveLease& lease) {
     return fmt::format("Waiting for the commands of the previous session of run {} to end on {}.",
                        run, lease.host);
   }
-  return fmt::format("Run {} is locked by {}. Waiting up to {} to see whether that process is alive.",
-                     run, lease.name,
-                     format_duration(std::chrono::ceil<std::chrono::seconds>(lease.remaining)));
+  return fmt::format(
+      "Run {} is locked by {}. Waiting up to {} to see whether that process is alive.", run,
+      lease.name, format_duration(std::chrono::ceil<std::chrono::seconds>(lease.remaining)));
 }
 
 /// The lease is released before the file lock.
@@ -177,8 +177,8 @@ Fence OpenProject::fence(const std::string& run) const {
 }
 
 void OpenProject::write(const Fence& fence, const Changes& changes) {
-  connection().query("SELECT runbook.write_changes($1, $2, $3, $4, $5)", id_, fence.run, fence.token,
-                     changes.text(), changes.contents());
+  connection().query("SELECT runbook.write_changes($1, $2, $3, $4, $5)", id_, fence.run,
+                     fence.token, changes.text(), changes.contents());
 }
 
 std::unique_ptr<RunLock> OpenProject::lock_run(const std::string& run, const std::string& name) {
@@ -210,17 +210,19 @@ std::shared_ptr<RunLease> OpenProject::take_lease(const std::string& run, const 
   std::optional<std::int64_t> first_expiry;
   for (std::string shown;;) {
     const milliseconds requested = time_since_boot();
-    Result taken = connection_->query(
-        "SELECT runbook.take_run($1, $2, $3, $4, $5, $6, $7, $8, $9)", run, owner, Bytea{name},
-        Bytea{host_name()}, machine_boot(), directory, getpid(), times.duration.count(),
-        (times.duration + times.outage + times.grace).count());
+    Result taken = connection_->query("SELECT runbook.take_run($1, $2, $3, $4, $5, $6, $7, $8, $9)",
+                                      run, owner, Bytea{name}, Bytea{host_name()}, machine_boot(),
+                                      directory, getpid(), times.duration.count(),
+                                      (times.duration + times.outage + times.grace).count());
     taken.next();
     const auto token = static_cast<std::uint64_t>(taken.integer(0));
     if (token != 0 && time_since_boot() < requested + times.duration) {
       return std::make_shared<RunLease>(
-          LeaseGrant{settings_.url, id_, run, token, folder_of(run), times}, requested, connection_);
+          LeaseGrant{settings_.url, id_, run, token, folder_of(run), times}, requested,
+          connection_);
     }
-    const std::optional<LiveLease> other = token == 0 ? read_live_lease(*connection_, run) : std::nullopt;
+    const std::optional<LiveLease> other =
+        token == 0 ? read_live_lease(*connection_, run) : std::nullopt;
     if (!other) {
       continue;
     }
@@ -307,7 +309,8 @@ std::vector<LostSession> OpenProject::lost_sessions(const std::string& run) {
                      .remaining = milliseconds(std::max<std::int64_t>(rows.integer(6), 0))};
     if (rows.view(3) == run_directory_id(folder_of(run))) {
       lost.place = LostSession::Place::this_directory;
-    } else if (lost.host == host_name() && !machine_boot().empty() && rows.view(2) == machine_boot()) {
+    } else if (lost.host == host_name() && !machine_boot().empty() &&
+               rows.view(2) == machine_boot()) {
       lost.place = LostSession::Place::this_host;
     }
     if (!own || own->grant().token != lost.token) {

@@ -112,8 +112,9 @@ struct EventColumns {
   }
 
   void add(const StoredEvent& event) {
-    for (const std::int64_t number : std::initializer_list<std::int64_t>{
-             event.time, event.body, event.link, event.attempt, event.type, event.state, event.kind}) {
+    for (const std::int64_t number :
+         std::initializer_list<std::int64_t>{event.time, event.body, event.link, event.attempt,
+                                             event.type, event.state, event.kind}) {
       numbers.add(number);
     }
     texts.add(event.step);
@@ -177,7 +178,8 @@ class PostgresStore final : public SharedTables {
   bool is_id_taken(std::string_view id) override {
     return database()
         .query(
-            "SELECT FROM runbook.run WHERE id = $1 UNION ALL SELECT FROM runbook.pruned WHERE id = $1"
+            "SELECT FROM runbook.run WHERE id = $1 UNION ALL SELECT FROM runbook.pruned WHERE id = "
+            "$1"
             " UNION ALL SELECT FROM runbook.run_lease WHERE run = $1",
             id)
         .next();
@@ -209,7 +211,8 @@ class PostgresStore final : public SharedTables {
         "SELECT {} FROM runbook.run WHERE project = $1 AND once_for = $3 AND once_for <> ''"
         " UNION ALL SELECT id, recipe, '', created, updated, state, exit, 0, $4, '', '{{}}',"
         " once_for, number, '', true FROM runbook.pruned"
-        " WHERE project = $1 AND once_for = $3 AND once_for <> '' ORDER BY created DESC, number DESC",
+        " WHERE project = $1 AND once_for = $3 AND once_for <> '' ORDER BY created DESC, number "
+        "DESC",
         kRunColumns);
     return read_run_rows(database().query(sql.c_str(), project_.id(), Bytea{user_}, Bytea{value},
                                           Bytea{hash_bytes({})}));
@@ -294,8 +297,8 @@ class PostgresStore final : public SharedTables {
         " $16, $17, $18)",
         project_.id(), row.id, project_.fence(row.id).token, seen_admissions, Bytea{row.recipe},
         Bytea{std::filesystem::path(row.recipe).filename().string()}, Bytea{row.name}, row.created,
-        row.updated, row.state, row.exit, row.head, Bytea{hash_bytes(row.head_hash)}, Bytea{row.lock},
-        child_locks, Bytea{row.once_for}, Bytea{user_}, Bytea{actor_name()});
+        row.updated, row.state, row.exit, row.head, Bytea{hash_bytes(row.head_hash)},
+        Bytea{row.lock}, child_locks, Bytea{row.once_for}, Bytea{user_}, Bytea{actor_name()});
     admitted.next();
     return admitted.integer(0) != 0;
   }
@@ -304,11 +307,11 @@ class PostgresStore final : public SharedTables {
     const EventColumns columns(append, project_.keys());
     const std::uint64_t token = project_.fence(append.run).token;
     try {
-      Result has_message = database().query(
-          "SELECT runbook.append($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)", project_.id(),
-          append.run, token, append.expected_head, Bytea{hash_bytes(append.head_hash)},
-          append.run_state, append.run_exit, columns.numbers, columns.texts, changes.text(),
-          changes.contents());
+      Result has_message =
+          database().query("SELECT runbook.append($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)",
+                           project_.id(), append.run, token, append.expected_head,
+                           Bytea{hash_bytes(append.head_hash)}, append.run_state, append.run_exit,
+                           columns.numbers, columns.texts, changes.text(), changes.contents());
       has_message.next();
       if (token != 0 && has_message.integer(0) == 0) {
         note_empty_inbox(append.run);
@@ -317,7 +320,8 @@ class PostgresStore final : public SharedTables {
       // The first attempt may have been committed although its acknowledgement was lost.
       const bool was_repeated = error.code == Code::journal_conflict && database().has_retried();
       const std::optional<RunRow> row = was_repeated ? find_run(append.run) : std::nullopt;
-      if (!row || row->head != append.events.back().sequence || row->head_hash != append.head_hash) {
+      if (!row || row->head != append.events.back().sequence ||
+          row->head_hash != append.head_hash) {
         throw;
       }
     }
@@ -350,12 +354,13 @@ std::unique_ptr<Store> open_shared_store(const SharedStoreSettings& settings,
 
 void require_state_key(const SharedStore* store, std::string_view subject) {
   if (store != nullptr && store->keys().empty()) {
-    refuse(Code::state_key_missing,
-           fmt::format("{} must be encrypted in the database, but {} is not set", subject,
-                       kStateKeyVariable),
-           fmt::format("set {} to the key of your team, then resume or start the run. To create the "
-                       "first key of a project: openssl rand -hex 32",
-                       kStateKeyVariable));
+    refuse(
+        Code::state_key_missing,
+        fmt::format("{} must be encrypted in the database, but {} is not set", subject,
+                    kStateKeyVariable),
+        fmt::format("set {} to the key of your team, then resume or start the run. To create the "
+                    "first key of a project: openssl rand -hex 32",
+                    kStateKeyVariable));
   }
 }
 

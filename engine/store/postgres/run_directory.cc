@@ -46,15 +46,16 @@ std::string run_directory_id(const std::filesystem::path& folder) {
   if (marker.empty() || statx(AT_FDCWD, folder.c_str(), 0, STATX_INO | STATX_BTIME, &status) != 0) {
     return {};
   }
-  return to_hex(sha256(fmt::format("{} {} {} {}.{}", string_field(marker, "seed"), host_name(),
-                                   status.stx_ino, status.stx_btime.tv_sec,
-                                   status.stx_btime.tv_nsec)));
+  return to_hex(
+      sha256(fmt::format("{} {} {} {}.{}", string_field(marker, "seed"), host_name(),
+                         status.stx_ino, status.stx_btime.tv_sec, status.stx_btime.tv_nsec)));
 }
 
 std::uint64_t current_token(const std::filesystem::path& folder) {
   const Json marker = read_marker(folder);
   const Json token = marker.value("token", Json());
-  if (!token.is_number_unsigned() || string_field(marker, "directory") != run_directory_id(folder)) {
+  if (!token.is_number_unsigned() ||
+      string_field(marker, "directory") != run_directory_id(folder)) {
     return 0;
   }
   return token.get<std::uint64_t>();

@@ -66,7 +66,8 @@ void write_local(const fs::path& path, FileKind kind, int mode, const std::strin
 void remove_local(const fs::path& path) {
   std::error_code failure;
   fs::remove(path, failure);
-  if (failure && failure != std::errc::directory_not_empty && failure != std::errc::not_a_directory) {
+  if (failure && failure != std::errc::directory_not_empty &&
+      failure != std::errc::not_a_directory) {
     throw Error(Code::file_unwritable,
                 fmt::format("cannot remove {}: {}", path.string(), failure.message()));
   }
@@ -111,7 +112,8 @@ std::string RunFiles::read_stored(Connection& connection, const std::string& nam
       Bytea{name});
   while (parts.next()) {
     const std::optional<std::string> part =
-        file.is_encrypted ? keys_.decrypt(parts.view(0), context(name, content.size())) : parts.text(0);
+        file.is_encrypted ? keys_.decrypt(parts.view(0), context(name, content.size()))
+                          : parts.text(0);
     if (!part) {
       keys_.reject(parts.view(0), fmt::format("the file {} of run {}", one_line(name), run_));
     }
@@ -156,8 +158,8 @@ std::vector<std::string> RunFiles::download(Connection& connection, std::uint64_
 void RunFiles::collect_file(Changes& changes, const std::string& name, const ListedFile& listed) {
   Stored& stored = stored_[name];
   const bool is_same_kind = stored.kind == listed.kind && stored.mode == listed.mode;
-  if (is_same_kind &&
-      (!has_content(listed.kind) || (listed.stamp != FileStamp{} && listed.stamp == stored.stamp))) {
+  if (is_same_kind && (!has_content(listed.kind) ||
+                       (listed.stamp != FileStamp{} && listed.stamp == stored.stamp))) {
     return;
   }
   Stored file{.kind = listed.kind, .mode = listed.mode, .stamp = listed.stamp};
@@ -188,9 +190,9 @@ void RunFiles::collect_file(Changes& changes, const std::string& name, const Lis
                            digest_of(bytes.substr(0, stored.size)) == stored.digest;
     const std::uint64_t start = has_grown ? stored.size : 0;
     record["start"] = start;
-    record["data"] = changes.add_content(file.is_encrypted
-                                             ? keys_.encrypt(bytes.substr(start), context(name, start))
-                                             : std::string(bytes.substr(start)));
+    record["data"] = changes.add_content(
+        file.is_encrypted ? keys_.encrypt(bytes.substr(start), context(name, start))
+                          : std::string(bytes.substr(start)));
   }
   record.update({{"name", changes.add_content(name)},
                  {"kind", static_cast<int>(file.kind)},

@@ -47,7 +47,8 @@ class RunFiles {
     bool is_encrypted = false;
     FileStamp stamp{};  ///< of the local file when it was last read
   };
-  std::string read_stored(Connection& connection, const std::string& name, const Stored& file) const;
+  std::string read_stored(Connection& connection, const std::string& name,
+                          const Stored& file) const;
   void collect_file(Changes& changes, const std::string& name, const ListedFile& listed);
   void collect_once(Changes& changes);
   std::string context(const std::string& name, std::uint64_t start) const;

@@ -29,8 +29,9 @@ constexpr milliseconds kClosingTime{3'000};  // of retries, when the lease is re
 
 // Paths need not be valid UTF-8.
 std::string LeaseGrant::to_text() const {
-  return dump_json(Json::array({to_hex(url), project, run, token, to_hex(folder.string()),
-                                times.duration.count(), times.outage.count(), times.grace.count()}));
+  return dump_json(
+      Json::array({to_hex(url), project, run, token, to_hex(folder.string()),
+                   times.duration.count(), times.outage.count(), times.grace.count()}));
 }
 
 LeaseGrant LeaseGrant::from_text(const std::string& text) {
@@ -93,12 +94,13 @@ void RunLease::require() const {
     throw Error(Code::lease_lost, fmt::format("another process has taken over run {}", grant_.run),
                 "see how the run is doing: " + command_text("status", {grant_.run}));
   }
-  throw Error(Code::lease_lost,
-              fmt::format("the lease on run {} was not renewed in time: {} was unreachable, or this "
-                          "process was suspended",
-                          grant_.run, grant_.url),
-              fmt::format("check the connection: runbook doctor\nthen continue:        {}",
-                          command_text("resume", {grant_.run})));
+  throw Error(
+      Code::lease_lost,
+      fmt::format("the lease on run {} was not renewed in time: {} was unreachable, or this "
+                  "process was suspended",
+                  grant_.run, grant_.url),
+      fmt::format("check the connection: runbook doctor\nthen continue:        {}",
+                  command_text("resume", {grant_.run})));
 }
 
 void RunLease::wait_until_valid() const {
@@ -162,8 +164,8 @@ void RunLease::report_outage(const Error& error) {
   const bool is_brief = left > grant_.times.outage + grant_.times.duration / 2;
   if (!is_brief && left.count() > 0 && !std::exchange(has_reported_outage_, true)) {
     say_on_stderr(fmt::format("warning: {}. Retrying for {}; running commands continue until then",
-                            error.message,
-                            format_duration(std::chrono::ceil<std::chrono::seconds>(left))));
+                              error.message,
+                              format_duration(std::chrono::ceil<std::chrono::seconds>(left))));
   }
 }
 
@@ -263,14 +265,16 @@ void RunLease::close() {
       upload_rest(connection);
     }
   } catch (const Error& error) {
-    say_on_stderr("warning: the last logs and files of the run were not uploaded: " + error.message);
+    say_on_stderr("warning: the last logs and files of the run were not uploaded: " +
+                  error.message);
   }
   try {
     connection.query("SELECT runbook.release_run($1, $2)", grant_.run, grant_.token);
   } catch (const Error& error) {
     if (!was_lost) {
-      say_on_stderr(fmt::format("warning: the lease on run {} was not released, and expires within {}: {}",
-                              grant_.run, format_duration(grant_.times.duration), error.message));
+      say_on_stderr(
+          fmt::format("warning: the lease on run {} was not released, and expires within {}: {}",
+                      grant_.run, format_duration(grant_.times.duration), error.message));
     }
   }
   connection.should_retry = policy;

@@ -22,7 +22,8 @@ constexpr std::uint64_t kLogBatchBytes = std::uint64_t{512} << 10;  // a renewal
 constexpr std::uint64_t kMostLogBytes = std::uint64_t{256} << 20;
 
 /// Returns up to `size` bytes; none if the file cannot be read now.
-std::string read_log_range(const std::filesystem::path& path, std::uint64_t start, std::uint64_t size) {
+std::string read_log_range(const std::filesystem::path& path, std::uint64_t start,
+                           std::uint64_t size) {
   const FileDescriptor file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
   std::string bytes(size, '\0');
   const ssize_t count = pread(file.get(), bytes.data(), bytes.size(), static_cast<off_t>(start));
@@ -44,7 +45,8 @@ void write_log_parts(Connection& connection, const std::filesystem::path& folder
       "SELECT name, start, data FROM runbook.log_part WHERE run = $1 AND id = ANY ($2) ORDER BY id",
       run, ids);
   while (parts.next()) {
-    const std::filesystem::path path = folder / "logs" / std::filesystem::path(parts.text(0)).filename();
+    const std::filesystem::path path =
+        folder / "logs" / std::filesystem::path(parts.text(0)).filename();
     const FileDescriptor file(open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
     const std::string_view data = parts.view(2);
     if (!file.valid() || pwrite(file.get(), data.data(), data.size(), parts.integer(1)) !=
@@ -59,7 +61,8 @@ void write_log_parts(Connection& connection, const std::filesystem::path& folder
 
 void LogUpload::load(Connection& connection, const std::string& run) {
   Result rows = connection.query(
-      "SELECT name, max(start + length(data)) FROM runbook.log_part WHERE run = $1 GROUP BY name", run);
+      "SELECT name, max(start + length(data)) FROM runbook.log_part WHERE run = $1 GROUP BY name",
+      run);
   while (rows.next()) {
     sizes_[rows.text(0)] = static_cast<std::uint64_t>(rows.integer(1));
   }

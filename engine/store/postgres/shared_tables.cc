@@ -50,7 +50,8 @@ std::optional<Row> first_of(std::vector<Row> rows) {
 std::vector<OpenIntent> SharedTables::open_intents(std::string_view resource_prefix) {
   Result rows = project_.connection().query(
       "SELECT run, call, step, primitive, resource, intent FROM runbook.intent"
-      " WHERE substr(resource, 1, length($1)) = $1 AND ($1 <> '' OR project = $2) ORDER BY run, call",
+      " WHERE substr(resource, 1, length($1)) = $1 AND ($1 <> '' OR project = $2) ORDER BY run, "
+      "call",
       Bytea{resource_prefix}, project_.id());
   std::vector<OpenIntent> intents;
   while (rows.next()) {
@@ -171,8 +172,9 @@ std::vector<StateEntry> SharedTables::state_history(std::string_view key) {
 std::optional<Lease> SharedTables::acquire_lease(std::string_view name, std::string_view holder,
                                                  Timestamp now, std::int64_t milliseconds) {
   const Fence fence = project_.fence();
-  Result row = project_.connection().query("SELECT runbook.take_lease($1, $2, $3, $4, $5)", fence.run,
-                                           fence.token, Bytea{name}, holder, milliseconds);
+  Result row =
+      project_.connection().query("SELECT runbook.take_lease($1, $2, $3, $4, $5)", fence.run,
+                                  fence.token, Bytea{name}, holder, milliseconds);
   row.next();
   if (row.is_null(0)) {
     return std::nullopt;

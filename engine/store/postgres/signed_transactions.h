@@ -2,7 +2,8 @@
 // Anyone who has a signed transaction can broadcast it, so the database holds its bytes encrypted.
 //
 // In the JSON text of an intent, "raw":"0x…" becomes "raw":"encrypted:BASE64". An event with such
-// an intent also records its chain hash (encrypted_event.h). Decryption restores the exact text, so hashes are the same in every store.
+// an intent also records its chain hash (encrypted_event.h). Decryption restores the exact text, so
+// hashes are the same in every store.
 
 #include <string>
 #include <string_view>

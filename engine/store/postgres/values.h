@@ -43,7 +43,7 @@ class Array {
 class Arguments {
  public:
   template <typename Integer>
-    requires std::is_integral_v<Integer>
+  requires std::is_integral_v<Integer>
   void add(Integer value) {
     if constexpr (std::is_same_v<Integer, bool>) {
       add_boolean(value);
