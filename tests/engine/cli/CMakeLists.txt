@@ -35,7 +35,7 @@ set_tests_properties("cli: debug log" "cli: operator mistakes" "cli: project sta
   PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
 
 foreach(suite called_recipes left_files new_recipe nights notifications once_for portable_paths profiles report rolling
-    step_prompts)
+    step_prompts store_selection unfinished_runs)
   add_test(NAME "cli: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
   set_tests_properties("cli: ${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
 endforeach()
