@@ -5,11 +5,11 @@
 #include "engine/base/error.h"
 #include "engine/base/installed.h"
 #include "engine/cli/commands/list.h"
-#include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/columns.h"
 #include "engine/cli/shared/help.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/recipe/catalogue.h"
+#include "engine/session/run_search.h"
 
 namespace runbook {
 
@@ -28,17 +28,16 @@ std::string rest_line(std::size_t count, const std::string& command) {
 }
 
 std::string unfinished_lines(const Context& context, const Project& project) {
-  if (!has_store(project.state)) {
+  if (!has_store(project)) {
     return {};
   }
-  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_only);
   std::string lines;
-  std::size_t count = 0;
-  for (const RunRow& row : store->list_runs()) {
-    if (is_unfinished(row) && ++count <= kShown) {
-      lines += run_line(row, store->driver_of(row.id).pid, context.clock.now(), "  ");
-    }
+  const RunFilter unfinished{.states = unfinished_states(), .limit = kShown};
+  for (const RunRow& row : store->select_runs(unfinished)) {
+    lines += run_line(row, listed_driver(*store, row), context.clock.now(), "  ");
   }
+  const std::size_t count = store->count_runs(unfinished);
   return lines + rest_line(count, context.state_option.put_into("runbook runs"));
 }
 

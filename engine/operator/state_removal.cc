@@ -5,9 +5,9 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
-#include "engine/base/id.h"
 #include "engine/base/identity.h"
 #include "engine/journal/journal.h"
+#include "engine/store/unused_run_id.h"
 
 namespace runbook {
 namespace {
@@ -16,9 +16,8 @@ namespace {
 constexpr const char* kRemovalRecipe = "(state remove)";
 
 void refuse_while_executing(Store& store) {
-  for (const RunRow& row : store.list_runs()) {
-    const bool may_execute = row.state == static_cast<int>(RunPhase::running);
-    if (may_execute && store.driver_of(row.id).pid != 0) {
+  for (const RunRow& row : store.select_runs({.states = {static_cast<int>(RunPhase::running)}})) {
+    if (store.driver_of(row.id).pid != 0) {
       refuse(Code::run_locked,
              fmt::format("cannot change the project state while run {} is executing", row.id),
              fmt::format("wait for the run to end: {}", command_text("logs", {row.id}, "-f")));
@@ -31,7 +30,7 @@ void refuse_while_executing(Store& store) {
 void remove_state_key(Store& store, const Project& project, Clock& clock, const std::string& key) {
   refuse_while_executing(store);
   RunRow row;
-  row.id = new_run_id();
+  row.id = unused_run_id(store);
   row.recipe = row.name = kRemovalRecipe;
   row.created = row.updated = clock.now();
   row.state = static_cast<int>(RunPhase::running);

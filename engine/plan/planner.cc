@@ -6,8 +6,8 @@
 #include <map>
 #include <set>
 
+#include "engine/store/shared_store.h"
 #include "engine/base/command_text.h"
-#include "engine/base/file_lock.h"
 #include "engine/base/path.h"
 #include "engine/base/temporary_directory.h"
 #include "engine/journal/damaged_run.h"
@@ -22,6 +22,8 @@
 #include "engine/session/admission.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/recipe_lock.h"
+#include "engine/session/store_secrets.h"
+#include "engine/store/driver_text.h"
 #include "engine/store/memory_store.h"
 
 namespace runbook {
@@ -52,10 +54,11 @@ class PlanObserver final : public RunObserver {
 /// Throws Error if a real resume of the run would not execute its recipe now.
 void require_resumable(Store& store, const RunOptions& options) {
   const std::string& run = options.run;
-  if (const int pid = store.driver_of(run).pid; pid != 0) {
-    refuse(Code::run_locked,
-           fmt::format("run {} is executing ({}), so it cannot be planned", run, process_text(pid)),
-           "follow it: " + command_text("logs", {run}, "-f"));
+  if (const Driver driver = store.driver_of(run); driver.pid != 0) {
+    refuse(
+        Code::run_locked,
+        fmt::format("run {} is executing ({}), so it cannot be planned", run, driver_text(driver)),
+        "follow it: " + command_text("logs", {run}, "-f"));
   }
   check_mocks(store, run, options.call_answers != nullptr, "resume");
   const RunState state = read_run_state(store, run);
@@ -79,6 +82,9 @@ std::unique_ptr<Store> copy_for_plan(Store& store, const std::string& run) {
     check.check(store, entry);
   }
   if (!run.empty()) {
+    if (SharedStore* shared = store.shared(); shared != nullptr && !shared->keys().empty()) {
+      shared->fetch_files(run);  // the plan reads kept secrets and saved plans from the run's directory
+    }
     RunRow row = store.find_run(run).value();
     append.head_hash = row.head_hash;
     store.read_events(run, 0,
@@ -106,6 +112,7 @@ void run_recipe_as_plan(const RunContext& context, PlanRequest& request, Plan& p
   OpenedRun opened =
       options.run.empty() ? begin_run(context, options) : open_run(context, options, nullptr);
   note_conflict(request.store, options, context.store.find_run(opened.id).value(), plan);
+  mask_store_secrets(request.store.shared(), *opened.vault, *context.reporter.observer.redactor);
   if (opened.resumed) {
     add_kept_secrets(*opened.vault, options.state_folder / "runs" / opened.id);
   }

@@ -93,7 +93,8 @@ void add_result(ReportModel& report, const ReportSource& source, const RunFacts&
   report.state = phase_name(phase);
   report.headline = headline_of(phase, report_duration(history.time.from, end));
   if (phase != RunPhase::failed && phase != RunPhase::unknown) {  // these have an error instead
-    report.cause = source.text.line(why_not_moving(state, phase, facts.driver, facts.now));
+    report.cause =
+        source.text.line(why_not_moving(state, phase, facts.driver, facts.now, facts.driver_host));
   }
   ReportFields rows = {
       {"recipe", state.created.recipe},

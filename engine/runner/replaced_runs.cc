@@ -2,17 +2,23 @@
 
 #include <fmt/format.h>
 
+#include <cstddef>
 #include <set>
 
 #include "engine/base/normal_form.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/signed_nonce.h"
-#include "engine/session/opened_run.h"
+#include "engine/session/admission.h"
+#include "engine/session/run_search.h"
+#include "engine/store/run_cursor.h"
 
 namespace runbook {
 
 namespace {
+
+/// Each one costs reading a journal, and a scheduled recipe may have thousands of failed runs.
+constexpr std::size_t kMostExaminedRuns = 20;
 
 /// An address may be spelled in another way.
 bool has_same_parameters(const event::RunCreated& other, const Replacement& by) {
@@ -29,7 +35,8 @@ std::vector<std::string> replace_runs(Store& store, const Project& project, cons
   others.erase(by.run);
   std::vector<std::string> replaced;
   for (const std::string& id : others) {
-    if (store.driver_of(id).pid != 0) {
+    const std::optional<RunRow> row = store.find_run(id);
+    if (!row || !row->is_own || store.driver_of(id).pid != 0) {
       continue;
     }
     const std::optional<RunState> readable = read_intact_run_state(store, id);
@@ -37,8 +44,7 @@ std::vector<std::string> replace_runs(Store& store, const Project& project, cons
       continue;
     }
     const RunState& other = *readable;
-    const std::optional<RunRow> row = store.find_run(id);
-    if (other.finished || !row || !is_run_of(project, store, *row, by.recipe) ||
+    if (other.finished || !is_run_of(project, store, *row, by.recipe) ||
         !has_same_parameters(other.created, by)) {
       continue;
     }
@@ -59,19 +65,23 @@ std::vector<std::string> replace_runs(Store& store, const Project& project, cons
 std::vector<std::string> open_call_warnings(Store& store, const Project& project,
                                             const Replacement& by) {
   std::vector<std::string> warnings;
-  for (const RunRow& row : store.list_runs()) {
-    if (is_for_good(static_cast<RunPhase>(row.state)) || store.driver_of(row.id).pid != 0 ||
-        !is_run_of(project, store, row, by.recipe)) {
+  RecipeRuns recipe(project, store, by.recipe);
+  RunCursor runs(store, recipe.narrowed({.states = unfinished_states()}));
+  std::size_t examined = 0;
+  for (const RunRow* row = runs.next(); row != nullptr && examined < kMostExaminedRuns;
+       row = runs.next()) {
+    if (store.driver_of(row->id).pid != 0 || !recipe.contains(*row)) {
       continue;
     }
-    const RunState other = read_intact_run_state(store, row.id).value_or(RunState());
+    ++examined;
+    const RunState other = read_intact_run_state(store, row->id).value_or(RunState());
     for (const std::uint32_t index : other.open_calls) {
       const CallState& call = other.calls[index];
-      if (call.resource.empty()) {
+      if (call.resource.empty() || !row->is_own) {
         warnings.push_back(
             fmt::format("warning: run {} was interrupted in a call that may have taken effect or "
                         "still be running: {}",
-                        row.id, open_call_text(call)));
+                        run_with_starter(*row), open_call_text(call)));
       }
     }
   }

@@ -17,13 +17,14 @@ struct Replacement {
   Json parameters;
 };
 
-/// Takes the nonces from the open payments of runs that have the same recipe and parameters, and
-/// that nobody drives. Their intents name the new run from now on. Returns a text for each payment:
-/// "run 7f3a…: eth.transfer in pay: nonce 7, …". Throws as the store does.
+/// Takes the nonces from the open payments of the caller's runs that have the same recipe and
+/// parameters, and that nobody drives. Their intents name the new run from now on. Returns a text
+/// for each payment: "run 7f3a…: eth.transfer in pay: nonce 7, …". Throws as the store does.
 std::vector<std::string> replace_runs(Store& store, const Project& project, const Replacement& by);
 
-/// Returns a warning for each open call, other than a payment, of the recipe's unfinished runs that
-/// no process drives. Its command may still be running on another machine.
+/// Returns a warning for each open call of the recipe's 20 newest unfinished runs that no process
+/// drives. Its command may still be running on another machine. The caller's own payments are
+/// omitted, because replace_runs() handles them.
 std::vector<std::string> open_call_warnings(Store& store, const Project& project,
                                             const Replacement& by);
 

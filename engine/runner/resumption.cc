@@ -11,7 +11,9 @@
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/open_call.h"
 #include "engine/lua/globals/targets.h"
+#include "engine/session/run_search.h"
 #include "engine/session/run_services.h"
+#include "engine/store/run_cursor.h"
 
 namespace runbook {
 namespace {
@@ -132,13 +134,11 @@ Task<void> check_targets(PreparedRun& run) {
 }
 
 std::optional<RunRow> last_successful_run(Store& store, const std::string& recipe) {
-  for (const RunRow& row : store.list_runs()) {
-    if (row.recipe == recipe && row.state == static_cast<int>(RunPhase::ok) &&
-        row.head <= kLongestRun) {
-      return row;
-    }
-  }
-  return std::nullopt;
+  return find_newest_run(
+      store,
+      {.states = states_of({RunPhase::ok}),
+       .file_name = std::filesystem::path(recipe).filename().string()},
+      [&recipe](const RunRow& row) { return row.recipe == recipe && row.head <= kLongestRun; });
 }
 
 Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter) {

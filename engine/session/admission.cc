@@ -2,16 +2,20 @@
 
 #include <fmt/core.h>
 
+#include <cstddef>
 #include <utility>
 
 #include "engine/base/command_text.h"
-#include "engine/base/file_lock.h"
 #include "engine/base/normal_form.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/opened_run.h"
+#include "engine/session/run_search.h"
+#include "engine/store/driver_text.h"
+#include "engine/store/run_cursor.h"
 
 namespace runbook {
 namespace {
@@ -36,68 +40,144 @@ std::string shared_lock(const RunRow& other, const std::vector<std::string>& wan
   return {};
 }
 
-/// Compares what is asked with the other runs of the store, the newest first.
-class Comparison {
+/// Searches the unfinished runs, the newest first, for one that blocks the asked run.
+class RivalSearch {
  public:
-  Comparison(Store& store, const Project& project, const Admission& asked)
-      : store_(store), project_(project), asked_(asked), locks_(locks_of(asked.run)) {}
+  /// `filter` restricts the runs that count.
+  RivalSearch(Store& store, const Project& project, const RunRow& asked, RunFilter filter)
+      : store_(store),
+        asked_(asked),
+        locks_(locks_of(asked)),
+        root_(project.root.string()),
+        recipe_(project, store, asked.recipe),
+        filter_(std::move(filter)) {
+    filter_.states = unfinished_states();
+  }
 
-  bool keeps_out(const RunRow& other) {
-    const bool has_ended = is_for_good(static_cast<RunPhase>(other.state));
-    if (has_ended && recipe_is_done_) {
-      return false;
+  /// Returns the newest run that has one of the asked locks or, if `by_recipe`, is of the recipe.
+  std::optional<Rival> among_all(bool by_recipe) {
+    if (locks_.empty()) {
+      return by_recipe ? among_recipe() : std::nullopt;
+    }
+    RunCursor runs(store_, filter_);
+    while (const RunRow* other = runs.next()) {
+      if (!shared_lock(*other, locks_).empty() || (by_recipe && recipe_.contains(*other))) {
+        if (std::optional<Rival> rival = as_rival(*other)) {
+          return rival;
+        }
+      }
+    }
+    return std::nullopt;
+  }
+
+  /// Returns the newest run of the recipe. If a lock is asked, runs with another one do not count.
+  std::optional<Rival> among_recipe() {
+    RunFilter filter = recipe_.narrowed(filter_);
+    std::optional<RunCursor> runs(std::in_place, store_, filter);
+    while (const RunRow* other = runs->next()) {
+      if (!recipe_.contains(*other) || has_other_lock(*other)) {
+        continue;
+      }
+      if (std::optional<Rival> rival = as_rival(*other)) {
+        return rival;
+      }
+      if (locks_.empty() && filter.states.size() > 1 && is_superseded(*other)) {
+        filter.states = states_of({RunPhase::running});  // older runs only count while they execute
+        filter.after = {other->created, other->number};
+        runs.emplace(store_, filter);
+      }
+    }
+    return std::nullopt;
+  }
+
+ private:
+  /// REQUIRES: `other` is of the recipe, or has one of the asked locks.
+  std::optional<Rival> as_rival(const RunRow& other) {
+    if (other.id == asked_.id) {
+      return std::nullopt;
     }
     const std::string lock = shared_lock(other, locks_);
-    const bool same_lock = !lock.empty();
-    const bool same_recipe =
-        asked_.alone_of_recipe && is_run_of(project_, store_, other, asked_.run.recipe);
-    if (!same_lock && !same_recipe) {
-      return false;
+    const bool counts_if_idle = !lock.empty() || !is_superseded(other);
+    if (!counts_if_idle && static_cast<RunPhase>(other.state) != RunPhase::running) {
+      return std::nullopt;
     }
-    if (has_ended) {
-      recipe_is_done_ = recipe_is_done_ || same_recipe;
-      return false;
-    }
-    const int driver = store_.driver_of(other.id).pid;
-    Rival found{.run = other, .driver = driver, .lock = lock};
-    if (driver == 0) {
-      const bool counts = same_lock || !recipe_is_done_;
-      const RunState state = counts ? read_run_state(store_, other.id) : RunState();
+    Rival found{.run = other, .driver = store_.driver_of(other.id), .lock = lock};
+    if (found.driver.pid == 0) {
+      const RunState state = counts_if_idle ? read_run_state(store_, other.id) : RunState();
       if (state.steps.empty()) {
-        return false;
+        return std::nullopt;
       }
       found.payments = open_payments_text(state);
       found.way_on = undo_has_begun(state) && !state.cancel ? "undo" : "resume";
     }
-    rival_ = std::move(found);
-    return true;
+    return found;
   }
 
-  const std::optional<Rival>& rival() const { return rival_; }
+  /// A lock that contains a path in the project counts as the same lock in another checkout.
+  bool has_other_lock(const RunRow& other) {
+    if (locks_.empty() || other.lock.empty() || !shared_lock(other, locks_).empty()) {
+      return false;
+    }
+    std::string lock = asked_.lock;
+    const std::size_t start = lock.find(root_);
+    return start == std::string::npos ||
+           lock.replace(start, root_.size(), recorded_root(store_, other.id)) != other.lock;
+  }
 
- private:
+  /// Returns whether a newer run of the recipe has ended permanently.
+  bool is_superseded(const RunRow& other) {
+    if (!finished_runs_) {
+      finished_runs_.emplace(store_, recipe_.narrowed({.states = finished_states()}));
+      finished_ = finished_runs_->next();
+    }
+    for (; finished_ != nullptr && std::pair(finished_->created, finished_->number) >
+                                       std::pair(other.created, other.number);
+         finished_ = finished_runs_->next()) {
+      if (finished_->id != asked_.id && recipe_.contains(*finished_)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   Store& store_;
-  const Project& project_;
-  const Admission& asked_;
+  const RunRow& asked_;
   const std::vector<std::string> locks_;
-  bool recipe_is_done_ = false;  ///< a newer run has ended: older ones are left as they are
-  std::optional<Rival> rival_;
+  const std::string root_;
+  RecipeRuns recipe_;
+  RunFilter filter_;
+  std::optional<RunCursor> finished_runs_;
+  const RunRow* finished_ = nullptr;  ///< the newest finished run that may be of the recipe
 };
+
+std::optional<Rival> search_rival(Store& store, const Project& project, const Admission& asked,
+                                  RunFilter filter) {
+  const bool is_lock_enough = store.shared() != nullptr && !asked.run.lock.empty();
+  return RivalSearch(store, project, asked.run, std::move(filter))
+      .among_all(asked.alone_of_recipe && !is_lock_enough);
+}
 
 }  // namespace
 
+std::string run_with_starter(const RunRow& run) {
+  return run.is_own ? run.id : fmt::format("{} (started by {})", run.id, one_line(run.started_by));
+}
+
 Error Rival::refusal(const std::string& start) const {
   const Json detail{{"run", run.id}, {"way_on", way_on}};
-  if (driver != 0 && !lock.empty()) {
+  if (driver.pid != 0 && !lock.empty()) {
     return {Code::lock_held,
-            fmt::format("lock \"{}\" is held by run {}, which is still running", lock, run.id),
+            fmt::format("lock \"{}\" is held by run {}, which is still running{}", lock,
+                        run_with_starter(run),
+                        driver.host.empty() ? "" : " on " + one_line(driver.host)),
             fmt::format("follow it: {}", command_text("logs", {run.id}, "-f")), detail};
   }
   const std::string another = "start another: " + start;
-  if (driver != 0) {
+  if (driver.pid != 0) {
     return {
         Code::unfinished_run,
-        fmt::format("run {} of this recipe is already running ({})", run.id, process_text(driver)),
+        fmt::format("run {} of this recipe is already running ({})", run_with_starter(run),
+                    driver_text(driver)),
         fmt::format("follow it:        {}\nor {}", command_text("logs", {run.id}, "-f"), another),
         detail};
   }
@@ -108,12 +188,15 @@ Error Rival::refusal(const std::string& start) const {
                   command_text("cancel", {run.id}));
   if (!lock.empty()) {
     return {Code::unfinished_run,
-            fmt::format("unfinished run {} holds the lock \"{}\"{}", run.id, lock, unseen),
+            fmt::format("unfinished run {} holds the lock \"{}\"{}", run_with_starter(run), lock,
+                        unseen),
             start.empty() ? ways : fmt::format("{}\nand then start:   {}", ways, start), detail};
   }
   return {Code::unfinished_run,
-          fmt::format("an unfinished run of this recipe exists: {} (since {}){}", run.id,
-                      format_timestamp(run.updated), unseen),
+          fmt::format(
+              "an unfinished run of this recipe exists: {} ({}since {}){}", run.id,
+              run.is_own ? "" : fmt::format("started by {}, stopped ", one_line(run.started_by)),
+              format_timestamp(run.updated), unseen),
           fmt::format("{}\nor {}", ways, another), detail};
 }
 
@@ -127,9 +210,9 @@ Error OnceForRun::refusal() const {
   const auto phase = static_cast<RunPhase>(run.state);
   const std::string subject = fmt::format("run {} for {}", run.id, one_line(run.once_for));
   const Json detail{{"run", run.id}};
-  if (driver != 0) {
+  if (driver.pid != 0) {
     return {Code::run_locked,
-            fmt::format("{} is already running ({})", subject, process_text(driver)),
+            fmt::format("{} is already running ({})", subject, driver_text(driver)),
             fmt::format("follow it: {}", command_text("logs", {run.id}, "-f")), detail};
   }
   if (phase == RunPhase::cancelled || phase == RunPhase::undone) {
@@ -143,25 +226,28 @@ Error OnceForRun::refusal() const {
 
 std::optional<OnceForRun> find_once_for(Store& store, const Project& project,
                                         const std::string& recipe, const std::string& value,
-                                        bool is_fresh) {
+                                        bool is_fresh, std::string_view ignored) {
   std::optional<OnceForRun> ended;
   if (value.empty()) {
     return ended;
   }
   for (RunRow& other : store.runs_once_for(value)) {
+    if (other.id == ignored) {
+      continue;
+    }
     // Only the journal records the project of a run, which matters if projects share the store.
     const bool has_journal = other.head > 0;
     if (has_journal ? !is_run_of(project, store, other, recipe) : other.recipe != recipe) {
       continue;
     }
-    const int driver = store.driver_of(other.id).pid;
+    const Driver driver = store.driver_of(other.id);
     other = store.find_run(other.id).value_or(other);  // its driver may have ended it meanwhile
     const auto phase = static_cast<RunPhase>(other.state);
     if (phase == RunPhase::ok) {
       return OnceForRun{.run = other};
     }
     if (!is_for_good(phase)) {
-      if (driver != 0 || other.head > 0) {  // else it died before it did anything
+      if (driver.pid != 0 || other.head > 0) {  // else it died before it did anything
         return OnceForRun{.run = other, .driver = driver};
       }
     } else if (!ended && !is_fresh) {
@@ -172,20 +258,19 @@ std::optional<OnceForRun> find_once_for(Store& store, const Project& project,
 }
 
 std::optional<Rival> admit(Store& store, const Project& project, const Admission& asked) {
-  Comparison comparison(store, project, asked);
-  bool is_value_checked = !asked.is_new;
-  std::optional<OnceForRun> same_value;
-  store.admit_run(asked.run, [&](const RunRow& other) {
-    if (!std::exchange(is_value_checked, true)) {  // here, it is inside the transaction
-      same_value = find_once_for(store, project, asked.run.recipe, asked.run.once_for,
-                                 !asked.alone_of_recipe);
+  std::optional<Rival> rival;
+  store.admit_run(asked.run, [&] {
+    if (asked.is_new) {
+      if (const auto same_value =
+              find_once_for(store, project, asked.run.recipe, asked.run.once_for,
+                            !asked.alone_of_recipe, asked.run.id)) {
+        throw same_value->refusal();
+      }
     }
-    return same_value.has_value() || comparison.keeps_out(other);
+    rival = search_rival(store, project, asked, {.with_empty = true});
+    return !rival;
   });
-  if (same_value) {
-    throw same_value->refusal();
-  }
-  return comparison.rival();
+  return rival;
 }
 
 std::optional<Rival> find_rival(Store& store, const Project& project, const std::string& recipe) {
@@ -195,13 +280,15 @@ std::optional<Rival> find_rival(Store& store, const Project& project, const std:
 }
 
 std::optional<Rival> find_rival(Store& store, const Project& project, const Admission& asked) {
-  Comparison comparison(store, project, asked);
-  for (const RunRow& other : store.list_runs()) {
-    if (other.id != asked.run.id && comparison.keeps_out(other)) {
-      break;
-    }
-  }
-  return comparison.rival();
+  return search_rival(store, project, asked, {});
+}
+
+std::optional<Rival> find_own_rival(Store& store, const Project& project, const std::string& recipe,
+                                    const std::string& lock) {
+  RunRow asked;
+  asked.recipe = recipe;
+  asked.lock = lock;
+  return RivalSearch(store, project, asked, {.only_own = true}).among_recipe();
 }
 
 }  // namespace runbook

@@ -2,10 +2,11 @@
 // Decides whether a run may begin, or go on, beside the others. There is one unfinished run of a
 // recipe, and one for each name of recipe{ lock = }. A run keeps others out while a session drives
 // it; after that only if a step has begun and, but for a lock, no newer run of the recipe has ended
-// for good.
+// for good. In a shared store, a run that has a lock is only blocked by runs with the same lock.
 
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "engine/base/error.h"
 #include "engine/recipe/project.h"
@@ -15,7 +16,7 @@ namespace runbook {
 /// A run that keeps another one out.
 struct Rival {
   RunRow run;
-  int driver = 0;    ///< pid of the process that drives it, 0 if none does
+  Driver driver;     ///< pid 0 if no process drives it
   std::string lock;  ///< the name that both want; empty: it is of the same recipe
   /// What it may have paid, and nobody has looked yet. Empty as long as it is driven.
   std::string payments = {};
@@ -38,8 +39,8 @@ struct Admission {
 
 /// The run that a recipe already has for a value of --once-for.
 struct OnceForRun {
-  RunRow run;      ///< possibly of a pruned run: see Store::runs_once_for()
-  int driver = 0;  ///< pid of the process that executes it, 0 if none does or it has succeeded
+  RunRow run;       ///< possibly of a pruned run: see Store::runs_once_for()
+  Driver driver{};  ///< pid 0 if no process executes it, or it has succeeded
 
   /// Returns the error for a second run: run_locked, once_for_ended or unfinished_run.
   Error refusal() const;
@@ -47,10 +48,10 @@ struct OnceForRun {
 
 /// Returns the run that rules out a new run of `recipe` (RunRow::recipe) for `value`: one that has
 /// succeeded or is unfinished; else, unless `is_fresh`, the newest cancelled or undone one. Returns
-/// nullopt if there is none, or `value` is empty.
+/// nullopt if there is none, or `value` is empty. The run with the ID `ignored` does not count.
 std::optional<OnceForRun> find_once_for(Store& store, const Project& project,
                                         const std::string& recipe, const std::string& value,
-                                        bool is_fresh);
+                                        bool is_fresh, std::string_view ignored = {});
 
 /// Creates the run, or gives its name and lock to the one that exists, and returns nullopt. If
 /// others keep it out, returns the newest of them, and changes nothing. Throws as the store does,
@@ -64,5 +65,13 @@ std::optional<Rival> admit(Store& store, const Project& project, const Admission
 std::optional<Rival> find_rival(Store& store, const Project& project, const std::string& recipe);
 /// Returns the run that admit() would name, likewise.
 std::optional<Rival> find_rival(Store& store, const Project& project, const Admission& asked);
+/// Returns the caller's run of the recipe that `run --continue` resumes. `lock` is the lock of the
+/// new run, or empty if that is unknown; runs with another lock do not count. Throws
+/// Error(journal_corrupt).
+std::optional<Rival> find_own_rival(Store& store, const Project& project, const std::string& recipe,
+                                    const std::string& lock);
+
+/// Returns the run's ID, followed by " (started by bob@host)" if it is a colleague's run.
+std::string run_with_starter(const RunRow& run);
 
 }  // namespace runbook

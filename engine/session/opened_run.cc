@@ -18,7 +18,11 @@
 #include "engine/session/admission.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/recipe_lock.h"
+#include "engine/session/run_search.h"
 #include "engine/session/start_command.h"
+#include "engine/session/store_secrets.h"
+#include "engine/store/shared_store.h"
+#include "engine/store/unused_run_id.h"
 
 namespace runbook {
 namespace {
@@ -41,6 +45,9 @@ void check_beginning(const RunContext& context, const RunOptions& options, Opene
   if (run.file.header) {
     const Header& header = *run.file.header;
     run.inputs = first_inputs(header, options, *run.vault);
+    for (const auto& secret : run.inputs->url_secrets) {
+      require_state_key(context.store.shared(), "the secret part of a URL, " + secret.first + ",");
+    }
     check_tools(context, options, header, run.inputs->values,
                 start_command(options, header.parameters));
   }
@@ -96,7 +103,25 @@ std::vector<Parameter> declared_parameters(const ModuleList& modules, const RunO
 OpenedRun opened(const RunContext& context, std::string id, RecipeFile file) {
   OpenedRun run{.id = std::move(id), .file = std::move(file)};
   run.vault = std::make_unique<SecretVault>(run.id, *context.reporter.observer.redactor);
+  mask_store_secrets(context.store.shared(), *run.vault, *context.reporter.observer.redactor);
   return run;
+}
+
+/// Returns the lock that a new run would take: empty for none, and nullopt if it is unknown because
+/// the recipe or its parameters are not valid. Starting the run reports that.
+std::optional<std::string> lock_of_new_run(const RunContext& context, const RunOptions& options) {
+  try {
+    OpenedRun run = opened(context, new_run_id(),
+                           read_recipe_file(options.root, options.recipe, context.modules));
+    if (run.file.header && run.file.header->has_lock) {
+      run.inputs = first_inputs(*run.file.header, options, *run.vault);
+    }
+    return lock_name(context, options, run);
+  } catch (const Error&) {
+    return std::nullopt;
+  } catch (const LockNotFound&) {
+    return std::nullopt;
+  }
 }
 
 /// Returns whether a new run would need the lock `held`, or may need it because its parameters
@@ -105,18 +130,18 @@ bool may_need_lock(const RunContext& context, const RunOptions& options, const s
   if (held.empty()) {
     return false;
   }
-  try {
-    OpenedRun run = opened(context, new_run_id(),
-                           read_recipe_file(options.root, options.recipe, context.modules));
-    if (run.file.header && run.file.header->has_lock) {
-      run.inputs = first_inputs(*run.file.header, options, *run.vault);
-    }
-    return shared_spelling(lock_name(context, options, run)) == shared_spelling(held);
-  } catch (const Error&) {
-    return true;
-  } catch (const LockNotFound&) {
-    return true;
+  const std::optional<std::string> lock = lock_of_new_run(context, options);
+  return !lock || shared_spelling(*lock) == shared_spelling(held);
+}
+
+/// Returns whether only runs with the same lock can block a new run.
+bool is_admitted_by_lock(const RunContext& context, const RunOptions& options) {
+  if (context.store.shared() == nullptr) {
+    return false;
   }
+  const std::optional<Header> header =
+      read_recipe_file(options.root, options.recipe, context.modules).header;
+  return header && (header->has_lock || !header->lock.value_or("").empty());
 }
 
 /// Returns the error for a start beside an unfinished run of the recipe. It offers --fresh only
@@ -138,13 +163,13 @@ bool has_events(Store& store, const std::string& run) {
 
 OpenedRun begin_run(const RunContext& context, const RunOptions& options) {
   if (!options.beside_others) {  // said first: it may make the parameters needless
-    if (const auto rival =
-            find_rival(context.store, options.project(), options.recorded_recipe())) {
+    const auto rival = find_rival(context.store, options.project(), options.recorded_recipe());
+    if (rival && !is_admitted_by_lock(context, options)) {
       throw refusal_of_start(context, options, *rival);
     }
   }
   RecipeFile file = read_recipe_file(options.root, options.recipe, context.modules);
-  OpenedRun run = opened(context, new_run_id(), std::move(file));
+  OpenedRun run = opened(context, unused_run_id(context.store), std::move(file));
   check_beginning(context, options, run);
   run.lock = lock_run(context.store, run.id, options, context.clock);
   const std::filesystem::path folder = options.state_folder / "runs" / run.id;
@@ -156,6 +181,24 @@ OpenedRun begin_run(const RunContext& context, const RunOptions& options) {
     throw;
   }
   return run;
+}
+
+std::optional<Rival> find_run_to_continue(Clock& clock, Store& store, const ModuleList& modules,
+                                          const RunOptions& options) {
+  const Project project = options.project();
+  const std::string recipe = options.recorded_recipe();
+  if (store.shared() == nullptr) {
+    return find_rival(store, project, recipe);
+  }
+  if (!RecipeRuns(project, store, recipe)
+           .newest({.states = unfinished_states(), .only_own = true})) {
+    return std::nullopt;
+  }
+  RunObserver silent;
+  RunReporter reporter(silent);
+  const JournalHooks no_hooks;
+  const RunContext context{clock, store, modules, reporter, no_hooks, Journal::Writer::on_loop};
+  return find_own_rival(store, project, recipe, lock_of_new_run(context, options).value_or(""));
 }
 
 OpenedRun open_run(const RunContext& context, const RunOptions& options,

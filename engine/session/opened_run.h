@@ -44,6 +44,13 @@ struct OpenedRun {
 /// run is left.
 OpenedRun begin_run(const RunContext& context, const RunOptions& options);
 
+struct Rival;
+/// Returns the unfinished run that `runbook run` may resume instead of starting a new one. In a
+/// shared store, only the caller's runs count, and only those with the new run's lock. Throws
+/// Error(journal_corrupt).
+std::optional<Rival> find_run_to_continue(Clock& clock, Store& store, const ModuleList& modules,
+                                          const RunOptions& options);
+
 /// Opens the run that `options` names, to go on with today's recipe. `held` is the run's lock, if
 /// this process has it already. Throws Error(run_locked) if another session drives it, and like
 /// begin_run() for the recipe and its tools; for parameters only if the run has no events. Other

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 #include <tuple>
 #include <utility>
@@ -23,6 +24,13 @@ struct MemoryLock final : RunLock {
   std::shared_ptr<Drivers> drivers;
   std::string run;
 };
+
+bool is_selected(const RunFilter& filter, const RunRow& row) {
+  return (filter.with_empty || row.head > 0) && row.id.starts_with(filter.id_prefix) &&
+         (filter.states.empty() || std::ranges::count(filter.states, row.state) > 0) &&
+         (filter.file_name.empty() ||
+          std::filesystem::path(row.recipe).filename() == filter.file_name);
+}
 
 class MemoryStore final : public Store {
  public:
@@ -47,6 +55,7 @@ class MemoryStore final : public Store {
       throw Error(Code::journal_conflict, fmt::format("run {} already exists", row.id));
     }
     runs_.push_back({row, {}});
+    runs_.back().row.number = static_cast<std::int64_t>(runs_.size());
   }
 
   std::optional<RunRow> find_run(std::string_view id) override {
@@ -54,10 +63,21 @@ class MemoryStore final : public Store {
     return run == nullptr ? std::nullopt : std::optional<RunRow>(run->row);
   }
 
-  std::vector<RunRow> list_runs() override {
+  std::vector<RunRow> select_runs(const RunFilter& filter) override {
     std::vector<RunRow> rows = newest_first();
-    std::erase_if(rows, [](const RunRow& row) { return row.head == 0; });
+    std::erase_if(rows, [&filter](const RunRow& row) {
+      return !is_selected(filter, row) ||
+             (filter.after && std::pair(row.created, row.number) >= *filter.after);
+    });
+    if (filter.limit != 0 && rows.size() > filter.limit) {
+      rows.resize(filter.limit);
+    }
     return rows;
+  }
+
+  std::size_t count_runs(const RunFilter& filter) override {
+    return static_cast<std::size_t>(std::ranges::count_if(
+        runs_, [&filter](const Run& run) { return is_selected(filter, run.row); }));
   }
 
   std::vector<RunRow> runs_once_for(std::string_view value) override {
@@ -67,12 +87,9 @@ class MemoryStore final : public Store {
     return rows;
   }
 
-  std::optional<RunRow> admit_run(const RunRow& row,
-                                  const std::function<bool(const RunRow&)>& keeps_out) override {
-    for (const RunRow& other : newest_first()) {
-      if (other.id != row.id && keeps_out(other)) {
-        return other;
-      }
+  bool admit_run(const RunRow& row, const std::function<bool()>& is_admitted) override {
+    if (!is_admitted()) {
+      return false;
     }
     if (Run* run = find(row.id)) {
       run->row.name = row.name;
@@ -81,7 +98,7 @@ class MemoryStore final : public Store {
     } else {
       create_run(row);
     }
-    return std::nullopt;
+    return true;
   }
 
   void append(const Append& append) override {

@@ -7,6 +7,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/json.h"
+#include "engine/store/sqlite_run_query.h"
 
 namespace runbook {
 namespace {
@@ -170,6 +171,7 @@ void migrate_schema(Database& database) {
   if (format_of(database) == 2) {
     database.execute(kToFormat3);
   }
+  create_run_indexes(database);
   transaction.commit();
 }
 

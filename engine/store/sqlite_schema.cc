@@ -2,7 +2,7 @@
 // adds its step to sqlite_migration.cc, and keeps reading the older ones.
 //
 //   run      one row a run; head and head_hash: sequence and chain hash of its last event
-//            child_locks: a JSON array of names
+//            child_locks: a JSON array of names. Its indexes are in sqlite_run_query.cc
 //   pruned   runs that were removed, at `time`; kept for 30 days, or permanently if they have a
 //            once_for. origin: then the part of run.created that says whose value it is.
 //            stage: 0 rows deleted, 1 unused blobs deleted, 2 file compacted
@@ -21,8 +21,12 @@
 
 #include <fmt/core.h>
 
+#include <optional>
+
 #include "engine/base/error.h"
 #include "engine/store/sqlite_migration.h"
+#include "engine/store/sqlite_move_mark.h"
+#include "engine/store/sqlite_run_query.h"
 
 namespace runbook {
 namespace {
@@ -77,6 +81,9 @@ SchemaState check_schema(Database& database) {
     return format == 1 ? SchemaState::format_1 : SchemaState::format_2;
   }
   if (format > kFormat && application == kApplication) {
+    if (const std::optional<MoveMark> mark = read_move_mark(database)) {
+      throw moved_store_error(database.path(), *mark);
+    }
     throw Error(Code::store_too_new,
                 fmt::format("{} has format {}; this version of runbook reads formats up to {}",
                             database.path(), format, kFormat));
@@ -97,6 +104,7 @@ void create_schema(Database& database) {
     database.execute(kSchema);
     database.execute(kNonceTable);
     database.execute(kToFormat3);
+    create_run_indexes(database);
   }
   transaction.commit();
 }
@@ -106,6 +114,7 @@ std::string empty_database() {
   database.execute(kSchema);
   database.execute(kNonceTable);
   database.execute(kToFormat3);
+  create_run_indexes(database);
   std::string bytes = database.serialize();
   // The format's "file format write version" and "read version": 2 stands for WAL.
   constexpr std::size_t kWriteVersion = 18;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/store/sqlite_migration.h"
+#include "engine/store/sqlite_run_query.h"
 #include "engine/store/sqlite_schema.h"
 
 namespace runbook {
@@ -51,7 +52,7 @@ bool SqliteShared::prepare(OpenMode mode) {
     create_schema(database_);
   } else if (mode != OpenMode::read_only) {
     database_.execute("PRAGMA journal_mode = WAL");  // one restored from a dump is not
-    if (found != SchemaState::current) {
+    if (found != SchemaState::current || !has_run_indexes(database_)) {
       migrate_schema(database_);
     }
   }

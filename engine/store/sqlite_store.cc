@@ -4,8 +4,7 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <cstring>
+#include <set>
 #include <utility>
 
 #include "engine/base/error.h"
@@ -15,6 +14,7 @@
 #include "engine/base/network_filesystem.h"
 #include "engine/base/shown_text.h"
 #include "engine/store/memory_store.h"
+#include "engine/store/sqlite_run_query.h"
 #include "engine/store/sqlite_shared.h"
 #include "engine/store/store_files.h"
 
@@ -23,58 +23,11 @@ namespace {
 
 constexpr int kSequenceBits = 40;
 
-/// A query for rows of runs. Formats 1 and 2 lack the last two columns.
-struct RunQuery {
-  explicit RunQuery(std::string_view clauses)
-      : current(select("child_locks, once_for", clauses)), older(select("'[]', ''", clauses)) {}
-  static std::string select(std::string_view last_columns, std::string_view clauses) {
-    return fmt::format(
-        "SELECT id, recipe, name, created, updated, state, exit, head, head_hash, lock, {} FROM "
-        "run {}",
-        last_columns, clauses);
-  }
-  std::string current, older;
-};
-
 constexpr const char* kRunsOnceFor =
     "SELECT id, recipe, name, created, updated, state, exit, head, head_hash, lock, child_locks,"
-    " once_for, number FROM run WHERE once_for = ?1 UNION ALL"
+    " once_for, number FROM run WHERE once_for = ?1 AND once_for <> '' UNION ALL"
     " SELECT id, recipe, '', created, updated, state, exit, 0, zeroblob(32), '', '[]', once_for,"
     " number FROM pruned WHERE once_for = ?1 ORDER BY created DESC, number DESC";
-
-std::vector<std::string> read_child_locks(std::string_view text, const std::string& run) {
-  if (text == "[]") {
-    return {};
-  }
-  const Json locks = Json::parse(text, nullptr, false);
-  if (!locks.is_array() ||
-      !std::all_of(locks.begin(), locks.end(), [](const Json& lock) { return lock.is_string(); })) {
-    throw Error(Code::journal_corrupt, fmt::format("run {} has an invalid list of locks", run));
-  }
-  return locks.get<std::vector<std::string>>();
-}
-
-RunRow read_run(const Rows& rows) {
-  RunRow run{.id = std::string(rows.text(0)),
-             .recipe = std::string(rows.text(1)),
-             .name = std::string(rows.text(2)),
-             .created = rows.integer(3),
-             .updated = rows.integer(4),
-             .state = static_cast<int>(rows.integer(5)),
-             .exit = static_cast<int>(rows.integer(6)),
-             .head = static_cast<Sequence>(rows.integer(7)),
-             .head_hash = {},
-             .lock = std::string(rows.text(9))};
-  const std::string_view hash = rows.text(8);
-  if (hash.size() != run.head_hash.size()) {
-    throw Error(Code::journal_corrupt,
-                fmt::format("run {} has a head hash of {} bytes", run.id, hash.size()));
-  }
-  std::memcpy(run.head_hash.data(), hash.data(), hash.size());
-  run.child_locks = read_child_locks(rows.text(10), run.id);
-  run.once_for = rows.text(11);
-  return run;
-}
 
 void read_event(const Rows& rows, StoredEvent& event) {
   event.sequence = static_cast<Sequence>(rows.integer(0)) & ((Sequence{1} << kSequenceBits) - 1);
@@ -140,39 +93,45 @@ class SqliteStore final : public SqliteShared {
     transaction.commit();
   }
 
-  std::optional<RunRow> admit_run(const RunRow& row,
-                                  const std::function<bool(const RunRow&)>& keeps_out) override {
-    static const RunQuery all_runs("ORDER BY created DESC, number DESC");
+  bool admit_run(const RunRow& row, const std::function<bool()>& is_admitted) override {
     Transaction transaction(database_);
     // It was pruned after the caller chose it. Inserting it would execute the whole recipe again.
-    if (database_.query("SELECT 1 FROM pruned WHERE id = ?1", row.id).next()) {
+    if (is_pruned(row.id)) {
       throw Error(Code::run_not_found, fmt::format("run {} was removed by runbook prune", row.id));
     }
-    for (RunRow& other : read_runs(database_.query(sql_of(all_runs)))) {
-      if (other.id != row.id && keeps_out(other)) {
-        return std::move(other);
-      }
+    if (!is_admitted()) {
+      return false;
     }
     if (!insert_run(row)) {
       database_.run("UPDATE run SET name = ?2, lock = ?3, child_locks = ?4 WHERE id = ?1", row.id,
                     row.name, row.lock, dump_json(Json(row.child_locks)));
     }
     transaction.commit();
-    return std::nullopt;
+    return true;
   }
 
   std::optional<RunRow> find_run(std::string_view id) override {
-    static const RunQuery by_id("WHERE id = ?1");
-    Rows rows = database_.query(sql_of(by_id), id);
+    Rows rows = database_.query(run_query(columns(), "WHERE id = ?1"), id);
     if (!rows.next()) {
       return std::nullopt;
     }
     return read_run(rows);
   }
 
-  std::vector<RunRow> list_runs() override {
-    static const RunQuery with_events("WHERE head > 0 ORDER BY created DESC, number DESC");
-    return read_runs(database_.query(sql_of(with_events)));
+  bool is_id_taken(std::string_view id) override {
+    return find_run(id).has_value() || (has_format_3_ && is_pruned(id));
+  }
+
+  std::vector<RunRow> select_runs(const RunFilter& filter) override {
+    return read_runs(query_runs(columns(), filter, " ORDER BY created DESC, number DESC"));
+  }
+
+  std::size_t count_runs(const RunFilter& filter) override {
+    RunFilter all = filter;
+    all.after.reset();
+    Rows rows = query_runs("count(*)", all, "");
+    rows.next();
+    return static_cast<std::size_t>(rows.integer(0));
   }
 
   std::vector<RunRow> runs_once_for(std::string_view value) override {
@@ -245,8 +204,20 @@ class SqliteStore final : public SqliteShared {
   }
   static std::string sha256_hex(std::string_view content) { return to_hex(sha256(content)); }
 
-  const char* sql_of(const RunQuery& query) const {
-    return (has_format_3_ ? query.current : query.older).c_str();
+  std::string_view columns() const { return has_format_3_ ? kRunColumns : kOlderRunColumns; }
+
+  /// Equal statements get the same address, by which Database caches them.
+  const char* run_query(std::string_view selected, std::string_view clauses) {
+    return queries_.insert(fmt::format("SELECT {} FROM run {}", selected, clauses)).first->c_str();
+  }
+
+  /// `filter` must outlive the result.
+  Rows query_runs(std::string_view selected, const RunFilter& filter, std::string_view order) {
+    const auto [created, number] = filter.after.value_or(std::pair<Timestamp, std::int64_t>());
+    return database_.query(
+        run_query(selected, fmt::format("{}{} LIMIT ?5", where_clause(filter), order)),
+        filter.id_prefix, filter.file_name, created, number,
+        filter.limit == 0 ? std::int64_t{-1} : static_cast<std::int64_t>(filter.limit));
   }
 
   static std::vector<RunRow> read_runs(Rows rows) {
@@ -268,6 +239,10 @@ class SqliteStore final : public SqliteShared {
         row.id, row.recipe, row.name, row.created, row.updated, row.state, row.exit, row.head,
         row.head_hash, row.lock, dump_json(Json(row.child_locks)), row.once_for);
     return database_.changes() != 0;
+  }
+
+  bool is_pruned(std::string_view run) {
+    return database_.query("SELECT 1 FROM pruned WHERE id = ?1", run).next();
   }
 
   std::optional<std::string> pruned_origin(std::string_view run) {
@@ -295,13 +270,16 @@ class SqliteStore final : public SqliteShared {
     const std::int64_t number = number_of(append.run);
     const StoredEvent& last = append.events.back();
     database_.run(
-        "UPDATE run SET head = ?1, head_hash = ?2, updated = ?3, state = coalesce(?4, state),"
-        " exit = coalesce(?5, exit) WHERE number = ?6 AND head = ?7",
-        last.sequence, append.head_hash, last.time, append.run_state, append.run_exit, number,
-        append.expected_head);
+        "UPDATE run SET head = ?1, head_hash = ?2, updated = ?3, exit = coalesce(?4, exit)"
+        " WHERE number = ?5 AND head = ?6",
+        last.sequence, append.head_hash, last.time, append.run_exit, number, append.expected_head);
     if (database_.changes() == 0) {
       throw Error(Code::journal_conflict,
                   fmt::format("run {} is no longer at event {}", append.run, append.expected_head));
+    }
+    if (append.run_state) {  // separately, because assigning the column rewrites its index
+      database_.run("UPDATE run SET state = ?1 WHERE number = ?2 AND state <> ?1", append.run_state,
+                    number);
     }
     insert_events(number, append.events);
   }
@@ -329,6 +307,7 @@ class SqliteStore final : public SqliteShared {
                   Bytes{content});
   }
 
+  std::set<std::string> queries_;
   std::string last_run_;
   std::int64_t last_number_ = 0;
 };
@@ -337,13 +316,10 @@ class SqliteStore final : public SqliteShared {
 void refuse_lost_journal(const std::filesystem::path& folder) {
   const std::filesystem::path path = database_file(folder);
   std::error_code absent;
-  const std::filesystem::directory_iterator runs(folder / "runs", absent);
-  if (runs == std::filesystem::directory_iterator()) {
-    return;
-  }
   const bool is_gone =
       std::filesystem::status(path, absent).type() == std::filesystem::file_type::not_found;
-  if (is_gone || std::filesystem::file_size(path, absent) == 0) {
+  if ((is_gone || std::filesystem::file_size(path, absent) == 0) &&
+      has_local_run_directories(folder)) {
     throw Error(Code::journal_corrupt,
                 fmt::format("{} is {}, but there are run directories next to it", path.string(),
                             is_gone ? "missing" : "empty"),

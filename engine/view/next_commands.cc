@@ -8,9 +8,9 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
-#include "engine/base/file_lock.h"
 #include "engine/base/path.h"
 #include "engine/journal/undo_order.h"
+#include "engine/store/driver_text.h"
 #include "engine/view/after_failure.h"
 #include "engine/view/answered_question.h"
 #include "engine/view/loop_commands.h"
@@ -363,10 +363,11 @@ std::vector<std::string> next_commands(const RunState& state, const std::string&
   return commands;
 }
 
-std::string why_not_moving(const RunState& state, RunPhase phase, int driver, Timestamp now) {
+std::string why_not_moving(const RunState& state, RunPhase phase, int driver, Timestamp now,
+                           const std::string& host) {
   switch (phase) {
     case RunPhase::running:
-      return fmt::format("{} is executing the run: {}", process_text(driver),
+      return fmt::format("{} is executing the run: {}", driver_text({driver, "", host}),
                          busy_steps(state, now));
     case RunPhase::interrupted:
       return why_interrupted(state);

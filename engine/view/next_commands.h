@@ -40,7 +40,9 @@ std::string continue_command(const RunState& state, const std::string& run,
 std::vector<std::string> next_commands(const RunState& state, const std::string& run,
                                        RunPhase phase, Timestamp now);
 /// Returns a sentence that says why the run is not moving, or who drives it and what it does now;
-/// empty if it is done or undone. `driver` is the pid that drives it, 0 if nobody does.
-std::string why_not_moving(const RunState& state, RunPhase phase, int driver, Timestamp now);
+/// empty if it is done or undone. `driver` is the pid that drives it, 0 if nobody does;
+/// `host` is set if that is on another host.
+std::string why_not_moving(const RunState& state, RunPhase phase, int driver, Timestamp now,
+                           const std::string& host = {});
 
 }  // namespace runbook

@@ -73,6 +73,9 @@ OrderedJson approvals_json(const RunState& state) {
       json["step"] = path;
       json["verdict"] = question.answer->verdict;
       json["by"] = question.answer->actor;
+      if (question.answer->role.is_string()) {
+        json["role"] = question.answer->role.get<std::string>();
+      }
       json["time"] = time_or_null(question.answered_time);
       json["comment"] = text_or_null(question.answer->comment);
       list.push_back(std::move(json));
@@ -100,6 +103,9 @@ OrderedJson run_head_json(const RunState& state, const RunFacts& facts) {
   json["target"] = OrderedJson(Json(state.targets));
   json["profile"] = OrderedJson(state.created.profile);
   json["once_for"] = OrderedJson(state.created.once_for);
+  if (!facts.row.started_by.empty()) {
+    json["started_by"] = one_line(facts.row.started_by);
+  }
   return json;
 }
 
@@ -126,6 +132,11 @@ OrderedJson status_json(const RunState& state, const RunFacts& facts) {
   json["tolerated"] = OrderedJson::array();
   for (const StepState* item : tolerated_items(state)) {
     json["tolerated"].push_back(item->path);
+  }
+  for (const SilentHost& host : facts.silent_hosts) {
+    json["silent_hosts"].push_back(
+        {{"host", host.name},
+         {"deadline", host.deadline == 0 ? OrderedJson() : OrderedJson(format_timestamp(host.deadline))}});
   }
   return json;
 }

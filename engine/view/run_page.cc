@@ -161,6 +161,17 @@ void add_open_questions(std::string& page, const RunState& state) {
   }
 }
 
+std::string silent_host_text(const SilentHost& host, Timestamp now) {
+  const std::string expired = fmt::format("expired on {} while a step was running", one_line(host.name));
+  if (host.deadline == 0) {
+    return expired + "; its commands have ended, unless that machine is suspended";
+  }
+  return fmt::format("{}; its commands may continue until {} ({} from now), and a resume waits for that",
+                     expired, date_and_time(host.deadline),
+                     format_duration(std::chrono::ceil<std::chrono::seconds>(
+                         std::chrono::milliseconds(host.deadline - now))));
+}
+
 std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase phase) {
   std::vector<std::pair<std::string, std::string>> rows = {
       {"recipe", state.created.recipe},
@@ -177,9 +188,12 @@ std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase ph
   for (const auto& [name, value] : state.targets) {
     rows.emplace_back("target", name + " " + one_line(value_text(value)));
   }
-  const std::string why = why_not_moving(state, phase, facts.driver, facts.now);
+  const std::string why = why_not_moving(state, phase, facts.driver, facts.now, facts.driver_host);
   if (!why.empty()) {
     rows.emplace_back("why", why);
+  }
+  for (const SilentHost& host : facts.silent_hosts) {
+    rows.emplace_back("lease", silent_host_text(host, facts.now));
   }
   std::string_view name = "more";
   for (const std::string& command : look_commands(state, facts.row.id, phase)) {
@@ -212,7 +226,7 @@ std::string approval_text(const RunState& state, const StepState& step) {
     return {};
   }
   const event::AnswerRecorded& answer = *question->second.answer;
-  return fmt::format("{} by {} at {}{}{}", answer.verdict, one_line(answer.actor),
+  return fmt::format("{} by {} at {}{}{}", answer.verdict, one_line(answerer_text(answer)),
                      date_and_time(question->second.answered_time),
                      answer.comment.empty() ? "" : ": ", one_line(answer.comment));
 }

@@ -16,6 +16,12 @@ struct ServiceLine {
   std::string name, status;  ///< "running", "ended with exit 1", …
 };
 
+/// A host whose lease expired while it was executing a step.
+struct SilentHost {
+  std::string name;
+  Timestamp deadline = 0;  ///< when its commands must have ended; 0 if that time has passed
+};
+
 /// What is true now and is not in the events.
 struct RunFacts {
   RunRow row;
@@ -23,8 +29,10 @@ struct RunFacts {
   Timestamp now = 0;
   std::vector<ServiceLine> services;
   StateOption state_option = {};
-  bool all_steps = false;    ///< list finished items of large loops one by one
-  std::string item_limit{};  ///< the --limit pattern in effect; empty if there is none
+  bool all_steps = false;     ///< list finished items of large loops one by one
+  std::string item_limit{};   ///< the --limit pattern in effect; empty if there is none
+  std::string driver_host{};  ///< set if the run is executed on another host
+  std::vector<SilentHost> silent_hosts{};
 };
 
 /// Returns the profile, --once-for value and --limit pattern as labelled rows, omitting unset ones.

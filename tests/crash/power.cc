@@ -13,19 +13,23 @@ class PoweredStore final : public Store {
  public:
   PoweredStore(Store& store, const Power& power) : store_(store), power_(power) {}
 
+  SharedStore* shared() override { return store_.shared(); }
   std::unique_ptr<RunLock> lock_run(const std::string& run, const std::string& name) override {
     return use().lock_run(run, name);
   }
   Driver driver_of(const std::string& run) override { return use().driver_of(run); }
   void create_run(const RunRow& row) override { use().create_run(row); }
   std::optional<RunRow> find_run(std::string_view id) override { return use().find_run(id); }
-  std::vector<RunRow> list_runs() override { return use().list_runs(); }
+  bool is_id_taken(std::string_view id) override { return use().is_id_taken(id); }
+  std::vector<RunRow> select_runs(const RunFilter& filter) override {
+    return use().select_runs(filter);
+  }
+  std::size_t count_runs(const RunFilter& filter) override { return use().count_runs(filter); }
   std::vector<RunRow> runs_once_for(std::string_view value) override {
     return use().runs_once_for(value);
   }
-  std::optional<RunRow> admit_run(const RunRow& row,
-                                  const std::function<bool(const RunRow&)>& keeps_out) override {
-    return use().admit_run(row, keeps_out);
+  bool admit_run(const RunRow& row, const std::function<bool()>& is_admitted) override {
+    return use().admit_run(row, is_admitted);
   }
   void append(const Append& append) override { use().append(append); }
   void read_events(std::string_view run, Sequence after,

@@ -34,7 +34,7 @@ import sqlite3, sys
 database = sqlite3.connect(sys.argv[1], timeout=30)
 if database.execute('PRAGMA user_version').fetchone()[0] == 3:
     database.executescript("""BEGIN; DROP TABLE pruned; ALTER TABLE run DROP COLUMN child_locks;
-        ALTER TABLE run DROP COLUMN once_for; PRAGMA user_version = 2; COMMIT;""")
+        DROP INDEX run_by_once_for; ALTER TABLE run DROP COLUMN once_for; PRAGMA user_version = 2; COMMIT;""")
 `;
 
 /// Reverts the migration of a project's store. The tests alternate between the two versions in one project, and the

@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstddef>
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
+#include "engine/base/normal_form.h"
+#include "engine/base/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/dry_run.h"
@@ -15,24 +18,28 @@
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
+#include "engine/cli/shared/state_warnings.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
 #include "engine/journal/load.h"
+#include "engine/session/admission.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/run_options.h"
+#include "engine/session/run_search.h"
+#include "engine/store/run_cursor.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
 
 namespace {
 
-/// Those that nobody drives; if there are none, those that somebody does.
+/// Returns the caller's unfinished runs that nobody drives; if there are none, the driven ones.
 std::vector<RunRow> resumable(Store& store) {
-  std::vector<RunRow> unfinished;
-  std::ranges::copy_if(store.list_runs(), std::back_inserter(unfinished), is_unfinished);
+  const std::vector<RunRow> unfinished =
+      store.select_runs({.states = unfinished_states(), .only_own = true});
   std::vector<RunRow> left;
   std::ranges::copy_if(unfinished, std::back_inserter(left),
-                       [&](const RunRow& row) { return store.driver_of(row.id).pid == 0; });
+                       [&](const RunRow& row) { return listed_driver(store, row) == 0; });
   return left.empty() ? unfinished : left;
 }
 
@@ -63,13 +70,31 @@ RunRow ask_which(Context& context, const std::vector<RunRow>& runs) {
   refuse_choice(runs);
 }
 
-/// The newest run, unless it is finished and others are not.
+/// Returns the commands that resume the newest unfinished runs of colleagues; empty if there are
+/// none. REQUIRES: the caller has no unfinished run.
+std::string takeover_commands(Store& store) {
+  constexpr std::size_t kListed = 10;
+  std::string commands;
+  for (const RunRow& row : store.select_runs({.states = unfinished_states(), .limit = kListed})) {
+    commands += fmt::format("{}{}  # {}, started by {}", commands.empty() ? "" : "\n",
+                            command_text("resume", {row.id}), row.recipe, one_line(row.started_by));
+  }
+  return commands;
+}
+
+/// The caller's newest run, unless it is finished and others are not.
 RunRow run_to_resume(Context& context, const Project& project, Store& store) {
   const Arguments& arguments = context.arguments;
   if (arguments.has("run")) {
-    return choose_run_or_recipe(store, project, arguments.text("run"));
+    return choose_run_to_change(store, project, arguments.text("run"));
   }
-  RunRow newest = choose_run(store, "");
+  if (store.shared() != nullptr && !find_newest_run(store, {.only_own = true})) {
+    if (const std::string commands = takeover_commands(store); !commands.empty()) {
+      throw Error(Code::run_not_found, "you have no runs in this project",
+                  "to take over a colleague's unfinished run, pass its ID:\n" + commands);
+    }
+  }
+  RunRow newest = choose_run(store, "@last");
   if (is_unfinished(newest)) {
     return newest;
   }
@@ -77,19 +102,30 @@ RunRow run_to_resume(Context& context, const Project& project, Store& store) {
   if (runs.size() > 1) {
     return can_ask(arguments) ? ask_which(context, runs) : (refuse_choice(runs), newest);
   }
+  if (runs.empty() && store.shared() != nullptr) {
+    if (const std::string commands = takeover_commands(store); !commands.empty()) {
+      context.err.write(context.state_option.put_into(fmt::format(
+          "You have no unfinished runs. To take over a colleague's run, pass its ID:\n{}\n",
+          commands)));
+    }
+  }
   return runs.empty() ? newest : runs.front();
 }
 
 /// Says that a run of the recipe that began later is done: what this one still does comes on top of
 /// that. Where somebody can be asked: whether they want it.
 bool confirm_older(Context& context, const Project& project, Store& store, const RunRow& row) {
-  const std::filesystem::path recipe = place_of(project, store, row).recipe;
-  const std::vector<RunRow> runs = store.list_runs();
-  const auto newer = std::ranges::find_if(runs, [&](const RunRow& other) {
-    return other.created > row.created && static_cast<RunPhase>(other.state) == RunPhase::ok &&
-           is_run_of(project, store, other, recipe);
-  });
-  if (newer == runs.end()) {
+  RecipeRuns recipe(project, store, place_of(project, store, row).recipe);
+  const auto may_conflict = [&](const RunRow& other) {
+    const bool has_other_lock = store.shared() != nullptr && !row.lock.empty() &&
+                                !other.lock.empty() &&
+                                shared_spelling(other.lock) != shared_spelling(row.lock);
+    return !has_other_lock && recipe.contains(other);
+  };
+  const std::optional<RunRow> newer = find_newest_run(
+      store, recipe.narrowed({.states = states_of({RunPhase::ok})}),
+      [&](const RunRow& other) { return other.created <= row.created || may_conflict(other); });
+  if (!newer || newer->created <= row.created) {
     return true;
   }
   context.err.write(
@@ -137,7 +173,7 @@ int resume_notifying(Context& context, Notifier& notifier) {
   options.as_same = context.arguments.all("same");
   const bool is_dry_run = context.arguments.has("dry-run");
   const std::unique_ptr<Store> store =
-      open_store(project.state, is_dry_run ? OpenMode::read_only : OpenMode::read_write);
+      open_store(project, is_dry_run ? OpenMode::read_only : OpenMode::read_write);
   const RunRow row = run_to_resume(context, project, *store);
   if (is_dry_run) {
     return plan_resume(context, project, *store, row, std::move(options));
@@ -161,9 +197,10 @@ int resume_notifying(Context& context, Notifier& notifier) {
   }
   const OutputFormat format = output_format(context.arguments, true);
   if (format != OutputFormat::json && format != OutputFormat::quiet) {
-    context.err.write(fmt::format("Resuming run {} of {}.\n", row.id, row.recipe));
+    context.err.write(fmt::format("Resuming run {} of {}.\n", run_with_starter(row), row.recipe));
   }
   const RunReport report = report_session(context, project, notifier, *store, std::move(options));
+  warn_of_state_in_ci(context, project, *store, report.run);
   notifier.report_end(*store, report);
   return report.exit;
 }

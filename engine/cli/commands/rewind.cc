@@ -14,6 +14,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/confirmation.h"
+#include "engine/cli/shared/operator_secrets.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
@@ -85,24 +86,23 @@ std::string plan_text(const RunState& state, const std::string& to,
 }
 
 /// The reason as it is recorded: it may hold a secret of the run.
-std::string reason_typed(const Context& context, const Project& project, const std::string& run,
-                         const RunState& state) {
+std::string reason_typed(const Context& context, const Project& project, Store& store,
+                         const std::string& run, const RunState& state) {
   if (!context.arguments.has("reason")) {
     return {};
   }
   const std::string reason = context.arguments.text("reason");
-  Redactor redactor;
-  SecretVault vault(run, redactor);
-  add_kept_secrets(vault, run_folder(project, run));
-  recognise_secrets(vault, state, reason);
-  return vault.conceal(reason);
+  OperatorSecrets secrets(store, run, run_folder(project, run));
+  secrets.load();
+  recognise_secrets(secrets.vault(), state, reason);
+  return secrets.vault().conceal(reason);
 }
 
 int rewind(Context& context) {
   const Arguments& arguments = context.arguments;
   const Project project = existing_project(arguments);
-  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_write);
-  const RunRow row = choose_run_or_recipe(*store, project, arguments.text("run"));
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_write);
+  const RunRow row = choose_run_to_change(*store, project, arguments.text("run"));
   const std::unique_ptr<RunLock> lock =
       store->lock_run(row.id, fmt::format("{}, pid {}, runbook rewind", actor_name(), ::getpid()));
   const RunState state = read_run_state(*store, row.id);
@@ -112,7 +112,7 @@ int rewind(Context& context) {
   event::RunRewound rewound;
   rewound.kind = "rewind";
   rewound.to = arguments.text("to");
-  rewound.reason = reason_typed(context, project, row.id, state);
+  rewound.reason = reason_typed(context, project, *store, row.id, state);
   rewound.actor = actor_name();
   rewound.forgotten = forgotten_by_rewind(state, rewound.to);
   const auto calls = calls_made_again(state, rewound.to, rewound.forgotten);

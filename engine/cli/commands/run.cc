@@ -18,6 +18,7 @@
 #include "engine/cli/shared/run_start.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/session.h"
+#include "engine/cli/shared/state_warnings.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
 #include "engine/journal/load.h"
@@ -90,7 +91,7 @@ bool choose_how_to_start(Context& context, const Project& project, Notifier& not
   RunOptions resumed = options;
   go_on_with(resumed, project, store, unfinished);
   notifier.choose_profile_for(store, resumed);
-  const std::optional<Error> refusal = refusal_of_resume(context, project, state, resumed);
+  const std::optional<Error> refusal = refusal_of_resume(context, project, store, state, resumed);
   if (ask_what_to_do(context, facts, state, refusal) == Choice::fresh) {
     options.beside_others = true;
     return true;
@@ -126,8 +127,9 @@ int run_notifying(Context& context, Notifier& notifier) {
   notifier.set_recipe(options.recorded_recipe());
   options.beside_others = arguments.has("fresh");
   make_state_folder(project.state);
-  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::create);
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::create);
   check_typed_steps(context, *store, options);
+  warn_of_unmoved_runs(context, project, options.recipe);
   RunStart start(context, project, notifier, *store, options);
   start.report_crash();
   if (const std::optional<int> exit = start.use_existing_run()) {
@@ -138,7 +140,7 @@ int run_notifying(Context& context, Notifier& notifier) {
   }
   // A run for another value cannot be resumed in place of this one.
   if (!options.beside_others && options.once_for.empty() && can_ask(arguments)) {
-    const std::optional<Rival> rival = find_rival(*store, project, options.recorded_recipe());
+    const std::optional<Rival> rival = start.run_to_continue();
     if (rival && is_of_chosen_profile(arguments, *store, rival->run) &&
         !choose_how_to_start(context, project, notifier, *store, rival->run, options)) {
       return kNotConfirmed;

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
+#include <set>
 
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
@@ -13,6 +15,8 @@
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/damaged_run.h"
+#include "engine/session/run_search.h"
+#include "engine/store/run_cursor.h"
 #include "engine/view/answered_question.h"
 #include "engine/view/run_json.h"
 
@@ -90,39 +94,62 @@ bool has_wanted_state(const Arguments& arguments, Store& store, const RunEntry& 
   return any;
 }
 
-void check_recipe(const Project& project, const std::vector<RunRow>& rows,
-                  const std::string& recipe) {
+/// Returns the recorded states in which a wanted run can be; empty for all.
+std::vector<int> candidate_states(const Arguments& arguments) {
+  std::vector<int> states = arguments.has("running") ? unfinished_states() : std::vector<int>();
+  for (const auto& [option, phase] : kStates) {
+    if (arguments.has(option)) {
+      states.push_back(static_cast<int>(phase));
+    }
+  }
+  if (arguments.has("failed")) {
+    states.push_back(static_cast<int>(RunPhase::cancelled));
+  }
+  return states;
+}
+
+void check_recipe(Store& store, const Project& project, const std::string& recipe) {
+  const auto is_meant = recipe_name_test(project, recipe);
   std::vector<std::string> known;
-  for (const RunRow& row : rows) {
-    if (is_of_recipe(project, row, recipe)) {
+  std::set<std::string> seen;
+  RunCursor rows(store, {});
+  while (const RunRow* row = rows.next()) {
+    if (is_meant(*row)) {
       return;
     }
-    known.push_back(row.recipe);
-    known.push_back(row.name);
+    for (const std::string* name : {&row->recipe, &row->name}) {
+      if (seen.insert(*name).second) {
+        known.push_back(*name);
+      }
+    }
   }
   throw Error(Code::run_not_found, fmt::format("no runs found for recipe \"{}\"{}", recipe,
                                                did_you_mean(recipe, known)));
 }
 
-std::vector<RunEntry> wanted_runs(Context& context, Store& store, const Project& project) {
+/// Calls `visit` for each wanted run, the newest first, until stdout is closed.
+void visit_wanted_runs(Context& context, Store& store, const Project& project,
+                       const std::function<void(const RunEntry&)>& visit) {
   const Arguments& arguments = context.arguments;
-  const std::vector<RunRow> rows = store.list_runs();
   const std::string recipe = arguments.has("recipe") ? arguments.text("recipe") : "";
   if (!recipe.empty()) {
-    check_recipe(project, rows, recipe);
+    check_recipe(store, project, recipe);
   }
+  const auto is_meant = recipe_name_test(project, recipe);
   const Timestamp since =
       arguments.has("since") ? context.clock.now() - parse_duration(arguments.text("since")).count()
                              : 0;
-  std::vector<RunEntry> wanted;
-  for (const RunRow& row : rows) {
-    const RunEntry listed{row, store.driver_of(row.id).pid};
-    if (row.updated >= since && (recipe.empty() || is_of_recipe(project, row, recipe)) &&
-        has_wanted_state(arguments, store, listed)) {
-      wanted.push_back(listed);
+  RunCursor rows(store, {.states = candidate_states(arguments)});
+  for (const RunRow* row = rows.next(); row != nullptr && context.out.failure() == 0;
+       row = rows.next()) {
+    if (row->updated < since || !(recipe.empty() || is_meant(*row))) {
+      continue;
+    }
+    const RunEntry listed{*row, listed_driver(store, *row)};
+    if (has_wanted_state(arguments, store, listed)) {
+      visit(listed);
     }
   }
-  return wanted;
 }
 
 /// What is known of a run whose journal is damaged.
@@ -139,36 +166,37 @@ RunState state_of_row(const RunRow& row) {
   return state;
 }
 
-std::string as_json(Context& context, Store& store, const std::vector<RunEntry>& runs) {
+std::string as_json(Context& context, Store& store, const Project& project) {
   OrderedJson list = OrderedJson::array();
-  for (const RunEntry& listed : runs) {
+  visit_wanted_runs(context, store, project, [&](const RunEntry& listed) {
     RunFacts facts;
     facts.row = listed.row;
     facts.driver = listed.driver;
     facts.now = context.clock.now();
     const std::optional<RunState> state = read_intact_run_state(store, listed.row.id);
     list.push_back(run_head_json(state ? *state : state_of_row(listed.row), facts));
-  }
+  });
   return list.dump() + "\n";
 }
 
 int runs(Context& context) {
   const OutputFormat format = output_format(context.arguments, false);
   const Project project = existing_project(context.arguments);
-  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
-  const std::vector<RunEntry> wanted = wanted_runs(context, *store, project);
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_only);
   if (format == OutputFormat::json) {
-    context.out.write(as_json(context, *store, wanted));
+    context.out.write(as_json(context, *store, project));
     return 0;
   }
-  for (const RunEntry& listed : wanted) {
+  bool has_runs = false;
+  visit_wanted_runs(context, *store, project, [&](const RunEntry& listed) {
+    has_runs = true;
     std::string line = run_line(listed.row, listed.driver, context.clock.now(), "");
     if (const std::string remark = remark_on(context.arguments, *store, listed); !remark.empty()) {
       line.insert(line.size() - 1, fmt::format("  ({})", remark));
     }
     context.out.write(line);
-  }
-  if (wanted.empty()) {
+  });
+  if (!has_runs) {
     context.err.write("no matching runs\n");
   }
   return 0;

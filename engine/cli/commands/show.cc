@@ -18,6 +18,7 @@
 #include "engine/journal/load.h"
 #include "engine/lua/module.h"
 #include "engine/recipe/catalogue.h"
+#include "engine/session/run_search.h"
 
 namespace runbook {
 
@@ -67,13 +68,9 @@ std::optional<FinishedRun> last_finished(const Project& project, Store* store,
   if (store == nullptr) {
     return std::nullopt;
   }
-  for (const RunRow& row : store->list_runs()) {
-    if (static_cast<RunPhase>(row.state) == RunPhase::ok &&
-        is_run_of(project, *store, row, recipe)) {
-      return FinishedRun{row.id, read_run_state(*store, row.id)};
-    }
-  }
-  return std::nullopt;
+  const std::optional<RunRow> row =
+      RecipeRuns(project, *store, recipe).newest({.states = states_of({RunPhase::ok})});
+  return row ? std::optional(FinishedRun{row->id, read_run_state(*store, row->id)}) : std::nullopt;
 }
 
 int show_recipe(Context& context, const Project& project, Store* store,
@@ -92,8 +89,9 @@ int show_recipe(Context& context, const Project& project, Store* store,
 
 [[noreturn]] void refuse_name(const Project& project, Store* store, const std::string& name) {
   std::vector<std::string> known = {"@last", "@failed"};
-  for (const RunRow& row : store == nullptr ? std::vector<RunRow>() : store->list_runs()) {
-    known.push_back(row.id);
+  if (store != nullptr) {
+    const std::vector<std::string> ids = recent_run_ids(*store);
+    known.insert(known.end(), ids.begin(), ids.end());
   }
   for (const std::filesystem::path& path : recipe_files(project)) {
     known.push_back(recipe_name(project, path));
@@ -132,9 +130,9 @@ int show(Context& context) {
   const bool named = arguments.has("run");
   // A recipe can be shown before there was any run.
   const Project project = named ? project_of(arguments) : existing_project(arguments);
-  const bool has_runs = has_store(project.state);
+  const bool has_runs = has_store(project);
   const std::unique_ptr<Store> store =
-      has_runs || !named ? open_store(project.state, OpenMode::read_only) : nullptr;
+      has_runs || !named ? open_store(project, OpenMode::read_only) : nullptr;
   if (!named) {
     return show_run(context, project, *store, "", "");
   }

@@ -19,6 +19,7 @@
 #include "engine/recipe/catalogue.h"
 #include "engine/recipe/configuration.h"
 #include "engine/recipe/header_reader.h"
+#include "engine/session/run_search.h"
 #include "engine/view/next_commands.h"
 #include "engine/view/wording.h"
 
@@ -28,24 +29,29 @@ namespace {
 
 /// nullptr where there is no store yet.
 std::unique_ptr<Store> store_of(const Project& project) {
-  return has_store(project.state) ? open_store(project.state, OpenMode::read_only) : nullptr;
+  return has_store(project) ? open_store(project, OpenMode::read_only) : nullptr;
 }
 
 /// Unfinished ones first: most commands are for them.
-Candidates runs(Context& context, const std::string& /*word*/) {
+Candidates runs(Context& context, const std::string& word) {
+  constexpr std::size_t kMostRuns = 500;  // of each kind; a longer prefix finds older ones
   Candidates found;
-  const Project project = project_of(context.arguments);
-  if (const auto store = store_of(project)) {
-    std::vector<RunRow> rows = store->list_runs();
-    const auto ended = std::stable_partition(rows.begin(), rows.end(), is_unfinished);
-    for (const RunRow& row : rows) {
-      const RunPhase phase = row_phase(row, store->driver_of(row.id).pid);
+  const auto store = store_of(project_of(context.arguments));
+  if (store == nullptr) {
+    return found;
+  }
+  const auto add = [&](const std::vector<int>& states) {
+    for (const RunRow& row :
+         store->select_runs({.states = states, .id_prefix = word, .limit = kMostRuns})) {
+      const RunPhase phase = row_phase(row, listed_driver(*store, row));
       found.list.push_back({row.id, fmt::format("{} {}, {}", row.name, phase_name(phase),
                                                 ago(row.updated, context.clock.now()))});
     }
-    found.list.insert(found.list.end() - (rows.end() - ended),
-                      {{"@last", "the latest run"}, {"@failed", "the latest failed run"}});
-  }
+  };
+  add(unfinished_states());
+  found.list.push_back({"@last", "the latest run"});
+  found.list.push_back({"@failed", "the latest failed run"});
+  add(finished_states());
   return found;
 }
 

@@ -4,25 +4,82 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <utility>
 
+#include "engine/base/command_text.h"
 #include "engine/base/error.h"
+#include "engine/base/shown_text.h"
 #include "engine/base/suggestion.h"
 #include "engine/lua/module.h"
 #include "engine/operator/state_removal.h"
 #include "engine/session/opened_run.h"
+#include "engine/session/run_search.h"
+#include "engine/store/run_cursor.h"
 
 namespace runbook {
 
 namespace {
 
-RunRow newest_failed(const std::vector<RunRow>& runs) {
-  const auto found = std::find_if(runs.begin(), runs.end(), [](const RunRow& row) {
-    return row.state == static_cast<int>(RunPhase::failed);
-  });
-  if (found == runs.end()) {
-    throw Error(Code::run_not_found, "there are no failed runs");
+/// `subject` is what the caller lacks: "failed runs". `theirs` is the newest such run of a
+/// colleague.
+[[noreturn]] void refuse_colleagues_run(const std::string& subject, const RunRow& theirs) {
+  throw Error(Code::run_not_found,
+              fmt::format("you have no {}; the latest one, {}, was started by {}", subject,
+                          theirs.id, one_line(theirs.started_by)),
+              fmt::format("to see that run: {}\nto select it, repeat the command with its ID",
+                          command_text("status", {theirs.id})));
+}
+
+void require_any_run(Store& store) {
+  if (!find_newest_run(store, {})) {
+    throw Error(Code::run_not_found, "there are no runs yet", "start one: runbook run RECIPE");
   }
-  return *found;
+}
+
+/// Prefers a recipe's run to the record of `state remove`.
+std::optional<RunRow> latest_run(Store& store, const RunFilter& filter) {
+  std::optional<RunRow> row =
+      find_newest_run(store, filter, [](const RunRow& run) { return !is_state_removal(run); });
+  return row ? row : find_newest_run(store, filter);
+}
+
+RunRow own_latest_run(Store& store, bool may_be_colleagues) {
+  if (std::optional<RunRow> own = latest_run(store, {.only_own = true})) {
+    return *std::move(own);
+  }
+  require_any_run(store);
+  RunRow theirs = latest_run(store, {}).value();
+  if (!may_be_colleagues) {
+    refuse_colleagues_run("runs in this project", theirs);
+  }
+  return theirs;
+}
+
+RunRow own_failed_run(Store& store) {
+  const std::vector<int> failed = states_of({RunPhase::failed});
+  if (std::optional<RunRow> own = find_newest_run(store, {.states = failed, .only_own = true})) {
+    return *std::move(own);
+  }
+  if (const std::optional<RunRow> theirs = find_newest_run(store, {.states = failed})) {
+    refuse_colleagues_run("failed runs", *theirs);
+  }
+  require_any_run(store);
+  throw Error(Code::run_not_found, "there are no failed runs");
+}
+
+/// Calls `test` once for each recipe and name, because it accesses the file system.
+std::function<bool(const RunRow&)> remembering(std::function<bool(const RunRow&)> test) {
+  return [test = std::move(test), known = std::map<std::pair<std::string, std::string>, bool>()](
+             const RunRow& row) mutable {
+    const auto [entry, is_new] = known.try_emplace({row.recipe, row.name});
+    if (is_new) {
+      entry->second = test(row);
+    }
+    return entry->second;
+  };
 }
 
 /// Projects may share a state folder, and give their recipes the same names.
@@ -43,66 +100,54 @@ bool is_of_path(const Project& project, const RunRow& row, const std::string& pa
   });
 }
 
-std::vector<std::string> ids_of(const std::vector<RunRow>& runs) {
-  std::vector<std::string> ids;
-  ids.reserve(runs.size());
-  for (const RunRow& row : runs) {
-    ids.push_back(row.id);
-  }
-  return ids;
-}
-
-[[noreturn]] void refuse_run(const std::vector<RunRow>& runs, const std::string& text) {
+[[noreturn]] void refuse_run(Store& store, const std::string& text) {
+  require_any_run(store);
   if (text.starts_with('@')) {
     throw Error(Code::run_not_found,
                 fmt::format("unknown run selector {}{}", text,
                             did_you_mean(text, std::vector<std::string_view>{"@last", "@failed"})));
   }
   throw Error(Code::run_not_found, fmt::format("no run ID starts with \"{}\"{}", text,
-                                               did_you_mean(text, ids_of(runs))));
+                                               did_you_mean(text, recent_run_ids(store))));
 }
 
 }  // namespace
 
 RunRow choose_run(Store& store, const std::string& text) {
-  const std::vector<RunRow> runs = store.list_runs();
-  if (runs.empty()) {
-    throw Error(Code::run_not_found, "there are no runs yet", "start one: runbook run RECIPE");
-  }
   if (text.empty() || text == "@last") {
-    const auto newest = std::ranges::find_if_not(runs, is_state_removal);
-    return newest == runs.end() ? runs.front() : *newest;
+    return own_latest_run(store, text.empty());
   }
   if (text == "@failed") {
-    return newest_failed(runs);
+    return own_failed_run(store);
   }
-  std::vector<const RunRow*> matches;
-  for (const RunRow& row : runs) {
-    if (row.id == text) {
-      return row;
-    }
-    if (row.id.starts_with(text)) {
-      matches.push_back(&row);
-    }
-  }
+  const std::vector<RunRow> matches = store.select_runs({.id_prefix = text});
   if (matches.empty()) {
-    refuse_run(runs, text);
+    refuse_run(store, text);
+  }
+  if (const auto exact = std::ranges::find(matches, text, &RunRow::id); exact != matches.end()) {
+    return *exact;
   }
   if (matches.size() > 1) {
     std::string ids;
-    for (const RunRow* row : matches) {
-      ids += (ids.empty() ? "" : ", ") + row->id;
+    for (const RunRow& row : matches) {
+      ids += (ids.empty() ? "" : ", ") + row.id;
     }
     throw Error(Code::run_ambiguous, fmt::format("\"{}\" matches several runs: {}", text, ids));
   }
-  return *matches.front();
+  return matches.front();
+}
+
+std::vector<std::string> recent_run_ids(Store& store) {
+  constexpr std::size_t kCount = 1000;
+  std::vector<std::string> ids;
+  for (RunRow& row : store.select_runs({.limit = kCount})) {
+    ids.push_back(std::move(row.id));
+  }
+  return ids;
 }
 
 bool names_a_run(Store& store, const std::string& text) {
-  const std::vector<RunRow> rows = store.list_runs();
-  return text.starts_with('@') || std::any_of(rows.begin(), rows.end(), [&](const RunRow& row) {
-           return row.id.starts_with(text);
-         });
+  return text.starts_with('@') || find_newest_run(store, {.id_prefix = text}).has_value();
 }
 
 bool is_unfinished(const RunRow& row) {
@@ -112,6 +157,12 @@ bool is_unfinished(const RunRow& row) {
 bool is_of_recipe(const Project& project, const RunRow& row, const std::string& recipe) {
   return row.name == recipe || row.recipe.ends_with("/" + recipe) ||
          row.recipe.ends_with("/" + recipe + ".lua") || is_of_path(project, row, recipe);
+}
+
+std::function<bool(const RunRow&)> recipe_name_test(const Project& project, std::string recipe) {
+  return remembering([&project, recipe = std::move(recipe)](const RunRow& row) {
+    return is_of_recipe(project, row, recipe);
+  });
 }
 
 std::optional<std::filesystem::path> recipe_called(const Project& project, const std::string& name,
@@ -126,25 +177,25 @@ std::optional<std::filesystem::path> recipe_called(const Project& project, const
   }
 }
 
-std::optional<RunRow> newest_run_of(Store& store, const Project& project,
-                                    const std::string& recipe) {
-  const std::vector<RunRow> runs = store.list_runs();
-  const auto newest = [&runs](const auto& is_meant) {
-    const auto found = std::ranges::find_if(runs, is_meant);
-    return found == runs.end() ? std::nullopt : std::optional<RunRow>(*found);
-  };
+std::optional<RunRow> newest_run_of(Store& store, const Project& project, const std::string& recipe,
+                                    const RunFilter& filter) {
   if (const auto file = recipe_called(project, recipe, {})) {
-    return newest([&](const RunRow& row) { return is_run_of(project, store, row, *file); });
+    return RecipeRuns(project, store, *file).newest(filter);
   }
-  std::optional<RunRow> run = newest([&](const RunRow& row) {
-    return is_of_path(project, row, recipe) && is_of_project(project, store, row);
-  });
-  if (!run) {
-    run = newest([&](const RunRow& row) {
-      return is_of_recipe(project, row, recipe) && is_of_project(project, store, row);
-    });
+  const auto has_path =
+      remembering([&](const RunRow& row) { return is_of_path(project, row, recipe); });
+  const auto has_name = recipe_name_test(project, recipe);
+  std::optional<RunRow> named;
+  RunCursor runs(store, filter);
+  while (const RunRow* row = runs.next()) {
+    if (has_path(*row) && is_of_project(project, store, *row)) {
+      return *row;
+    }
+    if (!named && has_name(*row) && is_of_project(project, store, *row)) {
+      named = *row;
+    }
   }
-  return run;
+  return named;
 }
 
 RunRow choose_run_or_recipe(Store& store, const Project& project, const std::string& text) {
@@ -154,6 +205,21 @@ RunRow choose_run_or_recipe(Store& store, const Project& project, const std::str
     }
   }
   return choose_run(store, text);
+}
+
+RunRow choose_run_to_change(Store& store, const Project& project, const std::string& text) {
+  if (text.empty() || names_a_run(store, text)) {
+    return choose_run(store, text.empty() ? "@last" : text);
+  }
+  if (std::optional<RunRow> own = newest_run_of(store, project, text, {.only_own = true})) {
+    return *std::move(own);
+  }
+  if (store.shared() != nullptr) {
+    if (const std::optional<RunRow> theirs = newest_run_of(store, project, text)) {
+      refuse_colleagues_run("runs of " + theirs->recipe, *theirs);
+    }
+  }
+  refuse_run(store, text);
 }
 
 }  // namespace runbook

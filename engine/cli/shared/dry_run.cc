@@ -12,6 +12,7 @@
 #include "engine/plan/plan_text.h"
 #include "engine/plan/planner.h"
 #include "engine/session/admission.h"
+#include "engine/session/opened_run.h"
 #include "engine/store/memory_store.h"
 #include "engine/testing/served_mocks.h"
 #include "engine/view/failure_card.h"
@@ -105,9 +106,8 @@ int plan_new_run(Context& context) {
   options.recipe = find_recipe(project, std::filesystem::current_path(), arguments.text("recipe"),
                                context.modules);
   options.beside_others = arguments.has("fresh");
-  const std::unique_ptr<Store> store = has_store(project.state)
-                                           ? open_store(project.state, OpenMode::read_only)
-                                           : make_memory_store();
+  const std::unique_ptr<Store> store =
+      has_store(project) ? open_store(project, OpenMode::read_only) : make_memory_store();
   if (const std::optional<RunRow> own = existing_run_for(context, *store, options)) {
     if (static_cast<RunPhase>(own->state) == RunPhase::ok) {
       say_done_for(context, *store, *own);
@@ -121,7 +121,11 @@ int plan_new_run(Context& context) {
     }
     go_on_with(options, project, *store, *own);
   } else if (arguments.has("continue")) {
-    const std::optional<Rival> unfinished = find_rival(*store, project, options.recorded_recipe());
+    RunOptions new_run = options;
+    if (store->shared() != nullptr) {  // the lock may depend on the profile's parameters
+      choose_profile(context, *store, new_run);
+    }
+    const auto unfinished = find_run_to_continue(context.clock, *store, context.modules, new_run);
     if (unfinished && options.once_for.empty()) {
       go_on_with(options, project, *store, unfinished->run);
     } else if (unfinished) {

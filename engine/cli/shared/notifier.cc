@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <exception>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -95,6 +97,23 @@ std::vector<std::string> hint_lines(const Error& error) {
     hint.erase(0, end + 1);
   }
   return lines;
+}
+
+/// Calls `send` unless any host has done so successfully. A named lease is the record, because the
+/// run's files can only be changed with the run's lock.
+void send_once(Store& store, Clock& clock, const std::string& id,
+               const std::function<bool()>& send) {
+  constexpr std::int64_t kWhileSending = 300'000;
+  constexpr std::int64_t kTenYears = 315'360'000'000;
+  const std::string name = "notified:" + id;
+  const std::string holder = new_uuid();
+  if (const auto lease = store.acquire_lease(name, holder, clock.now(), kWhileSending)) {
+    if (send()) {
+      store.acquire_lease(name, holder, clock.now(), kTenYears);
+    } else {
+      store.release_lease(*lease);
+    }
+  }
 }
 
 }  // namespace
@@ -250,7 +269,10 @@ void Notifier::report_crash(Store& store, const std::string& run) {
     add_run(notification, store, run);
     notification.cause = why_not_moving(*state, RunPhase::interrupted, 0, context_.clock.now());
     notification.next = {command_text("status", {run})};  // this command may still repair it
-    if (send(std::move(notification))) {                  // else the next start tries again
+    if (store.shared() != nullptr) {
+      const std::string id = notification.id;
+      send_once(store, context_.clock, id, [&] { return send(std::move(notification)); });
+    } else if (send(std::move(notification))) {  // else the next start tries again
       make_private_directory(marker.parent_path());
       write_file_atomically(marker, "");
     }
@@ -304,7 +326,7 @@ void Notifier::report_refusal(const Error& error) {
   warn_of_errors([&] {
     std::unique_ptr<Store> store;
     if (!blocking_run(error, run_).empty()) {  // else the store may be what has failed
-      store = open_store(project_of(context_.arguments).state, OpenMode::read_only);
+      store = open_store(project_of(context_.arguments), OpenMode::read_only);
     }
     send(refusal(store.get(), error));
   });

@@ -50,7 +50,7 @@ std::string difference_of_run(Context& context, Store& store, const RunRow& row,
   const Project project = options.project();
   go_on_with(options, project, store, row);
   choose_profile(context, store, options);
-  const std::optional<Error> refusal = refusal_of_resume(context, project, state, options);
+  const std::optional<Error> refusal = refusal_of_resume(context, project, store, state, options);
   if (refusal && refusal->code == Code::parameters_changed) {
     return "succeeded with different parameters: " + refusal->message;
   }
@@ -115,7 +115,7 @@ std::optional<RunRow> existing_run_for(Context& context, Store& store, const Run
   }
   const RunRow& row = found->run;
   const auto phase = static_cast<RunPhase>(row.state);
-  if (found->driver != 0 || phase == RunPhase::cancelled || phase == RunPhase::undone) {
+  if (found->driver.pid != 0 || phase == RunPhase::cancelled || phase == RunPhase::undone) {
     throw found->refusal();
   }
   if (!store.find_run(row.id)) {  // pruned: there is nothing to compare

@@ -2,19 +2,24 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "engine/journal/lost_work.h"
+#include "engine/store/shared_store.h"
 #include "engine/base/error.h"
-#include "engine/base/file_lock.h"
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/io/loop.h"
 #include "engine/service/service.h"
+#include "engine/store/driver_text.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
 
 namespace {
 
-std::string describe(const ServiceStatus& status, const Json& recorded, Timestamp now) {
+std::string describe(const ServiceStatus& status, const Json& recorded, Timestamp now,
+                     bool is_shared) {
   std::string text;
   if (status.running) {
     text = fmt::format("running  pid {}", status.pid);
@@ -26,9 +31,28 @@ std::string describe(const ServiceStatus& status, const Json& recorded, Timestam
   } else if (status.signal) {
     text = fmt::format("killed by signal {}", *status.signal);
   } else {
-    return "not running";
+    return is_shared ? "not running on this host" : "not running";
   }
   return status.since == 0 ? text : fmt::format("{}  since {}", text, ago(status.since, now));
+}
+
+std::vector<SilentHost> silent_hosts(Store& store, const RunRow& row, const RunState& state,
+                                     Timestamp now) {
+  std::vector<SilentHost> hosts;
+  if (store.shared() == nullptr || !is_unfinished(row)) {
+    return hosts;
+  }
+  for (const LostSession& lost : store.shared()->lost_sessions(row.id)) {
+    const bool has_open_call = std::ranges::any_of(
+        state.calls, [&lost](const CallState& call) { return may_still_act(lost, call); });
+    const bool is_awaited = lost.remaining.count() > 0;
+    const bool matters = is_awaited ? lost.place != LostSession::Place::this_directory
+                                    : lost.place == LostSession::Place::other_host && has_open_call;
+    if (matters && !steps_under_way(store, row.id, lost).empty()) {
+      hosts.push_back({lost.host, is_awaited ? now + lost.remaining.count() : 0});
+    }
+  }
+  return hosts;
 }
 
 }  // namespace
@@ -41,12 +65,19 @@ void refuse_finished(const RunRow& row) {
 }
 
 void refuse_driven(Store& store, const std::string& run) {
-  if (const int driver = store.driver_of(run).pid; driver != 0) {
+  if (const Driver driver = store.driver_of(run); driver.pid != 0) {
     throw Error(
-        Code::run_locked, fmt::format("run {} is being executed by {}", run, process_text(driver)),
+        Code::run_locked, fmt::format("run {} is being executed by {}", run, driver_text(driver)),
         fmt::format("stop the run first: press Ctrl-C in its terminal, or use runbook cancel {}",
                     run));
   }
+}
+
+int listed_driver(Store& store, const RunRow& row) {
+  const bool may_execute = store.shared() == nullptr
+                               ? is_unfinished(row)
+                               : static_cast<RunPhase>(row.state) == RunPhase::running;
+  return may_execute ? store.driver_of(row.id).pid : 0;
 }
 
 RunPhase row_phase(const RunRow& row, int driver) {
@@ -59,10 +90,11 @@ RunPhase row_phase(const RunRow& row, int driver) {
 
 std::string run_line(const RunRow& row, int driver, Timestamp now, std::string_view indent) {
   const std::string file = std::filesystem::path(row.recipe).stem().string();
-  return fmt::format("{}{:<22} {:<11} {:>11}  {}{}{}\n", indent, row.id,
+  return fmt::format("{}{:<22} {:<11} {:>11}  {}{}{}{}\n", indent, row.id,
                      phase_name(row_phase(row, driver)), ago(row.updated, now),
                      row.name == file ? "" : row.name + "  ", row.recipe,
-                     row.once_for.empty() ? "" : "  for " + one_line(row.once_for));
+                     row.once_for.empty() ? "" : "  for " + one_line(row.once_for),
+                     row.started_by.empty() ? "" : "  by " + one_line(row.started_by));
 }
 
 std::vector<ServiceLine> service_lines(Context& context, const Project& project,
@@ -74,7 +106,8 @@ std::vector<ServiceLine> service_lines(Context& context, const Project& project,
   Loop loop(context.clock);
   Services services(loop, run_folder(project, run), run);
   for (const auto& [name, recorded] : state.services) {
-    lines.push_back({name, describe(services.status(name), recorded, context.clock.now())});
+    lines.push_back({name, describe(services.status(name), recorded, context.clock.now(),
+                                    project.shared != nullptr)});
   }
   return lines;
 }
@@ -83,10 +116,13 @@ RunFacts run_facts(Context& context, const Project& project, Store& store, const
                    const RunState& state) {
   RunFacts facts;
   facts.row = row;
-  facts.driver = store.driver_of(row.id).pid;
+  const Driver driver = store.driver_of(row.id);
+  facts.driver = driver.pid;
+  facts.driver_host = driver.host;
   facts.now = context.clock.now();
   facts.state_option = context.state_option;
   facts.services = service_lines(context, project, row.id, state);
+  facts.silent_hosts = silent_hosts(store, row, state, facts.now);
   return facts;
 }
 

@@ -8,20 +8,23 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
-#include "engine/base/file_lock.h"
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/once_for.h"
 #include "engine/cli/shared/recorded_run.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/session.h"
+#include "engine/cli/shared/state_warnings.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/load.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/unattended.h"
 #include "engine/operator/cancelling.h"
 #include "engine/session/admission.h"
+#include "engine/session/opened_run.h"
+#include "engine/session/run_search.h"
 #include "engine/step/item_limit.h"
+#include "engine/store/driver_text.h"
 #include "engine/view/next_commands.h"
 
 namespace runbook {
@@ -76,11 +79,8 @@ void RunStart::report_crash() {
   if (!context_.arguments.has("profile")) {
     return;
   }
-  for (const RunRow& row : store_.list_runs()) {
-    if (is_run_of(project_, store_, row, options_.recipe)) {
-      notifier_.report_crash(store_, row.id);
-      return;
-    }
+  if (const auto row = RecipeRuns(project_, store_, options_.recipe).newest({})) {
+    notifier_.report_crash(store_, row->id);
   }
 }
 
@@ -102,14 +102,13 @@ std::optional<int> RunStart::use_existing_run() {
     }
     const OutputFormat format = output_format(context_.arguments, true);
     if (format != OutputFormat::json && format != OutputFormat::quiet) {
-      context_.err.write(fmt::format("Resuming run {} of {} for {}.\n", row->id, row->recipe,
-                                     one_line(row->once_for)));
+      context_.err.write(fmt::format("Resuming run {} of {} for {}.\n", run_with_starter(*row),
+                                     row->recipe, one_line(row->once_for)));
     }
     context_.err.write(repeated_by_reruns(state, options_.rerun));
     const RunReport report =
         report_session(context_, project_, notifier_, store_, options_of(*row));
-    notifier_.report_end(store_, report);
-    return report.exit;
+    return conclude(report);
   }
   return std::nullopt;
 }
@@ -131,8 +130,7 @@ int RunStart::start() {
       continue;
     }
     if (!in_the_way) {
-      notifier_.report_end(store_, report);
-      return report.exit;
+      return conclude(report);
     }
     const bool was_said = ends_by_failure(read_run_state(store_, in_the_way->id));
     if (!was_said &&
@@ -147,8 +145,16 @@ int RunStart::start() {
   }
 }
 
+std::optional<Rival> RunStart::run_to_continue() {
+  RunOptions options = options_;
+  if (store_.shared() != nullptr) {  // the lock may depend on the profile's parameters
+    notifier_.choose_profile_for(store_, options);
+  }
+  return find_run_to_continue(context_.clock, store_, context_.modules, options);
+}
+
 int RunStart::go_on_or_start() {
-  const std::optional<Rival> rival = find_rival(store_, project_, options_.recorded_recipe());
+  const std::optional<Rival> rival = run_to_continue();
   if (!rival) {
     return start();
   }
@@ -156,15 +162,22 @@ int RunStart::go_on_or_start() {
     const std::optional<int> exit = use_existing_run();  // it was started a moment ago
     return exit ? *exit : start();
   }
-  if (rival->driver != 0) {
+  if (rival->driver.pid != 0) {
     throw Error(Code::run_locked,
                 fmt::format("run {} of this recipe is already running ({})", rival->run.id,
-                            process_text(rival->driver)),
+                            driver_text(rival->driver)),
                 fmt::format("follow it: {}", command_text("logs", {rival->run.id}, "-f")),
                 Json{{"run", rival->run.id}});
   }
   const std::optional<int> exit = finish(rival->run);
   return exit ? *exit : start();
+}
+
+/// Reports how the command's last session ended, and returns the exit code.
+int RunStart::conclude(const RunReport& report) {
+  warn_of_state_in_ci(context_, project_, store_, report.run);
+  notifier_.report_end(store_, report);
+  return report.exit;
 }
 
 /// Goes on with a run until it ends. Returns nullopt if it is not the run that was asked for, and
@@ -185,8 +198,7 @@ std::optional<int> RunStart::finish(const RunRow& row) {
     const RunReport report =
         report_session(context_, project_, notifier_, store_, options, has_other_parameters);
     if (!has_other_parameters(report)) {
-      notifier_.report_end(store_, report);
-      return report.exit;
+      return conclude(report);
     }
   }
   context_.err.write(fmt::format(
@@ -226,6 +238,7 @@ std::optional<int> RunStart::finish_earlier(const RunRow& row, RunOptions option
     }
     return exit;
   }
+  warn_of_state_in_ci(context_, project_, store_, report.run);
   notifier_.report_blocked(store_, report);
   return report.exit;
 }
@@ -247,7 +260,8 @@ bool RunStart::has_lost_race(const RunReport& report) {
              .has_value();
 }
 
-/// Returns the run that kept the new one out; nullopt if none did, or if nobody could end it.
+/// Returns the run that kept the new one out; nullopt if none did, if it is a
+/// colleague's, or if nobody could end it.
 std::optional<RunRow> RunStart::run_to_end(const RunReport& report) {
   if (!report.error || report.error->code != Code::unfinished_run) {
     return std::nullopt;
@@ -255,7 +269,7 @@ std::optional<RunRow> RunStart::run_to_end(const RunReport& report) {
   std::optional<RunRow> row = store_.find_run(string_field(report.error->detail, "run"));
   const bool is_driven = row && store_.driver_of(row->id).pid != 0;
   const bool may_end =
-      row && !is_driven &&
+      row && row->is_own && !is_driven &&
       (can_ask(context_.arguments) || ends_by_failure(read_run_state(store_, row->id)));
   return may_end ? row : std::nullopt;
 }

@@ -7,6 +7,7 @@
 #include "engine/cli/shared/command.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/journal/run_observer.h"
+#include "engine/session/admission.h"
 #include "engine/session/run_options.h"
 
 namespace runbook {
@@ -31,11 +32,14 @@ class RunStart {
   /// drives is cancelled first, if it was started with --cancel-on-failure or a person says so.
   /// Throws Error if the earlier run must not be cancelled.
   int start();
+  /// Returns the unfinished run that --continue would resume.
+  std::optional<Rival> run_to_continue();
   /// Does what --continue says, and returns the exit code: the unfinished run goes on, or the new
   /// one starts. Throws Error(run_locked) if somebody drives the unfinished one.
   int go_on_or_start();
 
  private:
+  int conclude(const RunReport& report);
   std::optional<int> finish(const RunRow& row);
   std::optional<int> finish_earlier(const RunRow& row, RunOptions options);
   RunOptions options_of(const RunRow& row);

@@ -8,6 +8,7 @@
 #include "engine/base/text_file.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/journal/load.h"
+#include "engine/store/shared_store.h"
 #include "engine/view/loop_commands.h"
 #include "engine/view/next_commands.h"
 
@@ -27,8 +28,8 @@ SteeringCommand begin_steering(const Context& context, Instruction::Kind kind) {
   const Arguments& arguments = context.arguments;
   SteeringCommand command;
   command.project = existing_project(arguments);
-  command.store = open_store(command.project.state, OpenMode::read_write);
-  command.row = choose_run_or_recipe(*command.store, command.project, text_of(arguments, "run"));
+  command.store = open_store(command.project, OpenMode::read_write);
+  command.row = choose_run_to_change(*command.store, command.project, text_of(arguments, "run"));
   make_private_directory(run_folder(command.project, command.row.id));
   Instruction& instruction = command.instruction;
   instruction.kind = kind;
@@ -41,9 +42,12 @@ SteeringCommand begin_steering(const Context& context, Instruction::Kind kind) {
 }
 
 InstructionResult give_instruction(const Context& context, const SteeringCommand& command) {
-  const InstructionContext with{
-      context.clock, *command.store, run_folder(command.project, command.row.id),
-      [&](const std::string& sentence) { context.err.write(sentence + "\n"); }};
+  InstructionContext with{context.clock, *command.store,
+                          run_folder(command.project, command.row.id),
+                          [&](const std::string& sentence) { context.err.write(sentence + "\n"); }};
+  if (command.project.shared != nullptr) {  // a crashed driver looks alive until its lease expires
+    with.patience += command.project.shared->lease.duration;
+  }
   InstructionResult done = instruct(with, command.instruction);
   context.err.write(done.sentence + "\n");
   if (!done.by_driver && command.instruction.kind != Instruction::Kind::cancel) {

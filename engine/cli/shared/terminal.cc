@@ -61,8 +61,12 @@ bool has_unicode_locale() {
 
 }  // namespace
 
+bool in_ci() {
+  return is_on("CI");
+}
+
 bool can_ask(const Arguments& arguments) {
-  return isatty(STDIN_FILENO) == 1 && isatty(STDERR_FILENO) == 1 && !is_on("CI") &&
+  return isatty(STDIN_FILENO) == 1 && isatty(STDERR_FILENO) == 1 && !in_ci() &&
          !arguments.has("no-input");
 }
 

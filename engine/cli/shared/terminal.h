@@ -16,6 +16,8 @@ bool can_ask(const Arguments& arguments);
 /// behind it, without its end; nothing at the end of the input. Ask can_ask() first.
 std::optional<std::string> ask_line(Context& context, const std::string& question);
 
+/// Returns whether $CI is set to something other than 0 or false.
+bool in_ci();
 /// Returns whether this is a job of GitHub's runner.
 bool in_github();
 /// Returns the file from which the runner takes the summary of a step; empty if there is none.

@@ -13,6 +13,7 @@
 #include "engine/check/step_lookup.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/load.h"
+#include "engine/session/run_search.h"
 
 namespace runbook {
 namespace {
@@ -64,13 +65,9 @@ class TypedSteps {
 
   /// Returns its id; empty if there is none.
   std::string last_successful_run() const {
-    for (const RunRow& row : store_.list_runs()) {
-      if (static_cast<RunPhase>(row.state) == RunPhase::ok &&
-          is_run_of(project_, store_, row, place_.recipe)) {
-        return row.id;
-      }
-    }
-    return {};
+    const std::optional<RunRow> row =
+        RecipeRuns(project_, store_, place_.recipe).newest({.states = states_of({RunPhase::ok})});
+    return row ? row->id : std::string();
   }
 
   const Project& project_;

@@ -15,6 +15,7 @@ class FaultyStore : public Store {
 
   bool has_failed() const { return failed_; }
 
+  SharedStore* shared() override { return store_.shared(); }
   std::unique_ptr<RunLock> lock_run(const std::string& run, const std::string& name) override {
     return store_.lock_run(run, name);
   }
@@ -24,14 +25,17 @@ class FaultyStore : public Store {
     store_.create_run(row);
   }
   std::optional<RunRow> find_run(std::string_view id) override { return store_.find_run(id); }
-  std::vector<RunRow> list_runs() override { return store_.list_runs(); }
+  bool is_id_taken(std::string_view id) override { return store_.is_id_taken(id); }
+  std::vector<RunRow> select_runs(const RunFilter& filter) override {
+    return store_.select_runs(filter);
+  }
+  std::size_t count_runs(const RunFilter& filter) override { return store_.count_runs(filter); }
   std::vector<RunRow> runs_once_for(std::string_view value) override {
     return store_.runs_once_for(value);
   }
-  std::optional<RunRow> admit_run(const RunRow& row,
-                                  const std::function<bool(const RunRow&)>& keeps_out) override {
+  bool admit_run(const RunRow& row, const std::function<bool()>& is_admitted) override {
     write();
-    return store_.admit_run(row, keeps_out);
+    return store_.admit_run(row, is_admitted);
   }
   void append(const Append& append) override {
     write();

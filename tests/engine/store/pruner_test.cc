@@ -14,8 +14,8 @@
 namespace runbook {
 namespace {
 
-bool admits_all(const RunRow& /*other*/) {
-  return false;
+bool admits_all() {
+  return true;
 }
 
 TEST_CASE("Admission updates child locks, and can look up --once-for values", "[store]") {
@@ -28,9 +28,8 @@ TEST_CASE("Admission updates child locks, and can look up --once-for values", "[
   row.child_locks = {"db", "two\nlines \"quoted\""};
   store->admit_run(row, admits_all);
   CHECK(store->find_run("a").value().child_locks == row.child_locks);
-  CHECK(store->admit_run(run_row("b"), [&](const RunRow& /*other*/) {
-    return store->runs_once_for("2026-12-01").size() == 1;
-  }));
+  CHECK(store->admit_run(run_row("b"),
+                         [&] { return store->runs_once_for("2026-12-01").size() == 1; }));
   CHECK(store->runs_once_for("2026-12").empty());
 }
 

@@ -144,6 +144,7 @@ TEST_CASE("A damaged event in a store of format 1 is a damaged journal", "[store
 DROP TABLE nonce;
 DROP TABLE pruned;
 ALTER TABLE run DROP COLUMN child_locks;
+DROP INDEX run_by_once_for;
 ALTER TABLE run DROP COLUMN once_for;
 PRAGMA user_version = 1;
 INSERT INTO run VALUES (1, 'a', 'r.lua', 'r', 1, 1, 6, 0, 1, zeroblob(32), '');
@@ -207,7 +208,9 @@ TEST_CASE("Of runs that begin at the same moment one is let in", "[store]") {
     threads.emplace_back([&, row = run_row("run " + std::to_string(i))] {
       try {
         const auto store = open_store(folder.path(), OpenMode::read_write);
-        let_in += store->admit_run(row, [](const RunRow&) { return true; }) ? 0 : 1;
+        let_in +=
+            store->admit_run(row, [&] { return store->count_runs({.with_empty = true}) == 0; }) ? 1
+                                                                                                : 0;
       } catch (const Error&) {
         ++failures;
       }

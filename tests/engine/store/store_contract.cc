@@ -1,40 +1,15 @@
-// What every store promises, run on each of them. A new store adds a row to kStores.
+// What every store promises, run on each of them. contract_fixture.h lists the stores.
 
 #include <unistd.h>
 
-#include <iterator>
-
-#include "engine/store/memory_store.h"
+#include "tests/engine/store/contract_fixture.h"
 #include "tests/engine/store/rows.h"
 #include "tests/support/expect_error.h"
-#include "tests/support/temporary_folder.h"
 
 namespace runbook {
 namespace {
 
-struct Kind {
-  const char* name;
-  std::unique_ptr<Store> (*open)(const std::filesystem::path& folder);
-};
-const Kind kStores[] = {
-    {"sqlite",
-     [](const std::filesystem::path& folder) {
-       return open_store(folder / ".runbook", OpenMode::create);
-     }},
-    {"memory", [](const std::filesystem::path&) { return make_memory_store(); }},
-};
-
-/// Each store in turn, and what it lives in.
-struct Fixture {
-  Fixture()
-      : kind(kStores[GENERATE(range(std::size_t{0}, std::size(kStores)))]),
-        store(kind.open(folder.path())) {
-    UNSCOPED_INFO("store: " << kind.name);
-  }
-  TemporaryFolder folder;
-  const Kind& kind;
-  std::unique_ptr<Store> store;
-};
+using Fixture = ContractFixture;
 
 TEST_CASE("A run is found by its id with all that was written", "[store]") {
   Fixture f;
@@ -95,23 +70,75 @@ TEST_CASE("Runs are listed newest first, and the later of two made at once befor
   CHECK(ids == std::vector<std::string>{"new", "middle again", "middle", "old"});
 }
 
-TEST_CASE("A run is let in unless another keeps it out, and then leaves no trace", "[store]") {
+using Ids = std::vector<std::string>;
+
+Ids selected_ids(Store& store, const RunFilter& filter) {
+  Ids ids;
+  for (const RunRow& row : store.select_runs(filter)) {
+    ids.push_back(row.id);
+  }
+  return ids;
+}
+
+/// Adds a run that has one event.
+void add_run(Store& store, const std::string& id, Timestamp created, const std::string& recipe,
+             int state) {
+  RunRow row = run_row(id, created);
+  row.recipe = recipe;
+  store.create_run(row);
+  Append first = append_of(id, 0, {stored_event(1)});
+  first.run_state = state;
+  store.append(first);
+}
+
+TEST_CASE("Runs are selected and counted by state, ID prefix and file name", "[store]") {
   Fixture f;
-  const auto takes = [](std::string id, std::string lock) {
-    RunRow row = run_row(std::move(id));
-    row.lock = std::move(lock);
-    return row;
+  add_run(*f.store, "ab-1", 100, "deploy.lua", 7);
+  add_run(*f.store, "ab-2", 200, "d\xC3\xA9p/deploy.lua", 4);
+  add_run(*f.store, "ac-3", 300, "/deploy.lua/redeploy.lua", 3);
+  f.store->create_run(run_row("ab-empty", 400));
+  const auto check = [&](const RunFilter& filter, const Ids& expected) {
+    CHECK(selected_ids(*f.store, filter) == expected);
+    CHECK(f.store->count_runs(filter) == expected.size());
   };
-  const auto has = [](std::string lock) {
-    return [lock](const RunRow& other) { return other.lock == lock; };
-  };
-  CHECK_FALSE(f.store->admit_run(takes("a", "token"), has("token")));
-  const std::optional<RunRow> other = f.store->admit_run(takes("b", "token"), has("token"));
-  REQUIRE(other);
-  CHECK(other->id == "a");
-  CHECK_FALSE(f.store->find_run("b"));
-  CHECK_FALSE(f.store->admit_run(takes("b", "another"), has("another")));
-  CHECK(f.store->find_run("b")->lock == "another");
+  check({.states = {3, 7}}, {"ac-3", "ab-1"});
+  check({.id_prefix = "ab"}, {"ab-2", "ab-1"});
+  check({.id_prefix = "ab-1"}, {"ab-1"});
+  check({.id_prefix = "ab", .with_empty = true}, {"ab-empty", "ab-2", "ab-1"});
+  for (const char* prefix : {"a_", "a%", "a*", "AB", "b", "\xFF"}) {
+    check({.id_prefix = prefix}, {});
+  }
+  check({.file_name = "deploy.lua"}, {"ab-2", "ab-1"});
+  check({.states = {4}, .file_name = "deploy.lua"}, {"ab-2"});
+  check({.only_own = true}, {"ac-3", "ab-2", "ab-1"});
+  CHECK(f.store->is_id_taken("ab-empty"));
+  CHECK_FALSE(f.store->is_id_taken("ab"));
+}
+
+TEST_CASE("A list of runs continues after a row, also within one millisecond", "[store]") {
+  Fixture f;
+  add_run(*f.store, "a", 300, "a.lua", 7);
+  add_run(*f.store, "b", 200, "a.lua", 7);
+  add_run(*f.store, "c", 200, "a.lua", 7);
+  add_run(*f.store, "d", 100, "a.lua", 7);
+  CHECK(selected_ids(*f.store, {.limit = 2}) == Ids{"a", "c"});
+  const RunRow last = f.store->find_run("c").value();
+  const RunFilter rest{.limit = 3, .after = std::pair(last.created, last.number)};
+  CHECK(selected_ids(*f.store, rest) == Ids{"b", "d"});
+  CHECK(f.store->count_runs(rest) == 4);
+}
+
+TEST_CASE("A run that is not admitted leaves no trace", "[store]") {
+  Fixture f;
+  RunRow row = run_row("a");
+  row.lock = "token";
+  CHECK_FALSE(f.store->admit_run(row, [] { return false; }));
+  expect_error(Code::unfinished_run, [&] {
+    f.store->admit_run(row, []() -> bool { throw Error(Code::unfinished_run, "refused"); });
+  });
+  CHECK_FALSE(f.store->find_run("a"));
+  CHECK(f.store->admit_run(row, [] { return true; }));
+  CHECK(f.store->find_run("a")->lock == "token");
 }
 
 TEST_CASE("A run that is let in again gets another name and lock, and keeps the rest", "[store]") {
@@ -121,23 +148,25 @@ TEST_CASE("A run that is let in again gets another name and lock, and keeps the 
   RunRow row = run_row("a");
   row.name = "token/deploy";
   row.lock = "token";
-  CHECK_FALSE(f.store->admit_run(row, [](const RunRow&) { return true; }));  // not asked of itself
+  CHECK(f.store->admit_run(row, [] { return true; }));
   const std::optional<RunRow> found = f.store->find_run("a");
   CHECK(found->name == "token/deploy");
   CHECK(found->lock == "token");
   CHECK(found->head == 1);
 }
 
-TEST_CASE("Who is to be let in is compared with all runs, the newest first, and may read them",
-          "[store]") {
+TEST_CASE("The function that admits a run may read the other runs", "[store]") {
   Fixture f;
   f.store->create_run(run_row("old", 100));
   f.store->append(append_of("old", 0, {stored_event(1)}));
   f.store->create_run(run_row("has no event yet", 200));
   std::vector<std::string> asked;
-  f.store->admit_run(run_row("a", 50), [&](const RunRow& other) {
-    asked.push_back(other.id + " " + std::to_string(events_of(*f.store, other.id).size()));
-    return false;
+  f.store->admit_run(run_row("a", 50), [&] {
+    asked.clear();
+    for (const RunRow& other : f.store->select_runs({.with_empty = true})) {
+      asked.push_back(other.id + " " + std::to_string(events_of(*f.store, other.id).size()));
+    }
+    return true;
   });
   CHECK(asked == std::vector<std::string>{"has no event yet 0", "old 1"});
 }
@@ -311,34 +340,6 @@ TEST_CASE("Project state keeps every value and shows the newest", "[store]") {
   CHECK(history[0].value == "2");
   CHECK(history[1].value == "1");
   CHECK(history[1].time == 10);
-}
-
-TEST_CASE("A lease has one live holder, and its token grows with every change of hands",
-          "[store]") {
-  Fixture f;
-  const auto first = f.store->acquire_lease("eth", "a", 1'000, 500);
-  REQUIRE(first);
-  CHECK(first->expires == 1'500);
-  CHECK_FALSE(f.store->acquire_lease("eth", "b", 1'499, 500));
-  CHECK(f.store->find_lease("eth")->holder == "a");
-
-  const auto renewed = f.store->acquire_lease("eth", "a", 1'400, 500);
-  REQUIRE(renewed);
-  CHECK(renewed->token == first->token);
-  CHECK(renewed->expires == 1'900);
-
-  const auto taken_over = f.store->acquire_lease("eth", "b", 1'900, 500);
-  REQUIRE(taken_over);
-  CHECK(taken_over->token > renewed->token);
-
-  f.store->release_lease(*renewed);  // no longer its own: nothing happens
-  CHECK(f.store->find_lease("eth")->holder == "b");
-  f.store->release_lease(*taken_over);
-  CHECK_FALSE(f.store->find_lease("eth"));
-
-  const auto again = f.store->acquire_lease("eth", "a", 1'901, 500);
-  REQUIRE(again);
-  CHECK(again->token > taken_over->token);
 }
 
 TEST_CASE("What was signed with a nonce is kept beyond the end of its call", "[store]") {

@@ -1,0 +1,51 @@
+// Unfinished runs in a local store: the warning in CI, and which of many runs block a new one.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { Project, runbook, waitUntil } from '../../conformance/project.mjs';
+
+const WARNING = /^warning: run \S+ is unfinished, and its state may be lost .*docs\/shared-state\.md$/m;
+
+test('in CI, a run that stops unfinished warns on stderr that its state may be lost', async (t) => {
+  const project = new Project(t, { CI: 'true' });
+  project.write('gate.lua', "gate('go')");
+  for (const command of [['run', 'gate.lua'], ['resume'], ['run', 'gate.lua', '--continue', '-o', 'json']]) {
+    const { code, stdout, output } = await project.runbook(...command);
+    assert.equal(code, 10, output);
+    assert.match(output, WARNING);
+    assert.doesNotMatch(stdout, /may be lost/);
+  }
+  project.env.CI = 'false';
+  assert.doesNotMatch((await project.runbook('resume')).output, WARNING);
+});
+
+test('in CI, a run that is blocked, succeeds or cancels itself does not warn', async (t) => {
+  const project = new Project(t, { CI: 'true' });
+  project.write('gate.lua', "gate('go')");
+  project.write('fails.lua', "step('go', function() fail 'no' end)");
+  await project.runbook('run', 'gate.lua');
+  for (const [exit, ...command] of [[12, 'run', 'gate.lua'], [0, 'resume', '--approve', 'go'],
+    [1, 'run', 'fails.lua', '--cancel-on-failure']]) {
+    const { code, output } = await project.runbook(...command);
+    assert.equal(code, exit, output);
+    assert.doesNotMatch(output, WARNING);
+  }
+});
+
+test('runs older than a finished run only block a new one while they execute', async (t) => {
+  const project = new Project(t);
+  project.write('job.lua', `local process = require 'process'
+    local p = recipe { params = { command = param.string { default = 'true' } } }
+    step('work', function() process.run { 'sh', '-c', p.command, reads = true } end)`);
+  const slow = project.start(runbook, 'run', 'job.lua', '-p', 'command=touch started; sleep 60');
+  project.defer(() => slow.child.kill() && slow.ended);
+  assert.ok(await waitUntil(() => project.exists('started')), slow.output);
+  for (let i = 0; i < 20; i++) await project.runbook('run', 'job.lua', '--fresh', '-p', 'command=false');
+  assert.equal((await project.runbook('run', 'job.lua', '--fresh')).code, 0);
+  assert.match((await project.runbook('run', 'job.lua')).output, /of this recipe is already running/);
+  slow.child.kill('SIGKILL');
+  await slow.ended;
+  assert.equal((await project.runbook('run', 'job.lua')).code, 0);
+  assert.equal((await project.sh(`${runbook} runs --failed`)).split('\n').length, 20);
+  assert.match((await project.runbook()).stdout, /and 11 more/);
+});

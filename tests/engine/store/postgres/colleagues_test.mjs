@@ -1,0 +1,196 @@
+// Colleagues who share a store neither block nor cancel each other. Each works in a checkout at another path.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { runbook, waitUntil } from '../../../conformance/project.mjs';
+import { fundAccount, rpc, start as startAnvil } from '../../../conformance/systems/eth.mjs';
+import { startPostgres } from '../../../support/postgres.mjs';
+
+const db = await startPostgres({ after });
+let projects = 0;
+
+const RECIPES = {
+  'gate.lua': "gate('go')",
+  'fails.lua': "step('try', function() fail 'no' end)",
+  'hello.lua': "step('hello', function() end)",
+  'sleeps.lua': "sleep('a day', '24h')",
+  'locked.lua': `recipe { params = { env = param.string {} }, lock = function(p) return p.env end }
+    gate('go')`,
+  'folder.lua': `recipe { params = { dir = param.path { default = 'data' } }, lock = function(p) return p.dir end }
+    gate('go')`,
+};
+
+/** Returns a checkout of one new project for each role. */
+function team(t, ...roles) {
+  const env = { RUNBOOK_PROJECT: `project-${++projects}`, RUNBOOK_LEASE_DURATION: '2s' };
+  return roles.map((role) => {
+    const checkout = db.checkout(t, role, env);
+    for (const [name, text] of Object.entries(RECIPES)) checkout.write(name, text);
+    return checkout;
+  });
+}
+
+async function expectExit(exit, checkout, ...command) {
+  const { code, output } = await checkout.runbook(...command);
+  assert.equal(code, exit, `${command.join(' ')}\n${output}`);
+  return output;
+}
+
+const runsOf = async (checkout) => JSON.parse((await checkout.runbook('runs', '-o', 'json')).stdout);
+const statesOf = async (checkout) => (await runsOf(checkout)).map((run) => run.state);
+
+/** Starts a run that ends with `exit`, and returns its ID. */
+async function startRun(exit, checkout, ...args) {
+  await expectExit(exit, checkout, 'run', ...args);
+  return (await runsOf(checkout))[0].run;
+}
+
+/** Starts sleeps.lua, and returns the process and the run's ID once it is sleeping. */
+async function startSleeper(checkout, ...args) {
+  const sleeper = checkout.start(runbook, 'run', 'sleeps.lua', ...args);
+  checkout.defer(() => sleeper.child.kill() && sleeper.ended);
+  assert.ok(await waitUntil(() => /waiting/.test(sleeper.output), 30), sleeper.output);
+  return [sleeper, (await runsOf(checkout))[0].run];
+}
+
+/** Kills the process of the newest run, and waits until its lease has expired for `observer`. */
+async function crash(observer, started) {
+  started.child.kill('SIGKILL');
+  await started.ended;
+  assert.ok(await waitUntil(async () => (await statesOf(observer))[0] === 'interrupted', 30));
+}
+
+test('a recipe with a lock excludes only runs with the same lock', async (t) => {
+  const [alice, bob] = team(t, 'alice', 'bob');
+  const prod = await startRun(10, alice, 'locked.lua', '-p', 'env=prod');
+  await startRun(10, bob, 'locked.lua', '-p', 'env=test');
+  await startRun(10, alice, 'locked.lua', '-p', 'env=dev');
+  for (const options of [[], ['--fresh'], ['--continue']]) {
+    const output = await expectExit(12, bob, 'run', 'locked.lua', '-p', 'env=prod', ...options);
+    assert.match(output, new RegExp(`run ${prod} \\(started by \\S+\\) holds the lock "prod"`));
+  }
+  assert.doesNotMatch(await expectExit(0, bob, 'plan', 'locked.lua', '-p', 'env=other'), /would block/);
+  await expectExit(0, alice, 'run', 'locked.lua', '-p', 'env=prod', '--continue', '--approve', 'go');
+  assert.deepEqual(await statesOf(bob), ['waiting', 'waiting', 'ok']);
+  await expectExit(0, alice, 'run', 'locked.lua', '--continue', '--approve', 'go');
+  assert.deepEqual(await statesOf(bob), ['ok', 'waiting', 'ok']);
+});
+
+test('a run that is chosen by default is never a colleague\'s', async (t) => {
+  const [alice, bob] = team(t, 'alice', 'bob');
+  const failed = await startRun(1, alice, 'fails.lua');
+  assert.match(await expectExit(2, bob, 'resume'), new RegExp(`runbook resume ${failed}  # fails.lua, started by`));
+  for (const command of [['resume', '@last'], ['resume', '@failed'], ['resume', 'fails'], ['status', '@last'],
+    ['cancel', '@last'], ['cancel', 'fails'], ['undo', '@failed'], ['skip', 'fails', 'try', '--reason', 'test'],
+    ['rewind', 'fails', '--to', 'try']]) {
+    assert.match(await expectExit(2, bob, ...command), new RegExp(`you have no [^]*runbook status ${failed}`));
+  }
+  assert.match(await expectExit(0, bob, 'status'), new RegExp(failed));
+  const hello = await startRun(0, bob, 'hello.lua');
+  await startRun(10, alice, 'gate.lua');
+  assert.match(await expectExit(0, bob, 'status'), new RegExp(hello));
+  assert.match(await expectExit(0, bob, 'resume'), new RegExp(`runbook resume ${failed}[^]*Nothing left to do: run ${hello}`));
+  assert.match(await expectExit(1, bob, 'resume', failed), /Resuming run \S+ \(started by/);
+  assert.match(await expectExit(0, alice, 'status', '@failed'), new RegExp(failed));
+});
+
+test('runs shows who started each run', async (t) => {
+  const [alice, bob] = team(t, 'alice', 'bob');
+  await startRun(0, alice, 'hello.lua');
+  const [{ started_by: starter }] = await runsOf(bob);
+  assert.match(starter, /\S+@\S+/);
+  assert.ok((await expectExit(0, bob, 'runs')).endsWith(`hello.lua  by ${starter}\n`));
+});
+
+test('--continue resumes the caller\'s run from another checkout, but not a colleague\'s', async (t) => {
+  const [alice, again, bob] = team(t, 'alice', 'alice', 'bob');
+  const run = await startRun(10, alice, 'gate.lua');
+  const output = await expectExit(12, bob, 'run', 'gate.lua', '--continue', '--approve', 'go');
+  assert.match(output, new RegExp(`${run} \\(started by [^]*--fresh`));
+  await expectExit(0, again, 'run', 'gate.lua', '--continue', '--approve', 'go');
+  await startRun(10, alice, 'folder.lua');
+  await expectExit(0, again, 'run', 'folder.lua', '--continue', '--approve', 'go');
+  assert.deepEqual(await statesOf(bob), ['ok', 'ok']);
+});
+
+test('a value of --once-for has one run, whoever asks and wherever', async (t) => {
+  const [alice, bob, carol] = team(t, 'alice', 'bob', 'carol');
+  const run = await startRun(10, alice, 'gate.lua', '--once-for', 'monday');
+  await expectExit(0, bob, 'run', 'gate.lua', '--once-for', 'monday', '--approve', 'go');
+  assert.match(await expectExit(0, carol, 'run', 'gate.lua', '--once-for', 'monday'), new RegExp(`Nothing to do: run ${run}`));
+  await Promise.all([alice, bob, carol].map((one) => one.runbook('run', 'hello.lua', '--once-for', 'monday')));
+  assert.deepEqual(await statesOf(bob), ['ok', 'ok']);
+});
+
+test('at a terminal, only the owner is offered to resume or cancel a run', async (t) => {
+  const [alice, bob] = team(t, 'alice', 'bob');
+  await startRun(1, alice, 'fails.lua');
+  const atTerminal = (checkout) => checkout.start('sh', '-c', `echo r | script -qec '${runbook} run fails.lua -o plain' /dev/null`).ended;
+  const refused = await atTerminal(bob);
+  assert.equal(refused.code, 12, refused.output);
+  assert.doesNotMatch(refused.output, /\[R\]esume|Cancel that run/);
+  assert.match((await atTerminal(alice)).output, /\[R\]esume/);
+});
+
+test('a colleague neither cancels a crashed --cancel-on-failure run, nor reports the crash twice', async (t) => {
+  const [alice, bob, carol] = team(t, 'alice', 'bob', 'carol');
+  for (const one of [alice, bob, carol]) {
+    one.write('runbook.yaml', `{ version: 1, profiles: { prod: { notify: [{ command: [tee, -a, ${alice.path('alerts')}], on: [crashed] }] } } }`);
+  }
+  const options = ['--cancel-on-failure', '--profile', 'prod'];
+  const [sleeper, run] = await startSleeper(alice, ...options);
+  await crash(bob, sleeper);
+  await expectExit(12, bob, 'run', 'sleeps.lua', ...options);
+  await expectExit(12, carol, 'run', 'sleeps.lua', '--continue', ...options);
+  assert.deepEqual(await statesOf(bob), ['interrupted']);
+  assert.match(await expectExit(124, alice, 'run', 'sleeps.lua', '--profile', 'prod', '--timeout', '300ms'), new RegExp(`Cancelling run ${run}`));
+  assert.equal(alice.read('alerts').match(/"event":"crashed"/g).length, 1);
+});
+
+test('messages name the host of a remote process, not its pid', async (t) => {
+  const [alice, bob] = team(t, 'alice', 'bob');
+  const [sleeper, run] = await startSleeper(alice);
+  await db.sql(`UPDATE runbook.run_lease SET host = 'far-away', boot = 'other' WHERE run = '${run}'`);
+  for (const [exit, ...command] of [[0, 'status', run], [12, 'run', 'sleeps.lua'], [20, 'resume', run, '--dry-run'], [20, 'undo', run]]) {
+    const output = await expectExit(exit, bob, ...command);
+    assert.match(output, /a process on far-away/);
+    assert.doesNotMatch(output, new RegExp(`pid ${sleeper.child.pid}`));
+  }
+});
+
+test('--fresh replaces the caller\'s open payment, and warns about a colleague\'s', async (t) => {
+  const [alice, again, bob, carol] = team(t, 'alice', 'alice', 'bob', 'carol');
+  const { url } = await startAnvil(alice);
+  await fundAccount(alice, url);
+  for (const one of [alice, again, bob]) {
+    one.env.KEY = alice.env.KEY;
+    one.write('pay.lua', `local chain = require('eth').chain { url = '${url}', key = secret('key', { env = 'KEY' }) }
+      step('pay', function() chain:transfer { to = '0x${'11'.repeat(20)}', value = 1000 } end)`);
+  }
+  await rpc(url, 'evm_setAutomine', false);
+  const payUntil = async (checkout, condition) => {
+    const paying = checkout.start(runbook, 'run', 'pay.lua', '--fresh');
+    checkout.defer(() => paying.child.kill('SIGKILL') && paying.ended);
+    assert.ok(await waitUntil(() => condition(paying.output), 30), paying.output);
+    await crash(carol, paying);
+    return paying.output;
+  };
+  const hasPending = (count) => async () => Number((await rpc(url, 'txpool_status')).pending) === count;
+  await payUntil(alice, hasPending(1));
+  const [{ run }] = await runsOf(alice);
+  const output = await payUntil(bob, hasPending(2));
+  assert.match(output, new RegExp(`warning: run ${run} \\(started by \\S+\\) was interrupted.*eth.transfer`));
+  assert.doesNotMatch(output, /this run replaces/);
+  await payUntil(again, (text) => text.includes(`this run replaces run ${run}`));
+});
+
+test('a start warns about unfinished local runs until they are moved, and CI needs no warning', async (t) => {
+  const [alice] = team(t, 'alice');
+  await expectExit(10, alice, 'run', 'gate.lua', '--state', '.runbook');
+  alice.env.CI = 'true';
+  assert.doesNotMatch(await expectExit(0, alice, 'run', 'hello.lua'), /warning/);
+  const output = await expectExit(10, alice, 'run', 'gate.lua');
+  assert.doesNotMatch(output, /may be lost/);
+  await alice.sh(`${runbook} ${/^warning: run \S+ of this recipe is unfinished.*: runbook (store move .*)$/m.exec(output)[1]}`);
+  assert.doesNotMatch(await expectExit(10, alice, 'run', 'gate.lua', '--fresh'), /warning/);
+});
