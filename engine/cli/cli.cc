@@ -104,7 +104,7 @@ int dispatch(std::vector<std::string> arguments, Clock& clock, TextStream& out, 
     out.write(parsed.help);
     return 0;
   }
-  if (takes_state(command)) {
+  if (takes_state(command) && command.name != "store") {  // its hints can refer to two stores
     state_option = state_option_for(parsed.arguments);
   }
   const bool is_data = parsed.arguments.has("output") && parsed.arguments.text("output") == "json";

@@ -164,10 +164,7 @@ std::string database_url(const std::filesystem::path& start, const std::string& 
   return project.shared ? project.shared->url : std::string();
 }
 
-std::unique_ptr<Store> open_store(const Project& project, OpenMode mode) {
-  if (!project.shared) {
-    return open_store(project.state, mode);
-  }
+void require_project_name(const Project& project) {
   if (project.shared->project.empty()) {
     refuse(Code::configuration_invalid,
            "the project has no name, which a database needs because it can hold many projects",
@@ -175,6 +172,13 @@ std::unique_ptr<Store> open_store(const Project& project, OpenMode mode) {
                "add the lines \"version: 1\" and \"project: NAME\" to {}, or set RUNBOOK_PROJECT",
                (project.root / kConfigurationFile).string()));
   }
+}
+
+std::unique_ptr<Store> open_store(const Project& project, OpenMode mode) {
+  if (!project.shared) {
+    return open_store(project.state, mode);
+  }
+  require_project_name(project);
   return open_shared_store(*project.shared, project.state, mode);
 }
 

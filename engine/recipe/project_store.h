@@ -28,6 +28,10 @@ std::shared_ptr<const SharedStoreSettings> shared_store_settings(const std::file
 std::string database_url(const std::filesystem::path& start, const std::string& state_option,
                          const std::string& state_environment);
 
+struct Project;
+/// Throws Error(configuration_invalid) if the project has no name. REQUIRES: its store is shared.
+void require_project_name(const Project& project);
+
 // The rules for settings. Each text continues a sentence that starts with the setting's name.
 
 /// Returns an empty string for a valid URL.

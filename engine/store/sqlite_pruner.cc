@@ -2,7 +2,6 @@
 
 #include <string_view>
 
-#include "engine/base/json.h"
 #include "engine/store/sqlite.h"
 #include "engine/store/store_files.h"
 
@@ -28,7 +27,7 @@ void erase_named_blobs(std::string_view text, BlobHashes& hashes) {
   }
 }
 
-class SqlitePruner final : public Pruner {
+class SqlitePruner final : public LocalPruner {
  public:
   explicit SqlitePruner(const std::filesystem::path& folder)
       : database_(database_file(folder).string(), Database::Access::read_write, nullptr) {
@@ -102,20 +101,12 @@ class SqlitePruner final : public Pruner {
   }
 
  private:
-  /// Returns the fields of run.created that a --once-for value needs after its run is gone.
   std::string origin_of(const std::string& run) {
     Rows rows = database_.query(
         "SELECT payload FROM event"
         " WHERE id = (SELECT (number << 40) + 1 FROM run WHERE id = ?1 AND once_for <> '')",
         run);
-    const Json created = rows.next() ? Json::parse(rows.text(0), nullptr, false) : Json();
-    Json origin = Json::object();
-    for (const char* field : {"root", "profile", "item_limit", "mocked"}) {
-      if (created.contains(field)) {
-        origin[field] = created.at(field);
-      }
-    }
-    return dump_json(origin);
+    return once_for_origin(rows.next() ? rows.text(0) : "");
   }
 
   BlobHashes unused_blobs() {
@@ -136,7 +127,7 @@ class SqlitePruner final : public Pruner {
 
 }  // namespace
 
-std::unique_ptr<Pruner> open_sqlite_pruner(const std::filesystem::path& folder) {
+std::unique_ptr<LocalPruner> open_sqlite_pruner(const std::filesystem::path& folder) {
   return std::make_unique<SqlitePruner>(folder);
 }
 

@@ -9,6 +9,6 @@
 namespace runbook {
 
 /// Opens a connection of its own. Throws Error(store_unreadable).
-std::unique_ptr<Pruner> open_sqlite_pruner(const std::filesystem::path& folder);
+std::unique_ptr<LocalPruner> open_sqlite_pruner(const std::filesystem::path& folder);
 
 }  // namespace runbook

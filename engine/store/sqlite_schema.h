@@ -10,8 +10,8 @@ namespace runbook {
 enum class SchemaState { current, format_1, format_2, empty };
 
 /// Returns whether the database has our tables, those of an older format, or nothing yet. Throws
-/// Error(store_too_new) for a newer format, Error(store_unreadable) for a database of another
-/// program.
+/// Error(store_too_new) for a newer format, Error(store_moved) for a closed store, and
+/// Error(store_unreadable) for a database of another program.
 SchemaState check_schema(Database& database);
 /// Makes the tables, unless another process was faster.
 void create_schema(Database& database);

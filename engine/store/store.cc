@@ -13,7 +13,7 @@ std::unique_ptr<Store> open_store(const std::filesystem::path& state_folder, Ope
   return open_sqlite_store(state_folder, mode);
 }
 
-std::unique_ptr<Pruner> open_pruner(const std::filesystem::path& state_folder) {
+std::unique_ptr<LocalPruner> open_pruner(const std::filesystem::path& state_folder) {
   return open_sqlite_pruner(state_folder);
 }
 

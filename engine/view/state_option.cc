@@ -28,7 +28,10 @@ std::string StateOption::put_into(std::string_view text) const {
   for (std::size_t at = text.find(kProgram); !option_.empty() && at != std::string_view::npos;
        at = text.find(kProgram)) {
     const std::string_view command = first_word(text.substr(at + kProgram.size()));
-    const std::size_t end = at + kProgram.size() + command.size();
+    std::size_t end = at + kProgram.size() + command.size();
+    if (command == "store" && text.substr(end).starts_with(' ')) {  // after its action
+      end += 1 + first_word(text.substr(end + 1)).size();
+    }
     done += text.substr(0, end);
     text.remove_prefix(end);
     if (std::find(commands_.begin(), commands_.end(), command) != commands_.end()) {

@@ -195,15 +195,15 @@ int prune(Context& context) {
   const Timestamp now = context.clock.now();
   const PrunePolicy policy = prune_policy(arguments, now);
   const Project project = existing_project(arguments);
-  std::vector<PruneEntry> entries = select_runs_to_prune(
-      *open_store(project.state, OpenMode::read_only), project, context.clock, policy);
+  std::vector<PruneEntry> entries = select_runs_to_prune(*open_store(project, OpenMode::read_only),
+                                                         project, context.clock, policy);
   PruneOutcome outcome;
   if (!is_dry_run) {
     if (!is_prune_confirmed(context, entries)) {
       context.err.write("No runs were removed.\n");
       return kNotConfirmed;
     }
-    outcome = remove_selected_runs(project, now, entries);
+    outcome = remove_selected_runs(project, context.clock, now, entries);
   }
   if (json) {
     context.out.write(json_line(prune_json(entries, outcome, is_dry_run)));

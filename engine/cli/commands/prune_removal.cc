@@ -42,6 +42,10 @@ std::error_code remove_run_files(const std::filesystem::path& path) {
   return failed;
 }
 
+bool is_run_directory_name(const std::string& run) {
+  return !run.empty() && !run.starts_with('.') && run.find('/') == std::string::npos;
+}
+
 /// The default hint for a store that cannot be written suggests resuming a run.
 Error with_prune_hint(Error error) {
   if (error.code == Code::journal_unwritable && error.hint == Error(error.code, "").hint) {
@@ -52,11 +56,15 @@ Error with_prune_hint(Error error) {
 
 class RunRemover {
  public:
-  RunRemover(const Project& project, Timestamp now)
-      : project_(project),
-        now_(now),
-        store_(open_store(project.state, OpenMode::read_write)),
-        pruner_(open_pruner(project.state)) {}
+  RunRemover(const Project& project, Clock& clock, Timestamp now)
+      : project_(project), clock_(clock), now_(now) {
+    if (project.shared) {
+      shared_pruner_ = open_shared_pruner(*project.shared);
+    } else {
+      store_ = open_store(project, OpenMode::read_write);
+      local_pruner_ = open_pruner(project.state);
+    }
+  }
 
   PruneOutcome remove(std::vector<PruneEntry>& entries) {
     // Oldest first. An entry counts as kept until its rows are gone.
@@ -71,13 +79,13 @@ class RunRemover {
       remove_leftover_directories();
       for (std::span<PruneEntry*> rest(selected); !rest.empty();) {
         const std::size_t count = std::min(rest.size(), kPruneBatch);
-        remove_batch(rest.first(count));
+        shared_pruner_ ? remove_shared_batch(rest.first(count)) : remove_batch(rest.first(count));
         rest = rest.subspan(count);
       }
       const bool directories_are_gone = outcome_.errors.empty();
       compact();
       if (directories_are_gone) {
-        pruner_->forget_pruned(now_ - kPrunedRecordLifetime);
+        pruner().forget_pruned(now_ - kPrunedRecordLifetime);
       }
     } catch (const Error& error) {
       outcome_.errors.push_back(with_prune_hint(error));
@@ -86,6 +94,13 @@ class RunRemover {
   }
 
  private:
+  Pruner& pruner() {
+    if (shared_pruner_) {
+      return *shared_pruner_;
+    }
+    return *local_pruner_;
+  }
+
   std::vector<std::string> run_directories() const {
     std::vector<std::string> names;
     std::error_code failed;
@@ -116,12 +131,23 @@ class RunRemover {
     }
   }
 
+  /// Another machine cannot see what still uses a directory here when it prunes the run.
+  bool is_unused_copy(const std::string& run) {
+    try {
+      return shared_pruner_->owns_directory(run_folder(project_, run)) &&
+             local_use_of(project_, clock_, run) == nullptr;
+    } catch (const Error& error) {
+      outcome_.errors.push_back(error);
+      return false;
+    }
+  }
+
   /// A directory that the store knows nothing about stays: it belongs to a run that is starting, or
   /// to one that is missing from a restored backup.
   void remove_leftover_directories() {
-    const std::set<std::string> pruned = pruner_->pruned_runs();
+    const std::set<std::string> pruned = pruner().pruned_runs();
     for (const std::string& run : run_directories()) {
-      if (pruned.contains(run)) {
+      if (pruned.contains(run) && (!shared_pruner_ || is_unused_copy(run))) {
         remove_directory(run);
       }
     }
@@ -132,7 +158,7 @@ class RunRemover {
     const std::string& run = entry.row.id;
     std::unique_ptr<RunLock> lock;
     try {
-      if (run.empty() || run.starts_with('.') || run.find('/') != std::string::npos) {
+      if (!is_run_directory_name(run)) {
         throw Error(Code::journal_corrupt, fmt::format("\"{}\" is not a run ID", one_line(run)));
       }
       lock = store_->lock_run(run, "");  // an empty name needs no disk space
@@ -167,10 +193,25 @@ class RunRemover {
     }
   }
 
+  void remove_shared_batch(std::span<PruneEntry*> batch) {
+    std::vector<RunRow> rows;
+    for (const PruneEntry* entry : batch) {
+      rows.push_back(entry->row);
+    }
+    const std::set<std::string> removed = shared_pruner_->remove_idle_runs(rows, now_);
+    for (PruneEntry* entry : batch) {
+      const std::string& run = entry->row.id;
+      entry->kept = removed.contains(run) ? nullptr : &kKeptInUse;
+      if (entry->kept == nullptr && is_run_directory_name(run) && is_unused_copy(run)) {
+        remove_directory(run);
+      }
+    }
+  }
+
   /// Deleting rows needs disk space. If there is none, the logs of these runs provide it.
   void remove_rows(const std::vector<std::string>& runs) {
     try {
-      pruner_->remove_runs(runs, now_);
+      local_pruner_->remove_runs(runs, now_);
     } catch (const Error& error) {
       constexpr std::uintmax_t kFullDisk = std::uintmax_t{16} << 20;
       std::error_code unknown;
@@ -181,7 +222,7 @@ class RunRemover {
       for (const std::string& run : runs) {
         remove_run_files(run_folder(project_, run) / "logs");  // the retry reports a failure
       }
-      pruner_->remove_runs(runs, now_);
+      local_pruner_->remove_runs(runs, now_);
     }
   }
 
@@ -192,37 +233,40 @@ class RunRemover {
   }
 
   void compact() {
-    if (!pruner_->needs_compaction()) {
+    if (!pruner().needs_compaction()) {
       return;
     }
-    const std::uintmax_t before = pruner_->size();
+    const std::uintmax_t before = pruner().size();
     outcome_.compaction = "failed";
     try {
-      outcome_.compaction = pruner_->compact([this] { return is_idle(); }) ? "done" : "skipped";
+      outcome_.compaction = pruner().compact([this] { return is_idle(); }) ? "done" : "skipped";
     } catch (Error& error) {
-      if (error.code == Code::journal_unwritable) {
+      if (error.code == Code::journal_unwritable && local_pruner_) {
         error.hint =
             "the store is intact, but not compacted. Compaction needs free space of about the "
             "store's size, next to it and in $TMPDIR; free some, then run the same command again";
       }
       throw;
     }
-    outcome_.store_bytes_freed = before - std::min(before, pruner_->size());
+    outcome_.store_bytes_freed = before - std::min(before, pruner().size());
   }
 
   const Project& project_;
+  Clock& clock_;
   Timestamp now_;
+  std::unique_ptr<SharedPruner> shared_pruner_;
+  // Set if the store is local.
   std::unique_ptr<Store> store_;
-  std::unique_ptr<Pruner> pruner_;
+  std::unique_ptr<LocalPruner> local_pruner_;
   PruneOutcome outcome_;
 };
 
 }  // namespace
 
-PruneOutcome remove_selected_runs(const Project& project, Timestamp now,
+PruneOutcome remove_selected_runs(const Project& project, Clock& clock, Timestamp now,
                                   std::vector<PruneEntry>& entries) {
   try {
-    return RunRemover(project, now).remove(entries);
+    return RunRemover(project, clock, now).remove(entries);
   } catch (const Error& error) {
     throw with_prune_hint(error);
   }

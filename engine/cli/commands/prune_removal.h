@@ -21,7 +21,7 @@ struct PruneOutcome {
 
 /// Removes the entries that are not kept, and marks as kept those that it could not remove. Throws
 /// if the store cannot be opened for writing; later errors are returned in the outcome.
-PruneOutcome remove_selected_runs(const Project& project, Timestamp now,
+PruneOutcome remove_selected_runs(const Project& project, Clock& clock, Timestamp now,
                                   std::vector<PruneEntry>& entries);
 
 }  // namespace runbook

@@ -18,6 +18,7 @@
 #include "engine/journal/undo_order.h"
 #include "engine/operator/state_removal.h"
 #include "engine/service/service.h"
+#include "engine/store/pruner.h"
 
 namespace runbook {
 namespace {
@@ -29,6 +30,8 @@ constexpr KeepReason kKeptSuccess{"last_success", "the last successful run of a 
 constexpr KeepReason kKeptState{"state", "wrote the current value of a state key, or removed one"};
 constexpr KeepReason kKeptOpenCall{"open_call", "a call has an unknown outcome"};
 constexpr KeepReason kKeptService{"service", "a service is still running"};
+constexpr KeepReason kKeptRemoteService{"remote_service",
+                                        "a service may still be running on another machine"};
 constexpr KeepReason kKeptSuperseding{"supersedes",
                                       "stops an older unfinished run from blocking its recipe"};
 constexpr KeepReason kKeptSecrets{"secrets", "kept secrets (--keep-secrets)"};
@@ -49,12 +52,23 @@ std::uintmax_t bytes_in_directory(const std::filesystem::path& directory) {
   return bytes;
 }
 
+bool has_live_service(Loop& loop, const std::filesystem::path& directory, const std::string& run) {
+  Services services(loop, directory, run);
+  return std::ranges::any_of(services.names(), [&services](const std::string& name) {
+    const ServiceStatus status = services.status(name);
+    return status.running || status.supervised;
+  });
+}
+
 /// Judges the runs of a store, which must be passed to it with the newest first.
 class PruneJudge {
  public:
   PruneJudge(Store& store, const Project& project, Clock& clock, const PrunePolicy& policy,
              const std::vector<RunRow>& rows)
-      : store_(store), project_(project), policy_(policy), loop_(clock) {
+      : store_(store), project_(project), policy_(policy), clock_(clock), loop_(clock) {
+    if (project.shared) {
+      stored_ = open_shared_pruner(*project.shared)->describe_runs();
+    }
     for (const StateEntry& entry : store.list_state("")) {
       state_writers_.insert(entry.run);
     }
@@ -77,7 +91,7 @@ class PruneJudge {
     }
     entry.has_undo = state && !steps_to_undo(*state).empty();
     try {
-      inspect_directory(entry);
+      project_.shared ? inspect_shared_run(entry, state) : inspect_directory(entry);
     } catch (const Error& error) {
       entry.kept = &kKeptInaccessible;
       entry.problem = error.message;
@@ -136,12 +150,30 @@ class PruneJudge {
     return state || policy_.include_damaged ? nullptr : &kKeptDamaged;
   }
 
-  bool has_live_service(const std::filesystem::path& directory, const std::string& run) {
-    Services services(loop_, directory, run);
-    return std::ranges::any_of(services.names(), [&services](const std::string& name) {
-      const ServiceStatus status = services.status(name);
-      return status.running || status.supervised;
+  /// Only the machine that has started a service can see whether it still runs.
+  bool has_remote_service(const std::string& run, const RunState& state) {
+    const std::vector<std::string> local = Services(loop_, run_folder(project_, run), run).names();
+    return std::ranges::any_of(state.services, [&local](const auto& service) {
+      return !service.second.contains("ended") &&
+             std::ranges::find(local, service.first) == local.end();
     });
+  }
+
+  /// The local directory is at most a partial copy of what the database has.
+  void inspect_shared_run(PruneEntry& entry, const std::optional<RunState>& state) {
+    const StoredRunFacts& facts = stored_[entry.row.id];
+    entry.has_secrets = facts.has_secrets;
+    entry.kept = facts.is_in_use ? &kKeptInUse : local_use_of(project_, clock_, entry.row.id);
+    if (entry.kept != nullptr) {
+      return;
+    }
+    if (state && has_remote_service(entry.row.id, *state)) {
+      entry.kept = &kKeptRemoteService;
+    } else if (entry.has_secrets && policy_.keep_secrets) {
+      entry.kept = &kKeptSecrets;
+    } else {
+      entry.bytes = facts.bytes;
+    }
   }
 
   void inspect_directory(PruneEntry& entry) {
@@ -156,7 +188,7 @@ class PruneJudge {
     if (store_.driver_of(entry.row.id).pid != 0 ||
         FileLock::holder_pid(directory / "children.lock") != 0) {
       entry.kept = &kKeptInUse;
-    } else if (has_live_service(directory, entry.row.id)) {
+    } else if (has_live_service(loop_, directory, entry.row.id)) {
       entry.kept = &kKeptService;
     } else if (entry.has_secrets && policy_.keep_secrets) {
       entry.kept = &kKeptSecrets;
@@ -168,12 +200,24 @@ class PruneJudge {
   Store& store_;
   const Project& project_;
   const PrunePolicy& policy_;
+  Clock& clock_;
   Loop loop_;
+  std::map<std::string, StoredRunFacts> stored_;
   std::set<std::string> state_writers_, with_open_intents_, superseding_;
   std::map<std::vector<std::string>, Group> groups_;
 };
 
 }  // namespace
+
+const KeepReason* local_use_of(const Project& project, Clock& clock, const std::string& run) {
+  const std::filesystem::path directory = run_folder(project, run);
+  if (FileLock::holder_pid(directory / "lock") != 0 ||
+      FileLock::holder_pid(directory / "children.lock") != 0) {
+    return &kKeptInUse;
+  }
+  Loop loop(clock);
+  return has_live_service(loop, directory, run) ? &kKeptService : nullptr;
+}
 
 std::vector<PruneEntry> select_runs_to_prune(Store& store, const Project& project, Clock& clock,
                                              const PrunePolicy& policy) {

@@ -34,9 +34,13 @@ struct PruneEntry {
   const KeepReason* kept = nullptr;  ///< null: the run is removed
   bool has_undo = false;
   bool has_secrets = false;
-  std::uintmax_t bytes = 0;  ///< of the files in its directory, if it is removed
+  std::uintmax_t bytes = 0;  ///< of its logs and files, if it is removed
   std::string problem{};     ///< the cause of kKeptInaccessible
 };
+
+/// Returns the reason to keep a run because a process on this machine uses its directory, or null.
+/// Throws Error if the directory cannot be read.
+const KeepReason* local_use_of(const Project& project, Clock& clock, const std::string& run);
 
 /// Returns an entry for each run that the policy applies to, the newest first. Throws as the store
 /// does, and Error(run_not_found) if the policy names a recipe without runs.

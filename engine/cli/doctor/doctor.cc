@@ -56,7 +56,9 @@ int doctor(Context& context) {
   const Project project = project_of(context.arguments);
   std::vector<Finding> findings;
   look_at_state(project, findings);
-  look_at_store(project, findings);
+  if (!project.shared || look_at_database(project, findings)) {
+    look_at_store(project, findings);
+  }
   look_at_host(context.arguments, findings);
   const std::vector<Module>& modules = context.modules.all();
   context.arguments.has("recipe")

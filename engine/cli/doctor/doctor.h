@@ -32,6 +32,9 @@ std::string findings_page(const std::vector<Finding>& findings, std::size_t colu
 
 /// Looks at the state folder and its disk. Each of these functions adds what it finds.
 void look_at_state(const Project& project, std::vector<Finding>& findings);
+/// Checks the database of a shared store, and the team key. Returns whether the store can be
+/// opened.
+bool look_at_database(const Project& project, std::vector<Finding>& findings);
 /// Looks whether the store can be read and written, whether journals are whole, and who has locks.
 void look_at_store(const Project& project, std::vector<Finding>& findings);
 /// Looks at libraries and the terminal, with the colours that `arguments` ask for.

@@ -20,8 +20,8 @@ namespace {
 using Is = Finding::State;
 
 /// Writes a message that nobody reads, and takes it away again.
-Finding try_writing(const fs::path& folder, std::size_t runs) {
-  const auto store = open_store(folder, OpenMode::read_write);
+Finding try_writing(const Project& project, std::size_t runs) {
+  const auto store = open_store(project, OpenMode::read_write);
   const std::string inbox = fmt::format("doctor/{}", getpid());
   store->put_message(inbox, "null");
   for (const InboxMessage& message : store->list_messages(inbox)) {
@@ -39,7 +39,9 @@ void look_at_shared_rows(Store& store, const RunRow& row, const RunState& state,
     return;  // it was just pruned, or it is running and its rows are newer than `state`
   }
   for (const std::string& text : damaged) {
-    findings.push_back({Is::wrong, "store", text, "restore state.db from a backup"});
+    findings.push_back({Is::wrong, "store", text,
+                        fmt::format("restore {} from a backup",
+                                    store.shared() == nullptr ? "state.db" : "the database")});
   }
 }
 
@@ -115,16 +117,19 @@ void look_at_lock(Store& store, const fs::path& folder, const RunRow& row,
 }
 
 void look_at_runs(const Project& project, std::vector<Finding>& findings) {
-  const auto store = open_store(project.state, OpenMode::read_only);
+  const auto store = open_store(project, OpenMode::read_only);
   const std::vector<RunRow> runs = store->list_runs();
   try {
-    findings.push_back(try_writing(project.state, runs.size()));
+    findings.push_back(try_writing(project, runs.size()));
   } catch (const Error& error) {
     findings.push_back(wrong("store", error));
   }
   look_at_journals(*store, runs, findings);
   look_at_project_state(*store, findings);
   for (const RunRow& row : runs) {
+    if (project.shared && !is_unfinished(row)) {
+      continue;  // saves a round trip for each
+    }
     try {
       look_at_lock(*store, run_folder(project, row.id), row, findings);
     } catch (const Error& error) {
@@ -141,7 +146,7 @@ void look_at_store(const Project& project, std::vector<Finding>& findings) {
     return;  // the folder's own finding says why
   }
   try {
-    if (has_store(project.state)) {
+    if (has_store(project)) {
       look_at_runs(project, findings);
     } else {
       findings.push_back({Is::remark, "store", "not created yet", ""});

@@ -44,7 +44,7 @@ export class PruneProject extends Project {
   }
 
   execute(input) {
-    execFileSync('python3', ['-c', SCRIPT, this.path('.runbook/state.db')], { input });
+    execFileSync('python3', ['-c', SCRIPT, this.path('.runbook/state.db')], { input, stdio: 'pipe' });
   }
 
   directories() {

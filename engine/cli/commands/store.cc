@@ -1,0 +1,67 @@
+// runbook store init | move: administers a shared store.
+
+#include <fmt/format.h>
+
+#include <initializer_list>
+#include <string_view>
+
+#include "engine/base/error.h"
+#include "engine/cli/commands/store_init.h"
+#include "engine/cli/commands/store_move.h"
+#include "engine/cli/shared/confirmation.h"
+#include "engine/cli/shared/state_folder.h"
+
+namespace runbook {
+namespace {
+
+void refuse_store_options(const Arguments& arguments,
+                          std::initializer_list<std::string_view> options) {
+  for (const std::string_view option : options) {
+    if (arguments.has(option)) {
+      refuse(Code::usage,
+             fmt::format("store {} has no option --{}", arguments.text("action"), option),
+             "runbook help store");
+    }
+  }
+}
+
+int administer_store(Context& context) {
+  if (context.arguments.text("action") == "move") {
+    refuse_store_options(context.arguments, {"role", "print", "replace-key"});
+    return store_move(context);
+  }
+  refuse_store_options(context.arguments, {"to"});
+  try {
+    return store_init(context);
+  } catch (Error& error) {
+    if (error.code != Code::usage) {
+      error.hint = state_option_for(context.arguments).put_into(error.hint);
+    }
+    throw;
+  }
+}
+
+}  // namespace
+
+Command store_command() {
+  using enum CommandParameter::Count;
+  return {"Housekeeping",
+          "store",
+          "set up a shared store in PostgreSQL, or move the local store there",
+          {{"action", "",
+            "init: create or migrate the database's schema; move: copy the local store to the "
+            "database, and close it",
+            required, "init move"},
+           {"--role", "NAME", "init: the group role that may use the store (default: runbook)",
+            optional},
+           {"--print", "", "init: print the SQL instead of connecting", optional},
+           {"--replace-key", "", "init: replace the project's lost key with $RUNBOOK_STATE_KEY",
+            optional},
+           {"--to", "URL",
+            "move: the database (default: $RUNBOOK_STATE, or state: in runbook.yaml)", optional},
+           kYesParameter,
+           kStateParameter},
+          administer_store};
+}
+
+}  // namespace runbook

@@ -1,0 +1,132 @@
+#include "engine/cli/commands/store_init.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/base/error.h"
+#include "engine/base/state_keys.h"
+#include "engine/cli/shared/confirmation.h"
+#include "engine/cli/shared/state_folder.h"
+#include "engine/recipe/project_store.h"
+#include "engine/store/database_setup.h"
+#include "engine/store/database_url.h"
+
+namespace runbook {
+namespace {
+
+[[noreturn]] void refuse_local_store(std::string_view command) {
+  refuse(Code::usage,
+         fmt::format("{} needs a PostgreSQL database, but the store is local", command),
+         fmt::format("runbook {} --state postgres://HOST/DATABASE", command));
+}
+
+std::string init_summary(const InitOutcome& outcome, const std::string& url,
+                         const std::string& role) {
+  const bool is_bare = std::ranges::all_of(role, [](char c) { return c >= 'a' && c <= 'z'; });
+  const std::string quoted_role = is_bare ? role : fmt::format("\"{}\"", role);
+  std::string text =
+      outcome.had_schema
+          ? fmt::format("The schema runbook in database {} is up to date.\n", outcome.database)
+          : fmt::format("Created the schema runbook in database {}.\n", outcome.database);
+  text +=
+      fmt::format("Members of the {}role {} can use it.\n", outcome.had_role ? "" : "new ", role);
+  if (outcome.had_schema) {
+    return text + fmt::format("To add a colleague, run in psql: GRANT {} TO NAME;\n", quoted_role);
+  }
+  return text + fmt::format(
+                    "\nNext steps:\n"
+                    "1. Give each colleague and CI job access, in psql:\n"
+                    "     GRANT {} TO NAME;\n"
+                    "2. Create the team key once, and share it through your secret manager:\n"
+                    "     export RUNBOOK_STATE_KEY=$(openssl rand -hex 32)\n"
+                    "3. Add to runbook.yaml (each user names their role in PGUSER):\n"
+                    "     version: 1\n"
+                    "     state: {}\n"
+                    "     project: NAME\n"
+                    "4. If the project already has runs in .runbook, move them:\n"
+                    "     runbook store move\n",
+                    quoted_role, url_without_role(url));
+}
+
+std::string key_loss_text(const KeyUsage& usage) {
+  return fmt::format(
+      "Without key {}, this data cannot be read:\n"
+      "{:>7}  runs' kept secrets, typed answers and modules' files\n"
+      "{:>7}  signed transactions, which cannot be sent again\n"
+      "{:>7}  unfinished runs, which cannot be resumed\n"
+      "Journals, logs and the project state stay readable.\n",
+      fmt::join(usage.key_ids, " or "), usage.runs_with_files, usage.transactions,
+      usage.unfinished_runs);
+}
+
+int replace_lost_key(Context& context) {
+  const Project project = project_of(context.arguments);
+  if (!project.shared) {
+    refuse_local_store("store init --replace-key");
+  }
+  require_project_name(project);
+  const std::vector<std::string> ids = StateKeys::from_environment().ids();
+  if (ids.empty()) {
+    refuse(Code::state_key_missing, "--replace-key needs the new key in RUNBOOK_STATE_KEY",
+           "export RUNBOOK_STATE_KEY=$(openssl rand -hex 32)");
+  }
+  const std::string& name = project.shared->project;
+  const KeyUsage usage = read_key_usage(*project.shared);
+  if (usage.key_ids.empty()) {
+    context.out.write(fmt::format("Project {} has no key yet. Nothing was changed.\n", name));
+    return 0;
+  }
+  if (usage.key_ids == std::vector{ids.front()}) {
+    context.out.write(
+        fmt::format("Project {} already uses key {}. Nothing was changed.\n", name, ids.front()));
+    return 0;
+  }
+  KeyUsage lost = usage;
+  std::erase(lost.key_ids, ids.front());
+  context.err.write(key_loss_text(lost));
+  if (!is_confirmed(context, fmt::format("Replace the key of project {}?", name))) {
+    context.err.write("The key was not replaced.\n");
+    return kNotConfirmed;
+  }
+  replace_project_key(*project.shared, ids.front());
+  context.out.write(fmt::format(
+      "Project {} now accepts only key {}. Give it to your colleagues and CI jobs.\n"
+      "If the old key is found, list both to read the old data: RUNBOOK_STATE_KEY=NEW,OLD\n",
+      name, ids.front()));
+  return 0;
+}
+
+}  // namespace
+
+int store_init(Context& context) {
+  const Arguments& arguments = context.arguments;
+  if (arguments.has("replace-key")) {
+    if (arguments.has("print") || arguments.has("role")) {
+      refuse(Code::usage, "--replace-key cannot be combined with --print or --role",
+             "runbook store init --replace-key");
+    }
+    return replace_lost_key(context);
+  }
+  const std::string role = arguments.has("role") ? arguments.text("role") : "runbook";
+  if (arguments.has("print")) {
+    context.out.write(init_database_sql(role));
+    return 0;
+  }
+  const char* variable = std::getenv("RUNBOOK_STATE");
+  const std::string url = database_url(std::filesystem::current_path(),
+                                       arguments.has("state") ? arguments.text("state") : "",
+                                       variable == nullptr ? "" : variable);
+  if (url.empty()) {
+    refuse_local_store("store init");
+  }
+  context.out.write(init_summary(init_database(url, role), url, role));
+  return 0;
+}
+
+}  // namespace runbook

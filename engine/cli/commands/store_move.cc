@@ -1,0 +1,123 @@
+#include "engine/cli/commands/store_move.h"
+
+#include <fmt/format.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <system_error>
+
+#include "engine/base/error.h"
+#include "engine/base/shown_text.h"
+#include "engine/cli/commands/prune_selection.h"
+#include "engine/cli/shared/state_folder.h"
+#include "engine/journal/damaged_run.h"
+#include "engine/journal/event.h"
+#include "engine/recipe/project.h"
+#include "engine/recipe/project_store.h"
+#include "engine/store/database_url.h"
+#include "engine/store/store_move.h"
+#include "engine/view/state_option.h"
+
+namespace runbook {
+namespace {
+
+Project move_target(const Arguments& arguments, const Project& current) {
+  if (current.shared && !arguments.has("to")) {
+    return current;
+  }
+  const char* variable = std::getenv("RUNBOOK_STATE");
+  Project target = find_project(current.root, arguments.has("to") ? arguments.text("to") : "",
+                                variable == nullptr ? "" : variable);
+  if (!target.shared) {
+    refuse(Code::usage, "store move needs the URL of a PostgreSQL database",
+           "runbook store move --to postgres://HOST/DATABASE");
+  }
+  return target;
+}
+
+/// A shared store keeps run directories in root/.runbook, and each project has one root.
+void check_other_state_folder(const Project& source, Clock& clock) {
+  std::unique_ptr<Store> store;
+  try {
+    store = open_store(source, OpenMode::read_only);
+  } catch (const Error& error) {
+    if (error.code != Code::store_moved) {
+      throw;
+    }
+    return;  // an earlier attempt has checked it
+  }
+  for (const RunRow& row : store->list_runs()) {
+    const std::filesystem::path root = recorded_root(*store, row.id);
+    std::error_code absent;
+    if (root != source.root && std::filesystem::is_directory(root, absent)) {
+      refuse(
+          Code::store_not_movable,
+          fmt::format("run {} in {} belongs to the project in {}", row.id, source.state.string(),
+                      root.string()),
+          "only a store with the runs of one project can be moved, from that project's directory");
+    }
+    if (local_use_of(source, clock, row.id) != nullptr) {
+      refuse(Code::store_not_movable,
+             fmt::format("run {} is executing, or has a service that would be lost in {}", row.id,
+                         source.state.string()),
+             fmt::format("wait for the run, and stop its services: runbook services {}", row.id));
+    }
+  }
+}
+
+void report_move(Context& context, const MoveOutcome& outcome, const Project& source,
+                 const SharedStoreSettings& target) {
+  for (const std::string& run : outcome.damaged_runs) {
+    context.err.write(
+        fmt::format("warning: the journal of run {} is damaged, and was copied as it is\n", run));
+  }
+  for (const std::filesystem::path& path : outcome.left_behind) {
+    context.err.write(fmt::format("warning: {} is too large for the database, and stays here\n",
+                                  one_line(path.string())));
+  }
+  context.out.write(fmt::format("{} {} {} to project {} at {}.\nThe store in {} is closed.\n",
+                                outcome.was_finished ? "Already moved" : "Moved", outcome.runs,
+                                outcome.runs == 1 ? "run" : "runs", target.project, target.url,
+                                source.state.string()));
+}
+
+}  // namespace
+
+int store_move(Context& context) {
+  const Project current = project_of(context.arguments);
+  const Project target = move_target(context.arguments, current);
+  require_project_name(target);
+  const Project source{current.root, current.state};
+  if (!has_store(source)) {
+    refuse(Code::store_not_movable, fmt::format("{} has no store to move", source.state.string()),
+           "a new project needs no move: its first run creates it in the database");
+  }
+  const SharedStoreSettings& settings = *target.shared;
+  try {
+    if (source.state != target.state) {
+      check_other_state_folder(source, context.clock);
+    }
+    report_move(context, move_store(source.state, settings, chain), source, settings);
+  } catch (Error& error) {
+    // The suggested commands are meant for the local store, which need not be the default.
+    if (current.shared && error.code == Code::store_not_movable) {
+      error.hint = StateOption(source.state.string(), {"cancel", "state"}).put_into(error.hint);
+    } else if (error.code == Code::store_not_movable || error.code == Code::store_moved) {
+      error.hint = state_option_for(context.arguments).put_into(error.hint);
+    } else {
+      error.hint = StateOption(settings.url, {"store", "doctor"}).put_into(error.hint);
+    }
+    throw;
+  }
+  if (!current.shared) {
+    context.out.write(
+        fmt::format("\nTo use the database, add to runbook.yaml (each user names their role in "
+                    "PGUSER):\n  version: 1\n  state: {}\n  project: {}\n",
+                    url_without_role(settings.url), settings.project));
+  }
+  return 0;
+}
+
+}  // namespace runbook

@@ -1,0 +1,170 @@
+// Implements database_setup.h.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <string>
+
+#include "engine/base/error.h"
+#include "engine/base/shown_text.h"
+#include "engine/store/database_setup.h"
+#include "engine/store/postgres/connection.h"
+#include "engine/store/postgres/schema.h"
+
+namespace runbook {
+namespace {
+
+// The table locks exclude another init. Waiting for them is given up before deadlock_timeout, so
+// that a running session is never chosen as the victim of a deadlock.
+constexpr const char* kBeforeSchema = R"sql(SET LOCAL client_min_messages = warning;
+
+-- Checks the caller's privileges and the existing format, and excludes other writers.
+DO $$
+DECLARE
+  schema_owner regrole;
+  tables text;
+  found_format integer;
+BEGIN
+  IF NOT has_database_privilege(current_database(), 'CREATE') THEN
+    RAISE EXCEPTION USING ERRCODE = 'R5008',
+      MESSAGE = format('role %s may not create a schema in database %s', current_user, current_database()),
+      HINT = 'connect as the owner of the database, or give an administrator the output of: runbook store init --print';
+  END IF;
+  BEGIN
+    CREATE SCHEMA IF NOT EXISTS runbook;
+  EXCEPTION WHEN unique_violation OR duplicate_schema THEN  -- another init was faster
+  END;
+  SELECT nspowner INTO schema_owner FROM pg_catalog.pg_namespace WHERE nspname = 'runbook';
+  IF NOT pg_has_role(schema_owner, 'USAGE') THEN
+    RAISE EXCEPTION USING ERRCODE = 'R5008',
+      MESSAGE = format('the schema runbook belongs to role %s, not to %s', schema_owner, current_user),
+      HINT = 'connect as that role, or give an administrator the output of: runbook store init --print';
+  END IF;
+  SELECT string_agg(format('runbook.%I', tablename), ', ' ORDER BY tablename) INTO tables
+    FROM pg_catalog.pg_tables WHERE schemaname = 'runbook';
+  IF tables IS NULL THEN
+    RETURN;
+  END IF;
+  FOR attempt IN 1..30 LOOP
+    BEGIN
+      SET LOCAL lock_timeout = '200ms';
+      EXECUTE format('LOCK TABLE %s IN SHARE ROW EXCLUSIVE MODE', tables);
+      EXIT;
+    EXCEPTION WHEN lock_not_available THEN
+      IF attempt = 30 THEN
+        RAISE EXCEPTION USING ERRCODE = 'R5008', MESSAGE = 'a long transaction is using the tables of runbook',
+          HINT = 'find it in pg_stat_activity, and repeat the command when it has ended';
+      END IF;
+      PERFORM pg_sleep(0.2);
+    END;
+  END LOOP;
+  SET LOCAL lock_timeout = '5s';
+  SELECT max(format) INTO found_format FROM runbook.version;
+  IF found_format > {format} THEN
+    RAISE EXCEPTION USING ERRCODE = 'R5003', MESSAGE = format(
+      'the database has format %s; this version of runbook reads formats up to {format}', found_format);
+  END IF;
+END $$;
+
+)sql";
+
+constexpr const char* kAfterSchema = R"sql(
+-- Members of the group role can read the tables, and write only through functions.
+REVOKE EXECUTE ON ALL FUNCTIONS IN SCHEMA runbook FROM PUBLIC;
+DO $$
+DECLARE
+  signature regprocedure;
+BEGIN
+  IF NOT EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = '{role}') THEN
+    BEGIN
+      CREATE ROLE "{role}" NOLOGIN;
+    EXCEPTION
+      WHEN unique_violation OR duplicate_object THEN  -- created meanwhile for another database
+      WHEN insufficient_privilege THEN
+        RAISE EXCEPTION USING ERRCODE = 'R5008',
+          MESSAGE = format('the group role {role} does not exist, and role %s may not create it', current_user),
+          HINT = format('ask an administrator to run CREATE ROLE %I NOLOGIN, or name an existing role: '
+            'runbook store init --role %s', '{role}', current_user);
+    END;
+  END IF;
+  GRANT USAGE ON SCHEMA runbook TO "{role}";
+  GRANT SELECT ON ALL TABLES IN SCHEMA runbook TO "{role}";
+  FOR signature IN SELECT oid FROM pg_catalog.pg_proc
+      WHERE pronamespace = 'runbook'::regnamespace AND prosecdef LOOP
+    EXECUTE format('GRANT EXECUTE ON FUNCTION %s TO "{role}"', signature);
+  END LOOP;
+END $$;
+)sql";
+
+// Finished runs have state 6, 7 or 8.
+constexpr const char* kKeyUsage = R"sql(
+SELECT p.key_ids, count(f.run),
+  count(*) FILTER (WHERE r.state NOT IN (6, 7, 8) AND coalesce(f.run, i.run) IS NOT NULL),
+  coalesce(sum(i.count), 0)::bigint + coalesce(sum(n.count), 0)::bigint
+FROM runbook.project p LEFT JOIN runbook.run r ON r.project = p.id
+  LEFT JOIN (SELECT DISTINCT run FROM runbook.file WHERE is_encrypted) f ON f.run = r.id
+  LEFT JOIN (SELECT run, count(*) FROM runbook.intent
+    WHERE position('"encrypted:'::bytea IN intent) > 0 GROUP BY run) i ON i.run = r.id
+  LEFT JOIN (SELECT run, count(*) FROM runbook.nonce GROUP BY run) n ON n.run = r.id
+WHERE p.name = $1 GROUP BY p.id)sql";
+
+/// The name is written into SQL, as a string and as an identifier.
+void require_role_name(const std::string& role) {
+  constexpr std::size_t kLongestName = 63;
+  const bool is_plain = std::ranges::all_of(role, [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '_' || c == '-' || c == '.' || c == '@';
+  });
+  if (role.empty() || role.size() > kLongestName || !is_plain) {
+    refuse(Code::usage, fmt::format("\"{}\" is not a valid role name", one_line(role)),
+           "use up to 63 letters, digits and the characters _ - . @");
+  }
+  if (role == "public" || role == "none" || role.starts_with("pg_")) {
+    refuse(Code::usage, fmt::format("the role name \"{}\" is reserved by PostgreSQL", role),
+           "name a group role of your own, or omit --role");
+  }
+}
+
+std::string init_statements(const std::string& role) {
+  require_role_name(role);
+  return fmt::format(fmt::runtime(kBeforeSchema), fmt::arg("format", postgres::kSchemaFormat)) +
+         postgres::schema_statements() +
+         fmt::format(fmt::runtime(kAfterSchema), fmt::arg("role", role));
+}
+
+}  // namespace
+
+std::string init_database_sql(const std::string& role) {
+  return "BEGIN;\n" + init_statements(role) + "COMMIT;\n";
+}
+
+InitOutcome init_database(const std::string& url, const std::string& role) {
+  const std::string statements = init_statements(role);
+  postgres::Connection connection(url);
+  postgres::Result before = connection.query(
+      "SELECT current_database(),"
+      " EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'runbook'),"
+      " EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = $1)",
+      role);
+  before.next();
+  connection.execute_script(statements);
+  return {before.text(0), before.integer(1) != 0, before.integer(2) != 0};
+}
+
+KeyUsage read_key_usage(const SharedStoreSettings& settings) {
+  postgres::Connection connection(settings.url);
+  postgres::require_schema(connection);
+  postgres::Result usage = connection.query(kKeyUsage, settings.project);
+  if (!usage.next()) {
+    return {};
+  }
+  return {usage.texts(0), usage.integer(1), usage.integer(2), usage.integer(3)};
+}
+
+void replace_project_key(const SharedStoreSettings& settings, const std::string& key_id) {
+  postgres::Connection connection(settings.url);
+  postgres::require_schema(connection);
+  connection.query("SELECT runbook.replace_key($1, $2)", settings.project, key_id);
+}
+
+}  // namespace runbook

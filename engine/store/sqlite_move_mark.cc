@@ -1,0 +1,80 @@
+#include "engine/store/sqlite_move_mark.h"
+
+#include <fmt/core.h>
+
+#include <array>
+#include <cstdint>
+
+#include "engine/base/shown_text.h"
+#include "engine/store/database_url.h"
+
+namespace runbook {
+namespace {
+
+constexpr std::int64_t kMovedFormat = 1'000'003;  // format 3, closed
+constexpr std::array kClosedTables = {"run", "intent", "nonce", "message", "state", "lease"};
+constexpr std::array kClosedOperations = {"INSERT", "UPDATE", "DELETE"};
+
+}  // namespace
+
+std::optional<MoveMark> read_move_mark(Database& database) {
+  Rows format = database.query("SELECT user_version FROM pragma_user_version");
+  if (!format.next() || format.integer(0) != kMovedFormat) {
+    return std::nullopt;
+  }
+  Rows rows = database.query("SELECT id, url, project, is_finished FROM moved");
+  if (!rows.next()) {
+    throw Error(Code::journal_corrupt,
+                fmt::format("{} has been moved, but does not record where", database.path()));
+  }
+  return MoveMark{std::string(rows.text(0)), std::string(rows.text(1)), std::string(rows.text(2)),
+                  rows.integer(3) != 0};
+}
+
+void write_move_mark(Database& database, const MoveMark& mark) {
+  std::string sql = fmt::format(
+      "PRAGMA user_version = {}; CREATE TABLE IF NOT EXISTS moved (id TEXT PRIMARY KEY,"
+      " url TEXT NOT NULL, project TEXT NOT NULL, is_finished INTEGER NOT NULL);",
+      kMovedFormat);
+  for (const char* table : kClosedTables) {
+    for (const char* operation : kClosedOperations) {
+      sql += fmt::format(
+          "CREATE TRIGGER IF NOT EXISTS moved_{0}_{1} BEFORE {1} ON {0}"
+          " BEGIN SELECT RAISE(ABORT, 'the store has just been moved to a database'); END;",
+          table, operation);
+    }
+  }
+  database.execute(sql.c_str());
+  database.run("INSERT OR REPLACE INTO moved VALUES (?1, ?2, ?3, ?4)", mark.id, mark.url,
+               mark.project, mark.is_finished ? 1 : 0);
+}
+
+void remove_move_mark(Database& database) {
+  std::string sql = "PRAGMA user_version = 3; DROP TABLE moved;";
+  for (const char* table : kClosedTables) {
+    for (const char* operation : kClosedOperations) {
+      sql += fmt::format("DROP TRIGGER moved_{}_{};", table, operation);
+    }
+  }
+  database.execute(sql.c_str());
+}
+
+Error moved_store_error(const std::string& path, const MoveMark& mark) {
+  const Json detail{{"url", mark.url}, {"project", mark.project}, {"finished", mark.is_finished}};
+  if (!mark.is_finished) {
+    return {Code::store_moved,
+            fmt::format("the move of {} to project {} at {} has not finished", path, mark.project,
+                        mark.url),
+            fmt::format("to finish it, run: RUNBOOK_PROJECT={} runbook store move --to {}",
+                        shell_word(mark.project), shell_word(mark.url)),
+            detail};
+  }
+  return {Code::store_moved,
+          fmt::format("{} has been moved to project {} at {}", path, mark.project, mark.url),
+          fmt::format(
+              "add \"state: {}\" and \"project: {}\" to runbook.yaml, and name your role in PGUSER",
+              url_without_role(mark.url), mark.project),
+          detail};
+}
+
+}  // namespace runbook
