@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 
 #include <cstddef>
+#include <memory>
 #include <set>
 
+#include "engine/base/error.h"
+#include "engine/base/identity.h"
 #include "engine/base/normal_form.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/open_call.h"
@@ -23,6 +26,23 @@ constexpr std::size_t kMostExaminedRuns = 20;
 /// An address may be spelled in another way.
 bool has_same_parameters(const event::RunCreated& other, const Replacement& by) {
   return shared_spelling(dump_json(other.parameters)) == shared_spelling(dump_json(by.parameters));
+}
+
+/// In a shared store, the owner of an expired lease can renew it, unless the run has been taken.
+/// Returns false if the owner has done so, or the run has changed since `row` was read.
+bool shut_out_owner(Store& store, const RunRow& row) {
+  if (store.shared() == nullptr) {
+    return true;
+  }
+  try {
+    const std::unique_ptr<RunLock> lock = store.lock_run(row.id, actor_name());
+    return store.find_run(row.id).value_or(RunRow()).head == row.head;
+  } catch (const Error& error) {
+    if (error.code != Code::run_locked) {
+      throw;
+    }
+    return false;
+  }
 }
 
 }  // namespace
@@ -46,6 +66,9 @@ std::vector<std::string> replace_runs(Store& store, const Project& project, cons
     const RunState& other = *readable;
     if (other.finished || !is_run_of(project, store, *row, by.recipe) ||
         !has_same_parameters(other.created, by)) {
+      continue;
+    }
+    if (!shut_out_owner(store, *row)) {
       continue;
     }
     for (const std::uint32_t index : other.open_calls) {

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <utility>
 
@@ -16,6 +17,7 @@
 #include "engine/session/run_search.h"
 #include "engine/store/driver_text.h"
 #include "engine/store/run_cursor.h"
+#include "engine/store/shared_store.h"
 
 namespace runbook {
 namespace {
@@ -38,6 +40,14 @@ std::string shared_lock(const RunRow& other, const std::vector<std::string>& wan
     }
   }
   return {};
+}
+
+/// Returns whether the owner of an expired lease may only be cut off from the database.
+bool may_renew(Store& store, const std::string& run) {
+  return store.shared() != nullptr &&
+         std::ranges::any_of(store.shared()->lost_sessions(run), [](const LostSession& lost) {
+           return lost.remaining.count() > 0 && lost.place != LostSession::Place::this_directory;
+         });
 }
 
 /// Searches the unfinished runs, the newest first, for one that blocks the asked run.
@@ -104,7 +114,7 @@ class RivalSearch {
     Rival found{.run = other, .driver = store_.driver_of(other.id), .lock = lock};
     if (found.driver.pid == 0) {
       const RunState state = counts_if_idle ? read_run_state(store_, other.id) : RunState();
-      if (state.steps.empty()) {
+      if (state.steps.empty() && !(counts_if_idle && may_renew(store_, other.id))) {
         return std::nullopt;
       }
       found.payments = open_payments_text(state);

@@ -182,6 +182,22 @@ test('--fresh replaces the caller\'s open payment, and warns about a colleague\'
   assert.match(output, new RegExp(`warning: run ${run} \\(started by \\S+\\) was interrupted.*eth.transfer`));
   assert.doesNotMatch(output, /this run replaces/);
   await payUntil(again, (text) => text.includes(`this run replaces run ${run}`));
+  assert.equal(await db.sql(`SELECT token FROM runbook.run_lease WHERE run = '${run}'`), '2', 'its owner is shut out');
+});
+
+test('a run without steps keeps its lock while its owner may still renew the lease', async (t) => {
+  const [alice, bob] = team(t, 'alice', 'bob');
+  alice.write('slow.lua', `recipe { lock = 'prod', limits = { lua_time = '1m' } } while true do end`);
+  const slow = alice.start(runbook, 'run', 'slow.lua');
+  alice.defer(() => slow.child.kill('SIGKILL') && slow.ended);
+  const leases = `SELECT count(*) FROM runbook.run r JOIN runbook.run_lease l ON l.run = r.id WHERE lock = 'prod'
+    AND r.name = 'slow' AND expires`;
+  assert.ok(await waitUntil(async () => (await db.sql(`${leases} > now()`)) === '1', 30), slow.output);
+  slow.child.kill('SIGSTOP');
+  assert.ok(await waitUntil(async () => (await db.sql(`${leases} < now()`)) === '1', 30));
+  assert.match(await expectExit(12, bob, 'run', 'locked.lua', '-p', 'env=prod'), /holds the lock "prod"/);
+  await db.sql('UPDATE runbook.run_lease SET stop_by = now()');
+  await startRun(10, bob, 'locked.lua', '-p', 'env=prod');
 });
 
 test('a start warns about unfinished local runs until they are moved, and CI needs no warning', async (t) => {
