@@ -14,5 +14,5 @@ runbook_library(module_eth
           transactions/account.cc transactions/fees.cc transactions/functions.cc transactions/intent.cc transactions/nonce_use.cc transactions/send_newest.cc transactions/settlement.cc transactions/transaction.cc
           nonces/account_nonces.cc nonces/gap.cc nonces/pace.cc nonces/sender_queue.cc nonces/take_nonce.cc
           sending/anchors.cc sending/call.cc sending/called_contract.cc sending/connect_functions.cc sending/deploy_functions.cc sending/gas.cc sending/options.cc sending/replaced_payments.cc sending/result.cc sending/send_functions.cc sending/top_up_functions.cc sending/view.cc sending/watch.cc
-          nonces/other_urls.cc nonces/empty_transfers.cc sending/final_check.cc sending/description.cc sending/preview.cc
+          nonces/chain_instance.cc nonces/other_urls.cc nonces/empty_transfers.cc sending/final_check.cc sending/description.cc sending/preview.cc
   LINK module_eth_encoding runbook_forks)

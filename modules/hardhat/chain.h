@@ -40,6 +40,7 @@ class Chain {
   /// Sends the bytes once. Returns the answer, a refusal too; SendAnswer::open if none came yet.
   Task<SendResult> send_raw(std::string raw);
 
+  eth::ChainClient& client() { return client_; }
   const std::string& id() const { return id_; }              ///< in decimal digits
   std::uint64_t number() const { return std::stoull(id_); }  ///< id() as a number
   /// Returns the hash of block 0; empty if the node does not have it.

@@ -4,7 +4,10 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
+#include "modules/eth/nonces/chain_instance.h"
+#include "modules/eth/nonces/other_urls.h"
 #include "modules/hardhat/deployed.h"
 #include "modules/hardhat/pending.h"
 #include "modules/hardhat/raw_transaction.h"
@@ -18,30 +21,48 @@ constexpr std::chrono::milliseconds kLookAgain{250};
 /// Transactions of a cut-off deploy that are looked at, each by a question to the node.
 constexpr std::uint64_t kMostExamined = 1024;
 
-Error busy(const OpenIntent& open) {
+Error busy(Call& call, const OpenIntent& open) {
   return Error(Code::sender_busy,
                fmt::format("run {} has an open transaction from the deployer account in step {}",
                            open.run, open.step),
-               "runbook resume " + open.run, {{"run", open.run}, {"step", open.step}})
+               "runbook resume " + open.run + eth::other_project_note(call, open.run),
+               {{"run", open.run}, {"step", open.step}})
       .with_effect(EffectDone::none);
+}
+
+/// Returns the account's open calls, without those on the local chains of other hosts.
+Task<std::vector<OpenIntent>> open_on_chain(Call& call, Chain& chain, std::string account) {
+  std::vector<OpenIntent> all = co_await call.open_intents(std::move(account));
+  std::vector<OpenIntent> here;
+  for (OpenIntent& one : all) {
+    const Json intent = parse_json(one.intent, "the intent of a transaction");
+    const std::string host = string_field(intent, "host");
+    const std::string instance = string_field(intent, "instance");
+    const bool is_elsewhere =
+        co_await eth::is_on_other_chain(call, chain.client(), one.run, host, instance);
+    if (!is_elsewhere) {
+      here.push_back(std::move(one));
+    }
+  }
+  co_return here;
 }
 
 /// Hardhat does not know of transactions that were signed and are not in the pool: it would use
 /// their nonces. Those of this run come to their end by themselves.
-Task<void> wait_for_open(Call& call, std::string account) {
+Task<void> wait_for_open(Call& call, Chain& chain, std::string account) {
   const auto deadline = call.host().loop.clock().steady() + kLeaseWait;
   for (;;) {
-    const std::vector<OpenIntent> open = co_await call.open_intents(account);
+    const std::vector<OpenIntent> open = co_await open_on_chain(call, chain, account);
     if (open.empty()) {
       co_return;
     }
     const auto foreign = std::ranges::find_if(
         open, [&](const OpenIntent& one) { return one.run != call.host().run_id; });
     if (foreign != open.end()) {
-      throw busy(*foreign);
+      throw busy(call, *foreign);
     }
     if (call.host().loop.clock().steady() >= deadline) {
-      throw busy(open.front());
+      throw busy(call, open.front());
     }
     co_await call.host().loop.sleep(kLookAgain, call.cancel());
   }
@@ -150,11 +171,11 @@ Task<void> hold_senders(Call& call, Chain& chain, HardhatNetwork network) {
     accounts.insert(chain.lease_of(sender));
   }
   for (const std::string& account : accounts) {
-    co_await wait_for_open(call, account);
-    co_await call.lease(account, kLeaseWait);
-    const std::vector<OpenIntent> open = co_await call.open_intents(account);
+    co_await wait_for_open(call, chain, account);
+    co_await eth::lease_account(call, chain.client(), account, kLeaseWait);
+    const std::vector<OpenIntent> open = co_await open_on_chain(call, chain, account);
     if (!open.empty()) {
-      throw busy(open.front()).with_transient();
+      throw busy(call, open.front()).with_transient();
     }
   }
 }

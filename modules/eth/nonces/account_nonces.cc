@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <utility>
 
 #include "engine/io/rpc/chain_resets.h"
 #include "modules/eth/nonces/other_urls.h"
@@ -33,12 +35,13 @@ State state_of(SignedNonce::State state) {
   return State::unwanted;
 }
 
-[[noreturn]] void throw_busy(const SignedTransactions& one, const std::string& why) {
+[[noreturn]] void throw_busy(Call& call, const SignedTransactions& one, const std::string& why) {
   Error error(
       Code::sender_busy,
       fmt::format("{} has an open transaction in run {}: {}. The node rejects that transaction: {}",
                   checksum_address(one.intent.sender), one.run, intent_text(one.intent), why),
-      fmt::format("finish that run first: runbook resume {}", one.run));
+      fmt::format("finish that run first: runbook resume {}{}", one.run,
+                  other_project_note(call, one.run)));
   throw error.with_effect(EffectDone::none);
 }
 
@@ -81,7 +84,29 @@ Task<void> AccountNonces::read(std::uint64_t from) {
   latest_ = node_number(found[0]);
   counted_ = std::max(latest_, node_number(found[1]));
   co_await read_kept(std::min(from, latest_));
+  co_await drop_other_chains();
   drop_other_urls();
+}
+
+Task<void> AccountNonces::drop_other_chains() {
+  std::map<std::pair<std::string, std::string>, bool> verdicts;  // by host and instance
+  for (auto& numbered : by_nonce_) {
+    Entries kept;
+    for (SignedTransactions& one : numbered.second) {
+      const TransactionIntent& intent = one.intent;
+      const std::pair<std::string, std::string> origin(intent.host, intent.instance);
+      const bool is_own = one.run == call_.host().run_id;
+      if (!is_own && !verdicts.contains(origin)) {
+        const bool is_other =
+            co_await is_on_other_chain(call_, client_, one.run, intent.host, intent.instance);
+        verdicts[origin] = is_other;
+      }
+      if (is_own || !verdicts[origin]) {
+        kept.push_back(std::move(one));
+      }
+    }
+    numbered.second = std::move(kept);
+  }
 }
 
 // What was signed for another URL keeps its nonce while its call is open. Once it is given up, it
@@ -261,7 +286,7 @@ Task<void> AccountNonces::send_again(SenderQueue& queue, std::uint64_t below) {
     if (one == nullptr || nonce < latest_ || nonce >= below || queue.active.contains(nonce)) {
       continue;
     }
-    if (is_for_other_url(call_, client_, *one)) {
+    if (is_for_other_url(call_, client_, *one) || !one->intent.newest().encrypted.empty()) {
       if (nonce >= counted_) {
         co_await wait_until_node_knows(call_, client_, *one);
       }
@@ -281,7 +306,7 @@ Task<void> AccountNonces::send_again(SenderQueue& queue, std::uint64_t below) {
     const SendResult sent = co_await send_newest(client_, one->intent, call_.cancel());
     if (sent.answer == SendAnswer::refused && one->state == State::open &&
         one->run != call_.host().run_id) {
-      throw_busy(*one, sent.message);
+      throw_busy(call_, *one, sent.message);
     }
     const bool is_there = sent.answer == SendAnswer::accepted || sent.answer == SendAnswer::known;
     queue.sent_again[key] = is_there ? now : now - kSendAgain;  // else at the next occasion

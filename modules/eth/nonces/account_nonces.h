@@ -77,7 +77,7 @@ class AccountNonces {
   /// to, of nonces lower than `below`: nodes forget transactions, and a reorganisation takes
   /// finished payments away. Throws Error(Code::sender_busy) if the node refuses an open one of
   /// another run, or does not know an open one that was signed for another URL, which is never
-  /// sent.
+  /// sent. Throws Error(Code::state_key_missing) if the node lacks one that cannot be decrypted.
   Task<void> send_again(SenderQueue& queue, std::uint64_t below);
 
   /// Keeps these bytes from being sent again: another transaction has used up their nonce.
@@ -101,6 +101,8 @@ class AccountNonces {
 
   /// Reads from the store what calls that have ended had signed, for nonces from `from` on.
   Task<void> read_kept(std::uint64_t from);
+  /// Removes the entries for which is_on_other_chain() holds.
+  Task<void> drop_other_chains();
   /// Removes the entries that were signed for another URL and do not matter for this one.
   void drop_other_urls();
   /// Returns whether this chain has the account's last payment below latest_. A fork made for a

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "engine/store/shared_store.h"
 #include "modules/eth/nonces/account_nonces.h"
 #include "modules/eth/nonces/other_urls.h"
 #include "modules/eth/transactions/send_newest.h"
@@ -64,6 +65,9 @@ Task<void> AccountNonces::take_with_nothing(std::uint64_t nonce, Fees offered, b
   TransactionIntent empty;
   if (const SignedTransactions* known = find(nonce, State::empty)) {
     empty = known->intent;
+    if (!empty.newest().encrypted.empty() && nonce < counted_) {
+      co_return;  // the node has a transaction with this nonce, so the bytes are not needed
+    }
   } else {
     empty = co_await empty_transfer(nonce);
     if (outbids) {
@@ -95,7 +99,7 @@ Task<TransactionIntent> AccountNonces::empty_transfer(std::uint64_t nonce) {
   empty.to = sender_;
   const Digest own = sha256(fmt::format("{}\n{}", call_.host().run_id, nonce));
   empty.own = {own.begin(), own.end()};  // what wallets cancel with has no such bytes
-  bind_to_url(call_, client_, empty);
+  co_await bind_to_url(call_, client_, empty);
   const Head head = co_await client_.recent_head(call_.cancel());
   empty.head = head.number;
   std::vector<JsonRpcCall> calls = {{"eth_estimateGas", Json::array({node_transaction(empty)})}};
@@ -114,6 +118,7 @@ Task<std::optional<Fees>> AccountNonces::raised(Fees offered, std::uint64_t gas)
 }
 
 Task<void> AccountNonces::keep_signed(TransactionIntent& empty, Fees fees) {
+  require_state_key(call_.host().shared_store, "a signed transaction");
   Alternative alternative =
       co_await signed_alternative(*account_, client_, empty, fees, call_.cancel());
   empty.alternatives.push_back(std::move(alternative));

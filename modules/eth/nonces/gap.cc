@@ -1,6 +1,7 @@
 #include "modules/eth/nonces/gap.h"
 
 #include "modules/eth/nonces/account_nonces.h"
+#include "modules/eth/nonces/chain_instance.h"
 
 namespace runbook::eth {
 
@@ -34,7 +35,7 @@ Task<void> NonceGap::fill(SenderQueue& queue, const TransactionIntent& waiting,
   co_await nonces.read();
   if (account_ && (nonces.first_unwanted() || nonces.has_gap())) {
     std::string resource = account_resource(waiting.chain, waiting.sender);
-    co_await call_.lease(resource, kGapPatience);
+    co_await lease_account(call_, chain_.client, resource, kGapPatience);
     const GivesBack lease{call_};
     co_await nonces.read();
     co_await nonces.void_unwanted(std::nullopt);

@@ -5,8 +5,12 @@
 #include <algorithm>
 
 #include "engine/base/command_text.h"
+#include "engine/base/identity.h"
+#include "engine/base/state_keys.h"
+#include "engine/io/http/http_url.h"
 #include "engine/io/rpc/chain_resets.h"
 #include "modules/eth/nonces/account_nonces.h"
+#include "modules/eth/nonces/chain_instance.h"
 #include "modules/eth/values/address.h"
 
 namespace runbook::eth {
@@ -42,34 +46,65 @@ Task<bool> is_still_open(Call& call, SignedTransactions stored) {
   });
 }
 
-[[noreturn]] void throw_open_elsewhere(const ChainClient& client, const SignedTransactions& open) {
-  const std::string& node = open.intent.node;
+bool is_other_host(const std::string& host) {
+  return !host.empty() && host != host_name();
+}
+
+[[noreturn]] void throw_undecryptable(Call& call, const SignedTransactions& stored) {
+  try {
+    StateKeys::from_environment().reject(
+        stored.intent.newest().encrypted,
+        fmt::format("{} has a transaction in run {} that must be sent first ({}). It",
+                    checksum_address(stored.intent.sender), stored.run,
+                    intent_text(stored.intent)));
+  } catch (Error& error) {
+    if (stored.state == SignedTransactions::State::open && stored.run != call.host().run_id) {
+      error.hint +=
+          fmt::format("\nor finish that run first: {}{}", command_text("resume", {stored.run}),
+                      other_project_note(call, stored.run));
+    }
+    throw;
+  }
+}
+
+[[noreturn]] void throw_open_elsewhere(Call& call, const ChainClient& client,
+                                       const SignedTransactions& open) {
+  const std::string node =
+      open.intent.node + (is_other_host(open.intent.host) ? " on " + open.intent.host : "");
   const bool is_other_server = !node.empty() && node != client.shown_url();
-  refuse(Code::sender_busy,
-         fmt::format("{} has an open transaction in step \"{}\" of run {} ({}). That transaction "
-                     "was signed for {}, which may be a fork, so it is not sent to {}",
-                     checksum_address(open.intent.sender), open.step, open.run,
-                     intent_text(open.intent), is_other_server ? node : "a different URL",
-                     client.shown_url()),
-         fmt::format("finish that run:         {}\n"
-                     "or, if its node is gone: {}\n"
-                     "then resume this run",
-                     command_text("resume", {open.run}),
-                     command_text("cancel", {open.run}, "--force")),
-         Json{{"run", open.run}, {"step", open.step}});
+  refuse(
+      Code::sender_busy,
+      fmt::format("{} has an open transaction in step \"{}\" of run {} ({}). That transaction "
+                  "was signed for {}, which may be a fork, so it is not sent to {}",
+                  checksum_address(open.intent.sender), open.step, open.run,
+                  intent_text(open.intent), is_other_server ? node : "a different URL",
+                  client.shown_url()),
+      fmt::format("finish that run:         {}\n"
+                  "or, if its node is gone: {}\n"
+                  "then resume this run{}",
+                  command_text("resume", {open.run}), command_text("cancel", {open.run}, "--force"),
+                  other_project_note(call, open.run)),
+      Json{{"run", open.run}, {"step", open.step}});
 }
 
 }  // namespace
 
-void bind_to_url(Call& call, const ChainClient& client, TransactionIntent& intent) {
+Task<void> bind_to_url(Call& call, ChainClient& client, TransactionIntent& intent) {
   intent.node = client.shown_url();
   intent.path = client.path_digest();
   intent.handle = call.text_or("chain", "");
   intent.resets = count_chain_resets(call.host().run_folder, call.text("url"));
+  if (call.host().shared_store != nullptr && parse_origin(intent.node).is_loopback()) {
+    intent.host = host_name();
+    intent.instance = co_await chain_instance(call, client);
+  }
 }
 
 bool is_for_other_url(Call& call, const ChainClient& client, const SignedTransactions& stored) {
   const TransactionIntent& intent = stored.intent;
+  if (stored.run != call.host().run_id && is_other_host(intent.host)) {
+    return true;
+  }
   if (intent.node == client.shown_url() &&
       (intent.path.empty() || intent.path == client.path_digest())) {
     return false;
@@ -78,6 +113,25 @@ bool is_for_other_url(Call& call, const ChainClient& client, const SignedTransac
     return true;
   }
   return !intent.handle.empty() && intent.handle != call.text_or("chain", "");
+}
+
+Task<bool> is_on_other_chain(Call& call, ChainClient& client, std::string run, std::string host,
+                             std::string instance) {
+  if (run == call.host().run_id || !is_other_host(host)) {
+    co_return false;
+  }
+  const std::string present = co_await chain_instance(call, client);
+  co_return are_different_chains(instance, present);
+}
+
+std::string other_project_note(Call& call, const std::string& run) {
+  if (call.host().shared_store == nullptr || run == call.host().run_id) {
+    return {};
+  }
+  return fmt::format(
+      "\nRun {} may belong to another project in this database; if so, use that project's "
+      "checkout.",
+      run);
 }
 
 Task<void> wait_until_node_knows(Call& call, ChainClient& client, SignedTransactions open) {
@@ -89,12 +143,17 @@ Task<void> wait_until_node_knows(Call& call, ChainClient& client, SignedTransact
     if (is_known) {
       co_return;
     }
-    const bool is_open = co_await is_still_open(call, open);
-    if (!is_open) {
-      co_return;
+    if (open.state == SignedTransactions::State::open) {
+      const bool is_open = co_await is_still_open(call, open);
+      if (!is_open) {
+        co_return;
+      }
     }
     if (clock.steady() >= deadline) {
-      throw_open_elsewhere(client, open);
+      if (is_for_other_url(call, client, open)) {
+        throw_open_elsewhere(call, client, open);
+      }
+      throw_undecryptable(call, open);
     }
     co_await client.tick(kPropagationPoll, call.cancel());
   }

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "modules/eth/nonces/account_nonces.h"
+#include "modules/eth/nonces/chain_instance.h"
 #include "modules/eth/values/address.h"
 
 namespace runbook::eth {
@@ -28,9 +29,9 @@ std::set<std::uint64_t> taken_nonces(const std::vector<OpenTransaction>& open) {
   return taken;
 }
 
-Task<void> lease_sender(Call& call, std::string resource, std::string sender) {
+Task<void> lease_sender(Call& call, ChainClient& client, std::string resource, std::string sender) {
   try {
-    co_await call.lease(resource, kSenderPatience);
+    co_await lease_account(call, client, resource, kSenderPatience);
   } catch (const Error& error) {
     if (error.code != Code::lock_held) {
       throw;
@@ -46,7 +47,7 @@ Task<void> lease_sender(Call& call, std::string resource, std::string sender) {
 Task<void> lead(Call& call, KnownChain chain, std::shared_ptr<SenderQueue> queue,
                 std::string sender) {
   const std::string resource = account_resource(chain.identity, sender);
-  co_await lease_sender(call, resource, sender);
+  co_await lease_sender(call, chain.client, resource, sender);
   const Account account = co_await account_of(call);
   AccountNonces nonces(call, chain, sender, account);
   co_await nonces.read();

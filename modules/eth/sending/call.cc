@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "engine/store/shared_store.h"
 #include "modules/eth/nonces/account_nonces.h"
+#include "modules/eth/nonces/chain_instance.h"
 #include "modules/eth/nonces/other_urls.h"
 #include "modules/eth/nonces/take_nonce.h"
 #include "modules/eth/sending/gas.h"
@@ -124,12 +126,13 @@ Outcome still_open(Call& call, const TransactionIntent& intent, const std::strin
 
 /// Nobody wants it any more: its nonce is taken by a transfer of nothing, if there is a key. Until
 /// that is mined it may still happen, which the outcome says.
-Task<Outcome> voided(Call& call, AccountNonces& nonces, bool can_sign, TransactionIntent intent) {
+Task<Outcome> voided(Call& call, ChainClient& client, AccountNonces& nonces, bool can_sign,
+                     TransactionIntent intent) {
   Outcome outcome = Outcome::not_done();
   outcome.text = may_happen_text(intent);
   if (can_sign) {
     std::string resource = account_resource(intent.chain, intent.sender);
-    co_await call.lease(std::move(resource), kVoidPatience);
+    co_await lease_account(call, client, std::move(resource), kVoidPatience);
     co_await nonces.read(intent.nonce);
     co_await nonces.void_unwanted(std::nullopt);
     // It is mined when all before it are.
@@ -177,9 +180,10 @@ TransactionIntent intent_of_request(const TransactionRequest& request, const Kno
 
 Task<Intent> prepare_transaction(Call& call, KnownChain chain, SenderQueue::Ticket& ticket,
                                  TransactionRequest request) {
+  require_state_key(call.host().shared_store, "a signed transaction");
   const Account account = co_await account_of(call);
   TransactionIntent intent = intent_of_request(request, chain, account.address);
-  bind_to_url(call, chain.client, intent);
+  co_await bind_to_url(call, chain.client, intent);
   intent.own = call.own_bytes();
   std::optional<TransactionIntent> made = co_await take_replaced(call, chain, intent);
   if (!made) {
@@ -236,7 +240,9 @@ Task<Json> run_transaction(Call& call, TransactionRequest request) {
   }
 }
 
-Task<Outcome> probe_transaction(Call& call, TransactionRequest request) {
+namespace {
+
+Task<Outcome> examine_transaction(Call& call, TransactionRequest request) {
   const TransactionIntent intent = read_intent(call.intents().back());
   Loop& loop = call.host().loop;
   const auto now = loop.clock().steady();
@@ -288,12 +294,27 @@ Task<Outcome> probe_transaction(Call& call, TransactionRequest request) {
     }
     default:
       if (is_unwanted) {
-        co_return co_await voided(call, nonces, account.has_value(), intent);
+        co_return co_await voided(call, chain.client, nonces, account.has_value(), intent);
       }
       if (is_left) {
         co_return Outcome::not_done();
       }
       co_return still_open(call, watch.intent(), verdict.text);
+  }
+}
+
+}  // namespace
+
+Task<Outcome> probe_transaction(Call& call, TransactionRequest request) {
+  try {
+    co_return co_await examine_transaction(call, std::move(request));
+  } catch (const Error& error) {
+    if (error.code != Code::state_key_missing) {
+      throw;
+    }
+    Outcome outcome = Outcome::cannot_tell(error.message);
+    outcome.error = error.to_json();  // its code and hint say what helps
+    co_return outcome;
   }
 }
 

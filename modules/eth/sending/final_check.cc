@@ -6,6 +6,7 @@
 
 #include "engine/io/rpc/chain_resets.h"
 #include "modules/eth/nonces/account_nonces.h"
+#include "modules/eth/nonces/chain_instance.h"
 
 namespace runbook::eth {
 
@@ -47,7 +48,7 @@ Task<void> fill_gap_before(Call& call, KnownChain chain, std::uint64_t nonce) {
     co_return;
   }
   std::string resource = account_resource(chain.identity, account.address);
-  co_await call.lease(std::move(resource), kGapLeaseTimeout);
+  co_await lease_account(call, chain.client, std::move(resource), kGapLeaseTimeout);
   co_await nonces.read();
   co_await nonces.void_unwanted(std::nullopt);
   const std::shared_ptr<SenderQueue> queue = queue_of(call, account.address);

@@ -3,6 +3,7 @@
 
 #include "modules/eth/chain/options.h"
 #include "modules/eth/nonces/account_nonces.h"
+#include "modules/eth/nonces/chain_instance.h"
 #include "modules/eth/nonces/take_nonce.h"
 #include "modules/eth/sending/call.h"
 #include "modules/eth/sending/description.h"
@@ -80,7 +81,7 @@ Task<Funds> read_funds(Call& call, KnownChain chain, std::string to) {
 Task<void> void_unwanted(Call& call, KnownChain chain) {
   const Account account = co_await account_of(call);
   std::string lease = account_resource(chain.identity, account.address);
-  co_await call.lease(std::move(lease), kReceiverPatience);
+  co_await lease_account(call, chain.client, std::move(lease), kReceiverPatience);
   AccountNonces nonces(call, chain, account.address, account);
   co_await nonces.read();
   co_await nonces.void_unwanted(std::nullopt);
@@ -96,7 +97,7 @@ Task<Bigint> funds_to_be(Call& call, KnownChain chain, TopUp wanted) {
   const auto deadline = call.host().loop.clock().steady() + kReceiverPatience;
   for (bool is_first = true;; is_first = false) {
     std::string lease = "received/" + account_resource(chain.identity, wanted.to);
-    co_await call.lease(std::move(lease), kReceiverPatience);
+    co_await lease_account(call, chain.client, std::move(lease), kReceiverPatience);
     const Funds funds = co_await read_funds(call, chain, wanted.to);
     const bool is_settled = funds.unwanted == Bigint() || funds.sure >= wanted.below;
     if (is_settled || call.host().loop.clock().steady() > deadline) {

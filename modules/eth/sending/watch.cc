@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/store/shared_store.h"
 #include "modules/eth/nonces/account_nonces.h"
 #include "modules/eth/transactions/nonce_use.h"
 
@@ -68,6 +69,9 @@ Task<Verdict> TransactionWatch::outcome(std::chrono::steady_clock::time_point de
     }
     if (verdict) {
       co_return *verdict;
+    }
+    if (failure && failure->code == Code::state_key_missing) {
+      throw failure->with_effect(EffectDone::unknown);
     }
     if (failure) {
       say(failure->message);
@@ -217,6 +221,7 @@ Task<std::optional<Alternative>> TransactionWatch::higher(TransactionIntent tran
   if (!fees) {
     co_return std::nullopt;
   }
+  require_state_key(call_.host().shared_store, "a signed transaction");
   Alternative alternative =
       co_await signed_alternative(*account_, client_, transaction, *fees, call_.cancel());
   co_return alternative;

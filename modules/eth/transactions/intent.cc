@@ -8,6 +8,8 @@ namespace runbook::eth {
 
 namespace {
 
+constexpr std::string_view kEncryptedRaw = "encrypted:";
+
 std::string hex_text(std::string_view bytes) {
   return "0x" + to_hex(bytes);
 }
@@ -16,6 +18,8 @@ Json alternative_json(const Alternative& alternative) {
   Json json = fees_json(alternative.fees);
   if (!alternative.raw.empty()) {
     json["raw"] = hex_text(alternative.raw);
+  } else if (!alternative.encrypted.empty()) {
+    json["raw"] = std::string(kEncryptedRaw) + to_base64(alternative.encrypted);
   }
   if (!alternative.hash.empty()) {
     json["hash"] = alternative.hash;
@@ -24,9 +28,12 @@ Json alternative_json(const Alternative& alternative) {
 }
 
 Alternative read_alternative(const Json& json) {
-  return {.raw = from_hex(json.value("raw", "")),
+  const std::string raw = json.value("raw", "");
+  const bool is_encrypted = raw.starts_with(kEncryptedRaw);
+  return {.raw = is_encrypted ? "" : from_hex(raw),
           .hash = json.value("hash", ""),
-          .fees = read_fees(json)};
+          .fees = read_fees(json),
+          .encrypted = is_encrypted ? from_base64(raw.substr(kEncryptedRaw.size())) : ""};
 }
 
 }  // namespace
@@ -77,6 +84,10 @@ Json intent_json(const TransactionIntent& intent) {
   if (!intent.path.empty()) {
     json["path"] = intent.path;
   }
+  if (!intent.host.empty()) {
+    json["host"] = intent.host;
+    json["instance"] = intent.instance;
+  }
   if (!intent.handle.empty()) {
     json["handle"] = intent.handle;
   }
@@ -112,6 +123,8 @@ TransactionIntent read_intent(const Json& json) {
   intent.reason = json.value("reason", "");
   intent.node = json.value("node", "");
   intent.path = json.value("path", "");
+  intent.host = json.value("host", "");
+  intent.instance = json.value("instance", "");
   intent.handle = json.value("handle", "");
   intent.resets = json.value("resets", std::uint64_t{0});
   intent.own = from_hex(json.value("own", ""));

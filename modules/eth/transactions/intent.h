@@ -13,6 +13,8 @@ struct Alternative {
   std::string raw;   ///< bytes
   std::string hash;  ///< 0x…
   Fees fees;
+  /// In place of `raw`, if a shared store could not decrypt it: the encrypted bytes.
+  std::string encrypted{};
 };
 
 /// The intent of a call that sends a transaction.
@@ -27,8 +29,10 @@ struct TransactionIntent {
   std::uint64_t head = 0;                 ///< number of the newest block when it was made
   std::vector<Alternative> alternatives;  ///< newest last; never empty once it is signed
   std::string reason;                     ///< why it was signed anew; mostly empty
-  std::string node;          ///< through which it was sent: "http://127.0.0.1:8545/…"
-  std::string path;          ///< ChainClient::path_digest() of that URL; empty in older stores
+  std::string node;  ///< through which it was sent: "http://127.0.0.1:8545/…"
+  std::string path;  ///< ChainClient::path_digest() of that URL; empty in older stores
+  /// In a shared store, for a loopback URL: the name of the host, and chain_instance() of its node.
+  std::string host, instance;
   std::string handle;        ///< name of the eth.chain that made it; empty without one
   std::uint64_t resets = 0;  ///< count_chain_resets() of the node when it was signed
   std::string own;           ///< Call::own_bytes(), so that no other call signs the same
@@ -40,8 +44,8 @@ struct TransactionIntent {
 };
 
 /// Returns { chain_id, genesis, sender, nonce, to, value, data, gas, head, alternatives, text },
-/// and of { node, path, handle, resets, own, reason, fillers } those that are set. REQUIRES: it is
-/// signed.
+/// and of { node, path, host, instance, handle, resets, own, reason, fillers } those that are set.
+/// REQUIRES: it is signed.
 Json intent_json(const TransactionIntent& intent);
 /// Returns the intent that intent_json() has written. Throws Error(Code::jsonrpc_invalid) if there
 /// are no alternatives in it: then it is that of another kind of call.

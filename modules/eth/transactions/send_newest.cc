@@ -1,9 +1,14 @@
 #include "modules/eth/transactions/send_newest.h"
 
+#include "engine/base/state_keys.h"
+
 namespace runbook::eth {
 
 Task<SendResult> send_newest(ChainClient& client, TransactionIntent intent, CancelPtr cancel) {
   const Alternative& newest = intent.newest();
+  if (!newest.encrypted.empty()) {
+    StateKeys::from_environment().reject(newest.encrypted, "the signed transaction " + newest.hash);
+  }
   const bool is_signed = !newest.raw.empty();
   Json params = Json::array();
   params.push_back(is_signed ? Json("0x" + to_hex(newest.raw))

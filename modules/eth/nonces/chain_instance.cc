@@ -1,0 +1,78 @@
+#include "modules/eth/nonces/chain_instance.h"
+
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "engine/base/error.h"
+#include "engine/base/json.h"
+#include "engine/io/http/http_url.h"
+
+namespace runbook::eth {
+
+namespace {
+
+constexpr const char* kNewChain = "new";
+
+/// The URLs whose node has no instance ID. An ID itself is not cached, because a reset changes it.
+struct NodesWithoutInstance {
+  std::set<std::string> urls;
+};
+
+/// Returns an empty string if the node has no ID. Hosted providers are not asked.
+Task<std::string> node_instance_id(Call& call, ChainClient& client) {
+  std::set<std::string>& without = call.host().of_session<NodesWithoutInstance>().urls;
+  const std::string url = client.shown_url() + client.path_digest();
+  if (without.contains(url) || parse_origin(client.shown_url()).is_tls()) {
+    co_return std::string();
+  }
+  std::string id;
+  try {
+    std::vector<JsonRpcCall> calls = {{"hardhat_metadata", Json::array()}};
+    const std::vector<JsonRpcAnswer> answers =
+        co_await client.ask_all(std::move(calls), call.cancel());
+    const Json& metadata = answers.front().result;
+    id = metadata.is_object() ? string_field(metadata, "instanceId") : "";
+  } catch (const Error& error) {  // a gateway may reject an unknown method with an HTTP status
+    if (error.transient) {
+      throw;
+    }
+  }
+  if (id.empty()) {
+    without.insert(url);
+  }
+  co_return id;
+}
+
+}  // namespace
+
+Task<std::string> chain_instance(Call& call, ChainClient& client) {
+  const std::string id = co_await node_instance_id(call, client);
+  if (!id.empty()) {
+    co_return "node " + id;
+  }
+  std::vector<JsonRpcCall> calls = {{"eth_getBlockByNumber", Json::array({"0x1", false})},
+                                    {"eth_blockNumber", Json::array()}};
+  const std::vector<JsonRpcAnswer> answers =
+      co_await client.ask_all(std::move(calls), call.cancel());
+  if (answers[0].result.is_object()) {
+    co_return "block " + node_text(answers[0].result, "hash");
+  }
+  co_return std::string(answers[1].result == "0x0" ? kNewChain : "");
+}
+
+bool are_different_chains(const std::string& earlier, const std::string& present) {
+  const bool may_have_grown = earlier == kNewChain && present.starts_with("block ");
+  return !earlier.empty() && !present.empty() && earlier != present && !may_have_grown;
+}
+
+Task<void> lease_account(Call& call, ChainClient& client, std::string resource,
+                         std::chrono::milliseconds timeout) {
+  if (call.host().shared_store != nullptr) {
+    const std::string id = co_await node_instance_id(call, client);
+    resource += id.empty() ? "" : "/" + id;
+  }
+  co_await call.lease(std::move(resource), timeout);
+}
+
+}  // namespace runbook::eth
