@@ -127,6 +127,19 @@ local function check_value(program, file, tree, type, what, later)
   end
 end
 
+--- Checks the literal names in the option `by` of a question. A user name cannot contain a colon.
+local function check_approvers(program, file, tree, what)
+  for _, item in ipairs(tree.tag == 'Table' and tree or { tree }) do
+    local name = item.tag == 'String' and item[1]
+    if name and (name == '' or name == '@' or (name:match '^[^@]*:' and not name:match '^role:.')) then
+      local role = name:match ':%s*(.+)'
+      program:report(file, item, 'RB0306',
+        ('%s: option "by": "%s" is not a user name, "@group" or "role:NAME"'):format(what, name),
+        role and 'role:' .. role)
+    end
+  end
+end
+
 --- Names and values of a table of options.
 --- @return table<string, true> given what it has
 --- @return boolean is_whole false: it may have more than stands there
@@ -142,6 +155,9 @@ function check_table(program, file, tree, class, what, later)
       given[name] = true
       if field then
         check_value(program, file, item[2], vocabulary:type_of(field, name), ('%s: option "%s"'):format(what, name))
+        if name == 'by' and (class.name == 'gate.Options' or class.parent == 'gate.Options') then
+          check_approvers(program, file, item[2], what)
+        end
       else
         local nearest = near.best(name, vocabulary:fields(class))
         if nearest or not class.of_record then -- what is written down in passing may be less than all

@@ -9,7 +9,7 @@ add_executable(compile_lua compile_lua.cc)
 target_link_libraries(compile_lua PRIVATE dependency_luajit)
 runbook_warnings(compile_lua)
 runbook_library(runbook_lua HOT
-  SOURCES scheduler.cc session_end.cc calls/file_recorder.cc calls/file_state.cc
+  SOURCES scheduler.cc session_end.cc calls/file_recorder.cc calls/file_state.cc calls/kept_fingerprints.cc
           calls/adapter.cc calls/arguments.cc calls/effect_calls.cc calls/escaped_secrets.cc calls/kept_secrets.cc
           calls/leases.cc calls/live_call.cc calls/made_secrets.cc calls/module_probes.cc calls/outcome.cc
           calls/outside.cc calls/passing.cc calls/permissions.cc calls/plain_fields.cc calls/plain_hint.cc

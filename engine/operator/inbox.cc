@@ -5,6 +5,7 @@
 #include "engine/base/log.h"
 #include "engine/operator/cancelling.h"
 #include "engine/operator/reply.h"
+#include "engine/store/shared_store.h"
 
 namespace runbook {
 namespace {
@@ -31,9 +32,15 @@ Task<void> Inbox::take(InboxMessage message) {
   std::filesystem::path typed;
   bool cancels = false;
   try {
-    Instruction said = Instruction::from_json(parse_json(message.payload, "a message"));
+    const Json payload = parse_json(message.payload, "a message");
+    Instruction said = Instruction::from_json(payload);
     reply.to = said.reply_to;
-    typed = take_typed(said, parts_.run_folder);
+    if (const SharedStore* shared = parts_.journal.shared_store()) {
+      said.roles = std::move(message.roles);
+      take_typed_from_message(said, payload, shared->keys());
+    } else {
+      typed = take_typed(said, parts_.run_folder);
+    }
     reply.text = reply_text(dialog_.take(said));
     cancels = said.kind == Instruction::Kind::cancel;
   } catch (const Error& error) {

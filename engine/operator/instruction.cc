@@ -5,12 +5,15 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 #include <string_view>
 #include <utility>
 
 #include "engine/base/error.h"
 #include "engine/base/file.h"
+#include "engine/base/hash.h"
 #include "engine/base/id.h"
+#include "engine/base/state_keys.h"
 #include "engine/operator/reply.h"
 
 namespace runbook {
@@ -58,6 +61,28 @@ std::filesystem::path folder_for_typed(const std::filesystem::path& run_folder) 
   return run_folder / "answers";
 }
 
+Json typed_part(const Instruction& instruction) {
+  return {{"answers", instruction.answers},
+          {"reason", instruction.reason},
+          {"result", instruction.result}};
+}
+
+void read_typed(Instruction& instruction, const Json& typed) {
+  const Json* answers = find(typed, "answers");
+  const Json* result = find(typed, "result");
+  if (answers == nullptr || result == nullptr) {
+    malformed("answers or result is missing");
+  }
+  instruction.answers = *answers;
+  instruction.reason = text_of(typed, "reason");
+  instruction.result = *result;
+}
+
+/// Binds encrypted input to its message, so that it cannot be replayed as another step's answer.
+std::string typed_context(const Instruction& instruction) {
+  return dump_json(instruction.to_json());
+}
+
 }  // namespace
 
 Json Instruction::to_json() const {
@@ -89,9 +114,9 @@ void hand_over_typed(Instruction& instruction, const std::filesystem::path& run_
   const std::filesystem::path folder = folder_for_typed(run_folder);
   make_private_directory(folder);
   instruction.typed_file = new_uuid();
-  const Json typed{{"answers", std::exchange(instruction.answers, nullptr)},
-                   {"reason", std::exchange(instruction.reason, {})},
-                   {"result", std::exchange(instruction.result, nullptr)}};
+  const Json typed = typed_part(instruction);
+  instruction.answers = instruction.result = nullptr;
+  instruction.reason.clear();
   write_file_atomically(folder / instruction.typed_file, dump_json(typed));
 }
 
@@ -102,16 +127,31 @@ std::filesystem::path take_typed(Instruction& instruction,
     malformed("typed_file is not a file name");
   }
   std::filesystem::path file = folder_for_typed(run_folder) / name;
-  const Json typed = parse_json(read_file(file), "the operator's input");
-  const Json* answers = find(typed, "answers");
-  const Json* result = find(typed, "result");
-  if (answers == nullptr || result == nullptr) {
-    malformed("answers or result is missing");
-  }
-  instruction.answers = *answers;
-  instruction.reason = text_of(typed, "reason");
-  instruction.result = *result;
+  read_typed(instruction, parse_json(read_file(file), "the operator's input"));
   return file;
+}
+
+Json message_with_typed(const Instruction& instruction, const StateKeys& keys) {
+  Json message = instruction.to_json();
+  const Json typed = typed_part(instruction);
+  message["typed"] =
+      keys.empty() ? typed
+                   : Json(to_base64(keys.encrypt(dump_json(typed), typed_context(instruction))));
+  return message;
+}
+
+void take_typed_from_message(Instruction& instruction, const Json& message, const StateKeys& keys) {
+  const Json typed = message.value("typed", Json());
+  if (!typed.is_string()) {
+    read_typed(instruction, typed);
+    return;
+  }
+  const std::string encrypted = from_base64(typed.get<std::string>());
+  const std::optional<std::string> plain = keys.decrypt(encrypted, typed_context(instruction));
+  if (!plain) {
+    keys.reject(encrypted, "the input");
+  }
+  read_typed(instruction, parse_json(*plain, "the operator's input"));
 }
 
 void remove_typed_files(const std::filesystem::path& run_folder, Timestamp now, bool all) {

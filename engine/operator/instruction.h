@@ -1,15 +1,22 @@
 #pragma once
 // What a person says about a run from outside, and its way to whoever drives the run: a message in
-// the run's inbox, and beside it a file with what was typed.
+// the run's inbox, and beside it a file with what was typed. In a shared store that input is part
+// of the message, and is encrypted if the sender has the team key.
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/base/clock.h"
 #include "engine/base/json.h"
 
 namespace runbook {
+
+class StateKeys;
+
+/// Marks a database role in the option `by` of a question.
+inline constexpr std::string_view kRolePrefix = "role:";
 
 struct Instruction {
   enum class Kind {
@@ -35,6 +42,8 @@ struct Instruction {
   Json result;  ///< mark_done, skip, call_done: the result that the next lines read
   /// Names the reply that the sender waits for (reply.h).
   std::string reply_to;
+  /// In a shared store: InboxMessage::roles. Never read from the message itself.
+  std::vector<std::string> roles{};
 
   /// Returns it as a message, without what was typed.
   Json to_json() const;
@@ -49,8 +58,13 @@ void hand_over_typed(Instruction& instruction, const std::filesystem::path& run_
 /// said is durable, and not before: there is no other copy. Throws Error if no file is named, or it
 /// is gone or damaged.
 std::filesystem::path take_typed(Instruction& instruction, const std::filesystem::path& run_folder);
-/// Removes such files that nobody comes for any more: those that are older than kUnclaimed
-/// (reply.h), or all. One that cannot be removed stays, and nobody is told.
+/// Returns the message for a shared store, with answers, reason and result. They are encrypted
+/// unless `keys` is empty. Throws Error(json_invalid) if one is not UTF-8.
+Json message_with_typed(const Instruction& instruction, const StateKeys& keys);
+/// Reads them back from such a message. Throws Error(state_key_missing | journal_corrupt).
+void take_typed_from_message(Instruction& instruction, const Json& message, const StateKeys& keys);
+/// Removes the files of hand_over_typed() that nobody comes for any more: those that are older than
+/// kUnclaimed (reply.h), or all. One that cannot be removed stays, and nobody is told.
 void remove_typed_files(const std::filesystem::path& run_folder, Timestamp now, bool all);
 
 }  // namespace runbook

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/identity.h"
+#include "engine/store/shared_store.h"
 
 namespace runbook {
 
@@ -39,6 +40,9 @@ Instruction OperatorDialog::instruction(Instruction::Kind kind, const std::strin
   said.step = step;
   said.actor = actor_name();
   said.groups = group_names();
+  if (const SharedStore* shared = parts.journal.shared_store()) {
+    said.roles = shared->roles();
+  }
   return said;
 }
 

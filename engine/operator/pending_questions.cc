@@ -11,12 +11,21 @@
 namespace runbook {
 namespace {
 
+/// Tests and dry runs have no database role, so they are given the roles that may answer.
+void assume_roles(const std::vector<std::string>& asked, Instruction& said) {
+  for (const std::string& name : asked) {
+    if (name.starts_with(kRolePrefix)) {
+      said.roles.push_back(name.substr(kRolePrefix.size()));
+    }
+  }
+}
+
 /// In a test whoever is asked answers.
 void speak_for(const std::vector<std::string>& asked, Instruction& said) {
   for (const std::string& name : asked) {
     if (name.starts_with('@')) {
       said.groups.push_back(name.substr(1));
-    } else {
+    } else if (!name.starts_with(kRolePrefix)) {
       said.actor = name + said.actor.substr(said.actor.rfind('@'));
     }
   }
@@ -70,6 +79,9 @@ Json PendingQuestions::answers_in_flags(const std::string& step) const {
 /// if one of them is wrong: that is no error of the recipe.
 bool PendingQuestions::answer_by_flags(const std::string& step, const Question& question) {
   Instruction said = dialog_.instruction(Instruction::Kind::approve, step);
+  if (options_.call_answers != nullptr || options_.dry_run != nullptr) {
+    assume_roles(question.asked.by, said);
+  }
   if (options_.call_answers != nullptr) {
     speak_for(question.asked.by, said);
   }

@@ -14,6 +14,7 @@
 #include "engine/base/valid_text.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/rewind.h"
+#include "engine/operator/permitted_actors.h"
 #include "engine/operator/settled_call.h"
 #include "engine/operator/typed_answer.h"
 #include "engine/operator/typed_secrets.h"
@@ -64,9 +65,12 @@ class Steering {
 
   void answer() {
     const Question& question = open_question();
-    check_actor(said_.step, question);
+    check_actor(said_, said_.step, question.asked.by);
     event::AnswerRecorded recorded;
     recorded.actor = said_.actor;
+    if (!said_.roles.empty()) {
+      recorded.role = valid_text(said_.roles.front());
+    }
     if (said_.kind == Instruction::Kind::answer) {
       const TypedAnswer typed = read_answer(question, said_.answers, said_.step, path_root(state_));
       keep(typed.secrets);
@@ -146,20 +150,6 @@ class Steering {
     }
   }
 
-  void check_actor(std::string_view path, const Question& question) const {
-    const std::vector<std::string>& by = question.asked.by;
-    const std::string user = said_.actor.substr(0, said_.actor.rfind('@'));
-    const auto is_meant = [&](const std::string& name) {
-      return name.starts_with('@')
-                 ? std::ranges::find(said_.groups, name.substr(1)) != said_.groups.end()
-                 : name == user;
-    };
-    if (!by.empty() && std::ranges::none_of(by, is_meant)) {
-      throw Error(Code::may_not_answer, fmt::format("{} can only be answered by {}, not by {}",
-                                                    path, fmt::join(by, ", "), user));
-    }
-  }
-
   // --- ends by hand ----------------------------------------------------------------------------
 
   void mark() {
@@ -218,7 +208,7 @@ class Steering {
   void refuse_stranger() const {
     for (const auto& [path, question] : state_.questions) {
       if (path == said_.step || (is_under(path, said_.step) && !is_passed(path, question))) {
-        check_actor(path, question);
+        check_actor(said_, path, question.asked.by);
       }
     }
   }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
+#include "engine/lua/calls/kept_fingerprints.h"
 #include "engine/operator/secret_candidates.h"
 
 namespace runbook {
@@ -66,6 +67,12 @@ void add_kept_secrets(SecretVault& vault, const std::filesystem::path& run_folde
 
 void recognise_secrets(SecretVault& vault, const RunState& state, const Json& typed) {
   std::map<std::string, std::string> unknown;  // by fingerprint
+  for (const auto& [name, print] : lua::kept_fingerprints(state)) {
+    if (!print.empty() && !vault.value(name)) {
+      vault.declare(name);
+      unknown[print] = name;
+    }
+  }
   for (const auto& [name, print] : secret_fingerprints(state)) {
     const std::optional<std::string> made = vault.value(name);
     if (!vault.declared(name) && !(made && vault.fingerprint(*made) == print)) {

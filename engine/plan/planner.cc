@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 
-#include "engine/store/shared_store.h"
 #include "engine/base/command_text.h"
 #include "engine/base/path.h"
 #include "engine/base/temporary_directory.h"
@@ -25,6 +24,7 @@
 #include "engine/session/store_secrets.h"
 #include "engine/store/driver_text.h"
 #include "engine/store/memory_store.h"
+#include "engine/store/shared_store.h"
 
 namespace runbook {
 namespace {
@@ -83,7 +83,8 @@ std::unique_ptr<Store> copy_for_plan(Store& store, const std::string& run) {
   }
   if (!run.empty()) {
     if (SharedStore* shared = store.shared(); shared != nullptr && !shared->keys().empty()) {
-      shared->fetch_files(run);  // the plan reads kept secrets and saved plans from the run's directory
+      shared->fetch_files(
+          run);  // the plan reads kept secrets and saved plans from the run's directory
     }
     RunRow row = store.find_run(run).value();
     append.head_hash = row.head_hash;

@@ -9,6 +9,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/journal/fold.h"
 #include "engine/step/step_log.h"
+#include "engine/view/answered_question.h"
 
 namespace runbook {
 
@@ -208,7 +209,7 @@ class HistoryReader {
     if (!answer.answer.is_null()) {
       reason += (reason.empty() ? "" : " ") + value_text(answer.answer);
     }
-    decide(answer.actor, answer.verdict, event_->step, reason);
+    decide(answerer_text(answer), answer.verdict, event_->step, reason);
   }
   void take(const event::RunRewound& rewound) {
     decide(rewound.actor, rewound.kind == "rewind" ? "rewound to" : "reran", rewound.to,

@@ -5,7 +5,9 @@
 #include "engine/lua/source.h"
 #include "engine/recipe/profile.h"
 #include "engine/session/moved_results.h"
+#include "engine/session/store_secrets.h"
 #include "engine/step/dry_run.h"
+#include "engine/store/shared_store.h"
 
 namespace runbook {
 namespace {
@@ -83,6 +85,9 @@ void connect(EngineParts& parts, RunReporter& reporter) {
   for (const auto& [name, value] : parts.vault.known()) {
     parts.reaper.mask(name, value);
   }
+  for (const auto& [name, value] : store_secrets(parts.journal.shared_store())) {
+    parts.reaper.mask(name, value);
+  }
   parts.vault.on_added = [&parts](std::string_view name, std::string_view value) {
     parts.reaper.mask(name, value);
   };
@@ -123,6 +128,10 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
     context.reporter.notice(notice);
   }
   host.answers = options.call_answers;
+  host.shared_store = journal.shared_store();
+  if (host.shared_store != nullptr) {
+    reaper.guard(host.shared_store->lease_of(run_id));
+  }
   host.runs_folder = options.state_folder / "runs";
   if (options.dry_run != nullptr) {
     session.dry_run = options.dry_run;

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "engine/base/command_text.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/shown_text.h"
+#include "engine/session/store_secrets.h"
 
 namespace runbook {
 namespace {
@@ -174,7 +176,13 @@ void record_services(EngineParts& parts) {
   parts.services.on_port_taken = [&parts](const std::string& name, int port) {
     refuse_other_port(parts, name, port);
   };
-  parts.services.secrets = [&parts] { return parts.vault.known(); };
+  parts.services.secrets = [&parts] {
+    auto secrets = parts.vault.known();
+    for (auto& secret : store_secrets(parts.journal.shared_store())) {
+      secrets.push_back(std::move(secret));
+    }
+    return secrets;
+  };
   parts.services.on_ended = [&parts](const std::string& name, const ServiceStatus& status) {
     Json end{{"exit", status.exit ? Json(*status.exit) : Json()},
              {"signal", status.signal ? Json(*status.signal) : Json()}};

@@ -11,6 +11,7 @@
 #include "engine/step/fingerprint.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/steps.h"
+#include "engine/store/shared_store.h"
 
 namespace runbook {
 namespace {
@@ -152,12 +153,21 @@ Task<Json> plan_question(Session& session, const Scope& scope, Kind kind) {
   co_return is_answered ? result_of(scope.path, question) : stand_in;
 }
 
+bool asks_for_secret(const Json& fields) {
+  return std::ranges::any_of(fields,
+                             [](const Json& field) { return field.value("type", "") == "secret"; });
+}
+
 /// The body of the step.
 Task<Json> ask_and_wait(Session& session, const Scope& scope, Kind kind, event::GateOpened asked,
                         std::chrono::milliseconds expires) {
   const std::string path = scope.path;
   const std::uint32_t number = scope.attempt->number;
   const RunState& state = session.state();
+  const SharedStore* shared = session.journal.shared_store();
+  if (shared != nullptr && asks_for_secret(asked.fields)) {
+    require_state_key(shared, "a secret answer");
+  }
   if (!is_asked(session, path, asked)) {
     asked.expires = expires.count() == 0 ? 0 : session.loop.clock().now() + expires.count();
     session.journal.append(asked, path, number);

@@ -1,5 +1,5 @@
 #pragma once
-// A question that was answered while no process drove the run: its step still waits, for a resume.
+// Describes who has answered a question.
 
 #include <string>
 
@@ -7,8 +7,14 @@
 
 namespace runbook {
 
-/// Returns "approved by ada@host, waiting for `runbook resume`" for such a step; otherwise an empty
-/// string.
+/// Returns "ada@host", or in a shared store "ada@host (role ada)".
+inline std::string answerer_text(const event::AnswerRecorded& answer) {
+  return answer.role.is_string() ? answer.actor + " (role " + answer.role.get<std::string>() + ")"
+                                 : answer.actor;
+}
+
+/// Returns "approved by ada@host, waiting for `runbook resume`" for a step that was answered while
+/// no process drove the run; otherwise an empty string.
 inline std::string answered_text(const RunState& state, const StepState& step) {
   const auto question = state.questions.find(step.path);
   if (step.state != State::waiting || question == state.questions.end() ||
@@ -16,7 +22,7 @@ inline std::string answered_text(const RunState& state, const StepState& step) {
     return {};
   }
   const event::AnswerRecorded& answer = *question->second.answer;
-  return answer.verdict + " by " + answer.actor + ", waiting for `runbook resume`";
+  return answer.verdict + " by " + answerer_text(answer) + ", waiting for `runbook resume`";
 }
 
 }  // namespace runbook

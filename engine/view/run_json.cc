@@ -136,7 +136,8 @@ OrderedJson status_json(const RunState& state, const RunFacts& facts) {
   for (const SilentHost& host : facts.silent_hosts) {
     json["silent_hosts"].push_back(
         {{"host", host.name},
-         {"deadline", host.deadline == 0 ? OrderedJson() : OrderedJson(format_timestamp(host.deadline))}});
+         {"deadline",
+          host.deadline == 0 ? OrderedJson() : OrderedJson(format_timestamp(host.deadline))}});
   }
   return json;
 }

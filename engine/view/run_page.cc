@@ -162,14 +162,16 @@ void add_open_questions(std::string& page, const RunState& state) {
 }
 
 std::string silent_host_text(const SilentHost& host, Timestamp now) {
-  const std::string expired = fmt::format("expired on {} while a step was running", one_line(host.name));
+  const std::string expired =
+      fmt::format("expired on {} while a step was running", one_line(host.name));
   if (host.deadline == 0) {
     return expired + "; its commands have ended, unless that machine is suspended";
   }
-  return fmt::format("{}; its commands may continue until {} ({} from now), and a resume waits for that",
-                     expired, date_and_time(host.deadline),
-                     format_duration(std::chrono::ceil<std::chrono::seconds>(
-                         std::chrono::milliseconds(host.deadline - now))));
+  return fmt::format(
+      "{}; its commands may continue until {} ({} from now), and a resume waits for that", expired,
+      date_and_time(host.deadline),
+      format_duration(
+          std::chrono::ceil<std::chrono::seconds>(std::chrono::milliseconds(host.deadline - now))));
 }
 
 std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase phase) {

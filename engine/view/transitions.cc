@@ -11,6 +11,7 @@
 #include "engine/journal/rewind.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/journal/undo_order.h"
+#include "engine/view/answered_question.h"
 #include "engine/view/next_commands.h"
 #include "engine/view/wording.h"
 
@@ -142,7 +143,7 @@ class Wording {
     line("gate", event.step, Color::wait);
   }
   void show(const Event& event, const event::AnswerRecorded& answer) {
-    line(answer.verdict, fmt::format("{} by {}", event.step, answer.actor));
+    line(answer.verdict, fmt::format("{} by {}", event.step, answerer_text(answer)));
   }
   void show(const Event& /*event*/, const event::CancelRequested& cancel) {
     line("cancel", fmt::format("by {}: {}", cancel.actor, one_line(cancel.reason)));

@@ -5,6 +5,7 @@
 #include "engine/base/file.h"
 #include "engine/base/hash.h"
 #include "engine/base/shown_text.h"
+#include "engine/store/shared_store.h"
 #include "modules/declaration.h"
 #include "modules/devspace/config.h"
 #include "modules/devspace/output.h"
@@ -135,6 +136,7 @@ Task<void> verify_purge(Call& call, std::filesystem::path file, std::size_t earl
 }
 
 Task<Json> run_purge(Call& call) {
+  require_state_key(call.host().shared_store, "the record of devspace.purge");
   require_cluster(call);
   const std::filesystem::path file = failures_file(call);
   const Json earlier = saved_failures(file);

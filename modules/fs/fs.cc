@@ -5,6 +5,7 @@
 #include "engine/base/formats/csv.h"
 #include "engine/base/id.h"
 #include "engine/base/text_file.h"
+#include "engine/store/shared_store.h"
 #include "modules/declaration.h"
 #include "modules/fs/change.h"
 #include "modules/fs/checksum.h"
@@ -161,6 +162,7 @@ Task<Json> make_directory(Call& call) {
 }
 
 Task<Json> temp(Call& call) {
+  require_state_key(call.host().shared_store, "a directory of fs.temp");
   call.set_source(Source::run);
   return blocking(call, [folder = call.host().run_folder / "files" / ("tmp-" + new_uuid())] {
     make_private_directory(folder);

@@ -6,6 +6,7 @@
 #include <map>
 #include <sstream>
 
+#include "engine/base/identity.h"
 #include "engine/base/suggestion.h"
 #include "modules/declaration.h"
 #include "modules/terraform/configuration.h"
@@ -64,7 +65,11 @@ Task<tool::Output> run_init(Call& call, std::string workspace, std::vector<std::
 /// A provider cache that several directories share supports only one init at a time.
 Task<tool::Output> run_leased_init(Call& call, std::string workspace,
                                    std::vector<std::string> words) {
-  co_await call.lease("terraform/init", std::chrono::minutes(10));
+  std::string lease = "terraform/init";
+  if (call.host().shared_store != nullptr) {
+    lease += "/" + host_name();  // each host has its own cache
+  }
+  co_await call.lease(std::move(lease), std::chrono::minutes(10));
   tool::Output ran = co_await run_init(call, std::move(workspace), std::move(words));
   call.give_back_leases();
   co_return ran;

@@ -11,6 +11,7 @@
 #include "engine/base/file.h"
 #include "engine/base/hash.h"
 #include "engine/base/identity.h"
+#include "engine/store/shared_store.h"
 #include "modules/terraform/saved_plan.h"
 #include "modules/terraform/state.h"
 #include "modules/terraform/state_file.h"
@@ -49,6 +50,7 @@ Json read_record(Call& call) {
 }
 
 void write_record(Call& call, const Json& record) {
+  require_state_key(call.host().shared_store, "the record of terraform's state");
   make_private_directory(plans_folder(call));
   write_file_atomically(plans_folder(call) / record_name(call), dump_json(record));
 }

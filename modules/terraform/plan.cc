@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "engine/base/suggestion.h"
+#include "engine/store/shared_store.h"
 #include "modules/declaration.h"
 #include "modules/terraform/diagnosis.h"
 #include "modules/terraform/plan_changes.h"
@@ -108,6 +109,7 @@ PlanRequest request_of(const Call& call, bool destroys) {
 }
 
 Task<SavedPlan> make_plan(Call& call, PlanRequest request) {
+  require_state_key(call.host().shared_store, "a saved terraform plan");
   require_variable_files(call, request.variables.files);
   co_await store_unsaved_state(call);
   const Json before = co_await state_version(call);

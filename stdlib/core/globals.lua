@@ -368,7 +368,7 @@ function G.gate(name, options)
 end
 
 --- @class gate.Options
---- @field by? string|string[] the users or groups ("@group") that are allowed to answer
+--- @field by? string|string[] the users, groups ("@group") or database roles ("role:NAME") that may answer
 --- @field expires? string duration after which the question expires
 --- @field show? table values to review; shown in full, one field or item per line
 --- @field text? string Markdown text to show with the question

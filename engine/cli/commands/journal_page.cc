@@ -7,6 +7,7 @@
 #include "engine/journal/tolerated_items.h"
 #include "engine/operator/typed_answer.h"
 #include "engine/step/item_limit.h"
+#include "engine/view/answered_question.h"
 #include "engine/view/next_commands.h"
 #include "engine/view/run_page.h"
 #include "engine/view/wording.h"
@@ -72,9 +73,9 @@ std::string question_text(const Question& question) {
     rows.emplace_back("field", field_label(field));
   }
   if (question.answer) {
-    rows.emplace_back(
-        question.answer->verdict,
-        fmt::format("{} by {}", date_and_time(question.answered_time), question.answer->actor));
+    rows.emplace_back(question.answer->verdict,
+                      fmt::format("{} by {}", date_and_time(question.answered_time),
+                                  answerer_text(*question.answer)));
     if (!question.answer->comment.empty()) {
       rows.emplace_back("comment", one_line(question.answer->comment, 1000));
     }

@@ -4,15 +4,19 @@
 #include <poll.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
-#include "engine/base/file_lock.h"
 #include "engine/base/id.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/base/state_keys.h"
+#include "engine/cli/shared/operator_secrets.h"
 #include "engine/journal/load.h"
 #include "engine/operator/reply.h"
 #include "engine/operator/typed_secrets.h"
+#include "engine/store/driver_text.h"
+#include "engine/store/shared_store.h"
 
 namespace runbook {
 
@@ -20,21 +24,45 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int kAnswerLookEvery = 20;  // ms
+constexpr int kAnswerLookEvery = 20;       // ms
+constexpr int kShortestSharedPause = 150;  // ms
+constexpr int kLongestSharedPause = 1000;  // ms
 constexpr std::chrono::milliseconds kLong{2'000};
 
 class Sender {
  public:
   Sender(const InstructionContext& with, Instruction instruction)
-      : with_(with), said_(std::move(instruction)), given_(with.clock.now()) {}
+      : with_(with), shared_(with.store.shared()), said_(std::move(instruction)) {
+    if (shared_ != nullptr) {
+      said_.roles = shared_->roles();
+    }
+  }
 
   InstructionResult run() {
     if (const std::unique_ptr<RunLock> lock = try_lock()) {
       return {carry_out(), false};
     }
-    send();
+    head_ = with_.store.find_run(said_.run).value().head;
+    said_.reply_to = new_uuid();
+    if (shared_ == nullptr) {
+      return deliver(message_beside_file());
+    }
+    if (!shared_->keys().empty()) {
+      if (std::optional<InstructionResult> done = deliver_encrypted()) {
+        return std::move(*done);
+      }
+    }
+    return deliver(plain_message());
+  }
+
+ private:
+  /// Sends the message, and waits for the reply or for the driver to go away.
+  InstructionResult deliver(const Json& message) {
+    message_ = dump_json(message);
+    with_.store.put_message(said_.run, message_);
     const auto begun = with_.clock.steady();
     bool noticed = false;
+    int pause = kAnswerLookEvery;
     for (;;) {
       if (std::optional<std::string> sentence = take_reply()) {
         return {std::move(*sentence), true};
@@ -50,11 +78,64 @@ class Sender {
         with_.notice(
             fmt::format("Waiting for {}, which is executing run {}.", driver(), said_.run));
       }
-      ::poll(nullptr, 0, kAnswerLookEvery);
+      if (shared_ != nullptr) {
+        pause = std::clamp(pause * 3 / 2, kShortestSharedPause, kLongestSharedPause);
+      }
+      ::poll(nullptr, 0, pause);
     }
   }
 
- private:
+  /// Returns nullopt if the driver lacks the key, and the input can do without it.
+  std::optional<InstructionResult> deliver_encrypted() {
+    try {
+      return deliver(message_with_typed(said_, shared_->keys()));
+    } catch (const Error& error) {
+      if (error.code != Code::state_key_missing || has_taken_over_) {
+        throw;
+      }
+      if (without_secrets()) {
+        return std::nullopt;
+      }
+      throw Error(Code::state_key_missing,
+                  fmt::format("the input contains a secret, and {}, which is executing run {}, "
+                              "reports: {}",
+                              driver(), said_.run, error.message),
+                  fmt::format("stop that process, then repeat this command, and resume the run "
+                              "with the same {}",
+                              kStateKeyVariable));
+    }
+  }
+
+  Json plain_message() const {
+    const std::optional<Instruction> plain = without_secrets();
+    if (!plain) {
+      require_state_key(shared_, "input that contains a secret");
+    }
+    return message_with_typed(plain.value(), StateKeys());
+  }
+
+  /// Returns the instruction with the secrets in its reason masked; nullopt if its answers or its
+  /// result contain one. Invalid input is rejected here, since it may be a misplaced secret.
+  std::optional<Instruction> without_secrets() const {
+    OperatorSecrets secrets(with_.store, said_.run, with_.run_folder);
+    const RunState state = read_run_state(with_.store, said_.run);
+    const SteeringResult steered = steer(state, said_, with_.clock.now(), false, secrets.vault());
+    const Json values = Json::array({said_.answers, said_.result});
+    if (!steered.secrets.empty() || recordable_typed(secrets.vault(), values) != values) {
+      return std::nullopt;
+    }
+    Instruction plain = said_;
+    plain.reason = secrets.vault().conceal(said_.reason);
+    return plain;
+  }
+
+  Json message_beside_file() {
+    Instruction message = said_;
+    hand_over_typed(message, with_.run_folder);
+    typed_file_ = with_.run_folder / "answers" / message.typed_file;
+    return message.to_json();
+  }
+
   /// Returns nothing if somebody drives the run.
   std::unique_ptr<RunLock> try_lock() const {
     if (with_.store.driver_of(said_.run).pid != 0) {
@@ -70,39 +151,20 @@ class Sender {
     }
   }
 
-  std::string driver() const { return process_text(with_.store.driver_of(said_.run).pid); }
+  std::string driver() const {
+    const Driver found = with_.store.driver_of(said_.run);
+    return found.host.empty() ? process_text(found.pid) : "a process on " + found.host;
+  }
 
   /// REQUIRES: the lock.
   std::string carry_out() const {
     const RunState state = read_run_state(with_.store, said_.run);
-    Redactor redactor;
-    SecretVault vault(said_.run, redactor);
-    add_kept_secrets(vault, with_.run_folder);
-    const SteeringResult steered = steer(state, said_, with_.clock.now(), false, vault);
-    keep_secrets(steered);
+    OperatorSecrets secrets(with_.store, said_.run, with_.run_folder);
+    secrets.load();
+    SteeringResult steered = steer(state, said_, with_.clock.now(), false, secrets.vault());
+    secrets.keep(steered);
     append_directly(with_.store, said_.run, with_.clock, steered.events);
     return steered.sentence;
-  }
-
-  void keep_secrets(const SteeringResult& steered) const {
-    if (steered.secrets.empty()) {
-      return;
-    }
-    const std::string file = with_.run_folder / "secrets.json";
-    std::map<std::string, std::string> kept = read_secret_file(file);
-    for (const auto& [name, value] : steered.secrets) {
-      kept[name] = value;
-    }
-    write_secret_file(file, kept);
-  }
-
-  void send() {
-    said_.reply_to = new_uuid();
-    Instruction message = said_;
-    hand_over_typed(message, with_.run_folder);
-    typed_file_ = with_.run_folder / "answers" / message.typed_file;
-    message_ = dump_json(message.to_json());
-    with_.store.put_message(said_.run, message_);
   }
 
   std::optional<std::string> take_reply() const {
@@ -112,6 +174,7 @@ class Sender {
 
   /// The driver is gone. REQUIRES: the lock.
   InstructionResult take_over() {
+    has_taken_over_ = true;
     if (std::optional<std::string> sentence = take_reply()) {
       return {std::move(*sentence), false};
     }
@@ -136,7 +199,7 @@ class Sender {
       return std::nullopt;
     }
     const Question& question = found->second;
-    const bool ours = question.answer->actor == said_.actor && question.answered_time >= given_;
+    const bool ours = question.answer->actor == said_.actor && question.answered > head_;
     return ours ? std::optional(fmt::format("{} is {}.", said_.step, question.answer->verdict))
                 : std::nullopt;
   }
@@ -149,8 +212,10 @@ class Sender {
   }
 
   const InstructionContext& with_;
+  const SharedStore* shared_;
   Instruction said_;
-  const Timestamp given_;
+  Sequence head_ = 0;  ///< of the run, before the message was sent
+  bool has_taken_over_ = false;
   std::string message_;
   fs::path typed_file_;
 };

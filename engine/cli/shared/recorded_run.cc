@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 #include <variant>
 
@@ -17,6 +18,7 @@
 #include "engine/recipe/header_reader.h"
 #include "engine/session/inputs.h"
 #include "engine/session/session_record.h"
+#include "engine/store/shared_store.h"
 #include "engine/view/ending.h"
 
 namespace runbook {
@@ -40,9 +42,17 @@ std::string result_events(Store& store, const std::string& run) {
   return outputs + end;
 }
 
+/// The secret parts of URL parameters are kept with the run, and are named "PARAMETER.PART".
+bool has_url_secrets(const RunState& state) {
+  return std::ranges::any_of(secret_fingerprints(state), [&state](const auto& secret) {
+    return state.created.secrets.contains(secret.first) &&
+           !state.created.parameters.contains(secret.first);
+  });
+}
+
 }  // namespace
 
-std::optional<Error> refusal_of_resume(Context& context, const Project& project,
+std::optional<Error> refusal_of_resume(Context& context, const Project& project, Store& store,
                                        const RunState& state, const RunOptions& resumed) {
   if (undo_has_begun(state) && !state.cancel) {
     return Error(Code::undo_begun,
@@ -52,6 +62,9 @@ std::optional<Error> refusal_of_resume(Context& context, const Project& project,
   Header header =
       read_recipe_file(resumed.root, resumed.recipe, context.modules).header.value_or(Header());
   allow_changes(header, state, resumed);
+  if (store.shared() != nullptr && has_url_secrets(state)) {
+    store.shared()->fetch_files(resumed.run);
+  }
   Redactor redactor;
   SecretVault vault(resumed.run, redactor);
   add_kept_secrets(vault, run_folder(project, resumed.run));

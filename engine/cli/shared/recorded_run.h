@@ -13,7 +13,7 @@ namespace runbook {
 
 /// Returns why a resume would be refused: other parameters were typed than the run began with, a
 /// secret has another value, or the run is being undone. Returns nullopt if it would not.
-std::optional<Error> refusal_of_resume(Context& context, const Project& project,
+std::optional<Error> refusal_of_resume(Context& context, const Project& project, Store& store,
                                        const RunState& state, const RunOptions& resumed);
 
 /// Prints the outputs of a successful run on stdout again, as its last session did.

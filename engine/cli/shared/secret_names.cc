@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "engine/base/secrets/secret.h"
+#include "engine/lua/calls/kept_fingerprints.h"
 #include "engine/operator/typed_secrets.h"
 
 namespace runbook {
@@ -16,6 +17,9 @@ void show_secret_names(Context& context, const Project& project, const std::stri
     vault.declare(SecretVault::declared_name(name));
   }
   for (const auto& [name, value] : read_secret_file(run_folder(project, run) / "secrets.json")) {
+    vault.declare(name);
+  }
+  for (const auto& [name, print] : lua::kept_fingerprints(state)) {
     vault.declare(name);
   }
   context.out.redact_with(redactor);

@@ -123,6 +123,7 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   CallSpec spec;
   spec.is_handled = caller.handles_error;
   spec.effect = function.effect_of != nullptr ? function.effect_of(options) : function.effect;
+  secrets_.require_key(scope, primitive.name, options, spec.effect);
   const std::string name = spec.effect == Effect::once ? options.value("as", "") : "";
   const Json known = name.empty() ? Json() : options.value("intent", Json::object());
   options.erase("as");

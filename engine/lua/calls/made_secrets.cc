@@ -9,10 +9,12 @@
 
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/secrets/secret_name.h"
+#include "engine/lua/calls/kept_fingerprints.h"
 #include "engine/lua/calls/kept_secrets.h"
 #include "engine/lua/calls/live_call.h"
 #include "engine/lua/calls/secret_fields.h"
 #include "engine/lua/calls/secret_numbers.h"
+#include "engine/store/shared_store.h"
 
 namespace runbook::lua {
 
@@ -22,10 +24,14 @@ MadeSecrets::MadeSecrets(Session& session, SourceIndex& sources, std::string fil
   for (const auto& [name, value] : file_.values()) {
     vault.add_made(name, value);
   }
-  vault.keep_found = [this, &vault](const std::string& name, const std::string& found) {
-    const std::string made = vault.add_made(name, found);
-    keep(made, found);
-    return vault.placeholder(made);
+  if (session_.journal.shared_store() != nullptr) {  // after a crash, or a move from SQLite
+    unlisted_ = file_.values();
+    for (const auto& listed : kept_fingerprints(session_.state())) {
+      unlisted_.erase(listed.first);
+    }
+  }
+  vault.keep_found = [this](const std::string& name, const std::string& found) {
+    return keep_form(name, found);
   };
 }
 
@@ -33,9 +39,60 @@ MadeSecrets::~MadeSecrets() {
   session_.vault.keep_found = nullptr;
 }
 
-void MadeSecrets::keep(const std::string& name, const std::string& value) {
+void MadeSecrets::require_key(const Scope& scope, const std::string& primitive, const Json& options,
+                              Effect effect) const {
+  const bool is_replayed = session_.settings.replay_only && scope.mode == Mode::act;
+  if (is_replayed || !options.contains("keep")) {
+    return;
+  }
+  Json keep = options.at("keep");
+  if (effect == Effect::read) {
+    take_field_rules(keep);
+  }
+  if (!keep.is_null()) {
+    require_state_key(session_.journal.shared_store(),
+                      fmt::format("a secret that {} keeps", primitive));
+  }
+}
+
+void MadeSecrets::set(const std::string& name, const std::string& value) {
+  if (const SharedStore* shared = session_.journal.shared_store()) {
+    require_state_key(shared, "a kept secret");
+    if (!file_.values().contains(name)) {
+      unlisted_[name] = value;
+    }
+  }
   file_.set(name, value);
+}
+
+void MadeSecrets::save() {
   file_.save();
+  if (!unlisted_.empty() && session_.state().last > 0) {
+    session_.journal.append(kept_fingerprints_event(session_.vault, std::exchange(unlisted_, {})));
+  }
+}
+
+// No call can announce that its output will contain an encoded secret, and the result of a call
+// that has taken effect must be recorded. So without a key the text lasts only for this session.
+// The fingerprint in its name keeps a later session from giving that name to another text.
+std::string MadeSecrets::keep_form(const std::string& name, const std::string& found) {
+  SecretVault& vault = session_.vault;
+  const SharedStore* shared = session_.journal.shared_store();
+  if (shared != nullptr && shared->keys().empty()) {
+    const std::string print = vault.fingerprint(found);
+    const std::string unique =
+        fmt::format("{} (not kept, {})", name, print.substr(print.size() - 8));
+    return vault.placeholder(vault.add_made(unique, found));
+  }
+  const std::string made = vault.add_made(name, found);
+  set(made, found);
+  file_.save();  // the caller may be in the middle of recording an event
+  return vault.placeholder(made);
+}
+
+void MadeSecrets::keep(const std::string& name, const std::string& value) {
+  set(name, value);
+  save();
 }
 
 void MadeSecrets::keep_produced(const Json& options, Json& result) {
@@ -51,6 +108,7 @@ void MadeSecrets::keep_produced(const Json& options, Json& result) {
     hide_fields(rules, result, [this](const std::string& name, const std::string& value) {
       return placeholder_for(name, value);
     });
+    save();
     return;
   }
   if (wanted->is_array()) {
@@ -63,12 +121,12 @@ void MadeSecrets::keep_produced(const Json& options, Json& result) {
       vault.declare(secret.name);  // by a step that is finished: its name is not free
     }
     refuse_short_secret(secret.name, secret.value);
-    file_.set(vault.add_made(secret.name, secret.value), secret.value);
+    set(vault.add_made(secret.name, secret.value), secret.value);
   }
   if (wanted->is_string() && result.is_object() && result.contains("value")) {
     classify_fields(scalar_fields(vault, result["value"], ""), options);  // decoded from the secret
   }
-  file_.save();
+  save();
 }
 
 void MadeSecrets::keep_and_log(LiveCall& call, Json& result) {
@@ -98,7 +156,10 @@ std::string MadeSecrets::placeholder_for(const std::string& name, const std::str
   if (session_.state().values.contains(value_key("", "secret", "=" + name))) {
     vault.declare(name);  // by a finished step, so the name is taken
   }
-  return vault.keep_found(name, value);
+  const std::string made = vault.add_made(name, value);
+  set(made, value);
+  file_.save();
+  return vault.placeholder(made);
 }
 
 void MadeSecrets::hide_parts(const Json& pointers, const Json& options, Json& result) {
@@ -113,7 +174,7 @@ void MadeSecrets::hide_parts(const Json& pointers, const Json& options, Json& re
     }
   }
   classify_fields(fields, options);
-  file_.save();
+  save();
   for (const char* undecoded : {"stdout", "body", "base64"}) {
     if (has_value && result.contains(undecoded)) {
       result[undecoded] = "";
@@ -148,7 +209,8 @@ void MadeSecrets::hide_field(const ScalarField& field) {
   const std::string name =
       std::string(value.is_number() ? kNumberPrefix : kDerivedPrefix) + field.id;
   if (!vault.value(name)) {
-    file_.set(vault.add_made(name, field.text), field.text);
+    require_state_key(session_.journal.shared_store(), "a kept secret");  // before the vault has it
+    set(vault.add_made(name, field.text), field.text);
     if (field.text.size() < kShortestSecret && field_suggests_secret(field.name)) {
       session_.notice(fmt::format(
           "the secret field \"{}\" has fewer than {} characters, so it cannot be masked if a "
@@ -166,7 +228,7 @@ Json MadeSecrets::derive(Json result) {
       hide_field(field);
     }
   }
-  file_.save();
+  save();
   return result;
 }
 

@@ -3,11 +3,14 @@
 // other secrets, what is found in a text. The run's secret file has their values, so that a resume
 // has them, too.
 
+#include <map>
 #include <string>
 #include <vector>
 
 #include "engine/base/secrets/secret_file.h"
 #include "engine/lua/calls/plain_fields.h"
+#include "engine/step/effect.h"
+#include "engine/step/scope.h"
 #include "engine/step/session.h"
 
 namespace runbook::lua {
@@ -24,8 +27,13 @@ class MadeSecrets {
   MadeSecrets(const MadeSecrets&) = delete;
   MadeSecrets& operator=(const MadeSecrets&) = delete;
 
+  /// Throws Error(state_key_missing) if a call is about to keep secrets in a shared store without a
+  /// key. Field rules often match nothing, so a read with only those fails when one matches.
+  void require_key(const Scope& scope, const std::string& primitive, const Json& options,
+                   Effect effect) const;
   /// Keeps a value, in place of one that the name had; if there is a file, it is on the disk when
-  /// this returns. The caller gives it to the vault. Fails as write_secret_file() does.
+  /// this returns. The caller gives it to the vault. Fails as write_secret_file() does, and throws
+  /// Error(state_key_missing) in a shared store without a key.
   void keep(const std::string& name, const std::string& value);
   /// Makes secrets of what the option `keep` of a call, if it has one, names in the call's result:
   /// by names, as kept_secrets() says, or by a list of JSON pointers. The texts that a list finds
@@ -44,6 +52,12 @@ class MadeSecrets {
   Json derive(Json result);
 
  private:
+  /// Sets a value, which save() makes durable. Throws Error(state_key_missing).
+  void set(const std::string& name, const std::string& value);
+  /// Writes the file and, in a shared store, the fingerprints (kept_fingerprints.h).
+  void save();
+  /// Implements SecretVault::keep_found.
+  std::string keep_form(const std::string& name, const std::string& found);
   /// Keeps a value that a field rule has found (secret_fields.h), and returns its placeholder.
   std::string placeholder_for(const std::string& name, const std::string& value);
   /// Hides the secret fields in these parts of the result's value, and drops the undecoded output.
@@ -55,6 +69,7 @@ class MadeSecrets {
   Session& session_;
   SourceIndex& sources_;
   SecretFile file_;
+  std::map<std::string, std::string> unlisted_;  ///< in a shared store: not in the journal's list
 };
 
 }  // namespace runbook::lua

@@ -38,10 +38,12 @@ void refuse_options_of_bodies(const StepSpec& spec, const Json& options) {
 }
 
 std::vector<std::string> read_by(const StepSpec& spec, const Json& by) {
-  const std::string problem = "option \"by\" must be a user name, \"@group\", or a list of them";
+  const std::string problem =
+      "option \"by\" must be a user name, \"@group\", \"role:NAME\", or a list of them";
   std::vector<std::string> names;
   for (const Json& name : by.is_array() ? by : Json::array({by})) {
-    if (!name.is_string() || name.get_ref<const std::string&>().empty() || name == "@") {
+    if (!name.is_string() || name.get_ref<const std::string&>().empty() || name == "@" ||
+        name == "role:") {
       refuse_question(spec, problem);
     }
     names.push_back(name.get<std::string>());

@@ -1,0 +1,41 @@
+#include "engine/operator/permitted_actors.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/base/error.h"
+
+namespace runbook {
+
+void check_actor(const Instruction& said, std::string_view step,
+                 const std::vector<std::string>& by) {
+  const std::string user = said.actor.substr(0, said.actor.rfind('@'));
+  const auto is_role = [](const std::string& name) { return name.starts_with(kRolePrefix); };
+  const auto is_meant = [&](const std::string& name) {
+    if (is_role(name)) {
+      return std::ranges::count(said.roles, name.substr(kRolePrefix.size())) > 0;
+    }
+    return name.starts_with('@') ? std::ranges::count(said.groups, name.substr(1)) > 0
+                                 : name == user;
+  };
+  if (by.empty() || std::ranges::any_of(by, is_meant)) {
+    return;
+  }
+  const std::string message =
+      fmt::format("{} can only be answered by {}, not by {}", step, fmt::join(by, ", "), user);
+  if (std::ranges::none_of(by, is_role)) {
+    throw Error(Code::may_not_answer, message);
+  }
+  if (said.roles.empty()) {
+    throw Error(Code::may_not_answer, message + ": a local store has no database roles",
+                fmt::format("add a user or \"@group\" to the option by and run: runbook resume {}\n"
+                            "or move the project to PostgreSQL: runbook store move --to URL",
+                            said.run));
+  }
+  throw Error(Code::may_not_answer, fmt::format("{} (role {})", message, said.roles.front()),
+              "ask someone who is named in the message, or connect as a member of that role: "
+              "set PGUSER");
+}
+
+}  // namespace runbook
