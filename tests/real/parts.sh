@@ -32,7 +32,7 @@ helm_releases | 30 | 30 | kubernetes | modules/devspace modules/helm modules/kub
 threads | 200 | 200 | clang | tests/engine/journal
 crib_kills | 180 | 45 | | recipes/crib modules/eth modules/chainlink tests/recipes/crib
 crib_provisioning_kills | 240 | 60 | | recipes/crib modules/eth modules/chainlink tests/recipes/crib
-benchmarks | 320 | 320 | peers | tests/bench modules/eth modules/ssh
+benchmarks | 420 | 420 | peers | tests/bench modules/eth modules/ssh
 sanitizers | 700 | 420 | clang | stdlib tests
 fuzzing | 700 | 200 | clang | modules/eth tests/fuzz
 docker | 200 | 200 | containers | modules/docker modules/compose tests/modules/docker tests/real/docker_daemon.sh
@@ -48,6 +48,10 @@ consul | 40 | 40 | consul | modules/consul tests/modules/consul tests/real/consu
 bitte_bootstrap | 600 | 300 | clusters | recipes/bitte modules/nix modules/sops modules/vault modules/terraform modules/ssh tests/fakes/bitte tests/recipes/bitte tests/fakes/aws tests/fakes/hashicorp_cloud tests/fakes/stand_in.mjs tests/fakes/started.mjs
 packages | 240 | 240 | packages | engine/packages examples/demo tests/real/packages.sh
 aws_stand_in | 240 | 120 | accounts | modules/aws tests/fakes/aws tests/fakes/stand_in.mjs tests/fakes/started.mjs
+postgres | 300 | 300 | postgres | tests/engine/store tests/support
+postgres_matrix | 1800 | 240 | postgres | tests/crash tests/support examples
+postgres_hosts | 120 | 120 | shared_state | tests/engine/store tests/support recipes/crib modules/terraform
+postgres_campaign | 600 | 120 | postgres | tests/engine/store tests/support modules/eth
 END
 }
 
@@ -123,6 +127,16 @@ prove_campaign() {
 }
 prove_browser() { node --test tests/engine/report/report_test.mjs; }
 prove_prune_kills() { node --test tests/engine/store/prune_kill_test.mjs; }
+prove_postgres() {
+  set --
+  for file in tests/engine/store/postgres/*_test.mjs; do
+    case $file in */hosts_test.mjs | */campaign_test.mjs) ;; *) set -- "$@" "$file" ;; esac
+  done
+  node --test "$@"
+}
+prove_postgres_matrix() { node tests/crash/postgres_test.mjs; }
+prove_postgres_hosts() { node --test tests/engine/store/postgres/hosts_test.mjs; }
+prove_postgres_campaign() { node --test tests/engine/store/postgres/campaign_test.mjs; }
 prove_everyday_kills() {
   build/runbook test --crash --cuts all examples/2[6-9]_*_test.lua examples/30_nightly_test.lua &&
     build/runbook test --plan tests/recipes/children/*_test.lua

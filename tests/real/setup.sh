@@ -351,11 +351,12 @@ members_of() {
     hosts) echo compose docker hardhat nginx ssh ;;
     infrastructure) echo terraform terraform15 tofu provider terraform012 terraform012_providers ;;
     kubernetes) echo control_plane kwok ;;
-    peers) echo hardhat pyinfra ssh ;;
+    peers) echo hardhat postgres pyinfra ssh ;;
     linters) echo clang lua_language_server ;;
     packages) echo debian docker ;;
     releases) echo control_plane kwok helm helm3 ;;
     secrets) echo age sops ;;
+    shared_state) echo postgres terraform ;;
     tokens) echo aws aws1 vault ;;
     *) echo "$1" ;;
   esac

@@ -27,9 +27,13 @@
 //   stop(mode), start(), restart(mode)     mode: 'fast' (default) or 'immediate', which is like a crash
 //   pgbouncer()                     the same Database, reached through PgBouncer in transaction mode with round robin
 //   proxy({ listen })               the same Database, reached through a proxy, with `faults`: see postgres_proxy.mjs
+//   runTests(program, args, env)    runs a C++ test program on this database (tests/engine/store/test_database.h).
+//                                   `program` is relative to the build's tests/. Rejects if a test fails
 //   server                          `directory`, `pid`, and `log`, the server's output
 // sql() and dump() always connect directly.
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { Project, runbook } from '../conformance/project.mjs';
@@ -59,6 +63,18 @@ class Database {
   async dump() {
     const text = await this.server.client('pg_dump', [this.server.url('postgres', this.name)]);
     return text.replace(/\\+x((?:[0-9a-f]{2})+)/g, (_, hex) => Buffer.from(hex, 'hex').toString());
+  }
+
+  async runTests(program, args, env = {}) {
+    const variables = {
+      RUNBOOK_TEST_POSTGRES: this.url(),
+      RUNBOOK_TEST_POSTGRES_OWNER: this.server.url('postgres', this.name),
+      RUNBOOK_STATE_KEY: STATE_KEY,
+    };
+    const argv = ['--pdeathsig', 'KILL', join(dirname(runbook), 'tests', program), ...args];
+    const child = spawn('setpriv', argv, { env: { ...process.env, ...variables, ...env }, stdio: ['ignore', 2, 2] });
+    const [code, signal] = await once(child, 'exit');
+    if (code !== 0) throw new Error(`${program} ended with ${signal ?? code}`);
   }
 
   async addRole(name) {

@@ -1,0 +1,89 @@
+#include "tests/engine/store/test_database.h"
+
+#include <cstdlib>
+#include <filesystem>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include "engine/base/id.h"
+#include "engine/store/postgres/connection.h"
+#include "engine/store/postgres/values.h"
+#include "engine/store/shared_store.h"
+#include "engine/store/store.h"
+
+namespace runbook {
+namespace {
+
+constexpr const char* kMemberVariable = "RUNBOOK_TEST_POSTGRES";
+
+std::string url_from(const char* variable) {
+  const char* url = std::getenv(variable);
+  if (url == nullptr) {
+    throw std::runtime_error(std::string(variable) +
+                             " is not set; run this test with: sh tests/real/run.sh postgres");
+  }
+  return url;
+}
+
+postgres::Connection& owner_connection() {
+  static postgres::Connection connection(url_from("RUNBOOK_TEST_POSTGRES_OWNER"));
+  return connection;
+}
+
+const std::vector<std::string>& data_tables() {
+  static const std::vector<std::string> kTables = [] {
+    postgres::Result tables = owner_connection().query(
+        "SELECT array_agg('runbook.' || tablename) FROM pg_tables"
+        " WHERE schemaname = 'runbook' AND tablename <> 'version'");
+    tables.next();
+    return tables.texts(0);
+  }();
+  return kTables;
+}
+
+}  // namespace
+
+bool TestDatabase::is_available() {
+  return std::getenv(kMemberVariable) != nullptr;
+}
+
+TestDatabase::TestDatabase()
+    : settings{.url = url_from(kMemberVariable), .project = "test-" + new_uuid()} {
+  std::string script;
+  for (const std::string& table : data_tables()) {
+    script += "DELETE FROM " + table + ";";
+  }
+  execute(script);
+}
+
+std::unique_ptr<Store> TestDatabase::open(const std::filesystem::path& state_folder) const {
+  return open_shared_store(settings, state_folder, OpenMode::create);
+}
+
+void TestDatabase::execute(const std::string& sql) {
+  owner_connection().execute_script(sql);
+}
+
+std::string TestDatabase::value(const std::string& query) {
+  postgres::Result result = owner_connection().query(("SELECT (" + query + ")::text").c_str());
+  result.next();
+  return result.text(0);
+}
+
+std::string TestDatabase::contents() {
+  execute("SET bytea_output = 'escape'");
+  std::string text;
+  for (const std::string& table : data_tables()) {
+    text += table + ": ";
+    text += value("SELECT string_agg(t::text, ' ' ORDER BY t::text) FROM " + table + " t") + "\n";
+  }
+  return text;
+}
+
+void TestDatabase::expire_leases() {
+  execute("UPDATE runbook.run_lease SET expires = clock_timestamp(), stop_by = clock_timestamp()");
+}
+
+}  // namespace runbook
