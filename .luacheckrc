@@ -34,5 +34,6 @@ files['recipes'] = { std = 'recipe' }
 files['tests/crash/recipes'] = { std = 'recipe' }
 files['tests/recipes'] = { std = 'recipe' }
 files['tests/engine/stdlib'] = { std = 'recipe' }
+files['tests/engine/store/postgres'] = { std = 'recipe' }
 files['tests/bench/chains'] = { std = 'recipe' }
 files['tests/bench/ssh'] = { std = 'recipe' }
