@@ -36,7 +36,8 @@ class StateKeys {
   /// Returns a hash that does not help to guess `content` without the key. REQUIRES: !empty().
   std::string digest(std::string_view content) const;
 
-  /// Throws the Error(state_key_missing) for data that decrypt() could not read. `subject` names it.
+  /// Throws the Error(state_key_missing) for data that decrypt() could not read. `subject` names
+  /// it.
   [[noreturn]] void reject(std::string_view encrypted, std::string_view subject) const;
 
  private:

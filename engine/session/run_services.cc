@@ -8,6 +8,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/working_directories.h"
 #include "engine/session/store_secrets.h"
 
 namespace runbook {
@@ -147,12 +148,19 @@ std::vector<std::string> living_services(EngineParts& parts) {
 }
 
 // Without a restart rule a person decides: what it held is lost, and other steps may rest on it.
-[[noreturn]] void refuse_to_go_on(const std::string& name, const std::string& step,
-                                  const ServiceStatus& status) {
+[[noreturn]] void refuse_to_go_on(const RunState& state, const std::string& name,
+                                  const std::string& step, const ServiceStatus& status) {
   Error gone(Code::service_gone,
              fmt::format("the service \"{}\" has not been running since {}", name,
                          format_timestamp(status.since)),
              "rerun the step that started the service");
+  if (status.since == 0 && was_elsewhere(state, state.find_step(step)->started)) {
+    gone.message = fmt::format(
+        "the service \"{}\" was started in another working directory ({}), and may still be "
+        "running there",
+        name, directory_text(state, state.find_step(step)->started));
+    gone.hint = "resume the run there, or rerun the step to start the service here";
+  }
   gone.path = step;
   throw SessionStop(RunPhase::interrupted, std::move(gone));
 }
@@ -202,10 +210,12 @@ Task<void> find_services_again(EngineParts& parts) {
     if (step.empty()) {
       continue;
     }
+    const Json here =
+        parts.session.locations.present_form(recorded);  // a service's paths are local
     const ServiceSpec spec =
-        from_record(name, parts.vault.reveal(parts.vault.from_references(recorded)));
+        from_record(name, parts.vault.reveal(parts.vault.from_references(here)));
     if (spec.restart == "never") {
-      refuse_to_go_on(name, step, status);
+      refuse_to_go_on(parts.journal.state(), name, step, status);
     }
     if (spec.port != 0 && !is_free_port(spec.port)) {
       refuse_other_port(parts, name, spec.port);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <csignal>
 
+#include "engine/store/lock_holder.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {
@@ -47,17 +48,19 @@ std::string what_a_stop_does(StopLevel level, const Processes& processes) {
   }
 }
 
-/// During an outage of a shared store, the end of the session cannot be recorded.
-void stop_without_database(StopLevel level, const EngineParts& parts, RunReporter& reporter) {
+/// During an outage of a shared store, the session can record neither results nor its end. It keeps
+/// trying, because a result that is lost becomes an unknown outcome.
+Task<void> stop_without_database(EngineParts& parts, StopLevel level) {
   const SharedStore* store = parts.journal.shared_store();
-  if (store == nullptr || store->is_lease_valid(parts.run_id)) {
-    return;
+  while (store->is_lease_valid(parts.run_id)) {
+    co_await parts.loop.sleep(std::chrono::milliseconds(100), Cancel::root());
   }
   if (level == StopLevel::kill) {
     store->lease_of(parts.run_id)->revoke();
-  } else {
-    reporter.notice(
-        "waiting for the database, to record the stop; the third Ctrl-C exits without that");
+  } else {  // a notice would wait for the journal
+    say_on_stderr(fmt::format(
+        "Waiting for the database, to record the stop. To exit without that, press Ctrl-C {}.",
+        level == StopLevel::interrupt ? "two more times" : "again"));
   }
 }
 
@@ -76,7 +79,9 @@ Stops::Stops(EngineParts& parts, RunReporter& reporter,
         signal_ = signal_ == 0 ? signal : signal_;
         root->request(CancelReason::stop, level);
         reporter.notice(what_a_stop_does(level, parts.processes));
-        stop_without_database(level, parts, reporter);
+        if (parts.journal.shared_store() != nullptr) {
+          parts.loop.spawn(stop_without_database(parts, level));
+        }
       }) {
   if (timeout) {
     parts.loop.spawn(stop_after(parts.loop, *timeout, parts.session.root.cancel, timed_out_));

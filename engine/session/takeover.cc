@@ -10,6 +10,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
+#include "engine/io/process/process_table.h"
 #include "engine/journal/lost_work.h"
 #include "engine/store/shared_store.h"
 
@@ -18,15 +19,22 @@ namespace {
 
 constexpr std::chrono::milliseconds kLostSessionPoll{500};
 
-/// Forgets the lost sessions that cannot act any more, and returns the others.
+/// A command outlives its deadline if its reaper has been killed together with the engine.
+bool has_command_on_this_host(const std::string& run) {
+  return std::ranges::any_of(list_processes(), [&run](const ProcessEntry& process) {
+    return process.is_alive() && environment_of(process.pid, "RUNBOOK_RUN_ID") == run;
+  });
+}
+
+/// Forgets the lost sessions that cannot act any more, and returns the others. The commands of this
+/// directory have already been waited for.
 std::vector<LostSession> remaining_sessions(Store& store, const std::string& run,
                                             const RunOptions& options) {
   std::vector<LostSession> remaining;
   for (LostSession& lost : store.shared()->lost_sessions(run)) {
-    // The commands of this directory have been waited for. This host is awake, so its reaper works.
-    const bool is_over =
-        lost.place == LostSession::Place::this_directory || options.host_gone ||
-        (lost.place == LostSession::Place::this_host && lost.remaining.count() == 0);
+    const bool is_over = options.host_gone || lost.place == LostSession::Place::this_directory ||
+                         (lost.place == LostSession::Place::this_host &&
+                          lost.remaining.count() == 0 && !has_command_on_this_host(run));
     if (is_over || steps_under_way(store, run, lost).empty()) {
       store.shared()->forget_lost_session(run, lost.token);
     } else {

@@ -29,9 +29,9 @@ bool is_unproven(const Session& session, const CallState& call, const Outcome& o
 
 std::string silent_host_text(const Session& session, const CallState& call) {
   return fmt::format(
-      "the call has not taken effect so far, but {0} lost its lease without ending it, and a "
-      "suspended machine can still complete it. Resume the run on {0}, or, once you know that the "
-      "call cannot continue there, run: {1}",
+      "the session on {0} lost its lease without ending the call, which can still take effect if "
+      "that machine or process is only suspended. Once no process of that session is left, resume "
+      "the run on {0}, or run: {1}",
       lost_session_of(session, call)->host,
       command_text("resume", {session.journal.run()}, "--host-gone"));
 }
@@ -39,18 +39,20 @@ std::string silent_host_text(const Session& session, const CallState& call) {
 }  // namespace
 
 Outcome unless_unproven(const Session& session, const CallState& call, Outcome outcome) {
-  if (!is_unproven(session, call, outcome)) {
-    return outcome;
+  if (is_unproven(session, call, outcome)) {
+    outcome = Outcome::cannot_tell(
+        lacks_local_evidence(session, call, outcome)
+            ? fmt::format(
+                  "the call began in another working directory ({}), and its probe relies on local "
+                  "files or processes. Resume the run there, or check there whether it took effect",
+                  directory_text(session.state(), call.begun))
+            : "the call has not taken effect so far");
+    outcome.is_over = true;  // probing again here cannot tell more: the operator's decision counts
   }
-  Outcome unknown = Outcome::cannot_tell(
-      lacks_local_evidence(session, call, outcome)
-          ? fmt::format(
-                "the call began in another working directory ({}), and its probe relies on local "
-                "files or processes. Resume the run there, or check there whether it took effect",
-                directory_text(session.state(), call.begun))
-          : silent_host_text(session, call));
-  unknown.is_over = true;  // probing again here cannot tell more, so the operator's decision counts
-  return unknown;
+  if (outcome.kind == Outcome::Kind::cannot_tell && lost_session_of(session, call) != nullptr) {
+    outcome.text += (outcome.text.empty() ? "" : "; ") + silent_host_text(session, call);
+  }
+  return outcome;
 }
 
 const CallState* first_unproven(const Session& session, std::string_view step,
@@ -66,7 +68,8 @@ const CallState* first_unproven(const Session& session, std::string_view step,
 std::string ignored_probe_text(const Session& session, const CallState& call,
                                const Outcome& outcome) {
   if (!lacks_local_evidence(session, call, outcome)) {
-    return fmt::format("{}: {}", call.step, silent_host_text(session, call));
+    return fmt::format("{}: its probe reports \"not done\", but {}", call.step,
+                       silent_host_text(session, call));
   }
   return fmt::format(
       "{}: its probe reports \"not done\", but the step was interrupted in another working "

@@ -14,7 +14,7 @@ namespace runbook {
 /// Returns "cannot tell", naming the other working directory, if the outcome is unproven: "not
 /// done", from local evidence, for a call that began elsewhere. Otherwise returns the outcome.
 /// An outcome that specifies no evidence counts as local. For a call of one of
-/// Session::lost_sessions, remote evidence is unproven, too.
+/// Session::lost_sessions, remote evidence is unproven, too, and any "cannot tell" names the host.
 Outcome unless_unproven(const Session& session, const CallState& call, Outcome outcome);
 
 /// Returns the first open call of the step for which the outcome of the step's probe is unproven;

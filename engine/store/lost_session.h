@@ -1,4 +1,5 @@
 #pragma once
+// The record of a session that did not release its lease in a shared store.
 
 #include <chrono>
 #include <cstdint>
@@ -10,7 +11,7 @@ namespace runbook {
 
 /// A lease of a shared store that was never released. Its owner may have left commands running.
 struct LostSession {
-  /// Where the owner ran, relative to this process.
+  /// Where the owner ran. With this_host and this_directory, its engine is known to be dead.
   enum class Place { other_host, this_host, this_directory };
 
   std::uint64_t token = 0;

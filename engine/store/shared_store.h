@@ -54,9 +54,11 @@ class SharedStore {
   /// Error(state_key_missing) if a file cannot be decrypted.
   virtual std::vector<std::string> fetch_files(const std::string& run) = 0;
 
-  /// Returns false if this process has taken the run's lock and cannot be sure that it still has it.
+  /// Returns false if this process has taken the run's lock and cannot be sure that it still has
+  /// it.
   virtual bool is_lease_valid(const std::string& run) const = 0;
-  /// Waits until is_lease_valid(). Throws Error(lease_lost) if the lease cannot be renewed any more.
+  /// Waits until is_lease_valid(). Throws Error(lease_lost) if the lease cannot be renewed any
+  /// more.
   virtual void wait_for_lease(const std::string& run) = 0;
   /// Returns the state of the run's lease, for its reaper; null if this process has no lock.
   virtual std::shared_ptr<SharedLease> lease_of(const std::string& run) const = 0;

@@ -155,8 +155,8 @@ class RunLock {
 
 /// The process that has the lock of a run.
 struct Driver {
-  int pid = 0;       ///< as process_text() takes it; 0: nobody drives the run
-  std::string name;  ///< what it called itself when it took the lock
+  int pid = 0;         ///< as process_text() takes it; 0: nobody drives the run
+  std::string name;    ///< what it called itself when it took the lock
   std::string host{};  ///< set if `pid` is kRemoteProcess
 };
 

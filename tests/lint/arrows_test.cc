@@ -38,6 +38,7 @@ const std::map<std::string, Folders> kArrows = {
 const std::map<std::string, Folders> kInnerArrows = {
     {"engine/base/formats", {"engine/base"}},
     {"engine/base/secrets", {"engine/base/formats"}},
+    {"engine/store/postgres", {"engine/store"}},
     {"engine/io/terminal", {"engine/io"}},
     {"engine/io/process", {"engine/io/terminal"}},
     {"engine/io/http", {"engine/io"}},
@@ -61,6 +62,7 @@ const std::map<std::string, Folders> kLibraries = {
     {"<dtl/", {"engine/plan"}},
     {"<spdlog/", {"engine/base"}},
     {"<sqlite3", {"engine/store"}},
+    {"<libpq", {"engine/store/postgres"}},
     {"<curl/", {"engine/io/http"}},
     {"<boost/process", {"engine/io/process"}},
     {"<openssl/", {"engine/base", "modules/crypto", "modules/eth/keys"}},
@@ -132,7 +134,7 @@ bool may_module_include(const std::string& module, const std::string& included) 
                                      "modules/modules.h",        "modules/declaration.h",
                                      "modules/plain_option.h",   "modules/tool.h",
                                      "modules/passed_command.h", "modules/hcl.h",
-                                     "modules/interruption.h"};
+                                     "modules/interruption.h",   "engine/store/shared_store.h"};
   return kDeclaring.contains(included) || included.starts_with("engine/base/") ||
          included.starts_with("engine/io/") ||
          (included.starts_with("modules/") &&

@@ -103,7 +103,7 @@ int remove_key(Context& context, bool json) {
     refuse(Code::usage, "state accepts only one key", "to remove a key: runbook state remove KEY");
   }
   const Project project = existing_project(arguments);
-  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_write);
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_write);
   const StateEntry entry = newest_entry(*store, arguments.text("removed"));
   refuse_removed(entry);
   remove_state_key(*store, project, context.clock, entry.key);
@@ -124,7 +124,7 @@ int state(Context& context) {
     return remove_key(context, json);
   }
   const Project project = existing_project(arguments);
-  const std::unique_ptr<Store> store = open_store(project.state, OpenMode::read_only);
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_only);
   StateCheck check;
   if (!arguments.has("key")) {
     std::vector<StateEntry> entries = store->list_state("");

@@ -7,19 +7,21 @@
 
 #include <cerrno>
 #include <chrono>
+#include <cstdlib>
 #include <cstring>
 #include <ctime>
 #include <memory>
 #include <optional>
 #include <vector>
 
+#include "engine/base/clock.h"
 #include "engine/base/error.h"
 
 namespace runbook::postgres {
 namespace {
 
 /// A file can change again within this time without getting new timestamps.
-constexpr std::chrono::nanoseconds kTimestampGranularity = std::chrono::milliseconds(20);
+constexpr std::chrono::milliseconds kTimestampGranularity{20};
 
 /// Returns no names if the directory has just been removed, and nullopt if it cannot be read.
 std::optional<std::vector<std::string>> names_in(const std::filesystem::path& folder) {
@@ -51,10 +53,8 @@ std::int64_t nanoseconds_of(const timespec& time) {
 }
 
 FileStamp stamp_of(const struct stat& status) {
-  timespec now{};
-  clock_gettime(CLOCK_REALTIME, &now);
   const std::int64_t changed = nanoseconds_of(status.st_ctim);
-  if (std::abs(nanoseconds_of(now) - changed) < kTimestampGranularity.count()) {
+  if (std::abs(SystemClock().now() - changed / 1'000'000) < kTimestampGranularity.count()) {
     return {};
   }
   return {static_cast<std::int64_t>(status.st_ino), status.st_size, nanoseconds_of(status.st_mtim),

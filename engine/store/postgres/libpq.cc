@@ -32,9 +32,30 @@ Libpq open_libpq() {
     reject_library();
   }
   Libpq functions;
-#define RB_LIBPQ_FIND(name) find_function(library, #name, functions.name);
-  RB_LIBPQ_FUNCTIONS(RB_LIBPQ_FIND)
-#undef RB_LIBPQ_FIND
+  find_function(library, "PQconnectdbParams", functions.PQconnectdbParams);
+  find_function(library, "PQstatus", functions.PQstatus);
+  find_function(library, "PQerrorMessage", functions.PQerrorMessage);
+  find_function(library, "PQfinish", functions.PQfinish);
+  find_function(library, "PQsocket", functions.PQsocket);
+  find_function(library, "PQhost", functions.PQhost);
+  find_function(library, "PQlibVersion", functions.PQlibVersion);
+  find_function(library, "PQsslInUse", functions.PQsslInUse);
+  find_function(library, "PQsetnonblocking", functions.PQsetnonblocking);
+  find_function(library, "PQsetNoticeProcessor", functions.PQsetNoticeProcessor);
+  find_function(library, "PQsendQuery", functions.PQsendQuery);
+  find_function(library, "PQsendQueryParams", functions.PQsendQueryParams);
+  find_function(library, "PQflush", functions.PQflush);
+  find_function(library, "PQconsumeInput", functions.PQconsumeInput);
+  find_function(library, "PQisBusy", functions.PQisBusy);
+  find_function(library, "PQgetResult", functions.PQgetResult);
+  find_function(library, "PQresultStatus", functions.PQresultStatus);
+  find_function(library, "PQresultErrorField", functions.PQresultErrorField);
+  find_function(library, "PQresultErrorMessage", functions.PQresultErrorMessage);
+  find_function(library, "PQclear", functions.PQclear);
+  find_function(library, "PQntuples", functions.PQntuples);
+  find_function(library, "PQgetisnull", functions.PQgetisnull);
+  find_function(library, "PQgetvalue", functions.PQgetvalue);
+  find_function(library, "PQgetlength", functions.PQgetlength);
   return functions;
 }
 

@@ -6,19 +6,31 @@
 
 namespace runbook::postgres {
 
-#define RB_LIBPQ_FUNCTIONS(X)                                                                    \
-  X(PQconnectdbParams)                                                                           \
-  X(PQstatus) X(PQerrorMessage) X(PQfinish) X(PQsocket) X(PQhost) X(PQlibVersion) X(PQsslInUse)  \
-      X(PQsetnonblocking) X(PQsetNoticeProcessor) X(PQsendQuery) X(PQsendQueryParams) X(PQflush) \
-          X(PQconsumeInput) X(PQisBusy) X(PQgetResult) X(PQresultStatus) X(PQresultErrorField)   \
-              X(PQresultErrorMessage) X(PQclear) X(PQntuples) X(PQgetisnull) X(PQgetvalue)       \
-                  X(PQgetlength)
-
 struct Libpq {
-// NOLINTNEXTLINE(bugprone-macro-parentheses): the argument is a member's name
-#define RB_LIBPQ_MEMBER(name) decltype(&::name) name = nullptr;
-  RB_LIBPQ_FUNCTIONS(RB_LIBPQ_MEMBER)
-#undef RB_LIBPQ_MEMBER
+  decltype(&::PQconnectdbParams) PQconnectdbParams = nullptr;
+  decltype(&::PQstatus) PQstatus = nullptr;
+  decltype(&::PQerrorMessage) PQerrorMessage = nullptr;
+  decltype(&::PQfinish) PQfinish = nullptr;
+  decltype(&::PQsocket) PQsocket = nullptr;
+  decltype(&::PQhost) PQhost = nullptr;
+  decltype(&::PQlibVersion) PQlibVersion = nullptr;
+  decltype(&::PQsslInUse) PQsslInUse = nullptr;
+  decltype(&::PQsetnonblocking) PQsetnonblocking = nullptr;
+  decltype(&::PQsetNoticeProcessor) PQsetNoticeProcessor = nullptr;
+  decltype(&::PQsendQuery) PQsendQuery = nullptr;
+  decltype(&::PQsendQueryParams) PQsendQueryParams = nullptr;
+  decltype(&::PQflush) PQflush = nullptr;
+  decltype(&::PQconsumeInput) PQconsumeInput = nullptr;
+  decltype(&::PQisBusy) PQisBusy = nullptr;
+  decltype(&::PQgetResult) PQgetResult = nullptr;
+  decltype(&::PQresultStatus) PQresultStatus = nullptr;
+  decltype(&::PQresultErrorField) PQresultErrorField = nullptr;
+  decltype(&::PQresultErrorMessage) PQresultErrorMessage = nullptr;
+  decltype(&::PQclear) PQclear = nullptr;
+  decltype(&::PQntuples) PQntuples = nullptr;
+  decltype(&::PQgetisnull) PQgetisnull = nullptr;
+  decltype(&::PQgetvalue) PQgetvalue = nullptr;
+  decltype(&::PQgetlength) PQgetlength = nullptr;
 };
 
 /// Throws Error(store_unreachable) if the library is not installed.

@@ -4,8 +4,10 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <fstream>
 #include <optional>
-#include <ranges>
 #include <thread>
 #include <utility>
 
@@ -27,14 +29,22 @@ using std::chrono::milliseconds;
 constexpr milliseconds kLeasePoll{100};
 constexpr milliseconds kQuietWait{500};
 
-/// Changes with each start of the machine. Empty if the system does not tell.
+/// Identifies the processes whose pids mean something here: this boot, and this pid namespace.
+/// Empty if the system does not tell.
 const std::string& machine_boot() {
   static const std::string id = [] {
-    const char* path = "/proc/sys/kernel/random/boot_id";
     std::error_code absent;
-    return std::filesystem::exists(path, absent) ? read_file(path).substr(0, 36) : std::string();
+    const std::filesystem::path space = std::filesystem::read_symlink("/proc/self/ns/pid", absent);
+    std::string boot;
+    std::ifstream("/proc/sys/kernel/random/boot_id") >> boot;
+    return boot.empty() || absent ? std::string() : boot + " " + space.string();
   }();
   return id;
+}
+
+/// A pid that has been reused counts as present, which errs on the safe side.
+bool is_process_gone(std::int64_t pid) {
+  return kill(static_cast<pid_t>(pid), 0) != 0 && errno == ESRCH;
 }
 
 /// A lease that has not expired or been released.
@@ -148,8 +158,8 @@ Connection& OpenProject::connection() {
 
 std::shared_ptr<RunLease> OpenProject::newest_lease() const {
   const std::lock_guard lock(mutex_);
-  for (const std::weak_ptr<RunLease>& entry : std::views::reverse(leases_)) {
-    if (std::shared_ptr<RunLease> lease = entry.lock()) {
+  for (auto entry = leases_.rbegin(); entry != leases_.rend(); ++entry) {
+    if (std::shared_ptr<RunLease> lease = entry->lock()) {
       return lease;
     }
   }
@@ -291,10 +301,10 @@ std::shared_ptr<SharedLease> OpenProject::lease_of(const std::string& run) const
 std::vector<LostSession> OpenProject::lost_sessions(const std::string& run) {
   Result rows = connection().query(
       "SELECT token, host, boot, directory, first_event, last_event,"
-      " ceil(extract(epoch FROM stop_by - clock_timestamp()) * 1000)::bigint FROM ("
-      " SELECT token, host, boot, directory, first_event, last_event, stop_by"
+      " ceil(extract(epoch FROM stop_by - clock_timestamp()) * 1000)::bigint, pid FROM ("
+      " SELECT token, host, boot, directory, first_event, last_event, stop_by, pid"
       "  FROM runbook.lost_session WHERE run = $1"
-      " UNION ALL SELECT l.token, host, boot, directory, first_event, head, stop_by"
+      " UNION ALL SELECT l.token, host, boot, directory, first_event, head, stop_by, pid"
       "  FROM runbook.run_lease l JOIN runbook.run r ON r.id = l.run WHERE l.run = $1"
       "  AND owner IS NOT NULL AND expires <= clock_timestamp()"
       ") AS lost ORDER BY token",
@@ -310,7 +320,7 @@ std::vector<LostSession> OpenProject::lost_sessions(const std::string& run) {
     if (rows.view(3) == run_directory_id(folder_of(run))) {
       lost.place = LostSession::Place::this_directory;
     } else if (lost.host == host_name() && !machine_boot().empty() &&
-               rows.view(2) == machine_boot()) {
+               rows.view(2) == machine_boot() && is_process_gone(rows.integer(7))) {
       lost.place = LostSession::Place::this_host;
     }
     if (!own || own->grant().token != lost.token) {

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <ranges>
 #include <system_error>
 #include <utility>
 
@@ -124,7 +123,8 @@ std::string RunFiles::read_stored(Connection& connection, const std::string& nam
 
 std::vector<std::string> RunFiles::download(Connection& connection, std::uint64_t current_token,
                                             bool restores) {
-  for (const auto& [name, file] : std::views::reverse(stored_)) {  // a directory after its content
+  for (auto entry = stored_.rbegin(); entry != stored_.rend(); ++entry) {  // content first
+    const auto& [name, file] = *entry;
     if (file.kind == FileKind::removed && file.token > current_token) {
       remove_local(folder_ / name);
     }

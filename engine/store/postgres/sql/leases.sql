@@ -56,7 +56,7 @@ BEGIN
   UPDATE runbook.run SET token = held.token + 1 WHERE id = run_id RETURNING head INTO last_event;
   IF held.owner IS NOT NULL AND last_event >= held.first_event THEN
     INSERT INTO runbook.lost_session VALUES (run_id, held.token, held.host, held.boot,
-      held.directory, held.first_event, last_event, held.stop_by);
+      held.directory, held.pid, held.first_event, last_event, held.stop_by);
   END IF;
   UPDATE runbook.run_lease SET token = held.token + 1, owner = new_owner, name = new_name,
     host = new_host, boot = new_boot, directory = new_directory, pid = new_pid,
@@ -86,6 +86,9 @@ RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_
 BEGIN
   PERFORM runbook.begin_write(run_id, 0);
   UPDATE runbook.run_lease SET owner = NULL WHERE run = run_id AND token = lease_token;
+  IF FOUND THEN  -- other runs need not wait for the named leases of a killed engine to expire
+    UPDATE runbook.lease SET holder = '', expires = 'epoch' WHERE holder = run_id;
+  END IF;
   UPDATE runbook.run SET token = 0 WHERE id = run_id AND token = lease_token;
   DELETE FROM runbook.lost_session WHERE run = run_id AND token = lease_token;
 END $$;

@@ -75,7 +75,7 @@ CREATE TABLE IF NOT EXISTS runbook.run_lease (
 -- Leases that were taken over without having been released.
 CREATE TABLE IF NOT EXISTS runbook.lost_session (
   run text COLLATE "C", token bigint, host bytea NOT NULL, boot text NOT NULL, directory text NOT NULL,
-  first_event bigint NOT NULL, last_event bigint NOT NULL, stop_by timestamptz NOT NULL,
+  pid bigint NOT NULL, first_event bigint NOT NULL, last_event bigint NOT NULL, stop_by timestamptz NOT NULL,
   PRIMARY KEY (run, token));
 
 -- The files in a run's directory. kind: see run_files.h. token: of the lease that wrote the file.

@@ -1,0 +1,76 @@
+// A run's services, temporary files and orphaned commands, when the run is resumed in a second checkout.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { runbook, waitUntil } from '../../../conformance/project.mjs';
+import { startPostgres } from '../../../support/postgres.mjs';
+
+const db = await startPostgres({ after });
+const SHORT_LEASE = { RUNBOOK_LEASE_DURATION: '2s', RUNBOOK_LEASE_OUTAGE: '500ms', RUNBOOK_LEASE_GRACE: '500ms' };
+let projects = 0;
+
+function checkouts(t, recipe) {
+  const env = { ...SHORT_LEASE, RUNBOOK_PROJECT: `project-${++projects}` };
+  return ['first', 'second'].map(() => {
+    const checkout = db.checkout(t, 'alice', env);
+    checkout.write('recipe.lua', `local fs, process, service = require 'fs', require 'process', require 'service'\n${recipe}`);
+    return checkout;
+  });
+}
+
+async function expectExit(exit, checkout, ...command) {
+  const { code, output } = await checkout.runbook(...command);
+  assert.equal(code, exit, `${command.join(' ')}\n${output}`);
+  return output;
+}
+
+/** The service ends when its checkout is removed. */
+const withService = (restart) => `
+  step('serve', function()
+    service.start { 'sh', '-c', 'touch served; while test -e served; do sleep 0.1; done', name = 'web', restart = '${restart}' }
+  end)
+  gate 'go'`;
+
+test('a service without a restart rule stops the resume, which names its directory', async (t) => {
+  const [first, second] = checkouts(t, withService('never'));
+  await expectExit(10, first, 'run', 'recipe.lua');
+  const output = await expectExit(12, second, 'resume', '--approve', 'go');
+  assert.ok(output.includes(`${first.root}), and may still be running there`), output);
+});
+
+test('a service with a restart rule starts in the new checkout', async (t) => {
+  const [first, second] = checkouts(t, withService('on-resume'));
+  await expectExit(10, first, 'run', 'recipe.lua');
+  await expectExit(0, second, 'resume', '--approve', 'go');
+  assert.ok(await waitUntil(() => second.exists('served'), 10));
+});
+
+test('a temporary directory beyond the limit stops each resume until its absence is accepted', async (t) => {
+  const [first, second] = checkouts(t, `
+    step('fill', function() process.run { 'truncate', '-s', '65M', fs.temp {} .. '/large' } end)
+    gate 'go'`);
+  await expectExit(10, first, 'run', 'recipe.lua');
+  for (const attempt of [1, 2]) {
+    assert.match(await expectExit(12, second, 'resume'), /RB1225.*files\/tmp-[^]*--accept-files/, `attempt ${attempt}`);
+  }
+  await expectExit(10, first, 'resume');
+  await expectExit(0, second, 'resume', '--accept-files', '--approve', 'go');
+});
+
+test('a command that has outlived engine and reaper is not repeated on the same host', async (t) => {
+  const [first, second] = checkouts(t, `
+    local outside = env 'OUTSIDE'
+    step('work', { evidence = 'remote', probe = function() return outcome.not_done() end }, function()
+      process.sh { 'echo $$ >>started; while test -e started; do sleep 0.1; done', cwd = outside }
+    end)`);
+  first.env.OUTSIDE = db.checkout(t, 'alice').root;
+  const lines = async () => (await first.sh('cat "$OUTSIDE/started" 2>/dev/null || :')).split('\n').filter(Boolean);
+  const engine = first.start(runbook, 'run', 'recipe.lua');
+  assert.ok(await waitUntil(async () => (await lines()).length === 1, 30), engine.output);
+  const reaper = /pid (\d+)/.exec(await first.sh('head -n 1 .runbook/runs/*/children.lock'))[1];
+  process.kill(Number(reaper), 'SIGKILL');
+  engine.child.kill('SIGKILL');
+
+  assert.match(await expectExit(11, second, 'resume'), /lost its lease without ending the call[^]*--host-gone/);
+  assert.equal((await lines()).length, 1);
+});
