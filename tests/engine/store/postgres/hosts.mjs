@@ -207,8 +207,12 @@ class Host {
     if (this.boot === undefined) return;
     this.boot = undefined;
     signal([this.#init], 'SIGKILL');
-    signal(this.#parents(), 'SIGCONT');
-    await Promise.all([this.#machine, ...this.#invocations].map(({ ended }) => ended));
+    // The host ends only when each nsenter has reaped its child, and one whose child was stopped stops itself.
+    const hasEnded = await waitUntil(() => {
+      signal(this.#parents(), 'SIGCONT');
+      return this.#machine.hasEnded && this.#parents().length === 0;
+    });
+    assert.ok(hasEnded, `${this.name} is still running`);
     this.isFrozen = false;
   }
 

@@ -9,74 +9,17 @@ import { cache, top, waitUntil } from '../../../conformance/project.mjs';
 import { rpc, start as startAnvil } from '../../../conformance/systems/eth.mjs';
 import { Project as Crib } from '../../../recipes/crib/project.mjs';
 import { PAYER, PAYER_KEY } from './campaign_ledger.mjs';
-import { ADDRESS, isolate, Site, startDatabase } from './hosts.mjs';
+import { ADDRESS, isolate, startDatabase } from './hosts.mjs';
+import { DURATION, GRACE, JSON_OUTPUT, LONG_OUTAGE, OUTAGE, PROBED_WORK, Scenario, SHORT } from './hosts_scenario.mjs';
 
 isolate();
 
-const [DURATION, OUTAGE, GRACE] = [2000, 5000, 1000];
-const SHORT = { RUNBOOK_LEASE_DURATION: `${DURATION}ms`, RUNBOOK_LEASE_OUTAGE: `${OUTAGE}ms`, RUNBOOK_LEASE_GRACE: `${GRACE}ms` };
-const LONG_OUTAGE = { ...SHORT, RUNBOOK_LEASE_OUTAGE: '10m' };
 /** Allows for a busy machine, in milliseconds. */
 const SLACK = 1500;
-const JSON_OUTPUT = ['--no-input', '--output', 'json'];
-
-// /srv/ledger lists the side effects. `work` runs until /srv/go exists, and touches /srv/alive meanwhile.
-const HEAD = `local fs, process = require 'fs', require 'process'
-local function sh(script, options)
-  process.run { 'sh', '-c', 'umask 0; ' .. script, idempotent = (options or {}).idempotent, grace = (options or {}).grace }
-end
-local function effect(name) return ('echo %s >> /srv/ledger'):format(name) end
-local work = 'until [ -e /srv/go ]; do : > /srv/alive; sleep 0.1; done; ' .. effect 'work'
-local stubborn = 'trap "" INT TERM; ' .. work
-local probed = { evidence = 'remote', probe = function()
-  return fs.exists '/srv/ledger' and outcome.done(true) or outcome.not_done()
-end }
-`;
-const PROBED_WORK = `step('work', probed, function() sh(work) end)`;
 
 const database = await startDatabase({ after });
 
-/** Three hosts with one recipe, which host `a` starts. */
-class Scenario extends Site {
-  static async create(t, recipe, { env = SHORT, files = {}, db = database } = {}) {
-    const site = new Scenario(t, db, env);
-    [site.a, site.b, site.c] = await site.addHosts(['a', 'b', 'c'], { 'recipe.lua': HEAD + recipe, ...files });
-    return site;
-  }
-
-  /** Starts the run, and returns its Invocation once `isReady`; by default, once `work` is running. */
-  async begin(isReady = () => this.exists('shared/alive')) {
-    const owner = this.a.start(['run', 'recipe.lua', ...JSON_OUTPUT]);
-    await owner.reaches(() => owner.events.length > 0 && isReady(owner));
-    this.run = owner.events[0].run;
-    return owner;
-  }
-
-  resume(host, ...args) {
-    return host.start(['resume', this.run, ...JSON_OUTPUT, ...args]);
-  }
-
-  get ledger() {
-    return this.lines('shared/ledger');
-  }
-
-  /** The time at which `work` was last running. */
-  get lastAlive() {
-    return fs.statSync(this.path('shared/alive')).mtimeMs;
-  }
-
-  go() {
-    this.write('shared/go', '');
-  }
-
-  /** Waits for a takeover, and returns the time by which the lost session's commands must have ended. */
-  async deadline() {
-    const query = `SELECT extract(epoch FROM stop_by) * 1000 FROM runbook.lost_session WHERE run = '${this.run}'`;
-    const deadline = await waitUntil(async () => Number(await sleep(200).then(() => this.database.sql(query))), 60);
-    return deadline || assert.fail('the run was not taken over');
-  }
-}
-
+const scenario = (t, recipe, options) => Scenario.create(t, database, recipe, options);
 const has = (type, step) => ({ events }) => events.some((event) => event.type === type && (!step || event.step === step));
 
 function assertWithin(milliseconds, low, high) {
@@ -86,7 +29,7 @@ function assertWithin(milliseconds, low, high) {
 const WAITING = {
   async 'a database outage of 90 s interrupts no command'(t) {
     const recipe = `step('work', function() sh('echo early; ' .. work .. '; echo late') end) step('next', function() sh(effect 'next') end)`;
-    const site = await Scenario.create(t, recipe, { env: {}, db: await startDatabase(t, { fsync: true }) });
+    const site = await Scenario.create(t, await startDatabase(t, { fsync: true }), recipe, { env: {} });
     const owner = await site.begin();
     await site.database.stop('immediate');
     await sleep(90_000);
@@ -102,7 +45,7 @@ const WAITING = {
     const recipe = `step('first', function() sh(effect 'first') end)
       wait_until('go', { every = '200ms', timeout = '10m' }, function() return fs.exists '/srv/go' end)
       step('second', function() sh(effect 'second') end)`;
-    const site = await Scenario.create(t, recipe, { env: {} });
+    const site = await scenario(t, recipe, { env: {} });
     await site.begin(has('step.started', 'go'));
     await site.a.exits(20, 'resume', site.run);
     await site.b.exits(20, 'resume', site.run);
@@ -117,7 +60,7 @@ const WAITING = {
 
 const MOVING = {
   'a starts crib/01_deploy_contracts and is killed, b resumes, c follows the logs and approves': (t) => Crib.with({}, async (crib) => {
-    const site = await Scenario.create(t, `run_recipe('crib/01_deploy_contracts', {
+    const site = await scenario(t, `run_recipe('crib/01_deploy_contracts', {
         node_list = 'nodes.txt', ocr3_bytecode_file = 'OCR3Capability.bin', forwarder_bytecode_file = 'KeystoneForwarder.bin' })
       step('announce', function() sh('echo contracts are deployed; ' .. work) end)
       output { approver = gate('go live', { by = 'carol' }).by }
@@ -174,7 +117,7 @@ const MOVING = {
         input = plantimestamp()
         provisioner "local-exec" { command = "echo $HOST_NAME \${self.input} >> /srv/ledger" }
       }` };
-    const site = await Scenario.create(t, recipe, { env: { CHECKPOINT_DISABLE: '1' }, files });
+    const site = await scenario(t, recipe, { env: { CHECKPOINT_DISABLE: '1' }, files });
     site.addTool(join(cache, 'bin/terraform'), 'terraform');
     site.write('shared/state/terraform.tfstate', '');
     await site.sh('chmod -R a+w shared/state');
@@ -199,7 +142,7 @@ async function assertEndedByReaper(site, since) {
 }
 
 async function assertPausesWithoutLease(t, recipe) {
-  const site = await Scenario.create(t, recipe, { env: LONG_OUTAGE });
+  const site = await scenario(t, recipe, { env: LONG_OUTAGE });
   const owner = await site.begin();
   site.a.partition();
   await sleep(DURATION + 500);
@@ -212,6 +155,17 @@ async function assertPausesWithoutLease(t, recipe) {
   assert.deepEqual(site.ledger, ['work', 'next']);
 }
 
+async function interruptDuringOutage(t) {
+  const site = await scenario(t, PROBED_WORK, { env: LONG_OUTAGE });
+  const owner = await site.begin();
+  site.a.partition();
+  await sleep(DURATION + 500);
+  owner.signal('SIGINT');
+  await owner.reaches(() => owner.output.includes('Waiting for the database') && Date.now() - site.lastAlive > SLACK);
+  assert.ok(!owner.hasEnded, owner.output);
+  return { site, owner };
+}
+
 const TAKEOVER = {
   'without a valid lease a command continues, and the next once call waits for the renewal': (t) =>
     assertPausesWithoutLease(t, `step('work', function() sh(work) sh(effect 'next') end)`),
@@ -220,7 +174,7 @@ const TAKEOVER = {
     assertPausesWithoutLease(t, `step('work', function() sh(work, { idempotent = true }) sh(effect 'next', { idempotent = true }) end)`),
 
   async 'a recorded call does not start if the run is taken over before the acknowledgement arrives'(t) {
-    const site = await Scenario.create(t, `step('work', probed, function() sh(effect 'marker') end)`, { env: LONG_OUTAGE });
+    const site = await scenario(t, `step('work', probed, function() sh(effect 'marker') end)`, { env: LONG_OUTAGE });
     const proxied = await database.proxy({ listen: ADDRESS.database });
     site.a.env.RUNBOOK_STATE = proxied.url(site.a.user);
     proxied.faults.dropAcknowledgement(/runbook\.append\([^]*echo marker/).then(() => site.a.partition());
@@ -232,7 +186,7 @@ const TAKEOVER = {
   },
 
   async 'commands are ended after the outage time'(t) {
-    const site = await Scenario.create(t, `step('work', function() sh(stubborn) end)`);
+    const site = await scenario(t, `step('work', function() sh(stubborn) end)`);
     const owner = await site.begin();
     site.a.partition();
     await assertEndedByReaper(site, Date.now());
@@ -240,7 +194,7 @@ const TAKEOVER = {
   },
 
   async 'also if the engine is only stopped, which then starts nothing more'(t) {
-    const site = await Scenario.create(t, `pcall(step, 'work', function() sh(stubborn) end) step('next', function() sh(effect 'next') end)`);
+    const site = await scenario(t, `pcall(step, 'work', function() sh(stubborn) end) step('next', function() sh(effect 'next') end)`);
     const owner = await site.begin();
     owner.signal('SIGSTOP');
     await assertEndedByReaper(site, Date.now());
@@ -249,8 +203,8 @@ const TAKEOVER = {
     assert.deepEqual(site.ledger, []);
   },
 
-  async 'a stopped engine does not send its request after the same host has repeated it'(t) {
-    const site = await Scenario.create(t, `local url = env 'URL'
+  async 'a stopped engine can still send its request, so not even its own host repeats it'(t) {
+    const site = await scenario(t, `local url = env 'URL'
       step('work', probed, function() require('http').request { method = 'POST', url = url, connect_timeout = '1m', timeout = '1m' } end)`);
     site.a.env.URL = await site.listen(ADDRESS.service, () => new Response(fs.appendFileSync(site.path('shared/ledger'), 'request\n')));
     site.a.partition([ADDRESS.service]);
@@ -258,15 +212,18 @@ const TAKEOVER = {
     await sleep(500);
     owner.signal('SIGSTOP');
     site.a.heal(); // the kernel completes the connection
-    await site.a.start(['resume', site.run, '--no-input'], { checkout: 2 }).ended;
+    await site.resume(site.b).exits(11);
+    await site.a.start(['resume', site.run, '--no-input'], { checkout: 2 }).exits(11);
+    assert.deepEqual(site.ledger, []);
     owner.signal('SIGCONT');
     await owner.exits(50);
-    assert.ok(site.ledger.length <= 1, 'the request was sent twice');
+    await site.resume(site.b).exits(0);
+    assert.deepEqual(site.ledger, ['request']);
   },
 
   async 'if only the engine dies, the reaper holds the lease until the commands have ended, and uploads their output'(t) {
     const saving = `trap "sleep ${(3 * DURATION) / 1000}; echo state saved; echo saved > /srv/saved; exit 1" INT; `;
-    const site = await Scenario.create(t, `step('work', probed, function() sh([[${saving}]] .. work, { grace = '1m' }) end)`);
+    const site = await scenario(t, `step('work', probed, function() sh([[${saving}]] .. work, { grace = '1m' }) end)`);
     const owner = await site.begin();
     owner.signal('SIGKILL');
     await sleep(DURATION + 500);
@@ -280,7 +237,7 @@ const TAKEOVER = {
   },
 
   async 'after an expiry the next owner waits, status names host and deadline, and "not done" means "cannot tell"'(t) {
-    const site = await Scenario.create(t, PROBED_WORK, { env: { ...SHORT, RUNBOOK_LEASE_OUTAGE: '10s' } });
+    const site = await scenario(t, PROBED_WORK, { env: { ...SHORT, RUNBOOK_LEASE_OUTAGE: '10s' } });
     const owner = await site.begin();
     site.a.freeze();
     const next = site.resume(site.b);
@@ -302,7 +259,7 @@ const TAKEOVER = {
   },
 
   async 'a host that wakes up after a takeover ends its commands and writes nothing'(t) {
-    const site = await Scenario.create(t, `${PROBED_WORK} step('next', function() sh(effect 'next') end)`);
+    const site = await scenario(t, `${PROBED_WORK} step('next', function() sh(effect 'next') end)`);
     const owner = await site.begin();
     site.a.freeze();
     await site.resume(site.b).exits(11);
@@ -315,7 +272,7 @@ const TAKEOVER = {
   },
 
   async '"not done" is trusted if the same host resumes, in another directory or after a reboot'(t) {
-    const site = await Scenario.create(t, PROBED_WORK);
+    const site = await scenario(t, PROBED_WORK);
     await site.begin();
     await site.a.killProcesses();
     const second = site.a.start(['resume', site.run, ...JSON_OUTPUT], { checkout: 2 });
@@ -331,7 +288,7 @@ const TAKEOVER = {
     const recipe = `parallel('both', {
       remote = function() ${PROBED_WORK} end,
       here = function() process.run { 'sh', '-c', 'umask 0; echo >> /srv/begun; sleep 600', creates = 'made' } end })`;
-    const site = await Scenario.create(t, recipe, { env: LONG_OUTAGE });
+    const site = await scenario(t, recipe, { env: LONG_OUTAGE });
     await site.begin(() => site.exists('shared/alive') && site.exists('shared/begun'));
     await site.a.powerOff();
     site.go();
@@ -343,7 +300,7 @@ const TAKEOVER = {
   },
 
   async 'a payment needs no wait: the same bytes are sent again'(t) {
-    const site = await Scenario.create(t, `local chain = require('eth').chain { url = env 'URL', key = secret('key', { env = 'KEY' }) }
+    const site = await scenario(t, `local chain = require('eth').chain { url = env 'URL', key = secret('key', { env = 'KEY' }) }
       step('pay', function() chain:transfer { to = '0x${'11'.repeat(20)}', value = 1 } end)`, { env: LONG_OUTAGE });
     const { url } = await startAnvil(site);
     const sent = [];
@@ -358,14 +315,22 @@ const TAKEOVER = {
     assert.equal(await rpc(url, 'eth_getTransactionCount', PAYER, 'latest'), '0x1');
   },
 
-  async 'Ctrl-C during an outage ends the commands and the process, and the run can be resumed'(t) {
-    const site = await Scenario.create(t, PROBED_WORK, { env: LONG_OUTAGE });
-    const owner = await site.begin();
-    site.a.partition();
-    await sleep(DURATION + 500);
-    owner.signal('SIGINT');
-    assert.ok(await waitUntil(() => !owner.canAct(), 20), `still running: ${owner}`);
+  async 'Ctrl-C during an outage ends the commands, and waits for the database to record that'(t) {
+    const { site, owner } = await interruptDuringOutage(t);
+    site.a.heal();
     await owner.exits(130);
+    site.go();
+    await site.resume(site.b).exits(0);
+    assert.deepEqual(site.ledger, ['work']);
+  },
+
+  async 'the third Ctrl-C during an outage exits without the database'(t) {
+    const { site, owner } = await interruptDuringOutage(t);
+    owner.signal('SIGINT');
+    await sleep(500);
+    owner.signal('SIGINT');
+    assert.ok(await waitUntil(() => !owner.canAct(), 15), `still running: ${owner}`);
+    await owner.exits(50);
     site.a.heal();
     site.go();
     await site.resume(site.a).exits(0);
@@ -373,7 +338,7 @@ const TAKEOVER = {
   },
 
   async 'Ctrl-C ends the wait of the next owner, and the one after it waits again'(t) {
-    const site = await Scenario.create(t, PROBED_WORK, { env: LONG_OUTAGE });
+    const site = await scenario(t, PROBED_WORK, { env: LONG_OUTAGE });
     await site.begin();
     site.a.freeze();
     site.go();
