@@ -71,7 +71,7 @@ void end_with_cuts_everywhere(const Case& which, RunPhase phase) {
   Report report;
   for (const Point point :
        {Point::before_append, Point::after_append, Point::after_commit, Point::after_effect}) {
-    for (std::uint64_t at = 1; !report.is_full(); ++at) {
+    for (std::uint64_t at = first_cut(); !report.is_full(); at += cut_stride()) {
       const Trial trial = with_cut(which, reference, expected, {point, at});
       if (!trial.reached && trial.wrong.empty()) {
         break;

@@ -62,7 +62,8 @@ TEST_CASE("so does a run that is cut, and cut again while it resumes") {
     const std::uint64_t stride = std::max<std::uint64_t>(1, most * 4 / kTwice);
     Report report;
     report.add(try_cuts(recipe, reference, {}));
-    for (std::uint64_t number = 0; number < kTwice && !report.is_full(); ++number) {
+    for (std::uint64_t number = first_cut() - 1; number < kTwice && !report.is_full();
+         number += cut_stride()) {
       const std::uint64_t at = 1 + number * stride / 4;
       if (at > most) {
         break;
@@ -77,8 +78,8 @@ TEST_CASE("so does a run that is cut, and cut again while it resumes") {
 TEST_CASE("no effect is doubled if every resume happens in a fresh working directory") {
   const Point point = GENERATE(Point::after_commit, Point::after_effect);
   for (Recipe& recipe : nasty_recipes()) {
-    if (recipe.file.stem() == "says") {
-      continue;  // it needs a file that it wrote, so a resume elsewhere is rejected
+    if (needs_own_files(recipe)) {
+      continue;
     }
     recipe.moves = true;
     if (point != Point::after_effect || make_reference(recipe).effects > 0) {

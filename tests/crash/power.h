@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "engine/journal/journal.h"
 #include "engine/store/store.h"
@@ -14,7 +15,13 @@ namespace runbook {
 class Power {
  public:
   bool on() const { return on_ && !(gone_ && gone_()); }
-  void cut() { on_ = false; }
+  void cut() {
+    if (std::exchange(on_, false) && on_cut_) {
+      on_cut_();
+    }
+  }
+  /// Calls `handler` at the moment of each cut.
+  void on_cut(std::function<void()> handler) { on_cut_ = std::move(handler); }
   void restore() { on_ = true; }
   /// A disk that may die by itself takes the power with it.
   void tie(std::function<bool()> gone) { gone_ = std::move(gone); }
@@ -24,6 +31,7 @@ class Power {
  private:
   bool on_ = true;
   std::function<bool()> gone_;
+  std::function<void()> on_cut_;
 };
 
 /// Where a session's power is cut.

@@ -2,8 +2,23 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <set>
+#include <string>
 
 namespace runbook {
+namespace {
+
+bool moves_everywhere() {
+  return std::getenv("RUNBOOK_TEST_FRESH_CHECKOUTS") != nullptr;
+}
+
+}  // namespace
+
+bool needs_own_files(const Recipe& recipe) {
+  static const std::set<std::string> kNames = {"says", "04_retry_and_wait", "05_once_and_probe",
+                                               "08_finally_and_state", "11_undo"};
+  return kNames.contains(recipe.name);
+}
 
 Recipe nasty_recipe(const std::string& name) {
   Recipe recipe;
@@ -13,6 +28,7 @@ Recipe nasty_recipe(const std::string& name) {
     recipe.approve = {"roll out/eu/go", "around/inside"};
     recipe.answers = {"roll out/us/size.size=7", "roll out/us/size.token=correct-horse"};
   }
+  recipe.moves = moves_everywhere() && !needs_own_files(recipe);
   return recipe;
 }
 
@@ -46,6 +62,9 @@ std::vector<Recipe> examples() {
   recipes[8].approve = {"go-live"};
   recipes[9].answers = {"where.region=eu"};
   recipes.back().parameters = {"budget=0.5 ether"};
+  for (Recipe& recipe : recipes) {
+    recipe.moves = moves_everywhere() && !needs_own_files(recipe);
+  }
   return recipes;
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 // The recipes of the matrix: tests/crash/recipes/, and the examples that need nothing but this
-// machine.
+// machine. If RUNBOOK_TEST_FRESH_CHECKOUTS is set, all that can do so have Recipe::moves.
 
 #include <vector>
 
@@ -13,5 +13,7 @@ std::vector<Recipe> nasty_recipes();
 /// the quickstart a chain.
 std::vector<Recipe> examples();
 Recipe nasty_recipe(const std::string& name);
+/// Returns whether the recipe writes project files, so that a resume elsewhere is rejected.
+bool needs_own_files(const Recipe& recipe);
 
 }  // namespace runbook

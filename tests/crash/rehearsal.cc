@@ -11,6 +11,7 @@
 #include "engine/store/memory_store.h"
 #include "engine/store/sqlite_store.h"
 #include "modules/modules.h"
+#include "tests/crash/lost_host.h"
 #include "tests/engine/store/faulty_store.h"
 
 namespace runbook {
@@ -54,12 +55,21 @@ Rehearsal::Rehearsal(const Recipe& recipe, const Reference* reference, Disk disk
   if (disk == Disk::sqlite) {
     disk_.emplace();
     power_.tie([this] { return disk_->is_dead(); });
+  } else if (TestDatabase::is_available()) {
+    store_ = database_.emplace().open(folder_.path() / ".runbook");
   } else {
     store_ = make_memory_store();
+  }
+  if (changes_hosts()) {
+    power_.on_cut(lose_lease_holders);
   }
 }
 
 Rehearsal::~Rehearsal() = default;
+
+std::filesystem::path Rehearsal::root() const {
+  return recipe_.moves ? folder_.path() / fmt::format("checkout-{}", sessions_) : folder_.path();
+}
 
 RunReport Rehearsal::session(const Cut& relative) {
   Cut cut = relative;
@@ -78,22 +88,32 @@ RunReport Rehearsal::session(const Cut& relative) {
       throw std::runtime_error(fmt::format("exit {} though the power was cut", last_->exit));
     }
   }
+  if (!confirms_host_gone_ && asks_whether_host_is_gone(*last_)) {
+    confirms_host_gone_ = true;
+    session(relative);
+    confirms_host_gone_ = false;
+  }
   return *last_;
 }
 
 // With the disk that this session sees; afterwards the machine is on again.
 RunReport Rehearsal::drive_on(const Cut& cut) {
+  std::unique_ptr<Store> own = changes_hosts() ? database_->open(root() / ".runbook") : nullptr;
   RunReport report;
   if (disk_) {
     report = drive_on_disk(cut);
   } else if (cut.point == Cut::Point::failing_write) {
-    FaultyStore faulty(*store_, cut.at);
+    FaultyStore faulty(own ? *own : *store_, cut.at);
     report = drive_with(faulty, cut);
     was_cut_ = faulty.has_failed();
   } else {
-    const std::unique_ptr<Store> powered = make_powered_store(*store_, power_);
+    const std::unique_ptr<Store> powered = make_powered_store(own ? *own : *store_, power_);
     report = drive_with(*powered, cut);
     was_cut_ = !power_.on();
+  }
+  if (own) {
+    own.reset();
+    discard_checkout(root(), clock_);
   }
   power_.restore();
   return report;
@@ -123,18 +143,19 @@ RunReport Rehearsal::drive_on_disk(const Cut& cut) {
 
 RunReport Rehearsal::drive_with(Store& store, const Cut& cut) {
   RunOptions options;
-  options.root = folder_.path();
+  options.root = root();
   if (recipe_.moves) {
-    options.root /= fmt::format("checkout-{}", sessions_);
     std::filesystem::create_directories(options.root / ".git");
   }
-  options.state_folder = folder_.path() / ".runbook";
+  options.state_folder = (changes_hosts() ? root() : folder_.path()) / ".runbook";
   options.recipe = recipe_.file;
   options.run = run_;
   options.rerun = std::exchange(rerun_, {});
   const bool resumes = purpose_ == Purpose::cancel && state().cancel;
   options.purpose = resumes ? Purpose::run : purpose_;
   options.cancel_on_failure = cancels_on_failure_;
+  // A session that is to be cut must not stop earlier to ask.
+  options.host_gone = changes_hosts() && (confirms_host_gone_ || cut.point != Cut::Point::never);
   options.retry_failed = world_.mended;
   options.approve = recipe_.approve;
   options.answers = recipe_.answers;
@@ -177,6 +198,12 @@ bool Rehearsal::settle() {
     case 11:
       settle_unknown(report.error->path);
       return true;
+    case 12:
+      if (!changes_hosts() || report.error->code != Code::service_gone) {
+        throw std::runtime_error("exit 12 was not to be expected: " + report.error->message);
+      }
+      rerun_.push_back(report.error->path);  // services do not travel
+      return true;
     case 50:
       if (sessions_ % 2 == 1 && head() > 0 && recipe_.approve.empty() && recipe_.answers.empty()) {
         answer_questions();  // nobody has to wait for a resume
@@ -210,15 +237,24 @@ void Rehearsal::answer_questions() {
     Redactor redactor;
     SecretVault vault(run_, redactor);
     const SteeringResult steered = steer(now, said, clock_.now(), false, vault);
-    if (!steered.secrets.empty()) {
-      const std::string file = folder_.path() / ".runbook" / "runs" / run_ / "secrets.json";
-      std::map<std::string, std::string> kept = read_secret_file(file);
-      kept.insert(steered.secrets.begin(), steered.secrets.end());
-      write_secret_file(file, kept);
-    }
-    append_directly(*store_, run_, clock_, steered.events);
+    record(steered.events, steered.secrets);
     history_.push_back("operator: " + steered.sentence);
   }
+}
+
+void Rehearsal::record(const std::vector<Event>& events,
+                       const std::map<std::string, std::string>& secrets) {
+  const std::unique_ptr<RunLock> lock = store_->lock_run(run_, "the operator");
+  if (SharedStore* shared = store_->shared()) {
+    shared->fetch_files(run_);
+  }
+  if (!secrets.empty()) {
+    const std::string file = folder_.path() / ".runbook" / "runs" / run_ / "secrets.json";
+    std::map<std::string, std::string> kept = read_secret_file(file);
+    kept.insert(secrets.begin(), secrets.end());
+    write_secret_file(file, kept);
+  }
+  append_directly(*store_, run_, clock_, events);
 }
 
 // The operator looks at the world. What is left of a step that did other things already is done by
@@ -282,7 +318,7 @@ void Rehearsal::finish_by_hand(const std::string& step) {
     add(event::CallEnded{
         .call = call->begun, .result = RawJson("null"), .error = nullptr, .settled = "mark"});
   }
-  append_directly(*store_, run_, clock_, events);
+  record(events);
 }
 
 void Rehearsal::check_acknowledged() {
@@ -300,7 +336,7 @@ void Rehearsal::check_acknowledged() {
 }
 
 void Rehearsal::operate(const std::function<std::vector<Event>(const RunState&)>& word) {
-  append_directly(*store_, run_, clock_, word(state()));
+  record(word(state()));
 }
 
 std::string Rehearsal::history() const {

@@ -14,6 +14,7 @@
 #include "tests/crash/run_ending.h"
 #include "tests/crash/world.h"
 #include "tests/engine/store/forgetful_vfs.h"
+#include "tests/engine/store/test_database.h"
 #include "tests/support/temporary_folder.h"
 
 namespace runbook {
@@ -38,6 +39,7 @@ struct Reference {
 
 class Rehearsal {
  public:
+  /// PostgreSQL takes the place of `memory` if the program has been given a TestDatabase.
   enum class Disk { memory, sqlite };
   /// `reference` is null while it is being made. All must outlive it.
   Rehearsal(const Recipe& recipe, const Reference* reference, Disk disk = Disk::memory);
@@ -70,6 +72,11 @@ class Rehearsal {
  private:
   class Observer;
 
+  std::filesystem::path root() const;  ///< of the latest session
+  /// Whether sessions have only the database in common.
+  bool changes_hosts() const { return database_ && recipe_.moves; }
+  void record(const std::vector<Event>& events,
+              const std::map<std::string, std::string>& secrets = {});
   RunReport drive_on(const Cut& cut);
   RunReport drive_on_disk(const Cut& cut);
   RunReport drive_with(Store& store, const Cut& cut);
@@ -84,12 +91,14 @@ class Rehearsal {
   Power power_;
   World world_;
   std::optional<ForgetfulVfs> disk_;  ///< with Disk::sqlite
-  std::unique_ptr<Store> store_;
+  std::optional<TestDatabase> database_;
+  std::unique_ptr<Store> store_;  ///< if changes_hosts(): that of the operator's own checkout
   SystemClock clock_;
   std::string run_;
   std::vector<std::string> rerun_;
   bool has_denied_ = false;  ///< what is "denied at first"
   bool was_cut_ = false;
+  bool confirms_host_gone_ = false;
   Purpose purpose_ = Purpose::run;
   bool cancels_on_failure_ = false;
   int sessions_ = 0;

@@ -3,8 +3,17 @@
 
 #include "tests/crash/rehearsal.h"
 #include "tests/support/catch.h"
+#include "tests/support/share.h"
 
 namespace runbook {
+
+/// With a RUNBOOK_SHARE below 100, only every n-th cut is tried, from a random one on.
+inline std::uint64_t first_cut() {
+  return static_cast<std::uint64_t>(test::first_case());
+}
+inline std::uint64_t cut_stride() {
+  return static_cast<std::uint64_t>(test::stride());
+}
 
 class Report {
  public:
@@ -17,7 +26,7 @@ class Report {
   bool is_full() const { return failures_ >= kSaid; }
   void close() const {
     CHECK(failures_ == 0);
-    CHECK(trials_ > 0);
+    CHECK((trials_ > 0 || cut_stride() > 1));
   }
 
  private:
@@ -34,7 +43,8 @@ inline void cut_everywhere(const Recipe& recipe, const std::vector<Cut>& before,
     return;  // it has no such session
   }
   Report report;
-  for (std::uint64_t at = point == Cut::Point::failing_write ? 0 : 1; !report.is_full(); ++at) {
+  const std::uint64_t first = first_cut() - (point == Cut::Point::failing_write ? 1 : 0);
+  for (std::uint64_t at = first; !report.is_full(); at += cut_stride()) {
     std::vector<Cut> cuts = before;
     cuts.push_back({point, at});
     const Trial trial = try_cuts(recipe, reference, cuts, disk);

@@ -85,7 +85,7 @@ void cut_what_follows(const Word& word, const Cut& first = {}) {
   Report report;
   for (const Point point :
        {Point::before_append, Point::after_append, Point::after_commit, Point::after_effect}) {
-    for (std::uint64_t at = 1; !report.is_full(); ++at) {
+    for (std::uint64_t at = first_cut(); !report.is_full(); at += cut_stride()) {
       const Trial trial = with_cuts(reference, recipe, word, expected, first, {point, at});
       if (!trial.reached && trial.wrong.empty()) {
         break;
@@ -120,7 +120,8 @@ TEST_CASE("a rewind into a step keeps the effects of the steps around it") {
 }
 
 TEST_CASE("an item that was skipped before it began, and rewound, repeats nothing beside it") {
-  const Recipe recipe = nasty_recipe("rewound");
+  Recipe recipe = nasty_recipe("rewound");
+  recipe.moves = false;  // no source is recorded yet, so another checkout needs --accept-changes
   const Reference reference = make_reference(recipe);
   Rehearsal rehearsal(recipe, &reference);
   rehearsal.session({Point::after_commit, 4});  // dies in the first step
