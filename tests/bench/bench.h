@@ -35,5 +35,7 @@ std::vector<Figure> bench_signatures();
 std::vector<Figure> bench_abi();
 std::vector<Figure> bench_chains();
 std::vector<Figure> bench_ssh();
+std::vector<Figure> bench_postgres();
+std::vector<Figure> bench_runs();
 
 }  // namespace runbook::bench

@@ -29,7 +29,8 @@ constexpr Bench kBenches[] = {
     {"logs", runbook::bench::bench_logs},     {"http", runbook::bench::bench_http},
     {"screen", runbook::bench::bench_screen}, {"signatures", runbook::bench::bench_signatures},
     {"abi", runbook::bench::bench_abi},       {"chains", runbook::bench::bench_chains},
-    {"ssh", runbook::bench::bench_ssh},
+    {"ssh", runbook::bench::bench_ssh},       {"postgres", runbook::bench::bench_postgres},
+    {"runs", runbook::bench::bench_runs},
 };
 
 bool reaches(const Figure& figure, double wanted) {

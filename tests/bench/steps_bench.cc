@@ -1,6 +1,8 @@
 // Steps through the engine: a recipe in Lua, drive(), a SQLite store on disk; with an effect that
 // takes no time, and without one.
 
+#include "tests/bench/steps_bench.h"
+
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -8,8 +10,10 @@
 
 #include "engine/base/error.h"
 #include "engine/base/file.h"
+#include "engine/base/id.h"
 #include "engine/lua/module.h"
 #include "engine/runner/runner.h"
+#include "engine/store/shared_store.h"
 #include "modules/modules.h"
 #include "tests/bench/bare_sqlite.h"
 #include "tests/bench/measure.h"
@@ -74,7 +78,7 @@ Module bench_module() {
 
 /// A whole session of a new run. `events` gets what it has recorded; null: nobody asks.
 double steps_per_second(const std::string& recipe, int steps,
-                        std::vector<StoredEvent>* events = nullptr) {
+                        std::vector<StoredEvent>* events = nullptr, const std::string& url = {}) {
   const TemporaryFolder folder;
   RunOptions options;
   options.root = folder.path();
@@ -82,7 +86,10 @@ double steps_per_second(const std::string& recipe, int steps,
   options.recipe = folder.path() / "recipe.lua";
   options.program = RUNBOOK_BINARY;
   write_file_atomically(options.recipe, recipe);
-  const std::unique_ptr<Store> store = open_store(options.state_folder, OpenMode::create);
+  const std::unique_ptr<Store> store =
+      url.empty() ? open_store(options.state_folder, OpenMode::create)
+                  : open_shared_store({.url = url, .project = new_uuid()}, options.state_folder,
+                                      OpenMode::create);
   const std::vector<Module> modules{bench_module(), fs_module()};
   SystemClock clock;
   std::string run;
@@ -98,10 +105,6 @@ double steps_per_second(const std::string& recipe, int steps,
     store->read_events(run, 0, [events](StoredEvent& event) { events->push_back(event); });
   }
   return steps / seconds;
-}
-
-double one_by_one_per_second(int steps) {
-  return steps_per_second(fmt::format(kOneByOne, steps), steps);
 }
 
 Figure one_by_one() {
@@ -157,8 +160,7 @@ Figure at_once() {
       std::move(figure), kStepsRounds,
       [&] {
         sequential.push_back(one_by_one_per_second(kSequential / 3));
-        return steps_per_second(fmt::format(kAtOnce, kParallelSteps, kStepsParallel),
-                                kParallelSteps);
+        return at_once_per_second(kParallelSteps);
       },
       [] {
         constexpr int kCommits = kParallelSteps / kStepsParallel;
@@ -187,6 +189,14 @@ Figure without_effects() {
 }
 
 }  // namespace
+
+double one_by_one_per_second(int steps, const std::string& url) {
+  return steps_per_second(fmt::format(kOneByOne, steps), steps, nullptr, url);
+}
+
+double at_once_per_second(int steps, const std::string& url) {
+  return steps_per_second(fmt::format(kAtOnce, steps, kStepsParallel), steps, nullptr, url);
+}
 
 std::vector<Figure> bench_steps() {
   return {one_by_one(), writing_files(), at_once(), without_effects()};

@@ -1,0 +1,13 @@
+#pragma once
+// libpq with nothing around it: the limit of whatever is durable in PostgreSQL.
+
+#include <string>
+
+namespace runbook::bench {
+
+/// Inserts rows of the size of an event with a prepared statement, each in its own transaction.
+/// Returns the seconds that this takes, without connecting. The role must be able to create a
+/// table.
+double seconds_of_bare_commits(const std::string& url, int commits);
+
+}  // namespace runbook::bench
