@@ -99,6 +99,10 @@ bool SharedLease::is_overdue() const {
   return false;
 }
 
+milliseconds SharedLease::time_left() const {
+  return std::max(milliseconds(memory_->deadline) - time_since_boot(), milliseconds(0));
+}
+
 bool SharedLease::extend(milliseconds deadline, milliseconds grace) {
   std::int64_t current = memory_->deadline;
   while (time_since_boot().count() < current) {

@@ -32,6 +32,8 @@ class SharedLease {
 
   /// Returns whether the deadline, a time_since_boot(), has passed. If so, commands must end.
   bool is_overdue() const;
+  /// Returns the time until the deadline.
+  std::chrono::milliseconds time_left() const;
   /// Moves the deadline, and records the grace period that the store has accepted with it. Returns
   /// false if the lease is overdue.
   bool extend(std::chrono::milliseconds deadline, std::chrono::milliseconds grace);

@@ -145,6 +145,7 @@ Project find_project(const fs::path& start, const std::string& state_option,
     return {root, root / kStateFolder, shared_store_settings(root, state)};
   }
   const fs::path folder = absolute_folder(start, state);
+  reject_address_without_scheme(state, folder);
   if (folder.filename() != kStateFolder) {
     return {find_root(start), folder};
   }

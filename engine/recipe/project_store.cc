@@ -74,6 +74,22 @@ bool is_state_url(std::string_view state) {
   return state.find("://") != std::string_view::npos;
 }
 
+void reject_address_without_scheme(const std::string& state, const std::filesystem::path& folder) {
+  const std::string_view first = std::string_view(state).substr(0, state.find('/'));
+  const std::size_t colon = first.rfind(':');
+  const std::string_view port = colon == std::string_view::npos ? "" : first.substr(colon + 1);
+  const bool has_port = first.size() < state.size() && !port.empty() &&
+                        port.find_first_not_of("0123456789") == std::string_view::npos;
+  const bool is_address = has_port || first.starts_with("postgres:") ||
+                          first.starts_with("postgresql:") || first.starts_with("host=") ||
+                          first.starts_with("dbname=");
+  std::error_code absent;
+  if (is_address && !std::filesystem::exists(folder, absent)) {
+    refuse(Code::usage, "--state or RUNBOOK_STATE looks like a database address, but is not a URL",
+           "write postgres://HOST:PORT/DATABASE; for a directory with such a name, start with ./");
+  }
+}
+
 bool mentions_database(const std::filesystem::path& root) {
   std::error_code absent;
   if (!std::filesystem::is_regular_file(root / kConfigurationFile, absent)) {

@@ -230,6 +230,15 @@ Task<void> end_services(EngineParts& parts) {
     co_await parts.services.stop(name, kGrace);
     tell(parts, fmt::format("service {}: stopped", name));
   }
+  const RunState& state = parts.journal.state();
+  for (const auto& [name, recorded] : state.services) {
+    const StepState* step = state.find_step(step_that_started(state, name));
+    if (step != nullptr && !recorded.contains("ended") && was_elsewhere(state, step->started)) {
+      tell(parts, fmt::format("service {}: may still be running in {}; stop it there with {}", name,
+                              directory_text(state, step->started),
+                              command_text("services stop", {parts.run_id, name})));
+    }
+  }
 }
 
 void name_services(EngineParts& parts) {

@@ -5,8 +5,7 @@
 #include <algorithm>
 #include <csignal>
 
-#include "engine/store/lock_holder.h"
-#include "engine/store/shared_store.h"
+#include "engine/session/outages.h"
 
 namespace runbook {
 namespace {
@@ -48,22 +47,6 @@ std::string what_a_stop_does(StopLevel level, const Processes& processes) {
   }
 }
 
-/// During an outage of a shared store, the session can record neither results nor its end. It keeps
-/// trying, because a result that is lost becomes an unknown outcome.
-Task<void> stop_without_database(EngineParts& parts, StopLevel level) {
-  const SharedStore* store = parts.journal.shared_store();
-  while (store->is_lease_valid(parts.run_id)) {
-    co_await parts.loop.sleep(std::chrono::milliseconds(100), Cancel::root());
-  }
-  if (level == StopLevel::kill) {
-    store->lease_of(parts.run_id)->revoke();
-  } else {  // a notice would wait for the journal
-    say_on_stderr(fmt::format(
-        "Waiting for the database, to record the stop. To exit without that, press Ctrl-C {}.",
-        level == StopLevel::interrupt ? "two more times" : "again"));
-  }
-}
-
 Task<void> stop_after(Loop& loop, std::chrono::milliseconds limit, CancelPtr root, bool& passed) {
   co_await loop.sleep(limit, Cancel::root());
   passed = true;
@@ -79,10 +62,9 @@ Stops::Stops(EngineParts& parts, RunReporter& reporter,
         signal_ = signal_ == 0 ? signal : signal_;
         root->request(CancelReason::stop, level);
         reporter.notice(what_a_stop_does(level, parts.processes));
-        if (parts.journal.shared_store() != nullptr) {
-          parts.loop.spawn(stop_without_database(parts, level));
-        }
+        stop_during_outage(parts, reporter, level);
       }) {
+  report_outages(parts, reporter);
   if (timeout) {
     parts.loop.spawn(stop_after(parts.loop, *timeout, parts.session.root.cancel, timed_out_));
   }

@@ -68,7 +68,16 @@ std::vector<std::string> fetch_run_directory(Store& store, const RunOptions& opt
   if (options.force) {
     return {};  // a run can be ended without its key
   }
-  const std::vector<std::string> missing = shared->fetch_files(run);
+  std::vector<std::string> missing;
+  try {
+    missing = shared->fetch_files(run);
+  } catch (Error& error) {
+    if (error.code == Code::state_key_missing && options.purpose == Purpose::cancel) {
+      error.hint += "\nor, if the key is lost, skip the run's finally steps: " +
+                    command_text("cancel", {run}, "--force");
+    }
+    throw;
+  }
   if (missing.empty()) {
     return {};
   }

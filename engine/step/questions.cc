@@ -66,6 +66,22 @@ void forget_old_end(Session& session, const Scope& outer, const std::string& pat
                                            .forgotten = {path}});
 }
 
+/// A question that differs from the recorded one only in the location of the project is the same.
+void keep_digest_if_only_moved(const Session& session, const std::string& path,
+                               event::GateOpened& asked) {
+  const auto known = session.state().questions.find(path);
+  if (!session.locations.has_moved() || known == session.state().questions.end()) {
+    return;
+  }
+  const auto content_here = [&session](const event::GateOpened& question) {
+    return session.locations.present_form(
+        Json::array({question.text, question.shown, question.fields}));
+  };
+  if (content_here(known->second.asked) == content_here(asked)) {
+    asked.digest = known->second.asked.digest;
+  }
+}
+
 /// Returns whether the record has this question, answered or still open. A denial counts once: the
 /// step has failed for it.
 bool is_asked(const Session& session, const std::string& path, const event::GateOpened& asked) {
@@ -200,7 +216,9 @@ Task<RawJson> ask_question(Session& session, Scope& outer, StepSpec spec, Questi
   asked.shown = std::move(content["shown"]);
   asked.fields = std::move(content["fields"]);
   asked.by = std::move(question.by);
-  forget_old_end(session, outer, join_path(outer.path, spec.segment), asked);
+  const std::string path = join_path(outer.path, spec.segment);
+  keep_digest_if_only_moved(session, path, asked);
+  forget_old_end(session, outer, path, asked);
   const std::chrono::milliseconds expires = question.expires.value_or(std::chrono::milliseconds(0));
   Body body = [&session, kind = spec.kind, asked = std::move(asked), expires](Scope& scope) {
     return ask_and_wait(session, scope, kind, asked, expires);

@@ -23,8 +23,9 @@ struct DatabaseHealth {
   /// Set if the schema cannot be used. The members below are then empty.
   std::optional<Error> schema_error;
   int format = 0;
-  std::vector<std::string> denied;   ///< tables and functions that the role needs, but may not use
-  std::vector<std::string> key_ids;  ///< of the keys that the project has used
+  std::vector<std::string> denied;    ///< tables and functions that the role needs, but may not use
+  std::vector<std::string> key_ids;   ///< of the keys that the project has used
+  std::vector<std::string> projects;  ///< the names of all projects in the database
 };
 
 /// Changes nothing. Throws Error(store_unreachable).

@@ -126,10 +126,11 @@ int run_notifying(Context& context, Notifier& notifier) {
                                context.modules);
   notifier.set_recipe(options.recorded_recipe());
   options.beside_others = arguments.has("fresh");
+  reject_forgotten_database(context, project);
   make_state_folder(project.state);
   const std::unique_ptr<Store> store = open_store(project, OpenMode::create);
   check_typed_steps(context, *store, options);
-  warn_of_unmoved_runs(context, project, options.recipe);
+  check_shared_start(context, project, *store, options);
   RunStart start(context, project, notifier, *store, options);
   start.report_crash();
   if (const std::optional<int> exit = start.use_existing_run()) {

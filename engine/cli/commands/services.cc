@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/suggestion.h"
 #include "engine/cli/shared/chosen_run.h"
@@ -35,6 +36,13 @@ int stop_service(Context& context) {
   Services services(loop, run_folder(project, run), run);
   const std::vector<std::string> names = services.names();
   if (std::ranges::find(names, name) == names.end()) {
+    if (project.shared && read_run_state(*store, run).services.contains(name)) {
+      throw Error(Code::service_not_found,
+                  fmt::format("the service {} of run {} was started in another working directory",
+                              name, run),
+                  "repeat the command there; to see where the run has executed: " +
+                      command_text("show", {run}));
+    }
     throw Error(Code::service_not_found,
                 fmt::format("run {} has no service {}{}", run, name, did_you_mean(name, names)));
   }

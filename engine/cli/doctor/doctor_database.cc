@@ -54,6 +54,20 @@ Finding privileges_finding(const DatabaseHealth& health) {
           "as the owner of the schema, renew the grants: runbook store init"};
 }
 
+Finding project_finding(const std::vector<std::string>& projects, const std::string& name) {
+  if (std::ranges::find(projects, name) != projects.end()) {
+    return {Is::ok, "project", name, ""};
+  }
+  if (projects.empty()) {
+    return {Is::ok, "project", name + "; the first run creates it", ""};
+  }
+  return {
+      Is::remark, "project",
+      fmt::format("the database has no project {}, so the first run would create it. It has: {}",
+                  name, fmt::join(projects, ", ")),
+      "if you mean one of these, correct project: in runbook.yaml, or RUNBOOK_PROJECT"};
+}
+
 Finding key_finding(const std::vector<std::string>& known, const std::string& project) {
   const std::vector<std::string> own = StateKeys::from_environment().ids();
   if (own.empty()) {
@@ -128,6 +142,9 @@ bool look_at_server(const SharedStoreSettings& settings, std::vector<Finding>& f
   findings.push_back(privileges_finding(health));
   if (findings.back().state == Is::wrong) {
     return false;
+  }
+  if (!settings.project.empty()) {
+    findings.push_back(project_finding(health.projects, settings.project));
   }
   findings.push_back(key_finding(health.key_ids, settings.project));
   return true;

@@ -122,7 +122,7 @@ int plan_new_run(Context& context) {
     go_on_with(options, project, *store, *own);
   } else if (arguments.has("continue")) {
     RunOptions new_run = options;
-    if (store->shared() != nullptr) {  // the lock may depend on the profile's parameters
+    if (store->shared() != nullptr && arguments.has("profile")) {  // it may set the lock
       choose_profile(context, *store, new_run);
     }
     const auto unfinished = find_run_to_continue(context.clock, *store, context.modules, new_run);

@@ -147,7 +147,7 @@ int RunStart::start() {
 
 std::optional<Rival> RunStart::run_to_continue() {
   RunOptions options = options_;
-  if (store_.shared() != nullptr) {  // the lock may depend on the profile's parameters
+  if (store_.shared() != nullptr && context_.arguments.has("profile")) {  // it may set the lock
     notifier_.choose_profile_for(store_, options);
   }
   return find_run_to_continue(context_.clock, store_, context_.modules, options);

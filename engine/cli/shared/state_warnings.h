@@ -1,11 +1,11 @@
 #pragma once
-// Warns on stderr about unfinished runs in a local store that a later command may not find.
+// Guards against runs that a later command would not find, because it uses another store.
 
-#include <filesystem>
 #include <string>
 
 #include "engine/cli/shared/command.h"
 #include "engine/recipe/project.h"
+#include "engine/session/run_options.h"
 
 namespace runbook {
 
@@ -13,9 +13,13 @@ namespace runbook {
 void warn_of_state_in_ci(Context& context, const Project& project, Store& store,
                          const std::string& run);
 
-/// Warns if the project uses a shared store, and its local store has not been moved and has
-/// unfinished runs of the recipe.
-void warn_of_unmoved_runs(Context& context, const Project& project,
-                          const std::filesystem::path& recipe);
+/// Throws Error(store_moved) if a run would create a local store by default in a checkout that has
+/// used a shared one, as on a branch from before runbook.yaml named the database.
+void reject_forgotten_database(const Context& context, const Project& project);
+
+/// In a shared store, throws Error(unfinished_run) if the local store has a run that would keep
+/// this one from starting there, and prints a note before a project's first run.
+void check_shared_start(Context& context, const Project& project, Store& store,
+                        const RunOptions& options);
 
 }  // namespace runbook

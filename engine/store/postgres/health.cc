@@ -55,6 +55,11 @@ DatabaseHealth inspect_database(const SharedStoreSettings& settings) {
     if (project.next()) {
       health.key_ids = project.texts(0);
     }
+    postgres::Result names = connection.query(
+        "SELECT ARRAY(SELECT name FROM runbook.project WHERE NOT starts_with(name, '.') ORDER BY "
+        "name)");
+    names.next();
+    health.projects = names.texts(0);
   }
   return health;
 }

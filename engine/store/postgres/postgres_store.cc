@@ -21,7 +21,8 @@ constexpr std::size_t kEventsPerRead = 5'000;
 /// $1 is the project, and $2 the caller's user name.
 constexpr const char* kRunColumns =
     "id, recipe, name, created, updated, state, exit, head, head_hash, lock, child_locks, once_for,"
-    " number, started_by, role = session_user AND os_user = $2";
+    " number, started_by || convert_to(' as ' || role, 'UTF8'),"
+    " role = session_user AND os_user = $2";
 
 std::string_view hash_bytes(const Digest& hash) {
   return {reinterpret_cast<const char*>(hash.data()), hash.size()};
@@ -224,7 +225,7 @@ class PostgresStore final : public SharedTables {
       Changes changes;
       changes.add_rows(append, project_.keys());
       if (lease) {
-        lease->collect_files(changes);
+        lease->collect_files(database(), changes);
       }
       if (lease && append.run_exit == -1) {
         lease->set_settled(false);

@@ -18,8 +18,7 @@ namespace {
 
 /// Returns an empty object if the marker is missing or damaged.
 Json read_marker(const std::filesystem::path& folder) {
-  std::error_code absent;
-  if (!std::filesystem::exists(folder / kSharedMarker, absent)) {
+  if (!has_marker(folder)) {
     return Json::object();
   }
   Json marker = Json::parse(read_file(folder / kSharedMarker), nullptr, false);
@@ -27,6 +26,11 @@ Json read_marker(const std::filesystem::path& folder) {
 }
 
 }  // namespace
+
+bool has_marker(const std::filesystem::path& folder) {
+  std::error_code absent;
+  return std::filesystem::exists(folder / kSharedMarker, absent);
+}
 
 void mark_shared_directory(const std::filesystem::path& folder) {
   if (!read_marker(folder).empty()) {

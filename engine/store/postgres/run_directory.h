@@ -11,6 +11,8 @@ namespace runbook::postgres {
 /// Creates the directory and its marker, unless they exist. Throws Error(file_unwritable).
 void mark_shared_directory(const std::filesystem::path& folder);
 
+bool has_marker(const std::filesystem::path& folder);
+
 /// Returns an ID that no copy of the directory and no other host has; empty if it has no marker.
 std::string run_directory_id(const std::filesystem::path& folder);
 

@@ -11,6 +11,7 @@
 #include "engine/base/file.h"
 #include "engine/base/hash.h"
 #include "engine/base/shown_text.h"
+#include "engine/store/postgres/run_directory.h"
 
 namespace runbook::postgres {
 namespace {
@@ -212,7 +213,8 @@ void RunFiles::collect_once(Changes& changes) {
   for (const auto& [name, stored] : stored_) {
     // An oversized entry that is missing here may still exist on its host.
     if (has_content(stored.kind) || stored.kind == FileKind::directory) {
-      if (!listing.contains(name)) {
+      // A session never removes secrets.json, which may hold the only copy of a credential.
+      if (!listing.contains(name) && name != "secrets.json" && has_marker(folder_)) {
         collect_file(changes, name, {.kind = FileKind::removed});
         has_removal_ = true;
       }

@@ -8,8 +8,10 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
+#include "engine/base/error.h"
 #include "engine/base/hash.h"
 #include "engine/base/json.h"
+#include "engine/base/log.h"
 #include "engine/store/lock_holder.h"
 #include "engine/store/postgres/run_directory.h"
 
@@ -132,7 +134,7 @@ void RunLease::work() {
       if (error.code == Code::lease_lost) {
         mark_taken_over();
       } else {
-        report_outage(error);
+        log_debug("lease: " + error.message);  // retried; the session reports an outage
       }
     }
     if (has_more_logs_ && unsent_logs_.empty() && is_valid()) {
@@ -153,19 +155,6 @@ void RunLease::renew() {
                     store_connection_ == nullptr);
   if (shared_->extend(requested + times.duration + times.outage, grace)) {
     valid_until_ = requested + times.duration;
-    if (std::exchange(has_reported_outage_, false)) {
-      say_on_stderr("The database is reachable again, and the run continues.");
-    }
-  }
-}
-
-void RunLease::report_outage(const Error& error) {
-  const milliseconds left = valid_until_.load() + grant_.times.outage - time_since_boot();
-  const bool is_brief = left > grant_.times.outage + grant_.times.duration / 2;
-  if (!is_brief && left.count() > 0 && !std::exchange(has_reported_outage_, true)) {
-    say_on_stderr(fmt::format("warning: {}. Retrying for {}; running commands continue until then",
-                              error.message,
-                              format_duration(std::chrono::ceil<std::chrono::seconds>(left))));
   }
 }
 
@@ -209,9 +198,14 @@ std::vector<std::string> RunLease::fetch_files(Connection& connection) {
 }
 
 // The directory counts as current only once it writes: a session may still be refused before that.
-void RunLease::collect_files(Changes& changes) {
+void RunLease::collect_files(Connection& connection, Changes& changes) {
   if (!files_) {
     return;
+  }
+  if (!has_marker(grant_.folder)) {  // deleted, as by git clean: the stored files are still needed
+    mark_shared_directory(grant_.folder);
+    files_->download(connection, grant_.token, true);
+    has_recorded_token_ = false;
   }
   if (!has_recorded_token_) {
     set_current_token(grant_.folder, grant_.token);
@@ -226,7 +220,7 @@ void RunLease::upload_rest(Connection& connection) {
     files_.emplace(grant_.folder, grant_.run, keys_).load(connection);
     has_recorded_token_ = true;
   }
-  if (files_ && has_recorded_token_) {
+  if (files_ && has_recorded_token_ && has_marker(grant_.folder)) {
     Changes changes;
     files_->collect(changes);
     write(connection, changes);

@@ -14,7 +14,6 @@
 #include <thread>
 #include <vector>
 
-#include "engine/base/error.h"
 #include "engine/base/shared_lease.h"
 #include "engine/store/postgres/changes.h"
 #include "engine/store/postgres/connection.h"
@@ -64,7 +63,7 @@ class RunLease {
   /// Updates the run's directory, and starts to upload its changes. See SharedStore::fetch_files().
   std::vector<std::string> fetch_files(Connection& connection);
   /// Adds the changed files to `changes`. Call stop_collecting() if their commit fails.
-  void collect_files(Changes& changes);
+  void collect_files(Connection& connection, Changes& changes);
   void stop_collecting() { files_.reset(); }
   /// Tells whether the journal's last session has ended, and so has no running command.
   void set_settled(bool is_settled) { is_settled_ = is_settled; }
@@ -80,7 +79,6 @@ class RunLease {
   void upload_logs(Connection& connection);
   void upload_rest(Connection& connection);
   void write(Connection& connection, const Changes& changes) const;
-  void report_outage(const Error& error);
 
   const LeaseGrant grant_;
   const std::shared_ptr<SharedLease> shared_;
@@ -101,7 +99,6 @@ class RunLease {
   std::optional<LogUpload> logs_;
   Changes unsent_logs_;
   bool has_more_logs_ = false;
-  bool has_reported_outage_ = false;
 
   std::mutex mutex_;
   std::condition_variable closing_;

@@ -44,6 +44,9 @@ test('a mistake in the settings never falls back to a local store', async (t) =>
   const project = unreachable(t);
   await assertRejected(project, ['--state', 's3://bucket/state'], 2, /must be a URL that starts with postgres:/);
   await assertRejected(project, ['--state', project.url], 2, /project: NAME/);
+  for (const address of ['db:5432/ops', 'postgres:/db/ops', 'host=db dbname=ops']) {
+    await assertRejected(project, ['--state', address], 2, /looks like a database address/);
+  }
   const state = `state: ${project.url}\n`;
   for (const [text, pattern] of [
     [`${state}project: shop\n`, /names a database, but cannot be used.*version: 1/],

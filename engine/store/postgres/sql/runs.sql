@@ -16,6 +16,12 @@ DECLARE
 BEGIN
   PERFORM runbook.begin_write('', 0);
   IF creates AND NOT EXISTS (SELECT FROM runbook.project WHERE name = project_name) THEN
+    SELECT * INTO opened FROM runbook.project WHERE lower(name) = lower(project_name) AND name <> project_name;
+    IF FOUND THEN
+      PERFORM runbook.fail('0120',
+        format('project %s differs only in case from project %s in the database', project_name, opened.name),
+        'correct project: in runbook.yaml, or RUNBOOK_PROJECT');
+    END IF;
     INSERT INTO runbook.project (name) VALUES (project_name) ON CONFLICT DO NOTHING;
   END IF;
   SELECT * INTO opened FROM runbook.project WHERE name = project_name;

@@ -67,7 +67,7 @@ test('a recipe with a lock excludes only runs with the same lock', async (t) => 
   await startRun(10, alice, 'locked.lua', '-p', 'env=dev');
   for (const options of [[], ['--fresh'], ['--continue']]) {
     const output = await expectExit(12, bob, 'run', 'locked.lua', '-p', 'env=prod', ...options);
-    assert.match(output, new RegExp(`run ${prod} \\(started by \\S+\\) holds the lock "prod"`));
+    assert.match(output, new RegExp(`run ${prod} \\(started by \\S+ as alice\\) holds the lock "prod"`));
   }
   assert.doesNotMatch(await expectExit(0, bob, 'plan', 'locked.lua', '-p', 'env=other'), /would block/);
   await expectExit(0, alice, 'run', 'locked.lua', '-p', 'env=prod', '--continue', '--approve', 'go');
@@ -179,7 +179,7 @@ test('--fresh replaces the caller\'s open payment, and warns about a colleague\'
   await payUntil(alice, hasPending(1));
   const [{ run }] = await runsOf(alice);
   const output = await payUntil(bob, hasPending(2));
-  assert.match(output, new RegExp(`warning: run ${run} \\(started by \\S+\\) was interrupted.*eth.transfer`));
+  assert.match(output, new RegExp(`warning: run ${run} \\(started by \\S+ as alice\\) was interrupted.*eth.transfer`));
   assert.doesNotMatch(output, /this run replaces/);
   await payUntil(again, (text) => text.includes(`this run replaces run ${run}`));
   assert.equal(await db.sql(`SELECT token FROM runbook.run_lease WHERE run = '${run}'`), '2', 'its owner is shut out');
@@ -200,13 +200,27 @@ test('a run without steps keeps its lock while its owner may still renew the lea
   await startRun(10, bob, 'locked.lua', '-p', 'env=prod');
 });
 
-test('a start warns about unfinished local runs until they are moved, and CI needs no warning', async (t) => {
+test('local runs that have not been moved are not repeated, and CI needs no warning', async (t) => {
   const [alice] = team(t, 'alice');
   await expectExit(10, alice, 'run', 'gate.lua', '--state', '.runbook');
+  await expectExit(0, alice, 'run', 'hello.lua', '--state', '.runbook', '--once-for', 'monday');
   alice.env.CI = 'true';
-  assert.doesNotMatch(await expectExit(0, alice, 'run', 'hello.lua'), /warning/);
-  const output = await expectExit(10, alice, 'run', 'gate.lua');
-  assert.doesNotMatch(output, /may be lost/);
-  await alice.sh(`${runbook} ${/^warning: run \S+ of this recipe is unfinished.*: runbook (store move .*)$/m.exec(output)[1]}`);
+  assert.match(await expectExit(0, alice, 'run', 'hello.lua'), /^note: project \S+ has no runs at/);
+  assert.doesNotMatch(await expectExit(1, alice, 'run', 'fails.lua'), /warning|note: project/);
+  assert.match(await expectExit(12, alice, 'run', 'hello.lua', '--once-for', 'monday'), /has not been moved/);
+  const output = await expectExit(12, alice, 'run', 'gate.lua', '--continue');
+  assert.match(await expectExit(10, alice, 'run', 'gate.lua', '--fresh'), /^warning: run \S+ of this recipe is unfinished/);
+  await alice.sh(`${runbook} ${/move the local runs: runbook (store move .*)$/m.exec(output)[1]}`);
   assert.doesNotMatch(await expectExit(10, alice, 'run', 'gate.lua', '--fresh'), /warning/);
+});
+
+test('a forgotten database or a mistyped project does not silently start afresh', async (t) => {
+  const [alice] = team(t, 'alice');
+  await expectExit(0, alice, 'run', 'hello.lua');
+  const project = alice.env.RUNBOOK_PROJECT;
+  alice.env.RUNBOOK_PROJECT = project.toUpperCase();
+  assert.match(await expectExit(2, alice, 'run', 'hello.lua'), new RegExp(`differs only in case from project ${project}`));
+  delete alice.env.RUNBOOK_STATE;
+  const output = await expectExit(50, alice, 'run', 'hello.lua');
+  await expectExit(0, alice, 'run', 'hello.lua', '--state', /RB5011.*has used a shared store[^]*--state (\S+)/.exec(output)[1]);
 });

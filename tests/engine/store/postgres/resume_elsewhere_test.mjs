@@ -1,4 +1,4 @@
-// A run's services, temporary files and orphaned commands, when the run is resumed in a second checkout.
+// A run's services, approvals, files and orphaned commands, when the run is resumed in a second checkout.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
@@ -36,6 +36,9 @@ test('a service without a restart rule stops the resume, which names its directo
   await expectExit(10, first, 'run', 'recipe.lua');
   const output = await expectExit(12, second, 'resume', '--approve', 'go');
   assert.ok(output.includes(`${first.root}), and may still be running there`), output);
+  assert.match(await expectExit(0, second, 'cancel', '@last'), /service web: may still be running in .* runbook services stop/);
+  assert.match((await second.runbook('services', 'stop', '@last', 'web')).output, /another working directory/);
+  assert.match(await expectExit(0, first, 'services', 'stop', '@last', 'web'), /service web stopped/);
 });
 
 test('a service with a restart rule starts in the new checkout', async (t) => {
@@ -43,6 +46,36 @@ test('a service with a restart rule starts in the new checkout', async (t) => {
   await expectExit(10, first, 'run', 'recipe.lua');
   await expectExit(0, second, 'resume', '--approve', 'go');
   assert.ok(await waitUntil(() => second.exists('served'), 10));
+});
+
+test('an approval holds in another checkout, unless more than the location has changed', async (t) => {
+  const recipe = (tag) => `local p = recipe { params = { file = param.path { default = 'recipe.lua' } } }
+    gate('go', { show = { file = p.file, tag = '${tag}' } })`;
+  for (const [tag, exit] of [['v1', 0], ['v2', 10]]) {
+    const [first, second] = checkouts(t, recipe('v1'));
+    second.write('recipe.lua', first.read('recipe.lua').replace('v1', tag));
+    await expectExit(10, first, 'run', 'recipe.lua');
+    await expectExit(0, first, 'approve', '@last', 'go');
+    await expectExit(exit, second, 'resume', '--accept-changes');
+  }
+});
+
+test('deleting .runbook during a session loses no stored file or secret', async (t) => {
+  const [first, second] = checkouts(t, `
+    local kept = step('keep', function()
+      local folder = fs.temp {}
+      fs.write { path = folder .. '/dump', content = 'rows' }
+      return { folder = folder, password = require('crypto').random { 24, keep = 'password' } }
+    end)
+    step('clean', function() process.sh 'rm -r .runbook' end)
+    gate 'go'
+    step('use', function()
+      process.sh { 'test -n "$PASSWORD"', env = { PASSWORD = kept.password } }
+      fs.write { path = 'copy', content = fs.read(kept.folder .. '/dump') }
+    end)`);
+  await expectExit(10, first, 'run', 'recipe.lua');
+  await expectExit(0, second, 'resume', '--approve', 'go');
+  assert.equal(second.read('copy'), 'rows');
 });
 
 test('a temporary directory beyond the limit stops each resume until its absence is accepted', async (t) => {
