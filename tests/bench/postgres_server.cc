@@ -17,7 +17,7 @@ namespace runbook::bench {
 
 PostgresServer::PostgresServer()
     : pid_(test::start_program({"setpriv", "--pdeathsig", "TERM", "node",
-                                SOURCE_FOLDER "/tests/bench/postgres/serve.mjs"},
+                                std::string(SOURCE_FOLDER) + "/tests/bench/postgres/serve.mjs"},
                                folder_.path(),
                                {{"RUNBOOK_REAL_CACHE", test::real_cache().string()},
                                 {"RUNBOOK_BINARY", RUNBOOK_BINARY}})) {

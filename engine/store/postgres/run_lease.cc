@@ -230,7 +230,7 @@ void RunLease::upload_rest(Connection& connection) {
   } while (has_more_logs_ && !shared_->is_overdue());
 }
 
-void RunLease::close() {
+void RunLease::close() try {
   if (!thread_.joinable()) {
     return;
   }
@@ -276,6 +276,8 @@ void RunLease::close() {
   connection.timeout = timeout;
   shared_->set_released();
   shared_->leave();
+} catch (...) {  // destructors call this
+  say_on_stderr("warning: the lease on the run was not released, and expires by itself");
 }
 
 }  // namespace postgres

@@ -17,10 +17,10 @@ namespace runbook {
 /// Repeats the test case for each store.
 struct ContractFixture {
   ContractFixture() {
-    static const std::vector<std::string> kStores =
+    static const std::vector<std::string> stores =
         TestDatabase::is_available() ? std::vector<std::string>{"postgres"}
                                      : std::vector<std::string>{"sqlite", "memory"};
-    const std::string name = GENERATE(from_range(kStores));
+    const std::string name = GENERATE(from_range(stores));
     UNSCOPED_INFO("store: " << name);
     if (name == "postgres") {
       store = TestDatabase().open(folder.path() / ".runbook");

@@ -33,14 +33,14 @@ postgres::Connection& owner_connection() {
 }
 
 const std::vector<std::string>& data_tables() {
-  static const std::vector<std::string> kTables = [] {
+  static const std::vector<std::string> names = [] {
     postgres::Result tables = owner_connection().query(
         "SELECT array_agg('runbook.' || tablename) FROM pg_tables"
         " WHERE schemaname = 'runbook' AND tablename <> 'version'");
     tables.next();
     return tables.texts(0);
   }();
-  return kTables;
+  return names;
 }
 
 }  // namespace
