@@ -35,7 +35,7 @@ Task<std::vector<OpenIntent>> open_on_chain(Call& call, Chain& chain, std::strin
   std::vector<OpenIntent> all = co_await call.open_intents(std::move(account));
   std::vector<OpenIntent> here;
   for (OpenIntent& one : all) {
-    const Json intent = parse_json(one.intent, "the intent of a transaction");
+    const Json intent = Json::parse(one.intent, nullptr, false);  // if unreadable, it still blocks
     const std::string host = string_field(intent, "host");
     const std::string instance = string_field(intent, "instance");
     const bool is_elsewhere =

@@ -234,6 +234,7 @@ constexpr std::array<std::pair<std::string_view, Completer>, 22> kSources = {
      {"PROFILE", profiles},
      {"FILE", files},
      {"DIR", files},
+     {"DIR|URL", files},
      {"NAME=VALUE", parameters},
      {"JSON|@FILE", files}}};
 

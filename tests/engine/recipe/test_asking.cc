@@ -227,7 +227,8 @@ TEST_CASE("a wrong use of gate, ask and manual is said with its line") {
   const std::vector<Wrong> wrongs = {
       {"gate('g', { bye = 'x' })", "a step has no option \"bye\"; did you mean by?"},
       {"gate('g', { by = 7 })",
-       "gate \"g\": option \"by\" must be a user name, \"@group\", or a list of them"},
+       "gate \"g\": option \"by\" must be a user name, \"@group\", \"role:NAME\", or a list of "
+       "them"},
       {"gate('g', { timeout = '4h' })",
        "gate \"g\": timeout does not apply to a question; use the expires option instead"},
       {"gate('g', { expires = 4 })",

@@ -87,7 +87,11 @@ TEST_CASE("A recipe that is not there is named with the nearest one and what was
 
 /// A run that is not finished, and whose step has begun.
 void begin(Store& store, const std::string& id, const std::string& recipe, Timestamp created) {
-  store.create_run({.id = id, .recipe = recipe, .name = "pay", .created = created});
+  store.create_run({.id = id,
+                    .recipe = recipe,
+                    .name = "pay",
+                    .created = created,
+                    .state = static_cast<int>(RunPhase::running)});
   Event event;
   event.step = "pay";
   event.attempt = 1;
