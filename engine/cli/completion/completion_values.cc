@@ -213,7 +213,7 @@ Candidates files(Context& /*context*/, const std::string& /*word*/) {
 using Completer = Candidates (*)(Context& context, const std::string& word);
 
 /// By what a parameter is called where it is declared: kinds of values have one name everywhere.
-constexpr std::array<std::pair<std::string_view, Completer>, 22> kSources = {
+constexpr std::array<std::pair<std::string_view, Completer>, 23> kSources = {
     {{"run", runs},
      {"RUN|RECIPE", runs_and_recipes},
      {"RUN|STEP", runs_and_steps},

@@ -4,14 +4,14 @@
 
 #include <algorithm>
 
-#include "engine/journal/lost_work.h"
-#include "engine/store/shared_store.h"
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/io/loop.h"
+#include "engine/journal/lost_work.h"
 #include "engine/service/service.h"
 #include "engine/store/driver_text.h"
+#include "engine/store/shared_store.h"
 #include "engine/view/wording.h"
 
 namespace runbook {

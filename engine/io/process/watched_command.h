@@ -50,9 +50,10 @@ struct ReaperMessage {
     int detail = 0;  ///< ended: 1 = somebody still holds its pipes; signalled: the stop level
   };
   Head head;
-  std::string text;                  ///< started: the command
-  std::vector<FileDescriptor> sent;  ///< started: its pipes' read ends; secret: the name, a zero
-                                     ///< byte and the value in a file of memory; lease: a SharedLease
+  std::string text;  ///< started: the command
+  std::vector<FileDescriptor>
+      sent;  ///< started: its pipes' read ends; secret: the name, a zero
+             ///< byte and the value in a file of memory; lease: a SharedLease
 };
 
 /// Sends a message without text, with a descriptor unless it is -1. Returns false if that fails.

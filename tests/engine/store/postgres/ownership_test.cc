@@ -31,7 +31,7 @@ std::vector<NamedWrite> prepare_writes(const Checkout& owner) {
   const std::int64_t message = store.list_messages(kRun).at(0).id;
   const Lease lease = store.acquire_lease("held", kRun, 0, 3'600'000).value();
   TestDatabase::execute(
-      "INSERT INTO runbook.lost_session VALUES ('a', 99, '', '', '', 1, 1, now())");
+      "INSERT INTO runbook.lost_session VALUES ('a', 99, '', '', '', 1, 1, 1, now())");
   const SignedNonce nonce{.account = "eth/x", .run = kRun, .step = "pay", .intent = "{}"};
   Append blobs{.run = kRun};
   blobs.blobs = {"without events"};
@@ -130,6 +130,8 @@ TEST_CASE("A lease that was taken over is a lost session until it is settled", "
   const bool is_remote = GENERATE(false, true);
   if (is_remote) {
     TestDatabase::execute("UPDATE runbook.run_lease SET host = 'laptop', boot = 'another'");
+  } else {  // no process has this pid
+    TestDatabase::execute("UPDATE runbook.run_lease SET pid = 2147483647");
   }
 
   Checkout successor(database);
