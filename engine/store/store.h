@@ -57,7 +57,7 @@ struct RunRow {
 
   // Set by the store.
   std::int64_t number = 0;   ///< grows with each run: orders runs created in one millisecond
-  std::string started_by{};  ///< in a shared store: "user@host"; otherwise empty
+  std::string started_by{};  ///< in a shared store: "user@host as ROLE"; otherwise empty
   bool is_own = true;        ///< false for a run that another user of a shared store started
 };
 
