@@ -42,7 +42,7 @@ std::string shared_lock(const RunRow& other, const std::vector<std::string>& wan
   return {};
 }
 
-/// Returns whether the owner of an expired lease may only be cut off from the database.
+/// Returns whether the owner of an expired lease may still be alive, and renew the lease.
 bool may_renew(Store& store, const std::string& run) {
   return store.shared() != nullptr &&
          std::ranges::any_of(store.shared()->lost_sessions(run), [](const LostSession& lost) {

@@ -48,7 +48,7 @@ class LocalPruner : public Pruner {
   virtual void remove_runs(std::span<const std::string> runs, Timestamp now) = 0;
 };
 
-/// What a shared store holds of a run besides its journal.
+/// A run's data in a shared store, other than its journal.
 struct StoredRunFacts {
   bool is_in_use = false;  ///< a process on any host has its lease
   bool has_secrets = false;

@@ -69,7 +69,7 @@ class RunLease {
   void set_settled(bool is_settled) { is_settled_ = is_settled; }
 
   /// Stops the thread and uploads the rest. Releases the lease, unless a reaper has to end commands
-  /// first. Failures are logged, because the lease expires by itself.
+  /// first. A failure only prints a warning, because an unreleased lease expires.
   void close();
 
  private:
