@@ -38,7 +38,7 @@ std::optional<fs::path> folder_above(const fs::path& start, const char* name) {
 /// A fresh checkout has no .runbook yet, so a runbook.yaml that names a database marks a root, too.
 fs::path find_root(const fs::path& start) {
   const std::optional<fs::path> configured = folder_above(start, "runbook.yaml");
-  if (configured && mentions_database(*configured)) {
+  if (configured && mentions_database(*configured / "runbook.yaml")) {
     const std::optional<fs::path> nearer = folder_above(start, kStateFolder);
     return nearer && lies_below(*nearer, *configured) ? *nearer : *configured;
   }

@@ -90,12 +90,12 @@ void reject_address_without_scheme(const std::string& state, const std::filesyst
   }
 }
 
-bool mentions_database(const std::filesystem::path& root) {
+bool mentions_database(const std::filesystem::path& path) {
   std::error_code absent;
-  if (!std::filesystem::is_regular_file(root / kConfigurationFile, absent)) {
+  if (!std::filesystem::is_regular_file(path, absent)) {
     return false;
   }
-  std::ifstream file(root / kConfigurationFile);
+  std::ifstream file(path);
   bool has_state = false;
   bool is_ours = false;  // another tool's runbook.yaml may have a key "state", too
   for (std::string line; std::getline(file, line);) {
@@ -151,7 +151,12 @@ std::chrono::milliseconds& lease_time(LeaseTimes& times, std::string_view name) 
 
 std::shared_ptr<const SharedStoreSettings> shared_store_settings(const std::filesystem::path& root,
                                                                  const std::string& url) {
-  if (url.empty() && !mentions_database(root)) {
+  if (url.empty() && !mentions_database(root / kConfigurationFile)) {
+    if (mentions_database(root / "runbook.yml")) {
+      refuse(Code::configuration_invalid,
+             fmt::format("runbook.yml names a database, but only {} is read", kConfigurationFile),
+             fmt::format("rename {} to {}", (root / "runbook.yml").string(), kConfigurationFile));
+    }
     return nullptr;
   }
   if (const std::string problem = url.empty() ? "" : database_url_problem(url); !problem.empty()) {

@@ -17,9 +17,9 @@ bool is_state_url(std::string_view state);
 /// Throws Error(usage) if the value looks like "host:5432/database", unless `folder`, the directory
 /// that it would name, exists.
 void reject_address_without_scheme(const std::string& state, const std::filesystem::path& folder);
-/// Returns whether the runbook.yaml in this directory may name a database. Does not parse it,
+/// Returns whether the configuration file at `path` may name a database. Does not parse it,
 /// so that other mistakes in the file do not disturb projects with a local store.
-bool mentions_database(const std::filesystem::path& root);
+bool mentions_database(const std::filesystem::path& path);
 
 /// Returns the settings for the database at `url`, or for the one in runbook.yaml if `url` is
 /// empty; null if there is none. The project may be empty. Throws Error(usage |

@@ -37,6 +37,11 @@ bool is_other_directory(const RunOptions& options, const RunState& state) {
   return state.directories.back() != working_directory_id(options);
 }
 
+/// A step that was skipped or marked in advance is listed without having started.
+bool has_started_a_step(const RunState& state) {
+  return std::ranges::any_of(state.steps, [](const StepState& step) { return step.attempts > 0; });
+}
+
 std::string file_list(std::vector<std::string> lines, std::string_view separator) {
   if (const std::size_t all = lines.size(); all > kMostFilesListed) {
     lines.resize(kMostFilesListed);
@@ -53,7 +58,7 @@ std::map<std::string, std::string> source_differences(
   const Json later = record == state.values.end() ? Json::object() : record->second;
   // Released versions recorded only loaded sources, and a crash before the first step may have
   // interrupted the recording.
-  const bool knows_all = !state.directories.back().empty() && !state.steps.empty();
+  const bool knows_all = !state.directories.back().empty() && has_started_a_step(state);
   for (const auto& [name, hash] : here) {
     const auto loaded = state.values.find(value_key("", "source", name));
     const Json expected = later.value(name, loaded == state.values.end() ? Json() : loaded->second);
@@ -105,7 +110,7 @@ DirectoryChange::DirectoryChange(const ModuleList& modules, const RunOptions& op
 
 void DirectoryChange::check_sources() {
   const bool has_loaded = state_.values.contains(value_key("", "source", state_.created.recipe));
-  if (!has_moved_ || !sources_ || (!has_loaded && state_.steps.empty())) {
+  if (!has_moved_ || !sources_ || (!has_loaded && !has_started_a_step(state_))) {
     return;
   }
   std::vector<std::string> names;

@@ -114,7 +114,7 @@ void measure_postgres_runs(std::vector<Figure>& figures) {
   const PostgresServer server;
   const RunsProject large(server.url);
   postgres::Connection owner(server.owner_url);
-  owner.timeout *= 10;
+  owner.policy.timeout *= 10;
   owner.execute_script(fmt::format(fmt::runtime(kCopyInPostgres), many_runs()));
   owner.execute_script("CHECKPOINT");
   const PostgresServer new_server;

@@ -121,7 +121,7 @@ TEST_CASE("a rewind into a step keeps the effects of the steps around it") {
 
 TEST_CASE("an item that was skipped before it began, and rewound, repeats nothing beside it") {
   Recipe recipe = nasty_recipe("rewound");
-  recipe.moves = false;  // no source is recorded yet, so another checkout needs --accept-changes
+  recipe.moves = GENERATE(false, true);
   const Reference reference = make_reference(recipe);
   Rehearsal rehearsal(recipe, &reference);
   rehearsal.session({Point::after_commit, 4});  // dies in the first step

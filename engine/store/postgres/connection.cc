@@ -184,7 +184,8 @@ Result Connection::execute(const char* sql, const Arguments& arguments) {
                                   1) == 0) {
       socket_->fail();
     }
-    return socket_->finish(timeout + milliseconds(size / kBytesPerMillisecond), is_abandoned);
+    return socket_->finish(policy.timeout + milliseconds(size / kBytesPerMillisecond),
+                           policy.is_abandoned);
   });
 }
 
@@ -193,7 +194,7 @@ void Connection::execute_script(const std::string& sql) {
     if (libpq().PQsendQuery(socket_->handle.get(), sql.c_str()) == 0) {
       socket_->fail();
     }
-    return socket_->finish(timeout, is_abandoned);
+    return socket_->finish(policy.timeout, policy.is_abandoned);
   });
 }
 
@@ -204,7 +205,7 @@ Result Connection::with_retries(const std::function<Result()>& attempt) {
   for (milliseconds pause = kFirstRetryPause;; pause = std::min(pause * 2, kLongestRetryPause)) {
     try {
       if (!socket_) {
-        socket_ = std::make_unique<Socket>(url_, timeout);
+        socket_ = std::make_unique<Socket>(url_, policy.timeout);
         has_connected_ = true;
       }
       return attempt();
@@ -227,7 +228,8 @@ Result Connection::with_retries(const std::function<Result()>& attempt) {
 }
 
 bool Connection::may_retry(const Failure& failure, milliseconds elapsed) const {
-  const std::optional<bool> decision = should_retry ? should_retry(failure, elapsed) : std::nullopt;
+  const std::optional<bool> decision =
+      policy.should_retry ? policy.should_retry(failure, elapsed) : std::nullopt;
   return decision.value_or(has_connected_ && elapsed < kDefaultRetryTime);
 }
 

@@ -25,6 +25,17 @@ struct Failure {
 /// Returns whether a retry may succeed: the connection failed, or the server is restarting.
 bool is_transient(const Failure& failure);
 
+struct RetryPolicy {
+  /// A statement fails if the server is silent for this time.
+  std::chrono::milliseconds timeout{20'000};
+  /// Decides whether to retry after a transient failure, and may throw instead. If it is empty or
+  /// returns nullopt, the first connection is not retried, and later failures are retried for 60 s.
+  std::function<std::optional<bool>(const Failure& failure, std::chrono::milliseconds elapsed)>
+      should_retry{};
+  /// Polled while the server is silent. If it returns true, the attempt fails at once.
+  std::function<bool()> is_abandoned{};
+};
+
 class Connection {
  public:
   /// Connects when the first statement is executed. `url` has no password.
@@ -55,14 +66,7 @@ class Connection {
   std::string host() const;
   const std::string& url() const { return url_; }
 
-  /// A statement fails if the server is silent for this time.
-  std::chrono::milliseconds timeout{20'000};
-  /// Decides whether to retry after a transient failure, and may throw instead. If it is empty or
-  /// returns nullopt, the first connection is not retried, and later failures are retried for 60 s.
-  std::function<std::optional<bool>(const Failure& failure, std::chrono::milliseconds elapsed)>
-      should_retry;
-  /// Polled while the server is silent. If it returns true, the attempt fails at once.
-  std::function<bool()> is_abandoned;
+  RetryPolicy policy;
 
  private:
   struct Socket;

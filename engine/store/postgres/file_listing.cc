@@ -111,7 +111,7 @@ std::vector<std::string> travelling_entries(const std::filesystem::path& folder)
             .push_back(fmt::format("{}/{}", name, child));
       }
     } else if (name == "secrets.json" || name == "secrets.json.log" ||
-               name.starts_with("devspace-purge-") || name.starts_with("crash-")) {
+               name.starts_with("devspace-purge-")) {
       entries.insert(entries.begin(), name);
     }
   }
@@ -140,8 +140,7 @@ std::map<std::string, ListedFile> list_run_files(const std::filesystem::path& fo
 }
 
 bool is_confidential(std::string_view name) {
-  return !name.starts_with("until_end/creates-") && !name.starts_with("files/chain-resets/") &&
-         !name.starts_with("crash-");
+  return !name.starts_with("until_end/creates-") && !name.starts_with("files/chain-resets/");
 }
 
 }  // namespace runbook::postgres

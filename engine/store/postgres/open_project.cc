@@ -124,8 +124,8 @@ OpenProject::OpenProject(SharedStoreSettings settings, std::filesystem::path sta
   row.next();
   id_ = row.integer(0);
   roles_ = row.texts(1);
-  connection_->timeout = std::max(settings_.lease.duration, milliseconds(2'000));
-  connection_->should_retry = [this](const Failure& /*failure*/, milliseconds /*elapsed*/) {
+  connection_->policy.timeout = std::max(settings_.lease.duration, milliseconds(2'000));
+  connection_->policy.should_retry = [this](const Failure& /*failure*/, milliseconds /*elapsed*/) {
     const std::shared_ptr<RunLease> lease = newest_lease();
     if (!lease) {
       return std::optional<bool>();
@@ -133,7 +133,7 @@ OpenProject::OpenProject(SharedStoreSettings settings, std::filesystem::path sta
     lease->require();
     return std::optional(true);
   };
-  connection_->is_abandoned = [this] {
+  connection_->policy.is_abandoned = [this] {
     const std::shared_ptr<RunLease> lease = newest_lease();
     return lease && lease->shared()->is_overdue();
   };
@@ -141,8 +141,7 @@ OpenProject::OpenProject(SharedStoreSettings settings, std::filesystem::path sta
 
 // A lock may outlive the store, and keeps the connection.
 OpenProject::~OpenProject() {
-  connection_->should_retry = nullptr;
-  connection_->is_abandoned = nullptr;
+  connection_->policy = {};
 }
 
 std::filesystem::path OpenProject::folder_of(const std::string& run) const {

@@ -8,6 +8,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
+#include "engine/store/event_columns.h"
 #include "engine/store/postgres/shared_tables.h"
 #include "engine/store/postgres/signed_transactions.h"
 #include "engine/store/shared_store.h"
@@ -270,13 +271,7 @@ class PostgresStore final : public SharedTables {
       has_more = rows.size() == kEventsPerRead;
       while (rows.next() && !rows.is_null(0)) {
         after = event.sequence = static_cast<Sequence>(rows.integer(0));
-        event.time = rows.integer(1);
-        event.type = static_cast<int>(rows.integer(2));
-        event.state = static_cast<int>(rows.integer(3));
-        event.kind = static_cast<int>(rows.integer(4));
-        event.attempt = static_cast<std::uint32_t>(rows.integer(5));
-        event.body = rows.integer(6);
-        event.link = rows.integer(7);
+        read_event_numbers(rows, event);
         event.step = rows.view(8);
         event.payload = rows.view(9);
         decrypt_event(event, project_.keys());

@@ -1,8 +1,8 @@
 #pragma once
 // Keeps a run's local directory and its copy in the database equal. Step logs: run_logs.h.
 //
-// These entries travel: secrets.json, secrets.json.log, files/, until_end/, devspace-purge-* and
-// crash-*.notified. All but a few marker files are encrypted.
+// These entries travel: secrets.json, secrets.json.log, files/, until_end/ and
+// devspace-purge-*. All but a few marker files are encrypted.
 
 #include <cstdint>
 #include <filesystem>

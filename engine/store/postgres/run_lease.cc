@@ -72,8 +72,8 @@ RunLease::~RunLease() {
 }
 
 void RunLease::start() {
-  connection_.timeout = std::max(grant_.times.duration / 3, milliseconds(1'000));
-  connection_.should_retry = [](const Failure& /*failure*/, milliseconds elapsed) {
+  connection_.policy.timeout = std::max(grant_.times.duration / 3, milliseconds(1'000));
+  connection_.policy.should_retry = [](const Failure& /*failure*/, milliseconds elapsed) {
     return elapsed < kValidityPoll;  // a pooler may have closed the idle connection
   };
   thread_ = std::thread([this] {
@@ -230,6 +230,27 @@ void RunLease::upload_rest(Connection& connection) {
   } while (has_more_logs_ && !shared_->is_overdue());
 }
 
+void RunLease::release(Connection& connection) {
+  const bool was_lost = shared_->is_overdue();
+  try {
+    if (!was_lost) {
+      upload_rest(connection);
+    }
+  } catch (const std::exception& error) {
+    say_on_stderr(fmt::format("warning: the last logs and files of the run were not uploaded: {}",
+                              error.what()));
+  }
+  try {
+    connection.query("SELECT runbook.release_run($1, $2)", grant_.run, grant_.token);
+  } catch (const std::exception& error) {
+    if (!was_lost) {
+      say_on_stderr(
+          fmt::format("warning: the lease on run {} was not released, and expires within {}: {}",
+                      grant_.run, format_duration(grant_.times.duration), error.what()));
+    }
+  }
+}
+
 void RunLease::close() try {
   if (!thread_.joinable()) {
     return;
@@ -248,32 +269,13 @@ void RunLease::close() try {
   }
   // The store's connection saves a second login, but would retry for too long.
   Connection& connection = store_connection_ ? *store_connection_ : connection_;
-  const auto policy = std::exchange(
-      connection.should_retry,
-      [](const Failure& /*failure*/, milliseconds elapsed) { return elapsed < kClosingTime; });
-  const auto is_abandoned = std::exchange(connection.is_abandoned, nullptr);
-  const milliseconds timeout = std::exchange(connection.timeout, connection_.timeout);
-  const bool was_lost = shared_->is_overdue();
-  try {
-    if (!was_lost) {
-      upload_rest(connection);
-    }
-  } catch (const Error& error) {
-    say_on_stderr("warning: the last logs and files of the run were not uploaded: " +
-                  error.message);
-  }
-  try {
-    connection.query("SELECT runbook.release_run($1, $2)", grant_.run, grant_.token);
-  } catch (const Error& error) {
-    if (!was_lost) {
-      say_on_stderr(
-          fmt::format("warning: the lease on run {} was not released, and expires within {}: {}",
-                      grant_.run, format_duration(grant_.times.duration), error.message));
-    }
-  }
-  connection.should_retry = policy;
-  connection.is_abandoned = is_abandoned;
-  connection.timeout = timeout;
+  const RetryPolicy closing{.timeout = connection_.policy.timeout,
+                            .should_retry = [](const Failure& /*failure*/, milliseconds elapsed) {
+                              return elapsed < kClosingTime;
+                            }};
+  RetryPolicy usual = std::exchange(connection.policy, closing);
+  release(connection);
+  connection.policy = std::move(usual);
   shared_->set_released();
   shared_->leave();
 } catch (...) {  // destructors call this

@@ -78,6 +78,8 @@ class RunLease {
   void renew();
   void upload_logs(Connection& connection);
   void upload_rest(Connection& connection);
+  /// Uploads the rest and releases the lease. Prints a warning if either fails.
+  void release(Connection& connection);
   void write(Connection& connection, const Changes& changes) const;
 
   const LeaseGrant grant_;

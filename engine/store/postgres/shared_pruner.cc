@@ -41,7 +41,8 @@ class PostgresPruner final : public SharedPruner {
   explicit PostgresPruner(const SharedStoreSettings& settings) : connection_(settings.url) {
     postgres::require_schema(connection_);
     project_ = number("SELECT runbook.open_project($1, false, '{}')", settings.project);
-    connection_.timeout = std::chrono::minutes(10);  // some statements read the whole project
+    connection_.policy.timeout =
+        std::chrono::minutes(10);  // some statements read the whole project
   }
 
   std::map<std::string, StoredRunFacts> describe_runs() override {

@@ -22,7 +22,8 @@ class StoreMove {
 
   MoveOutcome run() {
     postgres::require_schema(connection_);
-    connection_.timeout = std::chrono::minutes(10);  // some statements touch the whole project
+    connection_.policy.timeout =
+        std::chrono::minutes(10);  // some statements touch the whole project
     if (!source_.mark()) {
       source_.freeze();
       transfer();

@@ -48,6 +48,8 @@ test('a mistake in the settings never falls back to a local store', async (t) =>
     await assertRejected(project, ['--state', address], 2, /looks like a database address/);
   }
   const state = `state: ${project.url}\n`;
+  project.write('runbook.yml', `version: 1\n${state}project: shop\n`);
+  await assertRejected(project, [], 2, /rename \S+runbook.yml to runbook.yaml/);
   for (const [text, pattern] of [
     [`${state}project: shop\n`, /names a database, but cannot be used.*version: 1/],
     [`version: 1\n${state}project: [\n`, /invalid YAML/],

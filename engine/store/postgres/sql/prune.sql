@@ -12,6 +12,8 @@ BEGIN
   DELETE FROM runbook.file_part WHERE run = removed.id;
   DELETE FROM runbook.log_part WHERE run = removed.id;
   DELETE FROM runbook.lost_session WHERE run = removed.id;
+  DELETE FROM runbook.lease WHERE name > convert_to('notified:' || removed.id || '-', 'UTF8')
+    AND name < convert_to('notified:' || removed.id || '.', 'UTF8');
   DELETE FROM runbook.message WHERE project = removed.project AND inbox = removed.id AND payload IS NOT NULL;
 END $$;
 

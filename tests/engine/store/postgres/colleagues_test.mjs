@@ -145,6 +145,11 @@ test('a colleague neither cancels a crashed --cancel-on-failure run, nor reports
   assert.deepEqual(await statesOf(bob), ['interrupted']);
   assert.match(await expectExit(124, alice, 'run', 'sleeps.lua', '--profile', 'prod', '--timeout', '300ms'), new RegExp(`Cancelling run ${run}`));
   assert.equal(alice.read('alerts').match(/"event":"crashed"/g).length, 1);
+
+  const records = `SELECT count(*) FROM runbook.lease WHERE position('notified:${run}' IN name) = 1`;
+  assert.equal(await db.sql(records), '1');
+  await expectExit(0, alice, 'prune', '--keep', '0', '--yes');
+  assert.equal(await db.sql(records), '0');
 });
 
 test('messages name the host of a remote process, not its pid', async (t) => {

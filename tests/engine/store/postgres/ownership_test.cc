@@ -113,6 +113,20 @@ TEST_CASE("An owner whose lease has expired continues if the run was not taken",
   CHECK(events_of(*owner.store, kRun).size() == 1);
 }
 
+TEST_CASE("Releasing a run releases its named leases, and no others", "[.postgres]") {
+  constexpr std::int64_t kHour = 3'600'000;
+  const TestDatabase database = new_database();
+  Checkout owner(database);
+  owner.take();
+  const Checkout other(database);
+  REQUIRE(owner.store->acquire_lease("own", kRun, 0, kHour).has_value());
+  REQUIRE(other.store->acquire_lease("foreign", "b", 0, kHour).has_value());
+  CHECK_FALSE(other.store->acquire_lease("own", "c", 0, kHour).has_value());
+  owner.lock.reset();
+  CHECK(other.store->acquire_lease("own", "c", 0, kHour).has_value());
+  CHECK_FALSE(other.store->acquire_lease("foreign", "c", 0, kHour).has_value());
+}
+
 TEST_CASE("A lease that was taken over is a lost session until it is settled", "[.postgres]") {
   const TestDatabase database = new_database();
   Checkout first(database);
