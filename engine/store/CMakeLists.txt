@@ -25,7 +25,7 @@ runbook_library(runbook_store HOT
   LINK runbook_sqlite)
 
 runbook_library(runbook_postgres
-  SOURCES postgres/changes.cc postgres/connection.cc postgres/file_listing.cc postgres/libpq.cc postgres/open_project.cc
+  SOURCES postgres/changes.cc postgres/event_batch.cc postgres/connection.cc postgres/file_listing.cc postgres/libpq.cc postgres/open_project.cc
     postgres/postgres_store.cc postgres/run_directory.cc postgres/run_files.cc postgres/run_lease.cc postgres/run_logs.cc
     postgres/schema.cc postgres/shared_tables.cc postgres/signed_transactions.cc postgres/values.cc
     postgres/health.cc postgres/setup.cc postgres/shared_pruner.cc postgres/staging.cc postgres/store_move.cc

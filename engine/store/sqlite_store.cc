@@ -13,7 +13,6 @@
 #include "engine/base/json.h"
 #include "engine/base/network_filesystem.h"
 #include "engine/base/shown_text.h"
-#include "engine/store/event_columns.h"
 #include "engine/store/memory_store.h"
 #include "engine/store/sqlite_run_query.h"
 #include "engine/store/sqlite_shared.h"
@@ -32,7 +31,13 @@ constexpr const char* kRunsOnceFor =
 
 void read_event(const Rows& rows, StoredEvent& event) {
   event.sequence = static_cast<Sequence>(rows.integer(0)) & ((Sequence{1} << kSequenceBits) - 1);
-  read_event_numbers(rows, event);
+  event.time = rows.integer(1);
+  event.type = static_cast<int>(rows.integer(2));
+  event.state = static_cast<int>(rows.integer(3));
+  event.kind = static_cast<int>(rows.integer(4));
+  event.attempt = static_cast<std::uint32_t>(rows.integer(5));
+  event.body = rows.integer(6);
+  event.link = rows.integer(7);
   event.step.assign(rows.text(8));
   event.payload.assign(rows.text(9));
 }

@@ -29,7 +29,7 @@ Function* libpq_function(const char* name) {
 double seconds_of_bare_commits(const std::string& url, int commits) {
   const auto status = libpq_function<decltype(PQresultStatus)>("PQresultStatus");
   const auto clear = libpq_function<decltype(PQclear)>("PQclear");
-  const auto execute_prepared = libpq_function<decltype(PQexecPrepared)>("PQexecPrepared");
+  const auto execute = libpq_function<decltype(PQexecParams)>("PQexecParams");
   const std::unique_ptr<PGconn, decltype(&PQfinish)> connection(
       libpq_function<decltype(PQconnectdb)>("PQconnectdb")(url.c_str()),
       libpq_function<decltype(PQfinish)>("PQfinish"));
@@ -44,13 +44,13 @@ double seconds_of_bare_commits(const std::string& url, int commits) {
   require(libpq_function<decltype(PQexec)>("PQexec")(
       connection.get(),
       "SET client_min_messages = warning;"
-      "CREATE TABLE IF NOT EXISTS bare (id bigserial PRIMARY KEY, payload text NOT NULL);"
-      "PREPARE one_row AS INSERT INTO bare (payload) VALUES ($1)"));
+      "CREATE TABLE IF NOT EXISTS bare (id bigserial PRIMARY KEY, payload text NOT NULL)"));
   const std::string payload(80, 'x');
   const char* value = payload.c_str();
   return seconds_of([&] {
     for (int commit = 0; commit < commits; ++commit) {
-      require(execute_prepared(connection.get(), "one_row", 1, &value, nullptr, nullptr, 0));
+      require(execute(connection.get(), "INSERT INTO bare (payload) VALUES ($1)", 1, nullptr,
+                      &value, nullptr, nullptr, 0));
     }
   });
 }

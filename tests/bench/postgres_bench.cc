@@ -40,9 +40,9 @@ Figure postgres_one_by_one(const PostgresServer& server) {
        .unit = "steps/s",
        .floor = 0.6,
        .goal = 0.8,
-       .limit_is = "libpq, a prepared INSERT of one row per commit, with fsync",
-       .held_by = "a function that checks the token, updates the run's row and inserts four "
-                  "events, and the step itself"},
+       .limit_is = "libpq, an unprepared INSERT of one row per commit, with fsync",
+       .held_by =
+           "a function that checks the token and updates the run's row, and the step itself"},
       kPostgresRounds, [&] { return one_by_one_per_second(steps, server.url); },
       [&] { return steps / seconds_of_bare_commits(server.owner_url, steps); });
 }
@@ -54,7 +54,7 @@ Figure postgres_at_once(const PostgresServer& server) {
        .floor = 10,
        .goal = 10,
        .limit_is = "runbook's durable steps on PostgreSQL, one at a time",
-       .held_by = "the loop's thread, and the server inserting four rows for each step"},
+       .held_by = "the loop's thread, which waits for each commit"},
       kPostgresRounds, [&] { return at_once_per_second(256 * test::share(), server.url); },
       [&] { return one_by_one_per_second(sequential_steps(), server.url); });
 }

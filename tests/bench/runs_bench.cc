@@ -46,9 +46,8 @@ INSERT INTO runbook.run (project, id, recipe, file_name, name, created, updated,
     created - ({0} - i) * 1000, updated - ({0} - i) * 1000, state, exit, head, head_hash, lock,
     child_locks, once_for, role, os_user, started_by
   FROM runbook.run, generate_series(1, {0} - 1) AS i WHERE number = 1;
-INSERT INTO runbook.event
-  SELECT number, sequence, time, body, link, attempt, type, e.state, kind, step, payload
-  FROM runbook.run, runbook.event e WHERE e.run = 1 AND number > 1 ORDER BY 1, 2;
+INSERT INTO runbook.event_batch SELECT number, last_sequence, numbers, steps, payloads
+  FROM runbook.run, runbook.event_batch b WHERE b.run = 1 AND number > 1 ORDER BY 1, 2;
 INSERT INTO runbook.run_lease (run, token) SELECT id, 1 FROM runbook.run WHERE number > 1;
 ANALYZE)sql";
 

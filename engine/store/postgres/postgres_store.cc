@@ -8,7 +8,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
-#include "engine/store/event_columns.h"
+#include "engine/store/postgres/event_batch.h"
 #include "engine/store/postgres/shared_tables.h"
 #include "engine/store/postgres/signed_transactions.h"
 #include "engine/store/shared_store.h"
@@ -24,6 +24,15 @@ constexpr const char* kRunColumns =
     "id, recipe, name, created, updated, state, exit, head, head_hash, lock, child_locks, once_for,"
     " number, started_by || convert_to(' as ' || role, 'UTF8'),"
     " role = session_user AND os_user = $2";
+
+/// Reads the batches after event $3, up to the one with event $4. A run without such batches yields
+/// one row of NULL.
+constexpr const char* kReadBatches = R"sql(
+SELECT b.numbers, b.steps, b.payloads FROM runbook.run r LEFT JOIN LATERAL (
+  SELECT * FROM runbook.event_batch WHERE run = r.number AND last_sequence > $3
+    AND last_sequence <= coalesce((SELECT min(last_sequence) FROM runbook.event_batch
+      WHERE run = r.number AND last_sequence >= $4), $4) OFFSET 0
+) AS b ON true WHERE r.id = $2 AND r.project + 0 = $1 ORDER BY b.last_sequence)sql";
 
 std::string_view hash_bytes(const Digest& hash) {
   return {reinterpret_cast<const char*>(hash.data()), hash.size()};
@@ -95,36 +104,6 @@ struct RunConditions {
 
   std::string sql = "project = $1";
   Arguments arguments;
-};
-
-/// The arguments `numbers` and `texts` of runbook.append.
-struct EventColumns {
-  EventColumns(const Append& append, const StateKeys& keys) {
-    auto intent = append.intent_hashes.begin();
-    for (const StoredEvent& event : append.events) {
-      if (intent != append.intent_hashes.end() && intent->first == event.sequence) {
-        StoredEvent encrypted = event;
-        encrypt_event(encrypted, intent->second, keys);
-        add(encrypted);
-        ++intent;
-      } else {
-        add(event);
-      }
-    }
-  }
-
-  void add(const StoredEvent& event) {
-    for (const std::int64_t number :
-         std::initializer_list<std::int64_t>{event.time, event.body, event.link, event.attempt,
-                                             event.type, event.state, event.kind}) {
-      numbers.add(number);
-    }
-    texts.add(event.step);
-    texts.add(event.payload);
-  }
-
-  Array numbers = Array::of_integers();
-  Array texts = Array::of_bytes();
 };
 
 class PostgresStore final : public SharedTables {
@@ -257,26 +236,22 @@ class PostgresStore final : public SharedTables {
 
   void read_events(std::string_view run, Sequence after,
                    const std::function<void(StoredEvent&)>& visit) override {
-    StoredEvent event;
     for (bool has_more = true; has_more;) {
-      Result rows = database().query(
-          "SELECT e.* FROM runbook.run r LEFT JOIN LATERAL ("
-          " SELECT sequence, time, type, state, kind, attempt, body, link, step, payload"
-          " FROM runbook.event WHERE run = r.number AND sequence > $3 ORDER BY sequence LIMIT $4"
-          ") AS e ON true WHERE r.id = $2 AND r.project + 0 = $1 ORDER BY e.sequence",
-          project_.id(), run, after, kEventsPerRead);
+      const Sequence enough = after + kEventsPerRead;
+      Result rows = database().query(kReadBatches, project_.id(), run, after, enough);
       if (rows.size() == 0) {
         read_pruned(run, after, visit);
       }
-      has_more = rows.size() == kEventsPerRead;
       while (rows.next() && !rows.is_null(0)) {
-        after = event.sequence = static_cast<Sequence>(rows.integer(0));
-        read_event_numbers(rows, event);
-        event.step = rows.view(8);
-        event.payload = rows.view(9);
-        decrypt_event(event, project_.keys());
-        visit(event);
+        for (StoredEvent& event : read_event_batch(rows)) {
+          if (event.sequence > after) {
+            after = event.sequence;
+            decrypt_event(event, project_.keys());
+            visit(event);
+          }
+        }
       }
+      has_more = after >= enough;
     }
   }
 
@@ -300,16 +275,16 @@ class PostgresStore final : public SharedTables {
   }
 
   void append_events(const Append& append, const Changes& changes) {
-    const EventColumns columns(append, project_.keys());
+    const EventBatch batch(append, project_.keys());
     const std::uint64_t token = project_.fence(append.run).token;
     try {
-      Result has_message =
-          database().query("SELECT runbook.append($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)",
-                           project_.id(), append.run, token, append.expected_head,
-                           Bytea{hash_bytes(append.head_hash)}, append.run_state, append.run_exit,
-                           columns.numbers, columns.texts, changes.text(), changes.contents());
-      has_message.next();
-      if (token != 0 && has_message.integer(0) == 0) {
+      const bool checks_inbox = token != 0 && is_inbox_check_due(append.run);
+      Result is_inbox_empty = database().query(
+          "SELECT runbook.append($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)",
+          project_.id(), append.run, token, append.expected_head,
+          Bytea{hash_bytes(append.head_hash)}, append.run_state, append.run_exit, batch.numbers,
+          batch.steps, batch.payloads, changes.text(), changes.contents(), checks_inbox);
+      if (is_inbox_empty.next() && is_inbox_empty.integer(0) != 0) {
         note_empty_inbox(append.run);
       }
     } catch (const Error& error) {

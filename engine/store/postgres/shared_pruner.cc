@@ -32,8 +32,8 @@ constexpr const char* kUnusedBlobs = R"sql(
 SELECT runbook.idle_stamp($1), ARRAY(
   SELECT hash FROM runbook.blob WHERE project = $1
   EXCEPT
-  SELECT left(found[1], 64) FROM runbook.run r JOIN runbook.event e ON e.run = r.number,
-    regexp_matches(encode(e.payload, 'escape'), E'\\\\\\\\|\\\\[0-7]{3}|[0-9a-f]{64,}', 'g') found
+  SELECT left(found[1], 64) FROM runbook.run r JOIN runbook.event_batch b ON b.run = r.number,
+    unnest(b.payloads) AS e (payload), regexp_matches(encode(e.payload, 'escape'), E'\\\\\\\\|\\\\[0-7]{3}|[0-9a-f]{64,}', 'g') found
   WHERE r.project = $1 AND octet_length(e.payload) >= 64))sql";
 
 class PostgresPruner final : public SharedPruner {
@@ -133,8 +133,9 @@ class PostgresPruner final : public SharedPruner {
   std::map<std::string, std::string> first_payloads(const postgres::Array& ids) {
     std::map<std::string, std::string> payloads;
     postgres::Result rows = connection_.query(
-        "SELECT r.id, e.payload FROM runbook.run r JOIN runbook.event e ON e.run = r.number"
-        " WHERE r.id = ANY ($1) AND r.once_for <> '' AND e.sequence = 1",
+        "SELECT r.id, (SELECT payloads[1] FROM runbook.event_batch WHERE run = r.number"
+        " ORDER BY last_sequence LIMIT 1) FROM runbook.run r"
+        " WHERE r.id = ANY ($1) AND r.once_for <> ''",
         ids);
     while (rows.next()) {
       payloads[rows.text(0)] = rows.text(1);

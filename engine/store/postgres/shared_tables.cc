@@ -120,6 +120,11 @@ void SharedTables::put_message(std::string_view inbox, std::string_view payload)
   empty_inbox_.clear();
 }
 
+bool SharedTables::is_inbox_check_due(const std::string& run) const {
+  return run != empty_inbox_ ||
+         std::chrono::steady_clock::now() - empty_since_ > kEmptyInboxTime / 10;
+}
+
 void SharedTables::note_empty_inbox(const std::string& run) {
   empty_inbox_ = run;
   empty_since_ = std::chrono::steady_clock::now();

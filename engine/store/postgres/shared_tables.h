@@ -42,6 +42,8 @@ class SharedTables : public Store {
   void release_lease(const Lease& lease) override;
 
  protected:
+  /// Returns whether the next commit should also check the inbox of a run.
+  bool is_inbox_check_due(const std::string& run) const;
   /// Records that a commit has just found the inbox of a run empty, which saves the next poll.
   void note_empty_inbox(const std::string& run);
 

@@ -11,6 +11,7 @@
 #include "engine/base/error.h"
 #include "engine/base/id.h"
 #include "engine/base/identity.h"
+#include "engine/store/postgres/event_batch.h"
 #include "engine/store/postgres/run_files.h"
 #include "engine/store/postgres/run_logs.h"
 #include "engine/store/postgres/signed_transactions.h"
@@ -93,14 +94,7 @@ bool Staging::copy_events(const RunRow& run) {
   source_.read_events(run, [&](StoredEvent& event) {
     hash = chain_(hash, event);
     encrypt_event(event, hash, keys_);
-    pending_.add_record("events", {{"sequence", event.sequence},
-                                   {"time", event.time},
-                                   {"body", event.body},
-                                   {"link", event.link},
-                                   {"attempt", event.attempt},
-                                   {"type", event.type},
-                                   {"state", event.state},
-                                   {"kind", event.kind},
+    pending_.add_record("events", {{"numbers", event_numbers(event)},
                                    {"step", add(event.step)},
                                    {"payload", add(event.payload)}});
     send_if_full(run.id);

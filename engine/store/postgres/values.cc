@@ -1,6 +1,9 @@
 #include "engine/store/postgres/values.h"
 
+#include <array>
 #include <utility>
+
+#include <boost/endian/conversion.hpp>
 
 #include "engine/store/postgres/libpq.h"
 
@@ -20,9 +23,9 @@ constexpr std::size_t kWord = 4;
 constexpr std::size_t kArrayHeader = 5 * kWord;  // dimensions, flags, type, size, lower bound
 
 void write_big_endian(std::string& out, std::uint64_t value, std::size_t size) {
-  while (size-- > 0) {
-    out.push_back(static_cast<char>(value >> (8 * size)));
-  }
+  std::array<char, sizeof value> bytes{};
+  boost::endian::store_big_u64(reinterpret_cast<unsigned char*>(bytes.data()), value);
+  out.append(bytes.data() + bytes.size() - size, size);
 }
 
 std::int64_t read_big_endian(std::string_view bytes) {
@@ -32,6 +35,16 @@ std::int64_t read_big_endian(std::string_view bytes) {
     value = value << 8 | static_cast<unsigned char>(byte);
   }
   return static_cast<std::int64_t>(value);
+}
+
+std::vector<std::string_view> array_elements(std::string_view bytes) {
+  std::vector<std::string_view> elements;
+  for (std::size_t position = kArrayHeader; position < bytes.size();) {
+    const auto length = static_cast<std::size_t>(read_big_endian(bytes.substr(position, kWord)));
+    elements.push_back(bytes.substr(position + kWord, length));
+    position += kWord + elements.back().size();
+  }
+  return elements;
 }
 
 }  // namespace
@@ -114,14 +127,16 @@ std::string_view Result::view(int column) const {
 }
 
 std::vector<std::string> Result::texts(int column) const {
-  const std::string_view bytes = view(column);
-  std::vector<std::string> elements;
-  for (std::size_t position = kArrayHeader; position < bytes.size();) {
-    const auto length = static_cast<std::size_t>(read_big_endian(bytes.substr(position, kWord)));
-    elements.emplace_back(bytes.substr(position + kWord, length));
-    position += kWord + elements.back().size();
+  const std::vector<std::string_view> elements = array_elements(view(column));
+  return {elements.begin(), elements.end()};
+}
+
+std::vector<std::int64_t> Result::integers(int column) const {
+  std::vector<std::int64_t> values;
+  for (const std::string_view element : array_elements(view(column))) {
+    values.push_back(read_big_endian(element));
   }
-  return elements;
+  return values;
 }
 
 }  // namespace runbook::postgres

@@ -90,6 +90,8 @@ class Result {
   std::string text(int column) const { return std::string(view(column)); }
   /// Reads a text[] or bytea[] without NULL elements.
   std::vector<std::string> texts(int column) const;
+  /// Reads a bigint[] without NULL elements.
+  std::vector<std::int64_t> integers(int column) const;
 
  private:
   std::shared_ptr<pg_result> result_;

@@ -7,7 +7,7 @@ $$;
 CREATE OR REPLACE FUNCTION runbook.delete_run(removed runbook.run) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
   DELETE FROM runbook.run WHERE number = removed.number;
-  DELETE FROM runbook.event WHERE run = removed.number;
+  DELETE FROM runbook.event_batch WHERE run = removed.number;
   DELETE FROM runbook.file WHERE run = removed.id;
   DELETE FROM runbook.file_part WHERE run = removed.id;
   DELETE FROM runbook.log_part WHERE run = removed.id;

@@ -132,14 +132,15 @@ BEGIN
   PERFORM runbook.apply_changes(project_id, run_id, lease_token, changes::jsonb, contents);
 END $$;
 
--- Appends events. `numbers` has seven values for each event, and `texts` two. The token is compared
--- in the run's row, which a takeover also updates. Returns whether the run's inbox has a message.
+-- Appends a row of runbook.event_batch. The token is compared in the run's row, which a takeover
+-- also updates. Returns whether the run's inbox was checked and is empty.
 CREATE OR REPLACE FUNCTION runbook.append(
   project_id bigint, run_id text, lease_token bigint, old_head bigint, new_head_hash bytea,
-  new_state bigint, new_exit bigint, numbers bigint[], texts bytea[], changes text, contents bytea[])
+  new_state bigint, new_exit bigint, numbers bigint[], steps bytea[], payloads bytea[],
+  changes text, contents bytea[], checks_inbox boolean)
 RETURNS boolean LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-  added integer := cardinality(texts) / 2;
+  added integer := cardinality(steps);
   run_number bigint;
   current_token bigint;
 BEGIN
@@ -147,7 +148,7 @@ BEGIN
     PERFORM set_config('synchronous_commit', 'on', true);
   END IF;
   UPDATE runbook.run SET head = old_head + added, head_hash = new_head_hash,
-      updated = numbers[added * 7 - 6], state = coalesce(new_state, state), exit = coalesce(new_exit, exit)
+      updated = numbers[added * 8 - 6], state = coalesce(new_state, state), exit = coalesce(new_exit, exit)
     WHERE id = run_id AND project + 0 = project_id AND token = lease_token AND head = old_head
     RETURNING number INTO run_number;
   IF NOT FOUND THEN
@@ -159,14 +160,14 @@ BEGIN
     END IF;
     PERFORM runbook.fail('5006', format('run %s is no longer at event %s', run_id, old_head));
   END IF;
-  INSERT INTO runbook.event
-    SELECT run_number, old_head + i, numbers[i * 7 - 6], numbers[i * 7 - 5], numbers[i * 7 - 4],
-      numbers[i * 7 - 3], numbers[i * 7 - 2], numbers[i * 7 - 1], numbers[i * 7], texts[i * 2 - 1], texts[i * 2]
-    FROM (SELECT generate_series(1, added)) AS series (i);
+  INSERT INTO runbook.event_batch VALUES (run_number, old_head + added, numbers, steps, payloads);
   IF changes <> '' THEN
     PERFORM runbook.apply_changes(project_id, run_id, lease_token, changes::jsonb, contents);
   END IF;
-  RETURN EXISTS (SELECT FROM runbook.message
+  IF NOT checks_inbox THEN
+    RETURN false;
+  END IF;
+  RETURN NOT EXISTS (SELECT FROM runbook.message
     WHERE project = project_id AND inbox = run_id AND payload IS NOT NULL);
 END $$;
 

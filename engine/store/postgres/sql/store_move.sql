@@ -86,12 +86,9 @@ BEGIN
     FROM jsonb_to_recordset(lists->'runs') AS c (recipe integer, file_name integer, name integer,
       created bigint, updated bigint, state integer, exit integer, head bigint, head_hash integer,
       lock integer, child_locks integer[], once_for integer, os_user integer, started_by integer);
-  INSERT INTO runbook.event
-    SELECT r.number, c.sequence, c.time, c.body, c.link, c.attempt, c.type, c.state, c.kind,
-      contents[c.step], contents[c.payload]
-    FROM runbook.run r, jsonb_to_recordset(lists->'events') AS c (sequence bigint, time bigint,
-      body bigint, link bigint, attempt bigint, type smallint, state smallint, kind smallint,
-      step integer, payload integer)
+  INSERT INTO runbook.event_batch
+    SELECT r.number, c.numbers[1], c.numbers, ARRAY[contents[c.step]], ARRAY[contents[c.payload]]
+    FROM runbook.run r, jsonb_to_recordset(lists->'events') AS c (numbers bigint[], step integer, payload integer)
     WHERE r.id = run_id AND r.project = staging_id;
   INSERT INTO runbook.pruned
     SELECT c.id, staging_id, c.number, contents[c.recipe], c.created, c.updated, c.state, c.exit,

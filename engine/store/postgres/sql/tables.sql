@@ -34,11 +34,23 @@ CREATE TABLE IF NOT EXISTS runbook.pruned (
   stage integer NOT NULL);
 CREATE INDEX IF NOT EXISTS pruned_by_once_for ON runbook.pruned (project, once_for);
 
--- run: the run's number.
-CREATE TABLE IF NOT EXISTS runbook.event (
-  run bigint NOT NULL, sequence bigint NOT NULL, time bigint NOT NULL, body bigint NOT NULL,
-  link bigint NOT NULL, attempt bigint NOT NULL, type smallint NOT NULL, state smallint NOT NULL,
-  kind smallint NOT NULL, step bytea NOT NULL, payload bytea NOT NULL, PRIMARY KEY (run, sequence));
+-- The events of one commit; a row for each event would double the server's work. run: the run's
+-- number. `numbers` has eight values for each event, in the order of the view runbook.event.
+CREATE TABLE IF NOT EXISTS runbook.event_batch (
+  run bigint NOT NULL, last_sequence bigint NOT NULL, numbers bigint[] NOT NULL,
+  steps bytea[] NOT NULL, payloads bytea[] NOT NULL, PRIMARY KEY (run, last_sequence))
+  WITH (toast_tuple_target = 8160);
+-- Compression would take longer than the commit.
+ALTER TABLE runbook.event_batch ALTER numbers SET STORAGE EXTERNAL, ALTER steps SET STORAGE EXTERNAL,
+  ALTER payloads SET STORAGE EXTERNAL;
+
+-- The concatenation reads a large array once, instead of once for each subscript.
+CREATE OR REPLACE VIEW runbook.event AS
+  SELECT b.run, n[i * 8 - 7] AS sequence, n[i * 8 - 6] AS time, n[i * 8 - 5] AS type,
+    n[i * 8 - 4] AS state, n[i * 8 - 3] AS kind, n[i * 8 - 2] AS attempt, n[i * 8 - 1] AS body,
+    n[i * 8] AS link, e.step, e.payload
+  FROM runbook.event_batch b, LATERAL (SELECT b.numbers || '{}' AS n OFFSET 0) AS loaded,
+    unnest(b.steps, b.payloads) WITH ORDINALITY AS e (step, payload, i);
 
 CREATE TABLE IF NOT EXISTS runbook.blob (
   project bigint, hash text COLLATE "C", content bytea NOT NULL, PRIMARY KEY (project, hash));

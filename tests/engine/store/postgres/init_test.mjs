@@ -41,7 +41,7 @@ test('the owner of a database sets it up, and only members of the group role can
   await db.sql('GRANT "Ops-team" TO bob');
   bob.write('job.lua', JOB);
   const run = await bob.run(0, 'job.lua', '-p', 'tag=a');
-  await assert.rejects(db.sql('DELETE FROM runbook.event', 'bob'), /permission denied/);
+  await assert.rejects(db.sql('DELETE FROM runbook.event_batch', 'bob'), /permission denied/);
   const open = `SELECT count(*) FROM pg_proc
     WHERE pronamespace = 'runbook'::regnamespace AND has_function_privilege('carol', oid, 'EXECUTE')`;
   assert.equal(await db.sql(open), '0');
@@ -122,8 +122,8 @@ test('doctor checks connection, schema, privileges, key and journals, and downlo
 
   delete bob.env.RUNBOOK_STATE_KEY;
   assert.match((await doctor(bob)).key, /^note: RUNBOOK_STATE_KEY is not set.*ID is [0-9a-f]{8}/);
-  await db.sql('DELETE FROM runbook.event WHERE sequence = 3');
-  assert.match((await doctor(bob)).journal, /^wrong: RB5004.*event 3/);
+  await db.sql('DELETE FROM runbook.event_batch WHERE 3 BETWEEN numbers[1] AND last_sequence');
+  assert.match((await doctor(bob)).journal, /^wrong: RB5004.*event [1-3]\b/);
   await db.sql('REVOKE EXECUTE ON FUNCTION runbook.append FROM checked_team');
   assert.match((await doctor(bob)).privileges, /^wrong: .*function append.*runbook store init/);
   assert.match((await doctor(sharedProject(t, db, 'site', 'carol'))).schema, /^wrong: RB5008.*GRANT/);
