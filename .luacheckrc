@@ -33,6 +33,7 @@ files['examples'] = { std = 'recipe' }
 files['recipes'] = { std = 'recipe' }
 files['tests/crash/recipes'] = { std = 'recipe' }
 files['tests/recipes'] = { std = 'recipe' }
+files['tests/engine/cluster'] = { std = 'recipe' }
 files['tests/engine/stdlib'] = { std = 'recipe' }
 files['tests/engine/store/postgres'] = { std = 'recipe' }
 files['tests/bench/chains'] = { std = 'recipe' }
