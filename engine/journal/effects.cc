@@ -6,6 +6,7 @@
 #include "engine/base/error.h"
 #include "engine/journal/given_up.h"
 #include "engine/journal/signed_nonce.h"
+#include "engine/journal/submission.h"
 
 namespace runbook {
 namespace {
@@ -33,13 +34,21 @@ class EffectsOf {
     }
   }
 
-  void operator()(const event::SessionStarted& /*session*/) {
-    append_.run_state = static_cast<int>(RunPhase::running);
-    append_.run_exit = -1;
+  void operator()(const event::SessionStarted& session) {
+    set_row(RunPhase::running, is_job_session(session) ? kExitWhileSubmitted : -1);
   }
   void operator()(const event::SessionEnded& session) {
-    append_.run_state = static_cast<int>(session.state);
-    append_.run_exit = session.exit;
+    if (!outlasts_session(before_, session)) {
+      set_row(session.state, session.exit);
+    }
+  }
+  // A finished run stays finished until the session of its undo or --rerun starts.
+  void operator()(const event::ValueRecorded& recorded) {
+    if (recorded.function == kSubmission && !before_.finished) {
+      set_row(RunPhase::running, kExitWhileSubmitted);
+    } else if (recorded.function == kSubmissionEnd) {
+      set_row(before_.phase, before_.exit);
+    }
   }
   void operator()(const event::RunFinished& run) {
     append_.run_state = static_cast<int>(run.state);
@@ -92,6 +101,10 @@ class EffectsOf {
   }
 
  private:
+  void set_row(RunPhase phase, int exit) {
+    append_.run_state = static_cast<int>(phase);
+    append_.run_exit = exit;
+  }
   const CallState* find(Sequence sequence) const {
     const auto entry = before_.call_index.find(sequence);
     return entry == before_.call_index.end() ? nullptr : &before_.calls[entry->second];

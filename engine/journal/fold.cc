@@ -10,6 +10,7 @@
 #include "engine/journal/given_up.h"
 #include "engine/journal/history.h"
 #include "engine/journal/moved_calls.h"
+#include "engine/journal/submission.h"
 #include "engine/journal/working_directories.h"
 
 namespace runbook {
@@ -222,10 +223,8 @@ class Fold {
 
   void operator()(event::ValueRecorded& recorded) {
     note_value(state_, event_.step, recorded.function);
-    if (recorded.function == kMovedCall) {
-      if (!move_call(state_, begun_step(), recorded)) {
-        contradicts("the moved call never began");
-      }
+    if (recorded.function == kMovedCall && !move_call(state_, begun_step(), recorded)) {
+      contradicts("the moved call never began");
     }
     const auto [entry, added] = state_.values.insert_or_assign(
         value_key(event_.step, recorded.function, recorded.key), std::move(recorded.value));
@@ -380,7 +379,9 @@ void fold(RunState& state, const Event& event, Payload&& payload) {
                 fmt::format("event {} follows event {}", event.sequence, state.last), {},
                 Json{{"sequence", event.sequence}});
   }
-  std::visit(Fold(state, event), payload);
+  if (!fold_submission(state, event)) {
+    std::visit(Fold(state, event), payload);
+  }
   state.last = event.sequence;
   state.updated = event.time;
 }

@@ -7,6 +7,7 @@
 #include "engine/journal/event.h"
 #include "engine/journal/fold.h"
 #include "engine/journal/signed_nonce.h"
+#include "engine/journal/submission.h"
 
 namespace runbook {
 namespace {
@@ -15,16 +16,21 @@ bool is_signed_payment(const CallState& call) {
   return signed_nonce({}, call, SignedNonce::State::paid).has_value();
 }
 
-}  // namespace
-
-std::vector<std::string> steps_under_way(Store& store, const std::string& run,
-                                         const LostSession& lost) {
+RunState state_left_by(Store& store, const std::string& run, const LostSession& lost) {
   RunState state;
   store.read_events(run, 0, [&](StoredEvent& event) {
     if (event.sequence <= lost.last) {
       apply(state, decode(std::move(event)));
     }
   });
+  return state;
+}
+
+}  // namespace
+
+std::vector<std::string> steps_under_way(Store& store, const std::string& run,
+                                         const LostSession& lost) {
+  const RunState state = state_left_by(store, run, lost);
   std::vector<const StepState*> active;
   std::set<std::string> parents;  // their bodies are waiting for an inner step
   for (const StepState& step : state.steps) {
@@ -49,6 +55,10 @@ std::vector<std::string> steps_under_way(Store& store, const std::string& run,
     }
   }
   return steps;
+}
+
+bool has_job_stopped(Store& store, const std::string& run, const LostSession& lost) {
+  return lost.remaining.count() == 0 && is_job_session(state_left_by(store, run, lost).session);
 }
 
 bool may_still_act(const LostSession& lost, const CallState& call) {

@@ -15,6 +15,10 @@ namespace runbook {
 std::vector<std::string> steps_under_way(Store& store, const std::string& run,
                                          const LostSession& lost);
 
+/// Returns whether the session was a cluster job whose deadline has passed. Unlike a laptop, a
+/// cluster's node is assumed not to be suspended, so the job's commands have ended.
+bool has_job_stopped(Store& store, const std::string& run, const LostSession& lost);
+
 /// Returns whether the session began this call, and the call could still take effect a second time.
 bool may_still_act(const LostSession& lost, const CallState& call);
 

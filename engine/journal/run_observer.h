@@ -21,6 +21,7 @@ struct RunReport {
   int exit = 0;                        ///< exit code of the command
   std::optional<Error> error;          ///< why it ended, if not well
   std::string run{};                   ///< the run's id; empty if there is none
+  bool is_remote = false;  ///< a cluster job executes the session, and sends its notifications
 };
 
 /// What a resumed session keeps, and what has changed since.

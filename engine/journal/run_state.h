@@ -15,6 +15,7 @@
 
 #include "engine/journal/event.h"
 #include "engine/journal/step_list.h"
+#include "engine/journal/submission_state.h"
 
 namespace runbook {
 
@@ -88,6 +89,7 @@ struct RunState {
   Timestamp session_started_time = 0, updated = 0;
   bool finished = false;  ///< run.finished: for good
   Sequence last = 0;
+  std::optional<Submission> submission;  ///< the latest
 
   StepList steps;
   /// No step below this index is `running`: a session that starts need not look at those.

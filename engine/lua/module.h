@@ -16,6 +16,7 @@
 
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
+#include "engine/base/job_workspace.h"
 #include "engine/io/loop.h"
 #include "engine/io/process/process.h"
 #include "engine/io/process/tool_program.h"
@@ -147,6 +148,7 @@ struct Host {
   std::filesystem::path runs_folder{};
   /// Null unless the run is recorded in a shared store. Only its thread-safe functions may be used.
   const SharedStore* shared_store = nullptr;
+  JobWorkspace workspace = JobWorkspace::none;  ///< the storage of `root` in a cluster job
 
   /// Returns the session's object of this type.
   template <typename T>

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "engine/recipe/cluster_settings.h"
 #include "engine/recipe/profile.h"
 #include "engine/store/shared_store.h"
 
@@ -18,6 +19,7 @@ struct Configuration {
   /// Why the file is not used, such as `it does not have "version: 1"`; empty if it is used.
   std::string ignored;
   std::map<std::string, Profile> profiles;
+  std::map<std::string, ClusterSettings> clusters;
   SharedStoreSettings store;  ///< state, project and lease; the first two may be empty
 };
 

@@ -12,6 +12,7 @@
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/signed_nonce.h"
+#include "engine/journal/submission.h"
 #include "engine/session/admission.h"
 #include "engine/session/run_search.h"
 #include "engine/store/run_cursor.h"
@@ -56,7 +57,7 @@ std::vector<std::string> replace_runs(Store& store, const Project& project, cons
   std::vector<std::string> replaced;
   for (const std::string& id : others) {
     const std::optional<RunRow> row = store.find_run(id);
-    if (!row || !row->is_own || store.driver_of(id).pid != 0) {
+    if (!row || !row->is_own || is_submitted(*row) || store.driver_of(id).pid != 0) {
       continue;
     }
     const std::optional<RunState> readable = read_intact_run_state(store, id);
@@ -93,7 +94,7 @@ std::vector<std::string> open_call_warnings(Store& store, const Project& project
   std::size_t examined = 0;
   for (const RunRow* row = runs.next(); row != nullptr && examined < kMostExaminedRuns;
        row = runs.next()) {
-    if (store.driver_of(row->id).pid != 0 || !recipe.contains(*row)) {
+    if (is_submitted(*row) || store.driver_of(row->id).pid != 0 || !recipe.contains(*row)) {
       continue;
     }
     ++examined;

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "engine/journal/submission.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/session_end.h"
@@ -161,7 +162,7 @@ Task<void> RunningSession::run_recipe() {
 /// then.
 Task<std::vector<std::string>> RunningSession::replace_others() {
   std::vector<std::string> replaced;
-  if (run_->opened.resumed) {
+  if (run_->opened.resumed && !awaits_first_session(parts_.journal.state())) {
     co_return replaced;
   }
   const Replacement by{.run = parts_.run_id,

@@ -12,6 +12,7 @@
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/run_search.h"
@@ -112,7 +113,7 @@ class RivalSearch {
       return std::nullopt;
     }
     Rival found{.run = other, .driver = store_.driver_of(other.id), .lock = lock};
-    if (found.driver.pid == 0) {
+    if (found.driver.pid == 0 && !is_submitted(other)) {
       const RunState state = counts_if_idle ? read_run_state(store_, other.id) : RunState();
       if (state.steps.empty() && !(counts_if_idle && may_renew(store_, other.id))) {
         return std::nullopt;
@@ -175,6 +176,15 @@ std::string run_with_starter(const RunRow& run) {
 
 Error Rival::refusal(const std::string& start) const {
   const Json detail{{"run", run.id}, {"way_on", way_on}};
+  if (driver.pid == 0 && is_submitted(run)) {
+    return {lock.empty() ? Code::unfinished_run : Code::lock_held,
+            fmt::format(
+                "run {} {}, and is waiting for its job on a cluster", run_with_starter(run),
+                lock.empty() ? "of this recipe is unfinished" : "holds the lock \"" + lock + "\""),
+            fmt::format("check the job:    {}\nor cancel it:     {}",
+                        command_text("status", {run.id}), command_text("cancel", {run.id})),
+            detail};
+  }
   if (driver.pid != 0 && !lock.empty()) {
     return {Code::lock_held,
             fmt::format("lock \"{}\" is held by run {}, which is still running{}", lock,

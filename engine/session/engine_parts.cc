@@ -132,6 +132,8 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
   if (host.shared_store != nullptr) {
     reaper.guard(host.shared_store->lease_of(run_id));
   }
+  host.workspace = options.workspace;
+  services.end_with_this_process = options.submission != 0;
   host.runs_folder = options.state_folder / "runs";
   if (options.dry_run != nullptr) {
     session.dry_run = options.dry_run;

@@ -11,6 +11,7 @@
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/text_file.h"
+#include "engine/journal/submission.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/parameter_value.h"
 #include "engine/recipe/profile.h"
@@ -363,7 +364,11 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options, const Run
     }
   }
   inputs.paths = std::move(paths.record);
-  inputs.path_notices = std::move(paths.notices);
+  if (awaits_first_session(state)) {
+    inputs.late.clear();  // they become part of the run's own parameters
+  } else {
+    inputs.path_notices = std::move(paths.notices);
+  }
   return inputs;
 }
 

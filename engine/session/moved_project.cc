@@ -9,6 +9,7 @@
 
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/submission.h"
 #include "engine/recipe/path_parameters.h"
 #include "engine/session/repeated_command.h"
 
@@ -16,7 +17,8 @@ namespace runbook {
 namespace {
 
 Json recorded_paths(const RunState& state) {
-  const Json& options = state.session.options;
+  const Json& options =
+      awaits_first_session(state) ? state.submission->request : state.session.options;
   return options.is_object() ? options.value("paths", Json::object()) : Json::object();
 }
 

@@ -56,6 +56,9 @@ void check_beginning(const RunContext& context, const RunOptions& options, Opene
 /// Takes the run for this session, and makes its folder: logs and secrets lie on this machine.
 std::unique_ptr<RunLock> lock_run(Store& store, const std::string& run, const RunOptions& options,
                                   Clock& clock) {
+  if (options.submission != 0) {
+    return std::make_unique<RunLock>();  // the job has the real one
+  }
   std::unique_ptr<RunLock> lock = store.lock_run(
       run,
       fmt::format("pid {} on {} since {}", ::getpid(), host_name(), format_timestamp(clock.now())));

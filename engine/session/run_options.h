@@ -2,12 +2,14 @@
 // What a command asks of a session.
 
 #include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "engine/base/job_workspace.h"
 #include "engine/recipe/given_file.h"
 #include "engine/recipe/project.h"
 
@@ -71,6 +73,10 @@ struct RunOptions {
   std::chrono::milliseconds inbox_every{100};  ///< how often the inbox is looked at; 0: never
   /// The executable of the hidden commands __reaper and __service. Tests name the real one.
   std::filesystem::path program = "/proc/self/exe";
+
+  /// In a cluster job: the number of its submission. The job then holds the run's lock itself.
+  std::uint32_t submission = 0;
+  JobWorkspace workspace = JobWorkspace::none;
 
   // Of tests
   std::filesystem::path files;  ///< relative paths of parameters and calls start here; empty: root

@@ -13,6 +13,7 @@
 #include "engine/io/process/process_table.h"
 #include "engine/journal/child_records.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/submission.h"
 #include "engine/recipe/profile.h"
 #include "engine/session/working_directory.h"
 #include "engine/step/item_limit.h"
@@ -42,6 +43,23 @@ bool is_blank(const RunState& state) {
   return state.values.empty() && state.steps.empty();
 }
 
+/// Adds the parameters that the submitter of a run has left to the cluster.
+event::ValueRecorded completed_inputs(event::RunCreated created, const Inputs& inputs,
+                                      const SecretVault& vault) {
+  for (const auto& [name, value] : inputs.values.items()) {
+    if (!created.parameters.contains(name)) {
+      created.parameters[name] = vault.to_references(value);
+      created.sources[name] = inputs.sources.at(name);
+    }
+  }
+  created.secrets.update(inputs.fingerprints);
+  return {.function = kCompletedInputs,
+          .key = {},
+          .value = {{"parameters", created.parameters},
+                    {"sources", created.sources},
+                    {"secrets", created.secrets}}};
+}
+
 }  // namespace
 
 // A blank run follows today's rules, whether it is new or was killed before it could record them.
@@ -49,36 +67,48 @@ bool hides_null_fields(const RunState& state) {
   return is_blank(state) || state.values.contains(value_key("", kRules, kNullFields));
 }
 
+event::RunCreated creation_event(const OpenedRun& run, const RunOptions& options,
+                                 const Inputs& inputs) {
+  event::RunCreated created;
+  created.recipe = options.recorded_recipe();
+  created.name = run_name(options, run.file);
+  created.root = options.root.string();
+  created.parameters = run.vault->to_references(inputs.values);
+  created.sources = inputs.sources;
+  created.secrets = inputs.fingerprints;
+  created.user = user_name();
+  created.host = host_name();
+  if (options.call_answers != nullptr) {
+    created.mocked = true;
+  }
+  if (options.profile != nullptr) {
+    created.profile = options.profile->name;
+  }
+  if (!options.once_for.empty()) {
+    created.once_for = options.once_for;
+  }
+  if (!options.limit.empty()) {
+    created.item_limit = options.limit;
+  }
+  return created;
+}
+
+event::ValueRecorded language_rules_event() {
+  return {.function = kRules, .key = kNullFields, .value = "read as nil"};
+}
+
 void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& options,
                   const Inputs& inputs) {
   Journal& journal = parts.journal;
   const bool was_blank = is_blank(journal.state());
+  const bool completes_inputs = awaits_first_session(journal.state());
   if (!run.resumed) {
-    event::RunCreated created;
-    created.recipe = options.recorded_recipe();
-    created.name = run_name(options, run.file);
-    created.root = options.root.string();
-    created.parameters = parts.vault.to_references(inputs.values);
-    created.sources = inputs.sources;
-    created.secrets = inputs.fingerprints;
-    created.user = user_name();
-    created.host = host_name();
-    if (options.call_answers != nullptr) {
-      created.mocked = true;
-    }
-    if (options.profile != nullptr) {
-      created.profile = options.profile->name;
-    }
-    if (!options.once_for.empty()) {
-      created.once_for = options.once_for;
-    }
-    if (!options.limit.empty()) {
-      created.item_limit = options.limit;
-    }
-    journal.append(std::move(created));
+    journal.append(creation_event(run, options, inputs));
+  } else if (completes_inputs) {
+    journal.append(completed_inputs(journal.state().created, inputs, parts.vault));
   }
   event::SessionStarted started;
-  started.resumed = run.resumed;
+  started.resumed = run.resumed && !completes_inputs;
   started.pid = ::getpid();
   started.user = user_name();
   started.host = host_name();
@@ -89,6 +119,9 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   started.options["directory"] = working_directory_id(options);
   if (options.root != journal.state().created.root) {
     started.options["root"] = options.root.string();
+  }
+  if (options.submission != 0) {
+    started.options[kSubmission] = options.submission;
   }
   if (options.retry_failed) {
     started.options["retry_failed"] = true;
@@ -110,8 +143,7 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   }
   journal.append(std::move(started));
   if (was_blank) {
-    journal.append(
-        event::ValueRecorded{.function = kRules, .key = kNullFields, .value = "read as nil"});
+    journal.append(language_rules_event());
   }
   const bool takes_limit = options.purpose == Purpose::run && !options.own_parameters;
   if (takes_limit && !options.limit.empty() && options.limit != recorded_limit(journal.state())) {

@@ -10,6 +10,12 @@
 
 namespace runbook {
 
+/// Returns the first event of a new run.
+event::RunCreated creation_event(const OpenedRun& run, const RunOptions& options,
+                                 const Inputs& inputs);
+/// Returns the event by which a new run follows this version's rules for Lua values.
+event::ValueRecorded language_rules_event();
+
 /// Records that the session begins, and before that the run, if it is new.
 void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& options,
                   const Inputs& inputs);

@@ -35,7 +35,7 @@ std::vector<LostSession> remaining_sessions(Store& store, const std::string& run
     const bool is_over = options.host_gone || lost.place == LostSession::Place::this_directory ||
                          (lost.place == LostSession::Place::this_host &&
                           lost.remaining.count() == 0 && !has_command_on_this_host(run));
-    if (is_over || steps_under_way(store, run, lost).empty()) {
+    if (is_over || has_job_stopped(store, run, lost) || steps_under_way(store, run, lost).empty()) {
       store.shared()->forget_lost_session(run, lost.token);
     } else {
       remaining.push_back(std::move(lost));
@@ -46,14 +46,18 @@ std::vector<LostSession> remaining_sessions(Store& store, const std::string& run
 
 std::string takeover_notice(const EngineParts& parts, const RunOptions& options,
                             const LostSession& lost) {
+  std::string waiting = fmt::format(
+      "waiting {} for the commands of the previous session on {} to end: its lease expired while a "
+      "step was running",
+      format_duration(std::chrono::ceil<std::chrono::seconds>(lost.remaining)), lost.host);
+  if (options.submission != 0) {
+    return waiting;
+  }
   const char* command = options.purpose == Purpose::run      ? "resume"
                         : options.purpose == Purpose::cancel ? "cancel"
                                                              : "undo";
-  return fmt::format(
-      "waiting {} for the commands of the previous session on {} to end: its lease expired while a "
-      "step was running. If you know that they have ended, press Ctrl-C and run: {}",
-      format_duration(std::chrono::ceil<std::chrono::seconds>(lost.remaining)), lost.host,
-      command_text(command, {parts.run_id}, "--host-gone"));
+  return fmt::format("{}. If you know that they have ended, press Ctrl-C and run: {}", waiting,
+                     command_text(command, {parts.run_id}, "--host-gone"));
 }
 
 }  // namespace

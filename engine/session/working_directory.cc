@@ -85,9 +85,10 @@ std::string working_directory_id(const RunOptions& options) {
     create_id_file(file);
     random = read_id_file(file);
   }
-  const std::string facts = fmt::format("{}\n{}\n{}\n{}{}", read_id_file("/etc/machine-id"),
-                                        host_name(), inode_identity(options.root).text, random,
-                                        random.empty() ? "" : inode_identity(file).text);
+  const std::string machine =
+      is_on_volume(options.workspace) ? "" : read_id_file("/etc/machine-id") + "\n" + host_name();
+  const std::string facts = fmt::format("{}\n{}\n{}{}", machine, inode_identity(options.root).text,
+                                        random, random.empty() ? "" : inode_identity(file).text);
   return to_hex(sha256(facts)).substr(0, kDirectoryIdDigits);
 }
 

@@ -11,7 +11,8 @@ namespace runbook {
 /// the inodes and birth times of that file and of the root, and of the machine's ID and host name.
 /// It therefore survives a rename within a file system, but not a copy, a restore from a cache or
 /// a cloned machine. Creates the file unless the session is a dry run or a test. Without the
-/// file, as in a read-only checkout, the ID depends on the root and the machine alone.
+/// file, as in a read-only checkout, the ID depends on the root and the machine alone. On the
+/// volume of a cluster job, the machine does not count.
 std::string working_directory_id(const RunOptions& options);
 
 }  // namespace runbook

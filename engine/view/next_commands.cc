@@ -9,10 +9,12 @@
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/path.h"
+#include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/store/driver_text.h"
 #include "engine/view/after_failure.h"
 #include "engine/view/answered_question.h"
+#include "engine/view/job_status.h"
 #include "engine/view/loop_commands.h"
 #include "engine/view/wording.h"
 
@@ -277,7 +279,7 @@ std::string why_failed(const RunState& state) {
 }  // namespace
 
 RunPhase phase_now(const RunState& state, bool driven) {
-  if (driven) {
+  if (driven || is_submitted(state)) {
     return RunPhase::running;
   }
   return state.session_open ? RunPhase::interrupted : state.phase;
@@ -365,6 +367,9 @@ std::vector<std::string> next_commands(const RunState& state, const std::string&
 
 std::string why_not_moving(const RunState& state, RunPhase phase, int driver, Timestamp now,
                            const std::string& host) {
+  if (std::string why = why_without_job(state, now); driver == 0 && !why.empty()) {
+    return why;
+  }
   switch (phase) {
     case RunPhase::running:
       return fmt::format("{} is executing the run: {}", driver_text({driver, "", host}),

@@ -2,6 +2,7 @@
 
 #include "engine/base/shown_text.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/submission.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/view/next_commands.h"
 
@@ -88,13 +89,12 @@ OrderedJson approvals_json(const RunState& state) {
 
 OrderedJson run_head_json(const RunState& state, const RunFacts& facts) {
   const bool driven = facts.driver != 0;
-  const RunPhase phase = phase_now(state, driven);
   OrderedJson json;
   json["v"] = kVersion;
   json["run"] = facts.row.id;
   json["recipe"] = state.created.recipe;
-  json["state"] = phase_name(phase);
-  const bool ended = !driven && !state.session_open && state.exit >= 0;
+  json["state"] = shown_phase(state, driven);
+  const bool ended = !driven && !is_submitted(state) && !state.session_open && state.exit >= 0;
   json["exit"] = ended ? OrderedJson(state.exit) : OrderedJson(nullptr);
   json["started"] = time_or_null(state.created_time);
   json["finished"] = ended ? time_or_null(state.updated) : OrderedJson(nullptr);
@@ -105,6 +105,9 @@ OrderedJson run_head_json(const RunState& state, const RunFacts& facts) {
   json["once_for"] = OrderedJson(state.created.once_for);
   if (!facts.row.started_by.empty()) {
     json["started_by"] = one_line(facts.row.started_by);
+  }
+  if (runs_on_cluster(state)) {
+    json["submission"] = submission_json(*state.submission, facts.job);
   }
   return json;
 }

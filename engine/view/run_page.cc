@@ -5,11 +5,13 @@
 #include <map>
 #include <set>
 
+#include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/hash.h"
 #include "engine/base/path.h"
 #include "engine/base/value_outline.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/submission.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/view/answered_question.h"
 #include "engine/view/next_commands.h"
@@ -194,6 +196,9 @@ std::string head_lines(const RunState& state, const RunFacts& facts, RunPhase ph
   if (!why.empty()) {
     rows.emplace_back("why", why);
   }
+  for (auto& [label, text] : job_rows(state, facts.job, facts.now)) {
+    rows.emplace_back(label, facts.state_option.put_into(text));
+  }
   for (const SilentHost& host : facts.silent_hosts) {
     rows.emplace_back("lease", silent_host_text(host, facts.now));
   }
@@ -234,6 +239,10 @@ std::string approval_text(const RunState& state, const StepState& step) {
 }
 
 std::vector<NextStep> suggested_steps(const RunState& state, const RunFacts& facts) {
+  if (is_submitted(state) && facts.driver == 0) {
+    return {{continue_command(state, facts.row.id), "replaces the job with a new one"},
+            {command_text("cancel", {facts.row.id}), "cancels the run and removes the job"}};
+  }
   return next_steps(state, facts.row.id, phase_now(state, facts.driver != 0), facts.now);
 }
 
@@ -243,8 +252,8 @@ std::string step_outline(const RunState& state) {
 
 std::string status_page(const RunState& state, const RunFacts& facts) {
   const RunPhase phase = phase_now(state, facts.driver != 0);
-  std::string page =
-      fmt::format("{}  run {}  {}\n", state.created.name, facts.row.id, phase_name(phase));
+  std::string page = fmt::format("{}  run {}  {}\n", state.created.name, facts.row.id,
+                                 shown_phase(state, facts.driver != 0));
   page += head_lines(state, facts, phase);
   add_section(page, "Steps", step_lines(state, facts));
   add_open_questions(page, state);

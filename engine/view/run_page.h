@@ -7,6 +7,7 @@
 
 #include "engine/journal/run_state.h"
 #include "engine/store/store.h"
+#include "engine/view/job_status.h"
 #include "engine/view/next_commands.h"
 #include "engine/view/state_option.h"
 
@@ -33,6 +34,7 @@ struct RunFacts {
   std::string item_limit{};   ///< the --limit pattern in effect; empty if there is none
   std::string driver_host{};  ///< set if the run is executed on another host
   std::vector<SilentHost> silent_hosts{};
+  JobStatus job{};  ///< of an open submission, if the cluster was asked
 };
 
 /// Returns the profile, --once-for value and --limit pattern as labelled rows, omitting unset ones.

@@ -234,6 +234,7 @@ Task<Json> apply_plan(Call& call, const SavedPlan& plan) {
       call.waits(progress.text(), 0);
     }
   };
+  require_durable_state(call);
   co_await mark_begun(call);
   begin_state_change(call, plan.id());
   std::optional<Error> failure;

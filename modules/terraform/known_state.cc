@@ -59,7 +59,7 @@ void write_record(Call& call, const Json& record) {
 /// or a restored cache has other inodes or birth times, while `mv` keeps them.
 std::string directory_identity(Call& call) {
   const fs::path& root = call.host().root;
-  std::string facts = host_name();
+  std::string facts = is_on_volume(call.host().workspace) ? "" : host_name();
   for (const fs::path& path : {root, root / ".runbook" / "working-directory"}) {
     struct statx status {};
     ::statx(AT_FDCWD, path.c_str(), 0, STATX_BASIC_STATS | STATX_BTIME, &status);  // 0 if absent
@@ -173,6 +173,20 @@ Task<void> require_known_state(Call& call) {
   write_record(call, present);
   if (!recorded.is_null()) {  // the journal's records of these files are outdated too
     co_await record_state_files(call, recorded);
+  }
+}
+
+void require_durable_state(Call& call) {
+  const JobWorkspace workspace = call.host().workspace;
+  if (workspace != JobWorkspace::ephemeral && workspace != JobWorkspace::schedule) {
+    return;
+  }
+  if (const fs::path file = local_state_file(call); !file.empty()) {
+    refuse(
+        Code::workspace_ephemeral,
+        fmt::format("terraform would write its state to the local file {}, which {}", file.string(),
+                    workspace == JobWorkspace::schedule ? "the schedule's next run would not have"
+                                                        : "is lost when this job ends"));
   }
 }
 

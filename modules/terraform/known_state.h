@@ -14,6 +14,10 @@ namespace runbook::terraform {
 /// terraform_state_unsaved if an errored.tfstate was left behind. REQUIRES: init has run.
 Task<void> require_known_state(Call& call);
 
+/// Throws Error(workspace_ephemeral) if the state is local, and this cluster job cannot keep it.
+/// REQUIRES: make_ready().
+void require_durable_state(Call& call);
+
 /// Marks the state as being written, until end_state_change(). `plan` is the ID of the plan that
 /// is applied, if any. Throws as write_file_atomically(). REQUIRES: make_ready().
 void begin_state_change(Call& call, const std::string& plan = {});

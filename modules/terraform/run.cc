@@ -22,6 +22,7 @@ Task<Json> pass_and_record(Call& call, const tool::Tool& tool, tool::Command com
   if (call.flag("reads")) {
     co_return co_await tool::pass(call, tool, std::move(command));
   }
+  require_durable_state(call);
   begin_state_change(call);
   Json result;
   std::exception_ptr failure;
