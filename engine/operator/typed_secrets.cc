@@ -59,6 +59,16 @@ std::map<std::string, std::string> secret_fingerprints(const RunState& state) {
   return prints;
 }
 
+void declare_recorded_secrets(SecretVault& vault, const RunState& state) {
+  for (const auto& [name, print] : secret_fingerprints(state)) {
+    vault.declare(name);
+    vault.declare(SecretVault::declared_name(name));
+  }
+  for (const auto& [name, print] : lua::kept_fingerprints(state)) {
+    vault.declare(name);
+  }
+}
+
 void add_kept_secrets(SecretVault& vault, const std::filesystem::path& run_folder) {
   for (const auto& [name, value] : read_secret_file((run_folder / "secrets.json").string())) {
     vault.add_made(name, value);

@@ -13,6 +13,9 @@ namespace runbook {
 /// Returns the fingerprints of the run's secrets, by name: of parameters and of secret().
 std::map<std::string, std::string> secret_fingerprints(const RunState& state);
 
+/// Declares the secrets that the journal names, without their values.
+void declare_recorded_secrets(SecretVault& vault, const RunState& state);
+
 /// Adds the values in the run's secret file to the vault. Fails as read_secret_file() does.
 void add_kept_secrets(SecretVault& vault, const std::filesystem::path& run_folder);
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "engine/journal/submission.h"
 #include "engine/lua/source.h"
 #include "engine/recipe/profile.h"
 #include "engine/session/moved_results.h"
@@ -118,7 +119,9 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
       services(loop, run_folder, process_owner(options, run_id), options.program),
       host{loop, processes, http, &services, options.base(), run_folder, run_id, &vault},
       journal(loop, context.store, run_id, context.writer, context.hooks),
-      session(loop, journal, vault, redactor, settings_of(options, run_folder, run.resumed)),
+      session(
+          loop, journal, vault, redactor,
+          settings_of(options, run_folder, run.resumed && !awaits_first_session(journal.state()))),
       scheduler(state, &vault),
       adapter(scheduler, session, host, context.modules,
               options.dry_run != nullptr ? std::filesystem::path() : run_folder / "secrets.json") {

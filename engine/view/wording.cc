@@ -35,6 +35,13 @@ std::string ago(Timestamp then, Timestamp now) {
   return format_duration(std::chrono::milliseconds(std::max<Timestamp>(now - then, 0))) + " ago";
 }
 
+std::string storage_text(std::uintmax_t bytes) {
+  if (bytes < (1U << 20U)) {
+    return fmt::format("{} KiB", (bytes + 1023) / 1024);
+  }
+  return fmt::format("{:.1f} MiB", static_cast<double>(bytes) / (1U << 20U));
+}
+
 std::string aligned(const std::vector<std::pair<std::string, std::string>>& rows,
                     std::string_view indent) {
   std::size_t width = 0;

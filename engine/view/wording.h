@@ -1,6 +1,7 @@
 #pragma once
 // How values, times and commands are written for people, the same in every view.
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -15,6 +16,8 @@ std::string clock_time(Timestamp time);
 std::string date_and_time(Timestamp time);
 /// Returns "14m02s ago"; "0ms ago" if `then` is after `now`.
 std::string ago(Timestamp then, Timestamp now);
+/// Returns "12 KiB" or "3.4 MiB".
+std::string storage_text(std::uintmax_t bytes);
 
 /// Returns names and values in two columns, each line behind `indent`.
 std::string aligned(const std::vector<std::pair<std::string, std::string>>& rows,

@@ -19,6 +19,7 @@
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/event.h"
+#include "engine/view/wording.h"
 
 namespace runbook {
 namespace {
@@ -75,19 +76,12 @@ std::string pruned_runs_text(std::size_t count) {
   return fmt::format("{} {}", count, count == 1 ? "run" : "runs");
 }
 
-std::string pruned_bytes_text(std::uintmax_t bytes) {
-  if (bytes < (1U << 20U)) {
-    return fmt::format("{} KiB", (bytes + 1023) / 1024);
-  }
-  return fmt::format("{:.1f} MiB", static_cast<double>(bytes) / (1U << 20U));
-}
-
 std::string prune_summary(const std::vector<PruneEntry>& entries, bool is_preview) {
   const PruneTotals totals(entries);
   std::string text = is_preview ? "No runs would be removed.\n" : "No runs were removed.\n";
   if (totals.removed > 0) {
     text = fmt::format("{} {} and {} of logs and files.\n", is_preview ? "Would remove" : "Removed",
-                       pruned_runs_text(totals.removed), pruned_bytes_text(totals.bytes));
+                       pruned_runs_text(totals.removed), storage_text(totals.bytes));
     text += fmt::format("{:>7}  {} no longer be undone\n", totals.with_undo,
                         is_preview ? "could" : "can");
   }
@@ -125,7 +119,7 @@ std::string compaction_text(const PruneOutcome& outcome) {
   }
   if (outcome.compaction == "done") {
     return fmt::format("Compacted the store, which freed {}.\n",
-                       pruned_bytes_text(outcome.store_bytes_freed));
+                       storage_text(outcome.store_bytes_freed));
   }
   if (outcome.compaction == "skipped") {
     return "The store was not compacted, because a run is executing. The next prune will do it.\n";

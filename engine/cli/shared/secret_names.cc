@@ -3,7 +3,6 @@
 #include <memory>
 
 #include "engine/base/secrets/secret.h"
-#include "engine/lua/calls/kept_fingerprints.h"
 #include "engine/operator/typed_secrets.h"
 
 namespace runbook {
@@ -12,14 +11,8 @@ void show_secret_names(Context& context, const Project& project, const std::stri
                        const RunState& state) {
   const auto redactor = std::make_shared<Redactor>();
   SecretVault vault(run, *redactor);
-  for (const auto& [name, print] : secret_fingerprints(state)) {
-    vault.declare(name);
-    vault.declare(SecretVault::declared_name(name));
-  }
+  declare_recorded_secrets(vault, state);
   for (const auto& [name, value] : read_secret_file(run_folder(project, run) / "secrets.json")) {
-    vault.declare(name);
-  }
-  for (const auto& [name, print] : lua::kept_fingerprints(state)) {
     vault.declare(name);
   }
   context.out.redact_with(redactor);
