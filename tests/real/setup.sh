@@ -353,6 +353,7 @@ members_of() {
     kubernetes) echo control_plane kwok ;;
     peers) echo hardhat postgres pyinfra ssh ;;
     linters) echo clang lua_language_server ;;
+    nomad_cluster) echo docker nomad postgres terraform ;;
     packages) echo debian docker ;;
     releases) echo control_plane kwok helm helm3 ;;
     secrets) echo age sops ;;
