@@ -1,0 +1,69 @@
+-- The Nomad launcher. README.md describes the arguments and results of its functions.
+local diagnosis = require 'cluster.nomad.diagnosis'
+local json = require 'json'
+local nomad_client = require 'cluster.nomad.client'
+local nomad_settings = require 'cluster.nomad.settings'
+local specification = require 'cluster.nomad.specification'
+
+local M = {}
+
+local function connect(cluster)
+  return nomad_client.connect(cluster, nomad_settings.read(cluster))
+end
+
+local function registration(cluster, job)
+  return { Job = specification.build(cluster, nomad_settings.read(cluster), job) }
+end
+
+--- Validates the settings, without contacting the cluster.
+--- @param cluster table
+--- @return { place: string }
+function M.check(cluster)
+  local settings = nomad_settings.read(cluster)
+  specification.build(cluster, settings, { name = 'runbook-check', arguments = {}, env = {} })
+  local place = 'Nomad at ' .. settings.address:gsub('/+$', '')
+  if settings.region then place = place .. ', region ' .. settings.region end
+  return { place = place .. ', namespace ' .. settings.namespace }
+end
+
+--- Returns the job that `submit` would register, for `nomad job run -json`.
+--- @param cluster table
+--- @param job table
+--- @return { text: string }
+function M.render(cluster, job)
+  return { text = json.encode(registration(cluster, job), { pretty = true }) .. '\n' }
+end
+
+--- Registers a batch job unless it exists, or registers or updates a periodic job.
+--- @param cluster table
+--- @param job table
+--- @return { remove_command: string? }
+function M.submit(cluster, job)
+  local client = connect(cluster)
+  -- Reading first also detects an unreachable cluster sooner, because writes have a longer timeout.
+  if not client:find_job(job.name) or job.schedule then
+    client:request('POST', job.name, '', registration(cluster, job))
+  end
+  if not job.schedule then return {} end
+  return { remove_command = client:command('job stop -purge', job.name) }
+end
+
+--- Returns the state of a job, and the reason if it is not running.
+--- @param cluster table
+--- @param job { name: string }
+--- @return table
+function M.inspect(cluster, job)
+  return diagnosis.inspect(connect(cluster), job.name)
+end
+
+--- Stops a job, without waiting for its task. Its logs remain until Nomad's garbage collection.
+--- @param cluster table
+--- @param job { name: string }
+--- @return table
+function M.remove(cluster, job)
+  local client = connect(cluster)
+  if client:find_job(job.name) then client:request('DELETE', job.name, '') end
+  return {}
+end
+
+return M
