@@ -31,6 +31,7 @@ end
 --- @param job table
 --- @return { text: string }
 function M.render(cluster, job)
+  --- @diagnostic disable-next-line: redundant-parameter -- the generated definition omits the options
   return { text = json.encode(registration(cluster, job), { pretty = true }) .. '\n' }
 end
 

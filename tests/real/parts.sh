@@ -40,6 +40,8 @@ docker_current | 60 | 60 | containers | modules/docker modules/compose tests/mod
 git | 20 | 20 | git | modules/git tests/modules/git
 nomad | 300 | 300 | nomad | modules/nomad tests/modules/nomad tests/real/nomad_agent.sh
 nomad_oldest | 90 | 90 | nomad16 | modules/nomad tests/modules/nomad tests/real/nomad_agent.sh
+nomad_runs | 480 | 480 | nomad_cluster | stdlib/cluster modules/nomad tests/engine/cluster tests/real/nomad docs/nomad.md
+nomad_campaign | 720 | 180 | nomad_cluster | stdlib/cluster modules/nomad tests/engine/cluster tests/real/nomad
 helm | 850 | 230 | releases | modules/helm modules/kubectl tests/modules/helm
 nix | 15 | 15 | nix | modules/nix tests/modules/nix
 sops | 15 | 15 | secrets | modules/sops tests/modules/sops
@@ -227,6 +229,12 @@ prove_upgrade_teranode() { sh tests/real/setup.sh containers releases && node --
 
 prove_helm_releases() { program modules/devspace/test_modules_devspace '[.kubernetes]'; }
 prove_nomad() { offline env RUNBOOK_TEST_NOMAD=real build/tests/modules/nomad/test_modules_nomad '[cluster],[.nomad]' && plans nomad; }
+# on_nomad NAME…: tests of `run --on`, each on a new cluster.
+on_nomad() {
+  for subject in "$@"; do sh tests/real/nomad/cluster.sh node --test "tests/engine/cluster/nomad_${subject}_test.mjs" || return; done
+}
+prove_nomad_runs() { on_nomad launcher run recovery; }
+prove_nomad_campaign() { on_nomad campaign database_cost; }
 prove_nomad_oldest() {
   offline env RUNBOOK_TEST_NOMAD=real RUNBOOK_TEST_NOMAD_PROGRAM=nomad-1.6 build/tests/modules/nomad/test_modules_nomad \
     "A job is deployed*,A change that*,A plan reports*,A system job with*,Nomad's API and*"

@@ -82,7 +82,7 @@ local function describe_end(allocation)
     { 'Driver Failure', 'Failed Validation', 'Setup Failure', 'Task hook failed', 'Sibling Task Failed', 'Killing' })
   if not failure then return 'the task could not start' end
   local message = message_of(failure)
-  return message:match 'error calling sprig_fail: (.*)' or 'the task could not start: ' .. message
+  return message:match 'error calling sprig_fail: (.*)' or ('the task could not start: ' .. message)
 end
 
 local function final_output(client, allocation)

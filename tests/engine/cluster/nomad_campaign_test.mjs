@@ -1,0 +1,78 @@
+// 100 runs of payments with random kills, and the overhead of a run, on Nomad.
+// RUNBOOK_SHARE is the percentage of runs to make. RUNBOOK_SEED selects the faults.
+import assert from 'node:assert/strict';
+import { createHash, randomInt } from 'node:crypto';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { runbook, waitUntil } from '../../conformance/project.mjs';
+import { rpc } from '../../conformance/systems/eth.mjs';
+import { allocations, api, waitForAllocation } from './nomad.mjs';
+import { DRIVERS, kill, runIn, Site } from './nomad_site.mjs';
+
+const CONCURRENCY = 10;
+const PAYMENTS = 6;
+const RUNS = Math.max(CONCURRENCY, Number(process.env.RUNBOOK_SHARE ?? 100));
+const SEED = process.env.RUNBOOK_SEED ?? randomInt(1e9);
+
+const choose = (limit, ...key) => createHash('sha256').update([SEED, ...key].join()).digest().readUInt32BE() % limit;
+
+/** Kills the engine or the task soon after the follower shows a random payment. Returns what was killed. */
+async function injectFault(follower, number) {
+  const step = `pay ${1 + choose(PAYMENTS - 2, number, 'step')}`;
+  await waitUntil(() => follower.hasEnded || follower.output.includes(step), 600);
+  await sleep(choose(1000, number, 'delay'));
+  const [allocation] = await allocations(runIn(follower.output));
+  const target = ['engine', 'task'][choose(2, number, 'target')];
+  return allocation && kill(allocation, target) ? target : 'missed';
+}
+
+test(`${RUNS} runs with random kills finish, and make each payment once (seed ${SEED})`, async (t) => {
+  const { alice, chain } = await Site.create(t);
+  await chain.hold();
+  await rpc(chain.url, 'evm_setIntervalMining', 1);
+  const kills = { engine: 0, task: 0, missed: 0 };
+  const failures = [];
+  const numbers = Array(RUNS).keys();
+
+  await Promise.all(Array.from({ length: CONCURRENCY }, async () => {
+    for (const number of numbers) {
+      const follower = alice.start('timeout', '-s', 'KILL', '600', runbook, 'run', 'payments.lua', ...chain.batch({ count: PAYMENTS }), '--on', 'prod');
+      kills[await injectFault(follower, number)]++;
+      const { code, output } = await follower.ended;
+      if (code !== 0) failures.push(output);
+    }
+  }));
+  t.diagnostic(`kills: ${JSON.stringify(kills)}`);
+  assert.deepEqual(failures, []);
+  assert.ok(kills.missed < RUNS, 'nothing was killed');
+  await chain.assertPaidOnce();
+});
+
+const BARE = { raw_exec: { command: 'true' }, docker: { image: 'runbook:1', entrypoint: ['true'], network_mode: 'host' } };
+for (const [Driver, Config] of Object.entries(BARE)) {
+  test(`the overhead of a run beside a bare job (${Driver})`, async (t) => {
+    const files = { 'true.lua': `step('true', function() require('process').run { 'true' } end)` };
+    const site = await Site.create(t, { settings: DRIVERS[Driver], files, postgres: { fsync: true } });
+    const submitBare = async (ID) => {
+      await api('POST', 'jobs', { Job: { ID, Type: 'batch', TaskGroups: [{ Name: 'runbook', Tasks: [{ Name: 'runbook', Driver, Config }] }] } });
+      return ID;
+    };
+    const measure = async (submit) => {
+      const start = Date.now();
+      const { TaskStates } = await waitForAllocation(await submit(), 0, 'complete');
+      return Date.parse(TaskStates.runbook.FinishedAt) - start;
+    };
+
+    const times = { 'bare job': [], run: [] };
+    for (let round = 0; round < Math.ceil(RUNS / 12); round++) {
+      times['bare job'].push(await measure(() => submitBare(`${site.alice.id}-${round}`)));
+      times.run.push(await measure(() => site.submit('true.lua')));
+      await site.reaches('@last', 'ok');
+    }
+    for (const [name, all] of Object.entries(times)) {
+      all.sort((a, b) => a - b);
+      t.diagnostic(`${name}: median ${all[all.length >> 1]} ms of ${all.join(', ')}`);
+    }
+  });
+}
