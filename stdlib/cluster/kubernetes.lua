@@ -1,0 +1,138 @@
+-- The Kubernetes launcher. README.md describes the arguments and results of its functions.
+local data = require 'data'
+local diagnosis = require 'cluster.kubernetes.diagnosis'
+local fs = require 'fs'
+local http = require 'http'
+local kubernetes_client = require 'cluster.kubernetes.client'
+local manifests = require 'cluster.kubernetes.manifests'
+local settings = require 'cluster.kubernetes.settings'
+local yaml = require 'yaml'
+
+local M = {}
+
+local SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount/'
+
+local function connect(cluster)
+  settings.check(cluster)
+  return kubernetes_client.connect(cluster)
+end
+
+local function ensure_claim(client, cluster, job)
+  local claim = client:call('get', { 'persistentvolumeclaim/' .. job.volume })
+  if not claim then
+    client:call('apply', { objects = { manifests.claim(cluster, job) } })
+  elseif claim.metadata.deletionTimestamp then
+    fail {
+      ('the claim %s is being deleted, so a new job cannot use it'):format(job.volume),
+      hint = 'delete the pods that still use it, then try again; to list them, run: '
+        .. client:command('describe', 'pvc', job.volume),
+      exit = 40,
+    }
+  end
+end
+
+--- Validates the settings, without contacting the cluster.
+--- @param cluster table
+--- @return { place: string }
+function M.check(cluster)
+  settings.check(cluster)
+  manifests.workload(cluster, { name = 'runbook-check', arguments = {}, env = {} })
+  local place = cluster.kubernetes
+  return { place = ('Kubernetes context %s, namespace %s'):format(place.context, place.namespace) }
+end
+
+--- Returns the manifests that `submit` would apply.
+--- @param cluster table
+--- @param job table
+--- @return { text: string }
+function M.render(cluster, job)
+  settings.check(cluster)
+  local objects = { manifests.workload(cluster, job) }
+  if job.volume then table.insert(objects, 1, manifests.claim(cluster, job)) end
+  return { text = yaml.encode_all(objects) }
+end
+
+--- Creates the claim if it is missing, and applies the Job or CronJob.
+--- @param cluster table
+--- @param job table
+--- @return { remove_command: string? }
+function M.submit(cluster, job)
+  local client = connect(cluster)
+  if job.volume then ensure_claim(client, cluster, job) end
+  client:call('apply', { objects = { manifests.workload(cluster, job) } })
+  if not job.schedule then return {} end
+
+  local objects = { 'cronjob/' .. job.name }
+  if job.volume then table.insert(objects, 'pvc/' .. job.volume) end
+  return { remove_command = client:command('delete', unpack(objects)) }
+end
+
+--- Returns the state of a Job, and the reason if it is not running.
+--- @param cluster table
+--- @param job { name: string }
+--- @return table
+function M.inspect(cluster, job)
+  return diagnosis.inspect(connect(cluster), job.name)
+end
+
+--- Deletes a Job, without waiting for its pods to stop.
+--- @param cluster table
+--- @param job { name: string }
+--- @return table
+function M.remove(cluster, job)
+  connect(cluster):call('delete', { 'job/' .. job.name, wait = false })
+  return {}
+end
+
+--- Lists the claims of a project's runs, except those that are being deleted.
+--- @param cluster table
+--- @param query { project: string }
+--- @return { volumes: { name: string, run: string }[] }
+function M.volumes(cluster, query)
+  local selector = ('%s=%s,%s'):format(manifests.PROJECT_LABEL, query.project, manifests.RUN_LABEL)
+  local volumes = data.array {}
+  for _, claim in ipairs(connect(cluster):call('list', { 'persistentvolumeclaims', selector = selector })) do
+    if not claim.metadata.deletionTimestamp then
+      table.insert(volumes, { name = claim.metadata.name, run = claim.metadata.labels[manifests.RUN_LABEL] })
+    end
+  end
+  return { volumes = volumes }
+end
+
+--- Deletes the claim of a run that has ended.
+--- @param cluster table
+--- @param ended { volume: string, run: string }
+--- @return table
+function M.delete_volume(cluster, ended)
+  local client = connect(cluster)
+  client:call('delete', { 'persistentvolumeclaim/' .. ended.volume, wait = false })
+  -- Kubernetes keeps a claim while a finished pod refers to it. Unlike deletion, expiry lets the last job finish.
+  local expired = { spec = { ttlSecondsAfterFinished = 0 } }
+  for _, job in ipairs(client:call('list', { 'jobs', selector = manifests.RUN_LABEL .. '=' .. ended.run })) do
+    local ok, problem = pcall(client.call, client, 'patch', { 'job/' .. job.metadata.name, expired })
+    if not ok and problem.code ~= 'RB3104' then error(problem) end -- RB3104: it has expired in the meantime
+  end
+  return {}
+end
+
+--- Deletes a claim from inside a pod, if the pod's service account is permitted to.
+--- @param _ table
+--- @param ended { volume: string }
+--- @return { deleted: boolean }
+function M.delete_own_volume(_, ended)
+  if not fs.exists(SERVICE_ACCOUNT .. 'token') then return { deleted = false } end
+  local host = env 'KUBERNETES_SERVICE_HOST'
+  if host:find ':' then host = '[' .. host .. ']' end
+  local namespace = fs.read(SERVICE_ACCOUNT .. 'namespace')
+  local api = ('https://%s:%s/api/v1'):format(host, env 'KUBERNETES_SERVICE_PORT')
+  local response = http.delete(('%s/namespaces/%s/persistentvolumeclaims/%s'):format(api, namespace, ended.volume), {
+    bearer = secret('SERVICE_ACCOUNT_TOKEN', { file = SERVICE_ACCOUNT .. 'token' }),
+    ca_file = SERVICE_ACCOUNT .. 'ca.crt',
+    expect = { 200, 202, 403, 404 },
+    timeout = '10s',
+    idempotent = true,
+  })
+  return { deleted = response.status ~= 403 }
+end
+
+return M
