@@ -13,7 +13,7 @@ top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
 all='age arm64 aws aws1 aws_provider browser cfssl clang compose consul crane cue cue016 debian docker docker_cli geth git hardhat helm helm3
-keystone_contracts kubernetes lua_language_server nginx nix nomad nomad16 postgres provider pyinfra registry released sops ssh
+keystone_contracts kubernetes lua_language_server nginx nix nomad nomad16 pods postgres provider pyinfra registry released sops ssh
 terraform terraform012 terraform15 terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
@@ -157,6 +157,13 @@ fetch_docker() {
     iptables libip4tc2 libip6tc2 libmnl0 libnetfilter-conntrack3 libnfnetlink0 libnftnl11 libxtables12
   ln -s iptables-nft "$cache/debian/docker/usr/sbin/iptables"
   ln -sf ../debian/docker/usr/bin/docker "$cache/bin/docker"
+}
+
+# The container runtime of kubelet/cluster.sh.
+have_containerd() { [ -f "$cache/debian/containerd/complete" ]; }
+fetch_containerd() {
+  unpack containerd containerd runc containernetworking-plugins tini busybox-static
+  : >"$cache/debian/containerd/complete"
 }
 
 # An empty Debian 12, for packages.sh to copy. Whatever stops debootstrap, what it mounted goes with it.
@@ -323,7 +330,7 @@ fetch_keystone_contracts() {
 seconds_for() {
   case $1 in
     age | cfssl | nginx | nix | registry | ssh) echo 5 ;;
-    docker | postgres) echo 20 ;;
+    containerd | docker | postgres) echo 20 ;;
     clang | cue | keystone_contracts | pyinfra) echo 40 ;;
     arm64 | browser | debian | hardhat) echo 60 ;;
     aws_provider | provider | terraform012_providers) echo 70 ;;
@@ -355,6 +362,7 @@ members_of() {
     linters) echo clang lua_language_server ;;
     nomad_cluster) echo docker nomad postgres terraform ;;
     packages) echo debian docker ;;
+    pods) echo containerd control_plane kubelet postgres ;;
     releases) echo control_plane kwok helm helm3 ;;
     secrets) echo age sops ;;
     shared_state) echo postgres terraform ;;

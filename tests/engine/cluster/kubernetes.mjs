@@ -1,0 +1,187 @@
+// Namespaces and projects for the tests that run in tests/real/kubelet/cluster.sh.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import * as fs from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+
+import { top } from '../../conformance/project.mjs';
+import { STATE_KEY, startPostgres } from '../../support/postgres.mjs';
+import { PAYER_KEY, PAYMENTS } from './payments.mjs';
+
+export const HOST = '10.99.0.1';
+export const IMAGE = 'localhost/runbook:1';
+export const CLUSTER = process.env.RUNBOOK_TEST_CLUSTER;
+assert.ok(CLUSTER, 'run this file with: sh tests/real/kubelet/cluster.sh node FILE');
+
+const SHORT_LEASE = { RUNBOOK_LEASE_DURATION: '10s', RUNBOOK_LEASE_OUTAGE: '15s', RUNBOOK_LEASE_GRACE: '2s' };
+
+/** Returns the YAML block of docs/kubernetes.md that contains `text`. */
+export function fromManual(text) {
+  const page = fs.readFileSync(join(top, 'docs/kubernetes.md'), 'utf8');
+  return [...page.matchAll(/```yaml\n([^]*?)```/g)].find((block) => block[1].includes(text))[1];
+}
+
+/** Runs kubectl as the administrator, and returns its output. */
+export async function kubectl(args, input) {
+  const running = promisify(execFile)('kubectl', args, { maxBuffer: 1 << 28 });
+  running.child.stdin.end(input);
+  return (await running).stdout;
+}
+
+/** Repeats `check` until its assertions hold, and returns its result. */
+export async function eventually(check, seconds = 300) {
+  const deadline = Date.now() + seconds * 1000;
+  for (;;) {
+    try {
+      return await check();
+    } catch (error) {
+      if (!(error instanceof assert.AssertionError) || Date.now() > deadline) throw error;
+    }
+    await sleep(2000);
+  }
+}
+
+export function startDatabase(t) {
+  return startPostgres(t, { listen: HOST, roles: ['alice', 'bob', 'job'], hba: ['host all all 10.88.0.0/16 trust'] });
+}
+
+/** A `restricted` namespace with the manual's roles, and a project whose user has only the operator's role. */
+export class Site {
+  static async create(t, database, settings = {}, namespace = `test-${randomBytes(4).toString('hex')}`) {
+    const site = Object.assign(new Site(), { database, namespace });
+    const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
+    const stringData = { 'state-key': STATE_KEY, 'payer-key': PAYER_KEY };
+    await site.create(
+      { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace, labels } },
+      { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'runbook' }, stringData },
+    );
+    const roles = `${fromManual('runbook-operator')}---\n${fromManual('runbook-job')}`;
+    await kubectl(['create', '-f', '-'], roles.replaceAll('namespace: ops', `namespace: ${namespace}`));
+    t.after(() => site.kubectl('delete', 'cronjobs,jobs', '--all', '--wait=false'));
+    site.project = await site.checkout(t, 'alice', 'operators');
+    site.configure(settings);
+    return site;
+  }
+
+  /** Returns a checkout of the project for a user who is in one Kubernetes group. */
+  async checkout(t, user, group) {
+    const project = this.database.checkout(t, user, { RUNBOOK_PROJECT: this.namespace, KUBECACHEDIR: process.env.KUBECACHEDIR });
+    const administrator = fs.readFileSync(join(CLUSTER, 'kubeconfig'), 'utf8');
+    project.write('.kube/config', administrator.replace('{token:', `{as: ${user}, as-groups: [${group}], token:`));
+    project.write('payments.lua', PAYMENTS);
+    project.write('runbook.yaml', this.project?.read('runbook.yaml') ?? '');
+    await project.sh('git init -q && git add payments.lua runbook.yaml');
+    return project;
+  }
+
+  /** Writes the cluster `prod` to runbook.yaml, with these changes to the defaults. */
+  configure({ kubernetes, env, ...settings } = {}) {
+    this.settings = {
+      kubernetes: { context: 'prod', namespace: this.namespace, ...kubernetes },
+      image: IMAGE,
+      state: this.database.url('job'),
+      env: { ...SHORT_LEASE, ...env },
+      secrets: { RUNBOOK_STATE_KEY: 'runbook/state-key', PAYER_KEY: 'runbook/payer-key' },
+      ...settings,
+    };
+    this.project.write('runbook.yaml', `version: 1\nclusters:\n  prod: ${JSON.stringify(this.settings)}\n`);
+  }
+
+  async addFile(name, content) {
+    this.project.write(name, content);
+    await this.project.sh(`git add ${name}`);
+  }
+
+  kubectl(...args) {
+    return kubectl(['-n', this.namespace, ...args]);
+  }
+
+  create(...items) {
+    return kubectl(['-n', this.namespace, 'create', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  }
+
+  async list(kinds, ...args) {
+    return JSON.parse(await this.kubectl('get', kinds, '-o', 'json', ...args)).items;
+  }
+
+  /** Runs runbook, checks its exit code, and returns its output. */
+  async expect(code, ...args) {
+    const result = await this.project.runbook(...args);
+    assert.equal(result.code, code, `runbook ${args.join(' ')} exited with ${result.code}:\n${result.output}`);
+    return result.output;
+  }
+
+  /** Submits a run without following it, and returns its ID. */
+  async submit(...args) {
+    return runIn(await this.expect(0, 'run', ...args, '--on', 'prod', '--detach'));
+  }
+
+  async runs() {
+    return JSON.parse((await this.project.runbook('runs', '--output', 'json')).stdout);
+  }
+
+  /** Waits until `runbook status` prints a match, regardless of line breaks. */
+  statusShows(run, pattern) {
+    return eventually(async () => assert.match((await this.project.runbook('status', run)).output.replace(/\s+/g, ' '), pattern));
+  }
+
+  reaches(run, state) {
+    return eventually(async () => {
+      const { stdout, output } = await this.project.runbook('status', run, '--output', 'json');
+      assert.equal(JSON.parse(stdout).state, state, output);
+    });
+  }
+
+  /** Waits until exactly one pod is running and it is not `previous`, and returns it. */
+  runningPod(previous) {
+    return eventually(async () => {
+      const pods = await this.list('pods', '--field-selector=status.phase=Running');
+      assert.equal(pods.length, 1);
+      assert.notEqual(pods[0].metadata.name, previous?.metadata.name);
+      return pods[0];
+    });
+  }
+
+  /** Waits until all jobs have finished, and returns them. */
+  finishedJobs() {
+    return eventually(async () => {
+      const jobs = await this.list('jobs');
+      for (const { status } of jobs) assert.ok(status.conditions?.some(({ type }) => ['Complete', 'Failed'].includes(type)));
+      return jobs;
+    });
+  }
+
+  hasNo(kinds) {
+    return eventually(async () => assert.equal(await this.kubectl('get', kinds, '-o', 'name'), ''));
+  }
+
+  evict({ metadata: { name } }) {
+    const eviction = JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } });
+    return kubectl(['create', '--raw', `/api/v1/namespaces/${this.namespace}/pods/${name}/eviction`, '-f', '-'], eviction);
+  }
+}
+
+export function runIn(output) {
+  return /\b[0-9a-f]{4}-[a-z]+-[a-z]+/.exec(output)[0];
+}
+
+/** Sends SIGKILL to the 'init' process of a pod, which ends the container, or to its 'engine'. Returns false if that has ended. */
+export function kill(pod, target) {
+  const container = pod.status.containerStatuses[0].containerID.replace('containerd://', '');
+  const command = { init: 'job', engine: 'resume' }[target];
+  try {
+    const pids = fs.readFileSync(`/sys/fs/cgroup/pids/k8s.io/${container}/cgroup.procs`, 'utf8').split('\n').filter(Boolean);
+    const pid = pids.find((each) => fs.readFileSync(`/proc/${each}/cmdline`, 'utf8').split('\0')[1] === command);
+    return pid !== undefined && process.kill(Number(pid), 'SIGKILL');
+  } catch (error) {
+    if (['ENOENT', 'ENODEV', 'ESRCH'].includes(error.code)) return false;
+    throw error;
+  }
+}
+
+export function signalKubelet(node, signal) {
+  process.kill(Number(fs.readFileSync(join(CLUSTER, node, 'kubelet.pid'), 'utf8')), signal);
+}
