@@ -68,6 +68,8 @@ local function build_task(cluster, driver, job)
     KillTimeout = cluster.grace_seconds * SECOND,
   }
   if driver == 'docker' then task.User = 'nobody' end
+  -- An exec task would inherit the client's TMPDIR, which is outside its chroot.
+  if driver == 'exec' then variables.TMPDIR = variables.TMPDIR or '/tmp' end
   if template ~= '' then
     -- The default mode would restart the task whenever a variable changes.
     task.Templates = {

@@ -97,6 +97,8 @@ function unlessGone(action) {
 export function kill({ ID }, target) {
   const read = (pid, file) => unlessGone(() => fs.readFileSync(`/proc/${pid}/${file}`, 'utf8').split('\0')) ?? [];
   const task = fs.readdirSync('/proc').filter((pid) => Number(pid) && read(pid, 'environ').includes(`NOMAD_ALLOC_ID=${ID}`));
-  const victims = target === 'task' ? task : task.filter((pid) => read(pid, 'cmdline').includes('resume')).slice(0, 1);
+  const parent = (pid) => /^PPid:\s(\d+)/m.exec(read(pid, 'status')[0])?.[1];
+  const isJob = (pid) => read(pid, 'cmdline')[1] === 'job';
+  const victims = target === 'task' ? task : task.filter((pid) => isJob(pid) && isJob(parent(pid)));
   return victims.filter((pid) => unlessGone(() => process.kill(Number(pid), 'SIGKILL'))).length > 0;
 }
