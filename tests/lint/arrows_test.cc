@@ -30,8 +30,9 @@ const std::map<std::string, Folders> kArrows = {
     {"report", {"view", "step"}},
     {"notify", {"recipe", "view"}},
     {"plan", {"runner", "view"}},
+    {"cluster", {"runner", "view"}},
     {"testing", {"plan"}},
-    {"cli", {"runner", "check", "view", "service", "testing", "report", "notify"}},
+    {"cli", {"cluster", "runner", "check", "view", "service", "testing", "report", "notify"}},
 };
 
 /// Includes between an engine folder and its subfolders. Each subfolder needs a row.

@@ -8,6 +8,7 @@
 #include "engine/operator/typed_answer.h"
 #include "engine/step/item_limit.h"
 #include "engine/view/answered_question.h"
+#include "engine/view/job_status.h"
 #include "engine/view/next_commands.h"
 #include "engine/view/run_page.h"
 #include "engine/view/wording.h"
@@ -97,8 +98,8 @@ std::string approval_lines(const RunState& state) {
 }  // namespace
 
 std::string journal_page(const RunState& state, const RunRow& row, bool driven) {
-  std::string page = fmt::format("{}  run {}  {}\n", state.created.name, row.id,
-                                 phase_name(phase_now(state, driven)));
+  std::string page =
+      fmt::format("{}  run {}  {}\n", state.created.name, row.id, shown_phase(state, driven));
   Rows rows = {{"recipe", state.created.recipe},
                {"root", state.created.root},
                {"created", fmt::format("{} by {}@{}", date_and_time(state.created_time),

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <filesystem>
 #include <thread>
+#include <utility>
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
@@ -13,6 +14,7 @@
 #include "engine/cli/shared/named_step.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/journal/load.h"
+#include "engine/journal/submission.h"
 #include "engine/step/step_log.h"
 
 namespace runbook {
@@ -126,17 +128,22 @@ LogTarget meant(const Arguments& arguments, const Project& project, Store& store
   return {choose_run_or_recipe(store, project, run), step};
 }
 
-/// Until nobody drives the run any more. A step that was asked for may begin later.
+/// Follows until no process or job is executing the run. A step that was asked for may begin later.
 int follow(Context& context, const Project& project, Store& store, const LogTarget& what) {
   const fs::path logs = run_folder(project, what.row.id) / "logs";
   LogFollower follower(store, what.row.id, logs, what.step, context.out);
   bool said = what.step.empty();
-  for (;;) {
+  for (bool awaited_job = false;;) {
     // Asked before looking: what the driver wrote before it went is then there to be read.
     const bool driven = store.driver_of(what.row.id).pid != 0;
+    const bool awaits_job = !driven && is_submitted(store.find_run(what.row.id).value_or(RunRow()));
+    if (!std::exchange(awaited_job, awaits_job) && awaits_job) {
+      context.err.write(context.state_option.put_into(
+          fmt::format("Waiting for the run's job. To check it: runbook status {}\n", what.row.id)));
+    }
     update_logs(store, what.row.id);
     follower.look();
-    if (!driven || context.out.failure() != 0) {
+    if ((!driven && !awaits_job) || context.out.failure() != 0) {
       break;
     }
     if (!said && !follower.has_begun()) {

@@ -6,6 +6,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,10 +16,12 @@
 #include "engine/base/shown_text.h"
 #include "engine/cli/commands/prune_removal.h"
 #include "engine/cli/commands/prune_selection.h"
+#include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
+#include "engine/cluster/volumes.h"
 #include "engine/journal/event.h"
 #include "engine/view/wording.h"
 
@@ -182,6 +186,18 @@ void warn_of_prune_problems(Context& context, const std::vector<PruneEntry>& ent
   }
 }
 
+/// Comes before the removal, because only a volume whose run is known can be deleted.
+void delete_volumes_of(Context& context, const Project& project,
+                       const std::vector<PruneEntry>& entries) {
+  std::set<std::string> clusters;
+  for (const PruneEntry& entry : entries) {
+    if (!entry.cluster.empty() && clusters.insert(entry.cluster).second) {
+      const std::unique_ptr<Store> store = open_store(project, OpenMode::read_only);
+      delete_unneeded_volumes(cluster_context(context, project, *store), entry.cluster);
+    }
+  }
+}
+
 int prune(Context& context) {
   const Arguments& arguments = context.arguments;
   const bool json = output_format(arguments, false) == OutputFormat::json;
@@ -197,6 +213,7 @@ int prune(Context& context) {
       context.err.write("No runs were removed.\n");
       return kNotConfirmed;
     }
+    delete_volumes_of(context, project, entries);
     outcome = remove_selected_runs(project, context.clock, now, entries);
   }
   if (json) {

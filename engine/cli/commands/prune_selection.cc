@@ -13,8 +13,10 @@
 #include "engine/base/file_lock.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/state_folder.h"
+#include "engine/cluster/schedule.h"
 #include "engine/io/loop.h"
 #include "engine/journal/damaged_run.h"
+#include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/operator/state_removal.h"
 #include "engine/service/service.h"
@@ -34,6 +36,7 @@ constexpr KeepReason kKeptRemoteService{"remote_service",
                                         "a service may still be running on another machine"};
 constexpr KeepReason kKeptSuperseding{"supersedes",
                                       "stops an older unfinished run from blocking its recipe"};
+constexpr KeepReason kKeptSchedule{"schedule", "holds the files of a schedule"};
 constexpr KeepReason kKeptSecrets{"secrets", "kept secrets (--keep-secrets)"};
 constexpr KeepReason kKeptDamaged{"damaged", "damaged journal (remove with --include-damaged)"};
 
@@ -89,6 +92,9 @@ class PruneJudge {
     if (entry.kept != nullptr) {
       return entry;
     }
+    if (state && state->submission) {
+      entry.cluster = state->submission->cluster;
+    }
     entry.has_undo = state && !steps_to_undo(*state).empty();
     try {
       project_.shared ? inspect_shared_run(entry, state) : inspect_directory(entry);
@@ -131,6 +137,12 @@ class PruneJudge {
   }
 
   const KeepReason* reason_in_store(const RunRow& row, const std::optional<RunState>& state) {
+    if (is_schedule_record(row)) {
+      return &kKeptSchedule;
+    }
+    if (state && is_submitted(*state)) {
+      return &kKeptInUse;
+    }
     const KeepReason* in_group = state ? reason_in_group(row, state->created) : nullptr;
     if (policy_.ended_before && row.updated > *policy_.ended_before) {
       return &kKeptRecent;
@@ -167,7 +179,7 @@ class PruneJudge {
     if (entry.kept != nullptr) {
       return;
     }
-    if (state && has_remote_service(entry.row.id, *state)) {
+    if (state && !runs_on_cluster(*state) && has_remote_service(entry.row.id, *state)) {
       entry.kept = &kKeptRemoteService;
     } else if (entry.has_secrets && policy_.keep_secrets) {
       entry.kept = &kKeptSecrets;

@@ -36,6 +36,7 @@ struct PruneEntry {
   bool has_secrets = false;
   std::uintmax_t bytes = 0;  ///< of its logs and files, if it is removed
   std::string problem{};     ///< the cause of kKeptInaccessible
+  std::string cluster{};     ///< of a run that was submitted, and may still have a volume
 };
 
 /// Returns the reason to keep a run because a process on this machine uses its directory, or null.

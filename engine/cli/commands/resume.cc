@@ -10,6 +10,7 @@
 #include "engine/base/normal_form.h"
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
+#include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/dry_run.h"
 #include "engine/cli/shared/notifier.h"
@@ -166,6 +167,7 @@ int plan_resume(Context& context, const Project& project, Store& store, const Ru
 }
 
 int resume_notifying(Context& context, Notifier& notifier) {
+  check_cluster_options(context.arguments);
   check_dry_run_options(context.arguments);
   const Project project = existing_project(context.arguments);
   RunOptions options = session_options(context.arguments, project);
@@ -224,6 +226,8 @@ Command resume_command() {
                 many},
                {"--new", "STEP",
                 "treat this step as new, even if it makes the same calls as a recorded step", many},
+               kHereParameter,
+               kUpdateParameter,
                kMayChangeParameter}),
           resume};
 }

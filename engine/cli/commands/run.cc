@@ -8,6 +8,8 @@
 #include <utility>
 
 #include "engine/base/error.h"
+#include "engine/cli/shared/cluster_options.h"
+#include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/dry_run.h"
 #include "engine/cli/shared/notifier.h"
@@ -61,7 +63,7 @@ Choice ask_what_to_do(Context& context, const RunFacts& facts, const RunState& s
   const std::string payments = open_payments_text(state);
   const std::string question = fmt::format(
       "An unfinished run of this recipe exists: {} ({}, {}).\n{}{}", facts.row.id,
-      phase_name(phase_now(state, facts.driver != 0)), ago(state.updated, facts.now),
+      shown_phase(state, facts.driver != 0), ago(state.updated, facts.now),
       payments.empty() ? "" : fmt::format("Resuming checks the outcome of {}.\n", payments),
       choices(refusal));
   while (std::optional<std::string> answer = ask_line(context, question)) {
@@ -116,6 +118,7 @@ int run_notifying(Context& context, Notifier& notifier) {
     throw Error(Code::usage, "--continue and --fresh cannot be used together",
                 "use --continue to resume an unfinished run, or --fresh to start a new run");
   }
+  check_cluster_options(arguments);
   check_dry_run_options(arguments);
   if (arguments.has("dry-run")) {
     return plan_new_run(context);
@@ -131,6 +134,11 @@ int run_notifying(Context& context, Notifier& notifier) {
   const std::unique_ptr<Store> store = open_store(project, OpenMode::create);
   check_typed_steps(context, *store, options);
   check_shared_start(context, project, *store, options);
+  if (arguments.has("schedule")) {
+    notifier.choose_profile_for(*store, options);
+    create_schedule(context, project, *store, options);
+    return 0;
+  }
   RunStart start(context, project, notifier, *store, options);
   start.report_crash();
   if (const std::optional<int> exit = start.use_existing_run()) {
@@ -165,7 +173,10 @@ Command run_command() {
                {"--continue", "",
                 "resume the unfinished run without prompting, or start a new run if there is none",
                 optional},
-               kOnceForParameter}),
+               kOnceForParameter,
+               kScheduleParameter,
+               kTimeZoneParameter,
+               kPrintParameter}),
           run};
 }
 

@@ -1,10 +1,13 @@
 // runbook status [RUN]: state, why it is not moving, steps, and what to type next.
 
 #include "engine/cli/shared/chosen_run.h"
+#include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/terminal.h"
+#include "engine/cluster/launcher.h"
 #include "engine/journal/load.h"
+#include "engine/journal/submission.h"
 #include "engine/step/item_limit.h"
 #include "engine/view/run_json.h"
 
@@ -23,6 +26,9 @@ int status(Context& context) {
   RunFacts facts = run_facts(context, project, *store, row, state);
   facts.all_steps = arguments.has("all");
   facts.item_limit = recorded_limit(state);
+  if (is_submitted(state) && facts.driver == 0) {
+    facts.job = inspect_job(cluster_context(context, project, *store), *state.submission);
+  }
   if (format == OutputFormat::json) {
     context.out.write(status_json(state, facts).dump() + "\n");
   } else {

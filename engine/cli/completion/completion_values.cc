@@ -206,6 +206,15 @@ Candidates profiles(Context& context, const std::string& /*word*/) {
   return found;
 }
 
+Candidates clusters(Context& context, const std::string& /*word*/) {
+  Candidates found;
+  const Configuration configuration = read_configuration(project_of(context.arguments).root);
+  for (const auto& [name, cluster] : configuration.clusters) {
+    found.list.push_back({name, cluster.platform});
+  }
+  return found;
+}
+
 Candidates files(Context& /*context*/, const std::string& /*word*/) {
   return {{}, true};
 }
@@ -213,7 +222,7 @@ Candidates files(Context& /*context*/, const std::string& /*word*/) {
 using Completer = Candidates (*)(Context& context, const std::string& word);
 
 /// By what a parameter is called where it is declared: kinds of values have one name everywhere.
-constexpr std::array<std::pair<std::string_view, Completer>, 23> kSources = {
+constexpr std::array<std::pair<std::string_view, Completer>, 24> kSources = {
     {{"run", runs},
      {"RUN|RECIPE", runs_and_recipes},
      {"RUN|STEP", runs_and_steps},
@@ -232,6 +241,7 @@ constexpr std::array<std::pair<std::string_view, Completer>, 23> kSources = {
      {"STEP", steps},
      {"RECIPE", recipes},
      {"PROFILE", profiles},
+     {"CLUSTER", clusters},
      {"FILE", files},
      {"DIR", files},
      {"DIR|URL", files},

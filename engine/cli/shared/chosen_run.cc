@@ -13,6 +13,7 @@
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/suggestion.h"
+#include "engine/cluster/schedule.h"
 #include "engine/lua/module.h"
 #include "engine/operator/state_removal.h"
 #include "engine/session/opened_run.h"
@@ -39,10 +40,11 @@ void require_any_run(Store& store) {
   }
 }
 
-/// Prefers a recipe's run to the record of `state remove`.
+/// Prefers a recipe's run to the record of `state remove` or of a schedule.
 std::optional<RunRow> latest_run(Store& store, const RunFilter& filter) {
-  std::optional<RunRow> row =
-      find_newest_run(store, filter, [](const RunRow& run) { return !is_state_removal(run); });
+  std::optional<RunRow> row = find_newest_run(store, filter, [](const RunRow& run) {
+    return !is_state_removal(run) && !is_schedule_record(run);
+  });
   return row ? row : find_newest_run(store, filter);
 }
 

@@ -37,6 +37,7 @@ Command new_command();
 Command report_command();
 Command prune_command();
 Command store_command();
+Command job_command();
 
 const std::vector<Command>& all_commands() {
   static const std::vector<Command> commands = {
@@ -48,7 +49,7 @@ const std::vector<Command>& all_commands() {
       services_command(),  state_command(),      explain_command(), tools_command(),
       reference_command(), doctor_command(),     prune_command(),   store_command(),
       meta_command(),      completion_command(), man_command(),     version_command(),
-      demo_command()};
+      demo_command(),      job_command()};
   return commands;
 }
 

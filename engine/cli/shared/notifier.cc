@@ -281,7 +281,7 @@ void Notifier::report_crash(Store& store, const std::string& run) {
 
 void Notifier::report_end(Store& store, const RunReport& report) {
   warn_of_errors([&] {
-    if (report.exit == kExitOfCtrlC && report.phase != RunPhase::failed) {
+    if (report.is_remote || (report.exit == kExitOfCtrlC && report.phase != RunPhase::failed)) {
       return;
     }
     if (report.phase == RunPhase::running && report.error) {

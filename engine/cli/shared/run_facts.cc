@@ -9,6 +9,7 @@
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/io/loop.h"
 #include "engine/journal/lost_work.h"
+#include "engine/journal/submission.h"
 #include "engine/service/service.h"
 #include "engine/store/driver_text.h"
 #include "engine/store/shared_store.h"
@@ -48,7 +49,8 @@ std::vector<SilentHost> silent_hosts(Store& store, const RunRow& row, const RunS
     const bool is_awaited = lost.remaining.count() > 0;
     const bool matters = is_awaited ? lost.place != LostSession::Place::this_directory
                                     : lost.place == LostSession::Place::other_host && has_open_call;
-    if (matters && !steps_under_way(store, row.id, lost).empty()) {
+    if (matters && !has_job_stopped(store, row.id, lost) &&
+        !steps_under_way(store, row.id, lost).empty()) {
       hosts.push_back({lost.host, is_awaited ? now + lost.remaining.count() : 0});
     }
   }
@@ -82,7 +84,7 @@ int listed_driver(Store& store, const RunRow& row) {
 
 RunPhase row_phase(const RunRow& row, int driver) {
   const auto phase = static_cast<RunPhase>(row.state);
-  if (driver != 0) {
+  if (driver != 0 || is_submitted(row)) {
     return RunPhase::running;
   }
   return phase == RunPhase::running ? RunPhase::interrupted : phase;
@@ -90,11 +92,12 @@ RunPhase row_phase(const RunRow& row, int driver) {
 
 std::string run_line(const RunRow& row, int driver, Timestamp now, std::string_view indent) {
   const std::string file = std::filesystem::path(row.recipe).stem().string();
-  return fmt::format("{}{:<22} {:<11} {:>11}  {}{}{}{}\n", indent, row.id,
-                     phase_name(row_phase(row, driver)), ago(row.updated, now),
-                     row.name == file ? "" : row.name + "  ", row.recipe,
-                     row.once_for.empty() ? "" : "  for " + one_line(row.once_for),
-                     row.started_by.empty() ? "" : "  by " + one_line(row.started_by));
+  return fmt::format(
+      "{}{:<22} {:<11} {:>11}  {}{}{}{}\n", indent, row.id,
+      driver == 0 && is_submitted(row) ? "submitted" : phase_name(row_phase(row, driver)),
+      ago(row.updated, now), row.name == file ? "" : row.name + "  ", row.recipe,
+      row.once_for.empty() ? "" : "  for " + one_line(row.once_for),
+      row.started_by.empty() ? "" : "  by " + one_line(row.started_by));
 }
 
 std::vector<ServiceLine> service_lines(Context& context, const Project& project,

@@ -14,7 +14,8 @@ void refuse_driven(Store& store, const std::string& run);
 /// Returns the pid of the process that executes a listed run, or 0. A shared store is only asked
 /// about runs with an open session, because each question is a round trip.
 int listed_driver(Store& store, const RunRow& row);
-/// Returns the state of a run: `running` if `driver`, the pid of who drives it, is not 0; else that
+/// Returns the state of a run: `running` if `driver`, the pid of who drives it, is not 0, or
+/// the run is submitted; else that
 /// of the row, but `interrupted` if the row says `running`.
 RunPhase row_phase(const RunRow& row, int driver);
 /// Returns a run as a line of a list, with a newline at its end: id, state, when it last moved,

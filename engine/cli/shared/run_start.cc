@@ -18,6 +18,7 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/load.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/submission.h"
 #include "engine/journal/unattended.h"
 #include "engine/operator/cancelling.h"
 #include "engine/session/admission.h"
@@ -184,7 +185,7 @@ int RunStart::conclude(const RunReport& report) {
 /// the new one can start; else the exit code.
 std::optional<int> RunStart::finish(const RunRow& row) {
   const RunState state = read_run_state(store_, row.id);
-  if (is_cancelled(state) || ends_by_failure(state)) {
+  if (is_cancelled(state) || (ends_by_failure(state) && !is_submitted(state))) {
     return cancel(row, "it was interrupted");
   }
   RunOptions options = options_of(row);
@@ -267,7 +268,7 @@ std::optional<RunRow> RunStart::run_to_end(const RunReport& report) {
     return std::nullopt;
   }
   std::optional<RunRow> row = store_.find_run(string_field(report.error->detail, "run"));
-  const bool is_driven = row && store_.driver_of(row->id).pid != 0;
+  const bool is_driven = row && (is_submitted(*row) || store_.driver_of(row->id).pid != 0);
   const bool may_end =
       row && row->is_own && !is_driven &&
       (can_ask(context_.arguments) || ends_by_failure(read_run_state(store_, row->id)));

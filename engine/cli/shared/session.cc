@@ -8,6 +8,8 @@
 #include "engine/base/error.h"
 #include "engine/base/installed.h"
 #include "engine/base/shown_text.h"
+#include "engine/cli/shared/cluster_options.h"
+#include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/dry_run.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/terminal.h"
@@ -134,7 +136,7 @@ std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> ow
       std::move(own), {"-p,--param", "-P,--params-file", "--profile", "--state", "-o,--output",
                        "--color", "--no-input", "--timeout", "--paths", "--add-mask", "--mocks",
                        "--accept-files", "--host-gone"});
-  own.push_back(kMayChangeParameter);
+  own.insert(own.end(), {kMayChangeParameter, kHereParameter, kDetachParameter});
   return own;
 }
 
@@ -145,6 +147,7 @@ std::vector<CommandParameter> run_parameters(std::vector<CommandParameter> own) 
       "output format: auto, tree, plain, github, json (one event per line) or quiet; in a dry run "
       "also markdown";
   output.choices = "auto tree plain github json quiet markdown";
+  own.insert(own.end(), {kOnParameter, kDetachParameter});
   own.push_back({"--dry-run", "", "list the changes without making them, like `runbook plan`"});
   return with_plan_parameters(std::move(own));
 }
@@ -213,6 +216,7 @@ RunReport report_session(Context& context, const Project& project, Notifier& not
   if (!options.run.empty()) {
     notifier.report_crash(store, options.run);
   }
+  SessionPlacement placement(context, project, store, options);
   std::unique_ptr<CallAnswers> mocks;
   if (context.arguments.has("mocks") && !options.force) {
     mocks = testing::connect_to_mocks(project.state);
@@ -232,10 +236,13 @@ RunReport report_session(Context& context, const Project& project, Notifier& not
     view->redactor->tell(
         [&context](std::string_view value) { context.err.write_unmasked(github_mask(value)); });
   }
-  RunReport report = drive(context.clock, store, context.modules, std::move(options), *view);
+  RunReport report = placement.is_remote()
+                         ? placement.submit(std::move(options), *view)
+                         : drive(context.clock, store, context.modules, std::move(options), *view);
   if (!hides || !hides(report)) {
-    view->end(report);
+    view->end(placement.is_detached(report) ? RunReport() : report);
   }
+  placement.finish(report);
   return report;
 }
 

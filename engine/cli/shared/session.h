@@ -37,9 +37,9 @@ RunOptions session_options(const Arguments& arguments, const Project& project);
 /// Makes the session go on with this run, in the folder and with the recipe that it began with.
 /// Fails as place_of() does.
 void go_on_with(RunOptions& options, const Project& project, Store& store, const RunRow& run);
-/// Drives the session, shows it as --output says, and returns how it ended: with an error, too,
-/// which is not thrown. If `hides` returns true for that, the end is not shown. Chooses the
-/// profile and notifies a crash of the previous session; the caller notifies the end.
+/// Drives the session, here or on its cluster, shows it as --output says, and returns how it ended:
+/// with an error, too, which is not thrown. If `hides` returns true for that, the end is not shown.
+/// Chooses the profile and notifies a crash of the previous session; the caller notifies the end.
 RunReport report_session(Context& context, const Project& project, Notifier& notifier, Store& store,
                          RunOptions options,
                          const std::function<bool(const RunReport&)>& hides = {});

@@ -7,7 +7,9 @@
 #include "engine/base/identity.h"
 #include "engine/base/text_file.h"
 #include "engine/cli/shared/chosen_run.h"
+#include "engine/cli/shared/cluster_session.h"
 #include "engine/journal/load.h"
+#include "engine/journal/submission.h"
 #include "engine/store/shared_store.h"
 #include "engine/view/loop_commands.h"
 #include "engine/view/next_commands.h"
@@ -54,6 +56,11 @@ InstructionResult give_instruction(const Context& context, const SteeringCommand
     const RunState state = read_run_state(*command.store, command.row.id);
     const bool needs_retry = is_in_tolerated_item(state, command.instruction.step) ||
                              first_tolerated_cause(state) != nullptr;
+    if (runs_on_cluster(state) && !needs_retry &&
+        command.instruction.kind != Instruction::Kind::skip) {
+      continue_on_cluster(context, command.project, *command.store, command.row, state);
+      return done;
+    }
     const std::string next =
         continue_command(state, command.row.id, needs_retry ? "--retry-failed" : "");
     context.err.write(context.state_option.put_into(fmt::format("Next:  {}\n", next)));

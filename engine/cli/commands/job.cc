@@ -1,0 +1,163 @@
+// runbook job RUN NUMBER, runbook job SCHEDULE: the command of a job on a cluster.
+
+#include "engine/cluster/job.h"
+
+#include <fmt/format.h>
+
+#include <charconv>
+#include <cstdint>
+#include <cstdlib>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "engine/base/error.h"
+#include "engine/base/temporary_directory.h"
+#include "engine/cli/shared/cluster_session.h"
+#include "engine/cli/shared/notifier.h"
+#include "engine/cli/shared/session.h"
+#include "engine/cluster/job_supervisor.h"
+#include "engine/cluster/schedule.h"
+#include "engine/cluster/session_messages.h"
+#include "engine/cluster/volumes.h"
+#include "engine/cluster/workspace.h"
+#include "engine/recipe/project_store.h"
+#include "engine/view/failure_card.h"
+#include "engine/view/plain.h"
+
+namespace runbook {
+namespace {
+
+std::string job_variable(const char* name) {
+  const char* value = std::getenv(name);
+  if (value == nullptr || *value == 0) {
+    throw Error(Code::usage, fmt::format("{} is not set: this command is for cluster jobs", name),
+                "to submit a job: runbook run RECIPE --on CLUSTER");
+  }
+  return value;
+}
+
+/// The store's settings come from the environment, because the files are in the store.
+Project job_project(const std::filesystem::path& root) {
+  return {root, root / ".runbook",
+          shared_store_settings(root / ".runbook", job_variable("RUNBOOK_STATE"))};
+}
+
+/// The cluster retries all codes from kExitToRetry on, except that of --timeout.
+int exit_without_retry(int exit) {
+  return exit < kExitToRetry || exit == 124 ? exit : 1;
+}
+
+int execute_job(Context& context, const std::string& run, std::uint32_t number) {
+  std::filesystem::create_directories(job_variable("RUNBOOK_WORKSPACE"));
+  const auto workspace = std::filesystem::canonical(job_variable("RUNBOOK_WORKSPACE"));
+  const Project project = job_project(workspace / run);
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_write);
+  const ClusterContext cluster = cluster_context(context, project, *store);
+  const std::unique_ptr<View> view = make_plain_view({.out = context.out,
+                                                      .err = context.err,
+                                                      .log_file = log_files(project),
+                                                      .clock = &context.clock});
+  MessageWriter observer(*view, run_folder(project, run) / "logs");
+  Notifier notifier(context);
+  context.out.redact_with(observer.redactor);
+  context.err.redact_with(observer.redactor);
+  notifier.mask_with(observer.redactor);
+
+  const std::optional<JobResult> result =
+      execute_submission(cluster, run, number, observer, [&](RunOptions& options) {
+        std::filesystem::current_path(project.root);
+        go_on_with(options, project, *store, store->find_run(run).value());
+        notifier.choose_profile_for(*store, options);
+      });
+  if (result) {
+    view->end(result->report);
+    notifier.report_end(*store, result->report);
+  } else {
+    cluster.print(fmt::format("Nothing to do: submission {} of run {} is superseded or has ended.",
+                              number, run));
+  }
+  if (result && result->needs_retry) {
+    return kExitToRetry;
+  }
+  clean_job_workspace(cluster, run, workspace);
+  return !result || context.arguments.has("exit-zero") ? 0
+                                                       : exit_without_retry(result->report.exit);
+}
+
+/// No run exists that could report this, so the schedule's profile is read from its files.
+void notify_blocked_schedule(Context& context, const Project& project, Store& store,
+                             const Json& schedule, const Error& error) {
+  install_files(
+      project.root, schedule.at("request").at("files"),
+      [&store](const std::string& blob) { return load_archive(store, blob); }, false);
+  std::filesystem::current_path(project.root);
+  Arguments arguments;
+  arguments.add("profile", schedule.at("profile"));
+  arguments.add("recipe", schedule.at("recipe"));
+  arguments.add("no-input", "true");
+  Context start{arguments, context.clock, context.out, context.err, context.modules};
+  Notifier notifier(start);
+  RunOptions options = session_options(arguments, project);
+  notifier.choose_profile_for(store, options);
+  notifier.report_refusal(error);
+}
+
+std::optional<std::string> scheduled_run(Context& context, const std::string& id) {
+  const TemporaryDirectory directory("runbook-schedule");
+  const Project project = job_project(std::filesystem::canonical(directory.path()));
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_write);
+  const Json schedule = read_schedule(*store, id);
+  try {
+    return start_scheduled_run(cluster_context(context, project, *store), schedule,
+                               job_variable("RUNBOOK_JOB"));
+  } catch (const Error& error) {
+    if (!is_retried(error) && schedule.at("profile").is_string()) {
+      notify_blocked_schedule(context, project, *store, schedule, error);
+    }
+    throw;
+  }
+}
+
+std::uint32_t submission_number(const std::string& text) {
+  std::uint32_t number = 0;
+  const char* end = text.data() + text.size();
+  if (std::from_chars(text.data(), end, number).ptr != end || number == 0) {
+    throw Error(Code::usage, "job: the submission's number must be a positive integer");
+  }
+  return number;
+}
+
+int cluster_job(Context& context) {
+  const Arguments& arguments = context.arguments;
+  job_variable("RUNBOOK_WORKSPACE");
+  fork_job_engine();
+  try {
+    if (arguments.has("number")) {
+      return execute_job(context, arguments.text("run"),
+                         submission_number(arguments.text("number")));
+    }
+    const std::optional<std::string> run = scheduled_run(context, arguments.text("run"));
+    return run ? execute_job(context, *run, 1) : 0;
+  } catch (const Error& error) {
+    context.err.write(error_lines(error, {}));
+    return is_retried(error) ? kExitToRetry : exit_without_retry(code_info(error.code).exit);
+  }
+}
+
+}  // namespace
+
+Command job_command() {
+  using enum CommandParameter::Count;
+  return {"Housekeeping",
+          "job",
+          "execute a submitted or scheduled run (used by cluster jobs)",
+          {{"run", "", "ID of the run, or of the schedule's record", required},
+           {"number", "", "number of the run's submission; omitted for a schedule", optional},
+           {"--exit-zero", "", "exit with 0 whenever the submission has ended, also by a failure",
+            optional}},
+          cluster_job};
+}
+
+}  // namespace runbook

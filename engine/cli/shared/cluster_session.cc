@@ -1,0 +1,221 @@
+#include "engine/cli/shared/cluster_session.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/base/shown_text.h"
+#include "engine/cli/shared/session.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/cluster/follower.h"
+#include "engine/cluster/schedule.h"
+#include "engine/cluster/submit.h"
+#include "engine/cluster/volumes.h"
+#include "engine/journal/event_line.h"
+#include "engine/journal/load.h"
+#include "engine/journal/submission.h"
+#include "engine/session/opened_run.h"
+#include "engine/view/next_commands.h"
+
+namespace runbook {
+namespace {
+
+void reject_local_options(const Arguments& arguments) {
+  for (const char* option : {"step", "mocks"}) {
+    if (arguments.has(option)) {
+      throw Error(Code::usage, fmt::format("--{} cannot be used for a job on a cluster", option),
+                  arguments.has("on") ? "remove --on to execute the run on this machine"
+                                      : "add --here to execute the run on this machine");
+    }
+  }
+}
+
+void reject_remote_options(const Arguments& arguments) {
+  for (const char* option : {"detach", "update"}) {
+    if (arguments.has(option)) {
+      throw Error(Code::usage, fmt::format("--{} applies only to a run on a cluster", option),
+                  fmt::format("remove --{}, or add --on CLUSTER", option));
+    }
+  }
+}
+
+FollowedRun submit_or_attach(const ClusterContext& cluster, const ClusterLauncher& launcher,
+                             const RunOptions& options, bool updates_files) {
+  try {
+    return submit_again(cluster, launcher, options,
+                        updates_files ? Resubmission::update : Resubmission::resume);
+  } catch (const Error& error) {
+    const bool asks_for_change = updates_files || options.purpose == Purpose::undo ||
+                                 !session_flags(options).empty() || !options.parameters.empty() ||
+                                 !options.parameter_files.empty();
+    if (error.code != Code::run_locked || asks_for_change) {
+      throw;
+    }
+    const RunState state = read_run_state(cluster.store, options.run);
+    if (!is_submitted(state) || state.submission->cluster != launcher.settings().name) {
+      throw;
+    }
+    cluster.print(fmt::format("Job {} is already executing the run.", state.submission->job));
+    return {options.run, state.submission->sequence - 1};
+  }
+}
+
+void print_detached_run(Context& context, Store& store, const FollowedRun& followed) {
+  if (output_format(context.arguments, true) != OutputFormat::json) {
+    context.out.write(followed.run + "\n");
+    return;
+  }
+  store.read_events(followed.run, followed.after, [&](StoredEvent& event) {
+    context.out.write(json_line(to_json_line(decode(std::move(event)), followed.run)));
+  });
+}
+
+}  // namespace
+
+ClusterContext cluster_context(const Context& context, const Project& project, Store& store) {
+  const bool is_quiet =
+      context.arguments.has("output") && context.arguments.text("output") == "quiet";
+  return {context.clock, context.modules, project, store,
+          [&context, is_quiet](const std::string& line) {
+            if (!is_quiet || line.starts_with("warning: ")) {
+              context.err.write(context.state_option.put_into(plain_text(line)) + "\n");
+            }
+          }};
+}
+
+SessionPlacement::SessionPlacement(Context& context, const Project& project, Store& store,
+                                   const RunOptions& options)
+    : context_(context), project_(project), store_(store) {
+  const Arguments& arguments = context.arguments;
+  if (store.shared() != nullptr && !options.run.empty() && !options.force) {
+    const RunState state = read_run_state(store, options.run);
+    const bool has_nothing_to_cancel = options.purpose == Purpose::cancel && state.sessions == 0;
+    is_remote_ = runs_on_cluster(state) && !arguments.has("here") && !has_nothing_to_cancel;
+    is_cancel_recorded_ = options.purpose == Purpose::cancel && state.cancel;
+    previous_ = state.submission;
+    cluster_ = previous_ ? previous_->cluster : "";
+  }
+  if (arguments.has("on") && options.purpose == Purpose::run) {
+    cluster_ = arguments.text("on");
+    is_remote_ = true;
+  }
+  if (is_remote_) {
+    reject_local_options(arguments);
+  } else if (options.purpose == Purpose::run) {
+    reject_remote_options(arguments);
+  }
+}
+
+RunReport SessionPlacement::submit(RunOptions options, RunObserver& view) {
+  const Arguments& arguments = context_.arguments;
+  const ClusterContext cluster = cluster_context(context_, project_, store_);
+  if (is_cancel_recorded_) {
+    options.reason.clear();  // without flags, the submission needs no team key
+  }
+  try {
+    const ClusterLauncher launcher = arguments.has("on")
+                                         ? ClusterLauncher(cluster, cluster_)
+                                         : ClusterLauncher(cluster, previous_.value());
+    const FollowedRun followed =
+        options.run.empty() ? submit_new_run(cluster, launcher, options)
+                            : submit_or_attach(cluster, launcher, options, arguments.has("update"));
+    if (options.run.empty()) {
+      delete_unneeded_volumes(cluster, cluster_);
+    }
+    // With own_parameters, `run` is ending an earlier run, and then starts the one that was asked.
+    if (arguments.has("detach") && !options.own_parameters) {
+      print_detached_run(context_, store_, followed);
+      return {.run = followed.run, .is_remote = true};
+    }
+    return follow_run(cluster, followed, launcher.settings().start_timeout, view);
+  } catch (const Error& error) {
+    // A new run exists if only its job could not be created.
+    const std::string run = options.run.empty() ? run_without_job(error) : options.run;
+    const int exit = code_info(error.code).exit;
+    return {.exit = exit == 1 && run.empty() ? 3 : exit,
+            .error = run.empty() ? error : with_run_in_hint(error, run),
+            .run = run};
+  }
+}
+
+bool SessionPlacement::is_detached(const RunReport& report) const {
+  return is_remote_ && report.phase == RunPhase::running && !report.error;
+}
+
+void SessionPlacement::finish(const RunReport& report) {
+  if (cluster_.empty()) {
+    return;
+  }
+  const ClusterContext cluster = cluster_context(context_, project_, store_);
+  if (is_detached(report)) {
+    cluster.print(fmt::format(
+        "Run {} continues on {}.\nCheck it:   {}\nFollow it:  {}\nCancel it:  {}", report.run,
+        cluster_, command_text("status", {report.run}), command_text("logs", {report.run}, "-f"),
+        command_text("cancel", {report.run})));
+  }
+  if (!is_remote_ && previous_->is_open && report.phase != RunPhase::running) {
+    remove_job(cluster, *previous_);
+  }
+  if (is_for_good(report.phase)) {
+    delete_unneeded_volumes(cluster, cluster_);
+  }
+}
+
+void continue_on_cluster(const Context& context, const Project& project, Store& store,
+                         const RunRow& row, const RunState& state) {
+  const ClusterContext cluster = cluster_context(context, project, store);
+  const Submission& submission = state.submission.value();
+  if (submission.is_open && !inspect_job(cluster, submission).is_over()) {
+    cluster.print(fmt::format("Job {} is already submitted, and continues the run.\nCheck it:  {}",
+                              submission.job, command_text("status", {row.id})));
+    return;
+  }
+  try {
+    RunOptions options;
+    go_on_with(options, project, store, row);
+    submit_again(cluster, ClusterLauncher(cluster, submission), options, Resubmission::after_input);
+    cluster.print("Follow it:  " + command_text("logs", {row.id}, "-f"));
+  } catch (const Error& error) {
+    if (error.code == Code::run_locked || error.code == Code::run_finished) {
+      cluster.print("Another process has already continued the run.");
+      return;
+    }
+    const std::string starter = state.created.user + "@" + state.created.host;
+    cluster.print(fmt::format(
+        "Your input is recorded, but no job was submitted: {}\nAsk {}, or someone else with access "
+        "to the cluster {}, to run:  {}",
+        one_line(error.message, 400), starter, submission.cluster,
+        continue_command(state, row.id)));
+  }
+}
+
+void create_schedule(Context& context, const Project& project, Store& store,
+                     const RunOptions& options) {
+  const Arguments& arguments = context.arguments;
+  reject_local_options(arguments);
+  const ClusterContext cluster = cluster_context(context, project, store);
+  const ClusterLauncher launcher(cluster, arguments.text("on"));
+  const std::string& cron = arguments.text("schedule");
+  const std::string time_zone = arguments.has("time-zone") ? arguments.text("time-zone") : "UTC";
+  const Json job = record_schedule(cluster, launcher, options, cron, time_zone);
+  if (arguments.has("print")) {
+    context.out.write(string_field(launcher.call("render", job), "text"));
+    return;
+  }
+  const Json created = launcher.call("submit", job);
+  cluster.print(
+      fmt::format("Scheduled {} on {} ({}) as {}: {} ({}).\n{}To change its files, parameters or "
+                  "time, repeat this "
+                  "command.\nTo remove it:  {}",
+                  options.recorded_recipe(), launcher.settings().name, launcher.place(),
+                  string_field(job, "name"), cron, time_zone,
+                  options.cancel_on_failure || options.beside_others
+                      ? ""
+                      : "A failed run blocks later ones until you resume or cancel it; see "
+                        "--cancel-on-failure.\n",
+                  string_field(created, "remove_command")));
+}
+
+}  // namespace runbook

@@ -1,0 +1,54 @@
+#pragma once
+// Sends the sessions of a run to its cluster: for run, resume, cancel and undo, and after an
+// operator's input.
+
+#include <optional>
+#include <string>
+
+#include "engine/cli/shared/command.h"
+#include "engine/cluster/cluster_context.h"
+#include "engine/journal/run_observer.h"
+#include "engine/session/run_options.h"
+
+namespace runbook {
+
+/// Returns a context that prints on stderr. REQUIRES: the store is shared.
+ClusterContext cluster_context(const Context& context, const Project& project, Store& store);
+
+/// Decides where one session executes, from --on, --here and the run's latest submission.
+class SessionPlacement {
+ public:
+  /// Throws Error(usage) if an option does not apply in that place.
+  SessionPlacement(Context& context, const Project& project, Store& store,
+                   const RunOptions& options);
+
+  bool is_remote() const { return is_remote_; }
+  /// Submits the session and follows it, or follows the job that is already executing the run.
+  /// Like drive(), returns an error in the report. REQUIRES: is_remote().
+  RunReport submit(RunOptions options, RunObserver& view);
+  /// Returns whether submit() has left the job running without an error.
+  bool is_detached(const RunReport& report) const;
+  /// After the view has ended: removes the job and the volume that the run no longer needs, or
+  /// prints how to follow a detached run.
+  void finish(const RunReport& report);
+
+ private:
+  Context& context_;
+  const Project& project_;
+  Store& store_;
+  std::optional<Submission> previous_;
+  std::string cluster_;
+  bool is_remote_ = false;
+  bool is_cancel_recorded_ = false;
+};
+
+/// Makes sure that a job continues the run after an approval, an answer or a mark. If this machine
+/// cannot submit one, prints who can. REQUIRES: runs_on_cluster(state).
+void continue_on_cluster(const Context& context, const Project& project, Store& store,
+                         const RunRow& row, const RunState& state);
+
+/// Implements `run --schedule`.
+void create_schedule(Context& context, const Project& project, Store& store,
+                     const RunOptions& options);
+
+}  // namespace runbook

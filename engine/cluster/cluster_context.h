@@ -1,0 +1,24 @@
+#pragma once
+// The objects that the functions of this directory share. They must outlive the context.
+
+#include <functional>
+#include <string>
+
+#include "engine/base/clock.h"
+#include "engine/lua/module_list.h"
+#include "engine/recipe/project.h"
+#include "engine/store/shared_store.h"
+
+namespace runbook {
+
+struct ClusterContext {
+  Clock& clock;
+  const ModuleList& modules;
+  const Project& project;
+  Store& store;                                   ///< REQUIRES: it is shared
+  std::function<void(const std::string&)> print;  ///< shows a line to the operator
+
+  const StateKeys& keys() const { return store.shared()->keys(); }
+};
+
+}  // namespace runbook

@@ -1,0 +1,236 @@
+#include "engine/cluster/file_selection.h"
+
+#include <fmt/format.h>
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <filesystem>
+#include <set>
+#include <sstream>
+#include <utility>
+#include <vector>
+
+#include "engine/base/error.h"
+#include "engine/base/file.h"
+#include "engine/base/shown_text.h"
+#include "engine/io/loop.h"
+#include "engine/io/process/process.h"
+#include "engine/recipe/configuration.h"
+#include "engine/session/reachable_sources.h"
+#include "engine/view/wording.h"
+
+namespace runbook {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool is_in_git_checkout(const fs::path& directory) {
+  return fs::exists(directory / ".git") ||
+         (directory.has_relative_path() && is_in_git_checkout(directory.parent_path()));
+}
+
+Task<void> await_git_listing(Processes& processes, fs::path root, ProcessResult& result) {
+  ProcessSpec spec;
+  spec.argv = {"git", "ls-files", "-z", "--recurse-submodules"};
+  spec.cwd = std::move(root);
+  result = co_await processes.run(std::move(spec), nullptr);
+}
+
+class FileSelection {
+ public:
+  FileSelection(const ClusterContext& context, const ClusterSettings& cluster)
+      : context_(context), cluster_(cluster), root_(context.project.root) {}
+
+  void add_tracked() {
+    if (!is_in_git_checkout(root_)) {
+      context_.print(
+          "note: the project is not a Git checkout, so the job gets only the recipe's sources and "
+          "the files listed in include:");
+      return;
+    }
+    Loop loop(context_.clock);
+    Processes processes(loop, nullptr, {});
+    ProcessResult result;
+    loop.spawn(await_git_listing(processes, root_, result));
+    loop.run();
+    if (result.exit != 0) {
+      refuse(Code::cluster_files, "git ls-files failed: " + one_line(result.err));
+    }
+    std::istringstream names(result.out);
+    for (std::string name; std::getline(names, name, '\0');) {
+      if (!is_excluded(name)) {
+        add(name);
+      }
+    }
+  }
+
+  void add_included(const std::string& pattern) {
+    const std::vector<std::string> matches =
+        pattern == "." ? std::vector{pattern} : glob_files(root_, pattern);
+    if (matches.empty()) {
+      refuse(Code::cluster_files,
+             fmt::format("clusters.{}.include: {} matches no file", cluster_.name, pattern),
+             "create the files, or remove the entry from runbook.yaml");
+    }
+    for (const std::string& name : matches) {
+      add_tree(name);
+    }
+  }
+
+  /// Adds a file together with the links that lead to it.
+  void add_source(const fs::path& name) {
+    if (!fs::exists(root_ / name)) {
+      return;  // installed with runbook
+    }
+    const fs::path file = fs::canonical(root_ / name);
+    if (!lies_below(file, root_)) {
+      refuse(Code::cluster_files,
+             fmt::format("{} is outside the project {}", file.string(), root_.string()),
+             "move the file into the project");
+    }
+    add(name);
+    add(file.lexically_relative(root_));
+  }
+
+  FileArchive read() const {
+    FileArchive files;
+    for (const std::string& name : names_) {
+      if (std::optional<ArchivedFile> file = read_archived_file(root_ / name)) {
+        files.emplace(name, std::move(*file));
+      }
+    }
+    return files;
+  }
+
+ private:
+  bool is_excluded(const fs::path& name) const {
+    const auto is_internal = [](const fs::path& part) {
+      return part == ".runbook" || part == ".git";
+    };
+    return std::any_of(name.begin(), name.end(), is_internal) ||
+           std::ranges::any_of(cluster_.exclude, [&name](const std::string& pattern) {
+             return fnmatch(pattern.c_str(), name.c_str(), FNM_LEADING_DIR) == 0;
+           });
+  }
+
+  void add_tree(const fs::path& name) {
+    if (is_excluded(name)) {
+      return;
+    }
+    if (!fs::is_directory(fs::symlink_status(root_ / name))) {
+      add(name);
+      return;
+    }
+    for (const fs::directory_entry& entry : fs::directory_iterator(root_ / name)) {
+      add_tree((name / entry.path().filename()).lexically_normal());
+    }
+  }
+
+  /// If the path passes through a symbolic link, adds the link instead.
+  void add(const fs::path& path) {
+    fs::path name;
+    for (const fs::path& part : path.lexically_normal()) {
+      name /= part;
+      if (fs::is_symlink(root_ / name)) {
+        break;
+      }
+    }
+    if (names_.insert(name).second && fs::is_regular_file(fs::symlink_status(root_ / name))) {
+      const std::uintmax_t size = fs::file_size(root_ / name);
+      bytes_ += size;
+      largest_ = std::max(largest_, {size, name});
+    }
+    if (bytes_ > kMostArchiveBytes) {
+      reject_size(fmt::format("the project's files exceed the limit of 64 MiB; {} alone has {}",
+                              largest_.second, storage_text(largest_.first)));
+    }
+    if (names_.size() > kMostArchiveFiles) {
+      reject_size("the project exceeds the limit of 20,000 files at " + name.string());
+    }
+  }
+
+  [[noreturn]] void reject_size(const std::string& problem) const {
+    refuse(Code::cluster_files, problem,
+           fmt::format("list the paths that the run does not need under clusters.{}.exclude in "
+                       "runbook.yaml, or put them into the image",
+                       cluster_.name));
+  }
+
+  const ClusterContext& context_;
+  const ClusterSettings& cluster_;
+  const fs::path& root_;
+  std::set<std::string> names_;
+  std::uintmax_t bytes_ = 0;
+  std::pair<std::uintmax_t, std::string> largest_;
+};
+
+bool has_path(const FileArchive& files, const fs::path& path) {
+  const std::string directory = path / "";
+  const auto below = files.lower_bound(directory);
+  return path == "." || files.contains(path) ||
+         (below != files.end() && below->first.starts_with(directory));
+}
+
+void check_files_left_behind(const ClusterContext& context, const FileArchive& files,
+                             const Json& paths) {
+  const auto is_left_behind = [&](const fs::path& path) {
+    std::error_code unreadable;
+    return !has_path(files, path.lexically_normal()) &&
+           fs::exists(context.project.root / path, unreadable);
+  };
+  const Json relative = paths.contains("relative") ? paths.at("relative") : Json::object();
+  for (const auto& [name, value] : relative.items()) {
+    for (const Json& path : value) {
+      if (path.is_string() && is_left_behind(path.get<std::string>())) {
+        context.print(fmt::format(
+            "warning: the job does not get {} (parameter {}); to send it, use a relative path "
+            "that Git tracks or include: lists",
+            path.get<std::string>(), name));
+      }
+    }
+  }
+  std::set<fs::path> states;
+  for (const auto& entry : files) {
+    const fs::path state = fs::path(entry.first).replace_filename("terraform.tfstate");
+    if (entry.first.ends_with(".tf") && states.insert(state).second && is_left_behind(state) &&
+        !fs::is_empty(context.project.root / state)) {
+      refuse(Code::cluster_files,
+             fmt::format("the job would not have the local Terraform state {}, and could create "
+                         "its resources again",
+                         state.string()),
+             "configure a remote backend, and run terraform init -migrate-state\nor, if the run "
+             "does not use that directory, list it under exclude: in runbook.yaml");
+    }
+  }
+}
+
+}  // namespace
+
+FileArchive select_files(const ClusterContext& context, const ClusterSettings& cluster,
+                         const RunOptions& options, const Json& paths) {
+  require_state_key(context.store.shared(), "the archive of the project's files");
+  FileSelection selection(context, cluster);
+  selection.add_source(kConfigurationFile);
+  for (const auto& source : reachable_sources(options, context.modules)) {
+    selection.add_source(source.first);
+  }
+  selection.add_tracked();
+  for (const std::string& pattern : cluster.include) {
+    selection.add_included(pattern);
+  }
+  FileArchive files = selection.read();
+  check_files_left_behind(context, files, paths);
+  return files;
+}
+
+std::string archive_summary(const FileArchive& files) {
+  std::uintmax_t bytes = 0;
+  for (const auto& entry : files) {
+    bytes += entry.second.content.size();
+  }
+  return fmt::format("{} {} ({})", files.size(), files.size() == 1 ? "file" : "files",
+                     storage_text(bytes));
+}
+
+}  // namespace runbook

@@ -1,0 +1,116 @@
+#include "engine/cluster/job.h"
+
+#include <fmt/core.h>
+
+#include <chrono>
+#include <exception>
+#include <memory>
+#include <thread>
+#include <utility>
+
+#include "engine/base/library_error.h"
+#include "engine/base/temporary_directory.h"
+#include "engine/cluster/file_archive.h"
+#include "engine/cluster/job_request.h"
+#include "engine/cluster/submit.h"
+#include "engine/cluster/workspace.h"
+#include "engine/journal/load.h"
+#include "engine/journal/submission.h"
+#include "engine/runner/runner.h"
+
+namespace runbook {
+namespace {
+
+/// Returns the run's lock, and `state` as of that moment; null if the submission is not open.
+std::unique_ptr<RunLock> wait_for_run(const ClusterContext& context, const std::string& run,
+                                      std::uint32_t number, RunState& state) {
+  std::unique_ptr<RunLock> lock;
+  for (bool has_waited = false;;) {
+    state = read_run_state(context.store, run);
+    if (!is_submitted(state) || state.submission->number != number) {
+      return nullptr;
+    }
+    if (lock) {
+      return lock;
+    }
+    try {
+      lock = context.store.lock_run(
+          run, fmt::format("job {} on {}", state.submission->job, state.submission->cluster));
+    } catch (const Error& error) {
+      if (error.code != Code::run_locked) {
+        throw;
+      }
+      if (!std::exchange(has_waited, true)) {
+        context.print("Waiting: " + error.message);
+      }
+      std::this_thread::sleep_for(std::chrono::seconds(1));
+    }
+  }
+}
+
+/// The usual hints assume that the operator can change this machine.
+Error job_rejection(Error error, const std::string& run, const Submission& submission,
+                    const Redactor& redactor) {
+  if (error.code == Code::tool_missing || error.code == Code::tool_version) {
+    error.hint =
+        fmt::format("add the tool to the image of clusters.{} in runbook.yaml, then runbook resume",
+                    submission.cluster);
+  } else if (error.code == Code::parameters_invalid || error.code == Code::state_key_missing ||
+             error.code == Code::secret_source_failed) {
+    error.hint = fmt::format(
+        "a job gets its secrets from clusters.{}.secrets in runbook.yaml; check those and the "
+        "cluster's secrets, then runbook resume",
+        submission.cluster);
+  }
+  return with_run_in_hint({error.code, redactor.redact(error.message), redactor.redact(error.hint)},
+                          run);
+}
+
+}  // namespace
+
+bool is_retried(const Error& error) {
+  return error.code == Code::store_unreachable || error.code == Code::lease_lost ||
+         error.code == Code::journal_unwritable || error.code == Code::journal_conflict;
+}
+
+std::optional<JobResult> execute_submission(const ClusterContext& context, const std::string& run,
+                                            std::uint32_t number, RunObserver& observer,
+                                            const std::function<void(RunOptions&)>& prepare) {
+  Store& store = context.store;
+  RunState state;
+  const std::unique_ptr<RunLock> lock = wait_for_run(context, run, number, state);
+  if (!lock) {
+    return std::nullopt;
+  }
+  RunReport report{.run = run};
+  try {
+    const TemporaryDirectory scratch("runbook-job");
+    RunOptions options;
+    options.root = context.project.root;
+    options.state_folder = context.project.state;
+    apply_request(options, state, context.keys(), scratch.path());
+    install_files(
+        options.root, string_field(state.submission->request, "files"),
+        [&store](const std::string& blob) { return load_archive(store, blob); },
+        options.accept_files);
+    prepare(options);
+    report = drive(context.clock, store, context.modules, std::move(options), observer);
+  } catch (const Error& error) {
+    report.error = error;
+  } catch (const std::exception& error) {
+    report.error = error_of(error);
+  }
+  if (report.error && is_retried(*report.error) && report.phase == RunPhase::running) {
+    throw Error(*report.error);
+  }
+  state = read_run_state(store, run);
+  if (is_submitted(state) && report.phase == RunPhase::running && report.error) {
+    report.error = job_rejection(*report.error, run, *state.submission, *observer.redactor);
+    report.exit = code_info(report.error->code).exit;
+    end_submission(context, run, *report.error);
+    return JobResult{.report = std::move(report)};
+  }
+  return JobResult{.report = std::move(report), .needs_retry = is_submitted(state)};
+}
+
+}  // namespace runbook

@@ -1,0 +1,187 @@
+#include "engine/cluster/run_draft.h"
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <filesystem>
+#include <memory>
+#include <utility>
+
+#include "engine/base/error.h"
+#include "engine/base/shown_text.h"
+#include "engine/base/temporary_directory.h"
+#include "engine/lua/values.h"
+#include "engine/recipe/parameters.h"
+#include "engine/recipe/profile.h"
+#include "engine/session/loop_options.h"
+#include "engine/session/opened_run.h"
+#include "engine/session/recipe_lock.h"
+#include "engine/session/session_record.h"
+#include "engine/session/start_command.h"
+#include "engine/session/store_secrets.h"
+#include "engine/store/unused_run_id.h"
+
+namespace runbook {
+namespace {
+
+constexpr std::chrono::seconds kLockTimeout{10};
+
+/// Makes the parameter optional, and removes its default and its file.
+void remove_implicit_sources(Parameter& parameter) {
+  parameter.required = false;
+  parameter.fallback = nullptr;
+  parameter.file.clear();
+}
+
+bool is_set_by_cluster(const ClusterSettings& cluster, const Parameter& parameter) {
+  return cluster.secrets.contains(parameter.env) || cluster.env.contains(parameter.env);
+}
+
+std::string secret_advice(const ClusterSettings& cluster, const Parameter& parameter) {
+  if (parameter.env.empty()) {
+    return fmt::format(
+        "declare it with env = 'NAME', and add NAME: SECRET/KEY to clusters.{}.secrets in "
+        "runbook.yaml",
+        cluster.name);
+  }
+  return fmt::format("the job reads it from {}, which clusters.{}.secrets in runbook.yaml sets",
+                     parameter.env, cluster.name);
+}
+
+/// Checks only the values of -p and -P.
+CheckedParameters check_typed(const ClusterSettings& cluster, std::vector<Parameter> declared,
+                              const RunOptions& options) {
+  for (Parameter& parameter : declared) {
+    remove_implicit_sources(parameter);
+  }
+  GivenParameters given;
+  given.arguments = options.parameters;
+  given.files = options.parameter_files;
+  given.directory = options.directory;
+  CheckedParameters checked = check_parameters(declared, given, options.root);
+  for (const Parameter& parameter : declared) {
+    if (parameter.type == ParameterType::secret && checked.values.contains(parameter.name)) {
+      refuse(Code::parameters_invalid,
+             fmt::format("{} is a secret, which is never sent to a cluster ({})", parameter.name,
+                         checked.sources.at(parameter.name)),
+             "remove the value; " + secret_advice(cluster, parameter));
+    }
+  }
+  return checked;
+}
+
+void check_secret_source(const ClusterContext& context, const ClusterSettings& cluster,
+                         const Parameter& secret) {
+  if (!secret.required || !secret.fallback.is_null() || !secret.file.empty() ||
+      is_set_by_cluster(cluster, secret)) {
+    return;
+  }
+  if (secret.env.empty()) {
+    refuse(Code::parameters_invalid,
+           fmt::format("a job has no source for the secret {}", secret.name),
+           secret_advice(cluster, secret));
+  }
+  if (!cluster.entry.contains("patch")) {
+    context.print(
+        fmt::format("warning: the secret {} needs {}, which is not in clusters.{}.secrets",
+                    secret.name, secret.env, cluster.name));
+  }
+}
+
+/// Returns the parameters whose values this machine decides.
+Inputs submitted_inputs(const ClusterContext& context, const ClusterSettings& cluster,
+                        Header header, const RunOptions& options, const Profile* profile,
+                        SecretVault& vault) {
+  const Json typed = check_typed(cluster, header.parameters, options).values;
+  for (Parameter& parameter : header.parameters) {
+    const bool is_secret = parameter.type == ParameterType::secret;
+    const bool is_profile_secret = profile != nullptr && profile->secrets.contains(parameter.name);
+    if (is_secret && !is_profile_secret) {
+      check_secret_source(context, cluster, parameter);
+    }
+    if ((is_secret || is_profile_secret || is_set_by_cluster(cluster, parameter)) &&
+        !typed.contains(parameter.name)) {
+      remove_implicit_sources(parameter);
+      parameter.env.clear();
+    }
+  }
+  return first_inputs(header, options, vault);
+}
+
+/// A lock function may need the job's tools or secrets. The job takes the lock in any case.
+std::string predicted_lock(const ClusterContext& context, RunOptions options, OpenedRun& run,
+                           RunObserver& observer) {
+  if (!run.file.header->has_lock) {
+    return run.file.header->lock.value_or("");
+  }
+  const TemporaryDirectory directory("runbook-lock");
+  options.state_folder = std::filesystem::absolute(directory.path());
+  std::filesystem::create_directories(options.state_folder / "runs" / run.id);
+  options.timeout = kLockTimeout;
+  RunReporter reporter(observer);
+  const JournalHooks no_hooks;
+  try {
+    return ask_recipe_lock({context.clock, context.store, context.modules, reporter, no_hooks,
+                            Journal::Writer::on_loop},
+                           options, run);
+  } catch (const LockNotFound& failure) {
+    if (!failure.report.error) {
+      throw Error(Code::cancelled, "the submission was interrupted", "run the command again");
+    }
+    context.print("note: the job will take the recipe's lock, which cannot be computed here: " +
+                  one_line(observer.redactor->redact(failure.report.error->message)));
+    return {};
+  }
+}
+
+}  // namespace
+
+RunDraft draft_run(const ClusterContext& context, const ClusterSettings& cluster,
+                   const RunOptions& options) {
+  RunOptions local = options;
+  if (options.profile != nullptr) {
+    local.profile = std::make_shared<Profile>(*options.profile);
+    local.profile->secrets.clear();  // the job reads them
+  }
+  RunObserver observer;
+  OpenedRun run{.id = unused_run_id(context.store),
+                .file = read_recipe_file(options.root, options.recipe, context.modules)};
+  check_limit_applies(options, context.modules);
+  run.vault = std::make_unique<SecretVault>(run.id, *observer.redactor);
+  mask_store_secrets(context.store.shared(), *run.vault, *observer.redactor);
+  const Header header = run.file.header.value_or(Header());
+  run.inputs = submitted_inputs(context, cluster, header, local, options.profile.get(), *run.vault);
+  for (const std::string& notice : run.inputs->notices) {
+    context.print("note: " + observer.redactor->redact(notice));
+  }
+  RunDraft draft{.id = run.id,
+                 .created = creation_event(run, options, *run.inputs),
+                 .is_fresh = options.beside_others,
+                 .paths = run.vault->to_references(run.inputs->paths),
+                 .url_secrets = run.inputs->url_secrets,
+                 .fresh_command = fmt::format(
+                     "{} --on {}", fresh_start_command(options, header.parameters), cluster.name)};
+  if (run.file.header) {
+    draft.lock = predicted_lock(context, local, run, observer);
+  }
+  return draft;
+}
+
+Json typed_parameters(const ClusterContext& context, const ClusterSettings& cluster,
+                      const RunOptions& options) {
+  if (options.parameters.empty() && options.parameter_files.empty()) {
+    return Json::object();
+  }
+  const Header header =
+      read_recipe_file(options.root, options.recipe, context.modules).header.value_or(Header());
+  CheckedParameters checked = check_typed(cluster, header.parameters, options);
+  for (const Parameter& parameter : header.parameters) {
+    if (parameter.type == ParameterType::json && checked.values.contains(parameter.name)) {
+      checked.values[parameter.name] = lua::unescape_keys(checked.values[parameter.name]);
+    }
+  }
+  checked.values.update(checked.relative_paths);
+  return checked.values;
+}
+
+}  // namespace runbook

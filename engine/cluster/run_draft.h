@@ -1,0 +1,37 @@
+#pragma once
+// Validates a recipe and its parameters on the submitter's machine. Tools and secrets are left to
+// the job, because the cluster supplies them.
+
+#include <map>
+#include <string>
+
+#include "engine/base/json.h"
+#include "engine/cluster/cluster_context.h"
+#include "engine/journal/event.h"
+#include "engine/recipe/cluster_settings.h"
+#include "engine/session/run_options.h"
+
+namespace runbook {
+
+/// A new run that is not recorded yet.
+struct RunDraft {
+  std::string id;
+  event::RunCreated created;
+  std::string lock;  ///< empty if the recipe has none, or only the job can compute it
+  bool is_fresh = false;
+  Json paths = Json::object();                     ///< Inputs::paths
+  std::map<std::string, std::string> url_secrets;  ///< Inputs::url_secrets
+  std::string fresh_command;                       ///< to suggest if another run blocks this one
+};
+
+/// Throws the errors of reading a recipe, and Error(parameters_invalid), also if a secret is given
+/// with -p or -P.
+RunDraft draft_run(const ClusterContext& context, const ClusterSettings& cluster,
+                   const RunOptions& options);
+
+/// Returns the values of -p and -P for a resume, with relative paths. Throws
+/// Error(parameters_invalid), also if one of them is a secret.
+Json typed_parameters(const ClusterContext& context, const ClusterSettings& cluster,
+                      const RunOptions& options);
+
+}  // namespace runbook

@@ -1,0 +1,268 @@
+#include "engine/cluster/submit.h"
+
+#include <fmt/format.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <utility>
+
+#include <boost/algorithm/string/replace.hpp>
+
+#include "engine/base/command_text.h"
+#include "engine/base/hash.h"
+#include "engine/base/identity.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/base/shown_text.h"
+#include "engine/cluster/file_selection.h"
+#include "engine/journal/load.h"
+#include "engine/journal/submission.h"
+#include "engine/lua/calls/kept_fingerprints.h"
+#include "engine/session/admission.h"
+#include "engine/session/opened_run.h"
+#include "engine/session/session_record.h"
+
+namespace runbook {
+namespace {
+
+constexpr const char* kNotCreated = "job_not_created";  // in the detail of a submission's error
+
+event::ValueRecorded submission_event(const Submission& submission, bool continues) {
+  return {.function = kSubmission,
+          .key = {},
+          .value = {{"number", submission.number},
+                    {"cluster", submission.cluster},
+                    {"job", submission.job},
+                    {"place", submission.place},
+                    {"actor", actor_name()},
+                    {"request", submission.request},
+                    {"continues", continues}}};
+}
+
+Submission new_submission(const ClusterLauncher& launcher, const std::string& run,
+                          std::uint32_t number, JobRequest request) {
+  if (launcher.settings().workspace == JobWorkspace::ephemeral) {
+    request.workspace = JobWorkspace::ephemeral;
+    request.volume.clear();
+  } else if (request.volume.empty()) {
+    request.workspace = JobWorkspace::volume;
+    request.volume = "runbook-" + run;
+  }
+  return {.number = number,
+          .cluster = launcher.settings().name,
+          .job = fmt::format("runbook-{}-{}", run, number),
+          .place = launcher.place(),
+          .request = request.to_json()};
+}
+
+/// A failed request may still have created the job. Ends the submission, so that such a job does
+/// nothing. Returns false if the job has already started, or the run was submitted again.
+bool withdraw_submission(const ClusterContext& context, const std::string& run,
+                         std::uint32_t number, const Error& cause) {
+  try {
+    const std::unique_ptr<RunLock> lock = context.store.lock_run(run, actor_name());
+    const RunState state = read_run_state(context.store, run);
+    const bool has_started =
+        !state.starts.empty() && state.starts.back() > state.submission->sequence;
+    if (!is_submitted(state) || state.submission->number != number || has_started) {
+      return false;
+    }
+    end_submission(context, run, cause);
+    return true;
+  } catch (const Error& error) {
+    if (error.code != Code::run_locked) {
+      throw;
+    }
+    return false;
+  }
+}
+
+void create_job(const ClusterContext& context, const ClusterLauncher& launcher,
+                const std::string& run, const Submission& submission) {
+  Json job = launcher.describe_job(submission.job, {run, std::to_string(submission.number)},
+                                   string_field(submission.request, "volume"));
+  job["run"] = run;
+  try {
+    launcher.call("submit", job);
+  } catch (const Error& error) {
+    Error cause(error.code,
+                fmt::format("cannot create the job of run {} on {}: {}", run, submission.cluster,
+                            error.message),
+                error.hint, Json{{kNotCreated, run}});
+    if (cause.hint.find("runbook resume") == std::string::npos) {
+      cause.hint += "\nthen submit it again: runbook resume";
+    }
+    cause = with_run_in_hint(cause, run);
+    if (withdraw_submission(context, run, submission.number, cause)) {
+      throw cause;
+    }
+  }
+  context.print(fmt::format("Submitted run {} to {} ({}) as job {}.", run, submission.cluster,
+                            submission.place, submission.job));
+}
+
+bool is_request_unfinished(const Submission& submission) {
+  return submission.is_open ||
+         (submission.error.contains("detail") && submission.error["detail"].contains(kNotCreated));
+}
+
+/// Prints how the files differ from the recorded ones. Returns false if they do not.
+bool show_file_changes(const ClusterContext& context, const std::string& blob,
+                       const FileArchive& files) {
+  constexpr std::size_t kMostChangesListed = 50;
+  const auto changes = archive_changes(load_archive(context.store, blob), files);
+  context.print(changes.empty() ? "No file differs from those that the run has recorded."
+                                : "Changes to the run's files:");
+  std::size_t listed = 0;
+  for (const auto& [name, change] : changes) {
+    if (listed++ == kMostChangesListed) {
+      context.print(fmt::format("  and {} more", changes.size() - kMostChangesListed));
+      break;
+    }
+    context.print(fmt::format("  {:<8} {}", change, one_line(name)));
+  }
+  return !changes.empty();
+}
+
+void record_files_again(const ClusterContext& context, const ClusterSettings& cluster,
+                        const RunOptions& options, JobRequest& request) {
+  read_recipe_file(options.root, options.recipe, context.modules);  // rejects a broken recipe
+  const FileArchive files = select_files(context, cluster, options, request.paths);
+  request.version = JobRequest::program_version();
+  if (request.files.empty() || show_file_changes(context, request.files, files)) {
+    request.files = context.store.put_blob(encrypt_archive(context.keys(), pack_archive(files)));
+    context.print(fmt::format("Recorded {}.", archive_summary(files)));
+  }
+}
+
+/// REQUIRES: the run's lock.
+void check_resubmission(const ClusterContext& context, const RunOptions& options) {
+  const RunRow row = context.store.find_run(options.run).value();
+  if (finished_run(context.store, options) && options.rerun.empty()) {
+    throw Error(Code::run_finished, fmt::format("run {} has already ended: {}", row.id,
+                                                phase_name(static_cast<RunPhase>(row.state))));
+  }
+  if (options.purpose != Purpose::cancel) {
+    if (const std::optional<Rival> rival = admit(context.store, context.project, {.run = row})) {
+      throw rival->refusal({});
+    }
+  }
+}
+
+}  // namespace
+
+FollowedRun submit_new_run(const ClusterContext& context, const ClusterLauncher& launcher,
+                           const RunOptions& options) {
+  const RunDraft draft = draft_run(context, launcher.settings(), options);
+  const FileArchive files = select_files(context, launcher.settings(), options, draft.paths);
+  const std::string archive = encrypt_archive(context.keys(), pack_archive(files));
+  const Submission first =
+      new_submission(launcher, draft.id, 1,
+                     {.files = to_hex(sha256(archive)),
+                      .flags = encrypt_flags(*context.store.shared(), session_flags(options)),
+                      .paths = draft.paths});
+  record_submitted_run(context, draft, first, archive);
+  context.print(fmt::format("Recorded {}.", archive_summary(files)));
+  create_job(context, launcher, draft.id, first);
+  return {draft.id, 0};
+}
+
+FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& launcher,
+                         const RunOptions& options, Resubmission kind) {
+  const std::string& run = options.run;
+  const Json flags =
+      session_flags(options, typed_parameters(context, launcher.settings(), options));
+  std::unique_ptr<RunLock> lock = context.store.lock_run(run, actor_name());
+  check_resubmission(context, options);
+  const RunState state = read_run_state(context.store, run);
+  if (kind == Resubmission::after_input && !runs_on_cluster(state)) {
+    throw Error(Code::run_locked, fmt::format("run {} was resumed outside the cluster", run));
+  }
+  const std::optional<Submission>& previous = state.submission;
+  JobRequest request = previous ? JobRequest::from_json(previous->request) : JobRequest();
+  const bool continues = kind == Resubmission::after_input ||
+                         (previous && is_request_unfinished(*previous) && flags.empty() &&
+                          (options.purpose == Purpose::run || options.purpose == request.purpose));
+  if (!continues) {
+    request.purpose = options.purpose;
+    request.flags = encrypt_flags(*context.store.shared(), flags);
+  }
+  if (kind == Resubmission::update || !runs_on_cluster(state)) {
+    record_files_again(context, launcher.settings(), options, request);
+  }
+  const Submission next =
+      new_submission(launcher, run, previous ? previous->number + 1 : 1, std::move(request));
+  append_run_events(context, run, {submission_event(next, continues)});
+  lock.reset();
+  if (is_submitted(state)) {
+    remove_job(context, *previous);
+  }
+  create_job(context, launcher, run, next);
+  return {run, state.last};
+}
+
+std::string run_without_job(const Error& error) {
+  return string_field(error.detail, kNotCreated);
+}
+
+void record_submitted_run(const ClusterContext& context, const RunDraft& draft,
+                          const Submission& first, const std::string& archive) {
+  Store& store = context.store;
+  const Timestamp now = context.clock.now();
+  const RunRow row{.id = draft.id,
+                   .recipe = draft.created.recipe,
+                   .name = draft.created.name,
+                   .created = now,
+                   .updated = now,
+                   .state = static_cast<int>(RunPhase::running),
+                   .lock = draft.lock,
+                   .once_for = draft.created.once_for.is_null()
+                                   ? ""
+                                   : draft.created.once_for.get<std::string>()};
+  const std::filesystem::path directory = context.project.state / "runs" / row.id;
+  std::unique_ptr<RunLock> lock = store.lock_run(row.id, actor_name());
+  if (const std::optional<Rival> rival =
+          admit(store, context.project,
+                {.run = row, .alone_of_recipe = !draft.is_fresh, .is_new = true})) {
+    lock.reset();
+    std::filesystem::remove_all(directory);
+    throw rival->refusal(draft.fresh_command);
+  }
+  if (!archive.empty()) {
+    store.put_blob(archive);
+  }
+  std::vector<Payload> events{draft.created, language_rules_event()};
+  if (!draft.url_secrets.empty()) {
+    store.shared()->fetch_files(row.id);  // the append then uploads the directory
+    write_secret_file(directory / "secrets.json", draft.url_secrets);
+    Redactor redactor;
+    events.emplace_back(lua::kept_fingerprints_event({row.id, redactor}, draft.url_secrets));
+  }
+  events.emplace_back(submission_event(first, false));
+  append_run_events(context, row.id, events);
+}
+
+void end_submission(const ClusterContext& context, const std::string& run, const Error& cause) {
+  append_run_events(context, run,
+                    {event::ValueRecorded{.function = kSubmissionEnd, .value = cause.to_json()}});
+}
+
+void append_run_events(const ClusterContext& context, const std::string& run,
+                       const std::vector<Payload>& payloads) {
+  std::vector<Event> events;
+  events.reserve(payloads.size());
+  for (const Payload& payload : payloads) {
+    events.push_back({.payload = payload});
+  }
+  append_directly(context.store, run, context.clock, events);
+}
+
+Error with_run_in_hint(Error error, const std::string& run) {
+  const std::string resume = command_text("resume", {run});
+  if (error.hint.find(resume) == std::string::npos) {
+    boost::replace_all(error.hint, "runbook resume", resume);
+  }
+  return error;
+}
+
+}  // namespace runbook

@@ -1,0 +1,59 @@
+#pragma once
+// Submits a run to a cluster. The submission is durable before its job is created, so a crash in
+// between leaves a run that `resume` submits again.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/base/error.h"
+#include "engine/cluster/cluster_context.h"
+#include "engine/cluster/job_request.h"
+#include "engine/cluster/launcher.h"
+#include "engine/cluster/run_draft.h"
+#include "engine/journal/run_state.h"
+
+namespace runbook {
+
+/// The start of the events that a follower shows.
+struct FollowedRun {
+  std::string run;
+  Sequence after = 0;
+};
+
+/// Records a new run with the project's files, and creates its job. Throws the errors of
+/// draft_run(), select_files(), record_submitted_run() and the launcher.
+FollowedRun submit_new_run(const ClusterContext& context, const ClusterLauncher& launcher,
+                           const RunOptions& options);
+
+enum class Resubmission {
+  resume,       ///< without new flags, the job keeps those of a job that has not finished
+  update,       ///< also records the local files
+  after_input,  ///< the job keeps the previous job's flags, such as --until
+};
+
+/// Submits the next job of `options.run`, and removes the job that it supersedes. A run that was
+/// last executed outside a cluster gets the local files. Throws Error(run_locked) if a process is
+/// executing the run, and Error(lock_held | unfinished_run) if another run has its lock.
+FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& launcher,
+                         const RunOptions& options, Resubmission kind);
+
+/// Returns the ID of the run if the error is that its job could not be created; otherwise "".
+std::string run_without_job(const Error& error);
+
+/// Records the run and its first submission in one commit, after `archive` if that is not empty.
+/// Throws Error(unfinished_run | lock_held | run_locked | once_for_ended) if a run blocks it.
+void record_submitted_run(const ClusterContext& context, const RunDraft& draft,
+                          const Submission& first, const std::string& archive);
+
+/// Ends the open submission without a session. REQUIRES: the run's lock.
+void end_submission(const ClusterContext& context, const std::string& run, const Error& cause);
+
+/// Appends events of the run itself in one commit. REQUIRES: the run's lock.
+void append_run_events(const ClusterContext& context, const std::string& run,
+                       const std::vector<Payload>& payloads);
+
+/// Returns the error with the run's ID in each `runbook resume` of its hint.
+Error with_run_in_hint(Error error, const std::string& run);
+
+}  // namespace runbook
