@@ -171,7 +171,8 @@ Json read_schedule(Store& store, const std::string& id) {
 }
 
 std::string scheduled_time(const std::string& schedule_name, const std::string& job) {
-  constexpr Timestamp kEarliest = 1'600'000'000'000;  // "NAME-1" is a manual job
+  constexpr Timestamp kEarliest = 1'600'000'000'000;  // 2020: "NAME-1" is a manual job
+  constexpr Timestamp kLatest = 4'100'000'000'000;    // 2099
   // Kubernetes appends minutes since 1970, and Nomad seconds.
   for (const auto& [separator, unit] : {std::pair{"-", 60'000}, std::pair{"/periodic-", 1000}}) {
     const std::string prefix = schedule_name + separator;
@@ -179,7 +180,7 @@ std::string scheduled_time(const std::string& schedule_name, const std::string& 
     std::uint32_t count = 0;
     if (job.starts_with(prefix) &&
         std::from_chars(job.data() + prefix.size(), end, count).ptr == end &&
-        Timestamp{count} * unit > kEarliest) {
+        Timestamp{count} * unit > kEarliest && Timestamp{count} * unit < kLatest) {
       const std::string time = format_timestamp(Timestamp{count} * unit);
       return time.substr(0, time.find('.')) + "Z";
     }

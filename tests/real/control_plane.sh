@@ -4,6 +4,7 @@
 # Once FOLDER/ready is there, FOLDER/kubeconfig (0600) has two contexts: `admin`, who may do everything, and `nobody`,
 # who may do nothing. Everything it writes is in FOLDER, its programs' words in FOLDER/*.log. By hand:
 #   sh tests/real/control_plane.sh /tmp/plane &   KUBECONFIG=/tmp/plane/kubeconfig kubectl get nodes
+# With CONTROL_PLANE=api, only etcd and the API server start.
 #
 # Pods only pretend to run (kwok): scheduled, they are Running and Ready at once, and those of a Job complete. All of
 # them log FOLDER/pod_log (lines as a container runtime writes them); exec and cp run on this machine, in
@@ -134,6 +135,11 @@ start kube-apiserver --etcd-servers "unix://$folder/etcd-client:0" --bind-addres
   --service-account-issuer https://127.0.0.1 --service-account-key-file key.pem \
   --service-account-signing-key-file key.pem --kubelet-preferred-address-types InternalIP
 until_true kubectl get --raw /readyz
+if [ "${CONTROL_PLANE:-}" = api ]; then
+  : >ready
+  wait
+  exit
+fi
 # With its controller of nodes, nodes without a lease would not stay ready.
 start kube-controller-manager --kubeconfig kubeconfig --secure-port 0 --leader-elect=false \
   --controllers '*,-node-lifecycle-controller' --service-account-private-key-file key.pem

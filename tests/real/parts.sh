@@ -10,6 +10,7 @@ parts() {
 linters | 480 | 480 | linters | modules stdlib recipes tests .clang-tidy .luarc.json
 conformance | 420 | 140 | conformance | modules stdlib/core tests/conformance
 browser | 20 | 20 | browser | tests/engine/report
+submissions | 120 | 120 | postgres | tests/engine/cluster stdlib/cluster
 prune_kills | 40 | 40 | | tests/engine/store
 everyday_kills | 90 | 90 | | examples tests/recipes/children modules/http
 campaign | 240 | 60 | | modules/eth tests/modules/eth
@@ -128,6 +129,7 @@ prove_campaign() {
   RUNBOOK_CAMPAIGN_SECONDS=$((240 * RUNBOOK_SHARE / 100)) program modules/eth/campaign/test_campaign '[.campaign]'
 }
 prove_browser() { node --test tests/engine/report/report_test.mjs; }
+prove_submissions() { sh tests/real/setup.sh control_plane && offline node --test tests/engine/cluster/submissions_test.mjs; }
 prove_prune_kills() { node --test tests/engine/store/prune_kill_test.mjs; }
 prove_postgres() {
   set --

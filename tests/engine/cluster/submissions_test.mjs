@@ -1,0 +1,302 @@
+// The rules of submissions, with jobs that start late, twice or never.
+import assert from 'node:assert/strict';
+import * as fs from 'node:fs';
+import { after, before, describe, test } from 'node:test';
+
+import { runbook, waitUntil } from '../../conformance/project.mjs';
+import { expectExit, startManualCluster, TOKEN } from './manual_cluster.mjs';
+
+const NOTHING = /Nothing to do: submission \d of run .* is superseded or has ended/;
+
+describe('submissions', () => {
+  const cleanups = [];
+  let cluster;
+  before(async () => (cluster = await startManualCluster({ after: (cleanup) => cleanups.push(cleanup) })));
+  after(() => Promise.all(cleanups.map((cleanup) => cleanup())));
+
+  async function follow(project, ...args) {
+    const follower = project.start(runbook, ...args);
+    project.defer(() => follower.child.kill());
+    await waitUntil(() => follower.hasEnded || /Submitted run|already executing/.test(follower.output));
+    follower.run = /Submitted run (\S+)/.exec(follower.output)?.[1];
+    return follower;
+  }
+
+  const waitFor = (team, file) => `wait_until('release', { every = '50ms' }, function() return fs.exists '${team.node.path(file)}' end)`;
+  const engineOf = ({ child }) => Number(fs.readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, 'utf8').split(' ')[0]);
+
+  test('a run takes its parameters from the submitter, and its secrets from the cluster', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout(`
+      local p = recipe { params = { token = param.secret { env = 'TOKEN' }, file = param.path {}, url = param.url {},
+        region = param.string { env = 'REGION' }, amount = param.bigint {} } }
+      local size = step('read', function() log('using ' .. p.token) return #fs.read(p.file) end)
+      step('use', function()
+        require('process').run { 'sh', '-c', 'echo "$A $B" >${team.node.path('seen')}', env = { A = p.token, B = p.url } }
+      end)
+      gate 'go'
+      output { size = size, region = p.region, amount = p.amount }`,
+    { files: { 'in put.txt': 'confidential-content' }, settings: { env: { REGION: 'cluster' } }, env: { REGION: 'laptop', TOKEN: 'laptop-token' } });
+    const url = 'https://user:url-password@example.com/';
+    const parameters = ['-p', 'file=in put.txt', '-p', `url=${url}`, '-p', 'amount=1 ether'];
+    const first = await follow(alice, 'run', 'r.lua', '--on', 'prod', ...parameters);
+    const { run } = first;
+    assert.ok(run, first.output);
+    fs.rmSync(alice.path('in put.txt'));
+    await expectExit(team.job(run, 1)(), 10);
+    await expectExit(first, 10, /Recorded 4 files/, /start +r run=/, /read: using \[secret token\]/, /runbook approve/);
+    assert.deepEqual(team.node.lines('seen'), [`${TOKEN} ${url}`]);
+
+    team.secrets.token = 'a-rotated-token';
+    await expectExit(alice.runbook('approve', run, 'go', '--comment', `with ${TOKEN}`), 0, /Submitted run/);
+    await expectExit(team.job(run, 2)(), 12);
+    await expectExit(alice.runbook('status', run), 0, /RB1322 token has changed/, /--may-change token/);
+    const last = await follow(alice, 'resume', run, '--may-change', 'token', ...parameters);
+    await expectExit(team.job(run, 3)(), 0);
+    assert.equal((await expectExit(last, 0)).stdout, 'amount: 1000000000000000000\nregion: cluster\nsize: 20\n');
+    assert.deepEqual(team.names('pvc'), []);
+    assert.doesNotMatch(await cluster.db.dump(), new RegExp(`${TOKEN}|laptop-token|url-password|confidential-content`));
+  });
+
+  test('a pending job blocks other runs, and does nothing once it is superseded or has ended', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout("effect 'a' effect('b', 'false')");
+    const run = await alice.submit('--until', 'a');
+    await expectExit(alice.runbook('run', 'r.lua', '--on', 'prod'), 20, /waiting for its job/);
+    await expectExit(alice.runbook('run', 'r.lua'), 20, /waiting for its job/);
+    await expectExit(alice.runbook('runs'), 0, /submitted/);
+    const first = team.job(run, 1);
+    await expectExit(alice.runbook('resume', '--detach'), 0);
+    assert.deepEqual(team.names('jobs'), [`runbook-${run}-2`]);
+    await expectExit(first(), 0, NOTHING);
+    await expectExit(team.job(run, 2)(), 0, /stopped after a/);
+
+    await expectExit(alice.runbook('resume', '--detach'), 0);
+    const third = team.job(run, 3);
+    const twins = await Promise.all([third().ended, third().ended]);
+    assert.deepEqual(twins.map((twin) => twin.code).sort(), [0, 1]);
+    assert.deepEqual(team.effects(), ['a', 'b']);
+    assert.equal((await alice.status(run)).state, 'failed');
+  });
+
+  test('resume --here and cancel win over a pending job', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout("effect 'a'");
+    for (const [command, state] of [[['resume', '--here'], 'ok'], [['cancel'], 'cancelled']]) {
+      const run = await alice.submit();
+      const job = team.job(run, 1);
+      await expectExit(alice.runbook(...command, run), 0);
+      await expectExit(job(), 0, NOTHING);
+      assert.equal((await alice.status(run)).state, state);
+      assert.deepEqual([team.effects(), team.names('jobs'), team.names('pvc')], [['a'], [], []]);
+    }
+  });
+
+  test('a submitter can be killed, or lose the response, at each request to the cluster', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout("effect(recipe { params = { name = param.string {} } }.name)");
+    const real = alice.read('bin/kubectl').split('exec ')[1].trim();
+    const expected = [];
+    for (const fault of ['kill -9 $PPID', 'echo "Unable to connect to the server: EOF" >&2']) {
+      for (const request of [1, 2, 3, 4]) {
+        const name = `run ${expected.length}`;
+        alice.write('requests', '');
+        alice.install('kubectl', `echo >>$HOME/requests; ${real} || exit; [ $(wc -l <$HOME/requests) != ${request} ] || { ${fault}; exit 1; }`);
+        const command = ['run', 'r.lua', '--on', 'prod', '--detach', '--once-for', name, '-p', `name=${name}`];
+        assert.notEqual((await alice.runbook(...command)).code, 0);
+        const run = (await expectExit(alice.runbook(...command), 0)).stdout.trim();
+        for (const job of team.names('jobs').filter((job) => job.includes(run))) await expectExit(team.job(run, job.at(-1))(), 0);
+        expected.push(name);
+        assert.deepEqual(team.effects(), expected);
+      }
+    }
+  });
+
+  test('a job is retried after SIGTERM and SIGKILL, and its --rerun happens once', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout(`effect 'a' ${waitFor(team, 'go')} effect 'b'`);
+    const run = await alice.submit('--until', 'a');
+    await expectExit(team.job(run, 1)(), 0);
+    const follower = await follow(alice, 'resume', '--rerun', 'a');
+    for (const stop of [(pod) => process.kill(engineOf(pod), 'SIGKILL'), (pod) => pod.child.kill()]) {
+      const pod = team.job(run, 2)();
+      await waitUntil(() => /waiting +release/.test(pod.output));
+      stop(pod);
+      await expectExit(pod, 50);
+      assert.equal((await alice.status(run)).state, 'submitted');
+    }
+    const pod = team.job(run, 2)();
+    await waitUntil(() => /waiting +release/.test(pod.output));
+    follower.child.kill('SIGINT');
+    await expectExit(follower, 130, /continues on prod/);
+    const again = await follow(alice, 'resume');
+    team.node.write('go', '');
+    await expectExit(again, 0, /already executing/, /ok +b/);
+    assert.deepEqual(team.effects(), ['a', 'a', 'b']);
+  });
+
+  test('after a killed pod, the next one waits for the deadline and trusts the files on the volume', async (t) => {
+    const team = cluster.team(t);
+    const lease = { RUNBOOK_LEASE_DURATION: '3s', RUNBOOK_LEASE_OUTAGE: '5s', RUNBOOK_LEASE_GRACE: '1s' };
+    const script = `if [ -e $HOME/pid ]; then touch made; else echo $$ >$HOME/pid; exec sleep 60; fi`;
+    const alice = await team.checkout(`step('make', function() require('process').run { 'sh', '-c', '${script}', creates = 'made' } end)`, { env: lease });
+    const run = await alice.submit();
+    const pod = team.job(run, 1)();
+    await waitUntil(() => team.node.read('pid'));
+    const engine = engineOf(pod);
+    const children = fs.readFileSync(`/proc/${engine}/task/${engine}/children`, 'utf8').trim();
+    await team.node.sh(`kill -STOP ${engine} ${children}; kill -KILL ${children} ${engine}`);
+    await pod.ended;
+    await expectExit(team.job(run, 1)(), 0, /settled +make by probe/);
+  });
+
+  test('only --update changes the files, and it keeps those that steps wrote', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout("effect('edit', 'echo step >edited') effect('check', 'grep -q new setting && grep -q step edited && [ ! -e old ]')",
+      { files: { edited: 'git', setting: 'old', old: '' } });
+    const run = await alice.submit();
+    await expectExit(team.job(run, 1)(), 1);
+    await alice.sh('echo new >setting; rm old; echo mine >edited; echo "effect \'added\'" >>r.lua');
+    await expectExit(alice.runbook('resume', '--detach'), 0);
+    await expectExit(team.job(run, 2)(), 1);
+    await expectExit(alice.runbook('resume', '--update', '--detach'), 0, /removed +old/, /changed +setting/);
+    await expectExit(team.job(run, 3)(), 12, /RB1225.* edited/);
+    alice.write('edited', 'git');
+    await expectExit(alice.runbook('resume', '--update', '--detach'), 0);
+    await expectExit(team.job(run, 4)(), 0);
+    assert.deepEqual(team.effects(), ['edit', 'check', 'check', 'check', 'added']);
+  });
+
+  test('answer, approve and mark submit the next job with the same flags', async (t) => {
+    const team = cluster.team(t);
+    const recipe = "ask('pick', { fields = { n = param.integer {} } }) gate 'go' effect('a', 'false') effect 'b' effect 'c'";
+    const alice = await team.checkout(recipe);
+    const bob = await team.checkout(recipe, { role: 'bob', env: { RUNBOOK_STATE_KEY: undefined } });
+    const outsider = await team.checkout(recipe, { role: 'bob', env: { KUBECONFIG: '/dev/null' } });
+    const run = await alice.submit('--until', 'b');
+    await expectExit(team.job(run, 1)(), 10);
+    await expectExit(bob.runbook('answer', run, 'pick', 'n=1'), 0, /Submitted run/);
+    await expectExit(team.job(run, 2)(), 10);
+    await expectExit(outsider.runbook('approve', run, 'go'), 0, new RegExp(`Ask \\S+@.*runbook resume ${run}`));
+    await expectExit(alice.runbook('resume', '--detach'), 0);
+    await expectExit(team.job(run, 4)(), 1);
+    await expectExit(bob.runbook('mark', run, 'a', 'done', '--reason', 'checked'), 0, /Submitted run/);
+    await expectExit(team.job(run, 5)(), 0);
+    assert.deepEqual(team.effects(), ['a', 'b']);
+  });
+
+  test('cancel and undo execute in a job, and services end with each job', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout(`finally(function() effect 'cleanup' end)
+      effect('a', nil, { undo = function() effect 'undone' end })
+      step('serve', function() require('service').start { name = 's', 'sh', '-c', 'echo $$ >$HOME/service; exec sleep 600' } end)
+      ${waitFor(team, 'service')} gate 'go'`);
+    for (const [command, effects] of [[['cancel'], ['a', 'cleanup']], [['undo', '--yes'], ['a', 'undone', 'cleanup']]]) {
+      await team.node.sh('rm -f effects service');
+      const run = await alice.submit();
+      await expectExit(team.job(run, 1)(), 10);
+      assert.equal(fs.existsSync(`/proc/${team.node.lines('service')[0]}`), false);
+      const follower = await follow(alice, ...command, run);
+      await expectExit(team.job(run, 2)(), 0);
+      await expectExit(follower, 0);
+      assert.deepEqual(team.effects(), effects);
+    }
+  });
+
+  test('a local run moves to a cluster, whose job checks its files', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout("step('write', function() fs.write('made', 'x') end) gate 'go' effect('a', 'cat made')");
+    await expectExit(alice.runbook('run', 'r.lua'), 10);
+    const { run } = await alice.status('@last');
+    await expectExit(alice.runbook('resume', '--on', 'prod', '--detach'), 0);
+    await expectExit(team.job(run, 1)(), 12, /made is missing/);
+    await alice.sh('git add made');
+    await expectExit(alice.runbook('resume', '--update', '--detach', '--approve', 'go'), 0, /added +made/);
+    await expectExit(team.job(run, 2)(), 0);
+  });
+
+  test('the follower reports a job that is rejected, does not start, or is gone', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout("recipe { needs = { 'no-such-tool' } } effect 'a'");
+    const rejected = await follow(alice, 'run', 'r.lua', '--on', 'prod');
+    await expectExit(team.job(rejected.run, 1)(), 40);
+    await expectExit(rejected, 40, /no-such-tool/, /add the tool to the image/);
+
+    const lost = await follow(alice, 'resume');
+    team.kubectl('delete', 'jobs', '--all');
+    assert.match((await expectExit(lost, 40)).output, /RB3704/);
+    const impatient = await team.checkout('', { settings: { start_timeout: '1s' } });
+    assert.match((await expectExit(impatient.runbook('resume'), 40)).output, /RB3703/);
+    await expectExit(impatient.runbook('status'), 0, /submitted/, /has not started within start_timeout/);
+  });
+
+  test('a job rejects a run from a newer version, and one that it cannot decrypt', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout("effect 'a'");
+    const [version] = /\d\.\d+\.\d+/.exec((await alice.runbook('version')).stdout);
+    const program = fs.readFileSync(runbook, 'latin1').replaceAll(`${version}\0`, `9${version.slice(1)}\0`);
+    alice.write('bin/newer', Buffer.from(program, 'latin1'), 0o755);
+    const run = await alice.sh('newer run r.lua --on prod --detach');
+    await expectExit(team.job(run, 1)(), 1, /RB5003/);
+    await expectExit(alice.runbook('resume', '--update', '--detach'), 0);
+    delete team.secrets['state-key'];
+    await expectExit(team.job(run, 2)(), 1);
+    await expectExit(alice.runbook('status'), 0, /RB5010/);
+    assert.deepEqual(team.effects(), []);
+  });
+
+  test('a tick of a schedule works once, and prune keeps its files', async (t) => {
+    const team = cluster.team(t);
+    const profiles = { night: { notify: [{ command: ['sh', '-c', 'cat >>$HOME/notified'] }] } };
+    const [alice, bob] = await Promise.all([0, 1].map(() => team.checkout("effect('a', '[ ! -e $HOME/broken ]')", { profiles })));
+    const command = ['run', 'r.lua', '--on', 'prod', '--profile', 'night', '--schedule', '30 2 * * *'];
+    const printed = await expectExit(alice.runbook(...command, '--print'), 0, /kind: CronJob/);
+    assert.equal((await bob.runbook(...command, '--print')).stdout, printed.stdout);
+    assert.deepEqual(team.names('cronjobs'), []);
+    await expectExit(alice.runbook(...command), 0, /To remove it/);
+    const [{ metadata, spec }] = JSON.parse(team.kubectl('get', 'cronjobs', '-o', 'json')).items;
+    const tick = (day) => team.startPod(spec.jobTemplate.spec.template.spec, `${metadata.name}-${Date.UTC(2030, 0, day, 2, 30) / 60000}`);
+
+    await Promise.all([expectExit(tick(1), 0), expectExit(tick(1), 0)]);
+    assert.equal((await alice.status('r.lua')).once_for, '2030-01-01T02:30:00Z prod/night');
+    await expectExit(tick(2), 0);
+    await expectExit(alice.runbook('prune', '--keep', '0', '--older', '1ms'), 0, /Removed 1 run/);
+    await expectExit(tick(1), 0, /Nothing to do/);
+    assert.deepEqual([team.effects(), fs.readdirSync(team.node.path(metadata.name))], [['a', 'a'], []]);
+
+    team.node.write('broken', '');
+    await expectExit(tick(3), 1);
+    await expectExit(tick(4), 20);
+    assert.match(team.node.read('notified'), /"failed"[^]*"blocked"/);
+    fs.rmSync(team.node.path('broken'));
+    const { run } = await alice.status('r.lua');
+    await expectExit(alice.runbook('resume', run, '--detach'), 0);
+    await expectExit(team.job(run, 2)(), 0);
+    assert.deepEqual(team.names('pvc'), [metadata.name]);
+  });
+
+  test('invalid input is rejected before a run is recorded', async (t) => {
+    const team = cluster.team(t);
+    const recipe = "recipe { params = { token = param.secret { env = 'TOKEN' }, n = param.integer { default = 1 } } }";
+    const rejection = async (args, options, script = ':') => {
+      const alice = await team.checkout(recipe, options);
+      await alice.sh(script);
+      const { output } = await expectExit(alice.runbook('run', 'r.lua', ...args), 2);
+      assert.doesNotMatch(output, /hunter22/);
+      assert.equal((await alice.runbook('runs')).stdout, '');
+      return output;
+    };
+    const on = ['--on', 'prod'];
+    assert.match(await rejection(['--on', 'prdo']), /RB3701.*did you mean/);
+    assert.match(await rejection([...on, '--state', './local']), /needs a PostgreSQL store/);
+    assert.match(await rejection(['--detach']), /only to a run on a cluster/);
+    assert.match(await rejection([...on, '--schedule', 'every night']), /schedule/);
+    assert.match(await rejection([...on, '-p', 'n=many']), /n must be/);
+    assert.match(await rejection([...on, '-p', 'token=hunter22']), /never sent/);
+    assert.match(await rejection(on, { settings: { env: { PGPASSWORD: 'hunter22' } } }), /looks like a secret/);
+    assert.match(await rejection(on, { settings: { env: { DB: 'postgres://a:hunter22@db/x' } } }), /looks like a secret/);
+    assert.match(await rejection(on, { settings: { include: ['build/'] } }), /RB3702.*matches no file/);
+    assert.match(await rejection(on, { settings: { include: ['*.img'] } }, 'truncate -s 100G disk.img'), /64 MiB; disk.img/);
+    assert.match(await rejection(on, { files: { 'main.tf': '' } }, 'echo {} >terraform.tfstate'), /local Terraform state/);
+  });
+});
