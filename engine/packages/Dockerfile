@@ -1,5 +1,7 @@
 FROM debian:12
 COPY runbook_*.deb /tmp/
 RUN apt-get update && apt-get install -y /tmp/runbook_*.deb ca-certificates libpq5 && rm -rf /tmp/*.deb /var/lib/apt/lists/*
+# Jobs on a cluster run as this user. ssh and libpq need it to have a name.
+RUN groupadd --gid 65532 runbook && useradd --uid 65532 --gid 65532 --create-home --no-log-init runbook
 WORKDIR /work
 ENTRYPOINT ["runbook"]

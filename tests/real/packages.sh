@@ -161,6 +161,11 @@ LUA
   touch go
   docker run --rm -v "$projects:/work" runbook resume
   [ "$(tr '\n' ' ' <said)" = 'begun waiting waiting ' ] || fail 'a second container does not resume the run'
+
+  as_job='docker run --rm --user 65532:65532 --read-only --cap-drop ALL --tmpfs /tmp --workdir /tmp'
+  [ "$($as_job --entrypoint id runbook -un)" = runbook ] || fail 'the user of cluster jobs has no name'
+  $as_job -e RUNBOOK_PROJECT=test runbook runs --state postgres://127.0.0.1:1/none 2>&1 | grep -q refused ||
+    fail 'the user of cluster jobs cannot use libpq'
 }
 
 cpack --config "$top/build/CPackConfig.cmake" -B "$packages" >/dev/null
