@@ -125,13 +125,14 @@ function M.delete_own_volume(_, ended)
   if host:find ':' then host = '[' .. host .. ']' end
   local namespace = fs.read(SERVICE_ACCOUNT .. 'namespace')
   local api = ('https://%s:%s/api/v1'):format(host, env 'KUBERNETES_SERVICE_PORT')
-  local response = http.delete(('%s/namespaces/%s/persistentvolumeclaims/%s'):format(api, namespace, ended.volume), {
+  local response = http.delete {
+    url = ('%s/namespaces/%s/persistentvolumeclaims/%s'):format(api, namespace, ended.volume),
     bearer = secret('SERVICE_ACCOUNT_TOKEN', { file = SERVICE_ACCOUNT .. 'token' }),
     ca_file = SERVICE_ACCOUNT .. 'ca.crt',
     expect = { 200, 202, 403, 404 },
     timeout = '10s',
     idempotent = true,
-  })
+  }
   return { deleted = response.status ~= 403 }
 end
 

@@ -1,6 +1,7 @@
 -- Builds the Kubernetes objects of a run or a schedule.
 local patch = require 'cluster.patch'
 local settings = require 'cluster.kubernetes.settings'
+local validation = require 'cluster.validation'
 
 local M = {
   CONTAINER = 'runbook',
@@ -143,7 +144,7 @@ local function patched_job(cluster, job)
   }, cluster.patch)
   local identity = manifest.metadata
   if type(identity) ~= 'table' or identity.name ~= job.name or identity.namespace ~= cluster.kubernetes.namespace then
-    settings.reject(cluster, 'patch', "must not change the Job's name or namespace",
+    validation.reject(cluster, 'patch', "must not change the Job's name or namespace",
       'remove metadata.name and metadata.namespace from the patch')
   end
   return manifest

@@ -1,11 +1,9 @@
 -- Validates the Kubernetes settings of a cluster in runbook.yaml.
-local data = require 'data'
+local validation = require 'cluster.validation'
 
 local M = {}
 
-local function is_text(value)
-  return type(value) == 'string' and value ~= ''
-end
+local is_text = validation.is_text
 
 local function is_name(value)
   return is_text(value) and value:match '^[a-z0-9][a-z0-9.-]*$' ~= nil and value:match '[.-]$' == nil
@@ -35,33 +33,6 @@ local RESOURCES = {
   memory = { is_valid = is_size, expected = 'a size with a unit', example = '512Mi' },
 }
 
---- Raises an error about a setting. Never pass the setting's value, which might be a misplaced secret.
---- @param cluster table
---- @param key string
---- @param problem string
---- @param hint string
-function M.reject(cluster, key, problem, hint)
-  fail { ('clusters.%s.%s %s'):format(cluster.name, key, problem), hint = hint, exit = 2 }
-end
-
-local function check_section(cluster, section, rules)
-  local keys = {}
-  for key in pairs(rules) do keys[#keys + 1] = key end
-  local known = 'the settings are: ' .. table.concat(keys, ', ')
-
-  local values = cluster[section] or {}
-  if type(values) ~= 'table' or data.is_array(values) then M.reject(cluster, section, 'must be a mapping', known) end
-  for key in pairs(values) do
-    if not rules[key] then M.reject(cluster, section .. '.' .. key, 'is not a known setting', known) end
-  end
-  for key, rule in pairs(rules) do
-    if (rule.required or values[key] ~= nil) and not rule.is_valid(values[key]) then
-      local example = ('for example, in runbook.yaml: %s: { %s: %s }'):format(section, key, rule.example)
-      M.reject(cluster, section .. '.' .. key, 'must be set to ' .. rule.expected, example)
-    end
-  end
-end
-
 --- Returns the Secret and the key that fill an environment variable.
 --- @param cluster table
 --- @param variable string
@@ -69,7 +40,7 @@ end
 function M.secret_reference(cluster, variable)
   local name, key = tostring(cluster.secrets[variable]):match '^([^/]+)/([%w._-]+)$'
   if not is_name(name) then
-    M.reject(cluster, 'secrets.' .. variable, 'must have the form SECRET/KEY',
+    validation.reject(cluster, 'secrets.' .. variable, 'must have the form SECRET/KEY',
       'name a Secret in the namespace and one of its keys, such as runbook/state-key')
   end
   return { name = name, key = key }
@@ -78,10 +49,10 @@ end
 --- Errors: RB1212 a setting is invalid
 --- @param cluster table
 function M.check(cluster)
-  check_section(cluster, 'kubernetes', PLATFORM)
-  check_section(cluster, 'resources', RESOURCES)
+  validation.check_section(cluster, 'kubernetes', PLATFORM)
+  validation.check_section(cluster, 'resources', RESOURCES)
   if not is_text(cluster.image) then
-    M.reject(cluster, 'image', 'must be set', 'name a container image that has runbook on its PATH')
+    validation.reject(cluster, 'image', 'must be set', 'name a container image that has runbook on its PATH')
   end
   for variable in pairs(cluster.secrets or {}) do M.secret_reference(cluster, variable) end
 end

@@ -3,8 +3,6 @@
 #   sh tests/real/kubelet/images.sh [PROGRAM…]     adds these programs to the runbook image
 set -eu
 
-top=$(CDPATH='' cd -- "$(dirname -- "$0")/../../.." && pwd)
-runbook=${RUNBOOK_BINARY:-$top/build/runbook}
 busybox=${RUNBOOK_REAL_CACHE:?}/debian/containerd/bin/busybox
 work=$(mktemp -d "${RUNBOOK_TEST_CLUSTER:?}/image-XXXXXX")
 root=$work/root
@@ -24,20 +22,9 @@ EOF
   done
 }
 
-# add_dependencies FILE…
-add_dependencies() {
-  ldd "$@" 2>/dev/null | sed -n 's|^[^/]*\(/.*\) (0x.*|\1|p' | sort -u | xargs cp --dereference --parents -t "$root"
-}
-
-mkdir -p "$root/bin" "$root/usr/bin" "$root/usr/lib" "$root/etc"
-for name in $("$busybox" --list); do ln -s busybox "$root/bin/$name"; done
-install "$busybox" "$root/bin"
+install -D "$busybox" "$root/bin/sleep"
 load localhost/pause:1
 
-strip -o "$root/usr/bin/runbook" "$runbook"
-install /bin/bash /usr/bin/env "$RUNBOOK_REAL_CACHE/bin/kubectl" "$@" "$root/usr/bin"
-cp /usr/lib/*-linux-gnu/libcurl.so.4 "$RUNBOOK_REAL_CACHE"/debian/postgres/usr/lib/*-linux-gnu/libpq.so.5 "$root/usr/lib"
-add_dependencies "$root"/usr/bin/* "$root"/usr/lib/*.so.*
-echo 'runbook:x:65532:65532::/home/runbook:/bin/sh' >"$root/etc/passwd"
+sh "$(dirname -- "$0")/../image_root.sh" "$root" "$busybox" "$RUNBOOK_REAL_CACHE/bin/kubectl" "$@"
 load localhost/runbook:1
 rm -r "$work"

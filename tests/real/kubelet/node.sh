@@ -1,5 +1,5 @@
 #!/bin/sh
-# Called by start.sh in a mount namespace of its own: runs containerd and kubelet as node-NUMBER.
+# Called by cluster.sh in a mount namespace of its own: runs containerd and kubelet as node-NUMBER.
 set -eu
 
 number=$1
