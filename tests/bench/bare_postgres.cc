@@ -26,10 +26,11 @@ Function* libpq_function(const char* name) {
 
 }  // namespace
 
-double seconds_of_bare_commits(const std::string& url, int commits) {
+double seconds_of_bare_commits(const std::string& url, int commits, Insert insert) {
   const auto status = libpq_function<decltype(PQresultStatus)>("PQresultStatus");
   const auto clear = libpq_function<decltype(PQclear)>("PQclear");
   const auto execute = libpq_function<decltype(PQexecParams)>("PQexecParams");
+  const auto execute_prepared = libpq_function<decltype(PQexecPrepared)>("PQexecPrepared");
   const std::unique_ptr<PGconn, decltype(&PQfinish)> connection(
       libpq_function<decltype(PQconnectdb)>("PQconnectdb")(url.c_str()),
       libpq_function<decltype(PQfinish)>("PQfinish"));
@@ -44,13 +45,18 @@ double seconds_of_bare_commits(const std::string& url, int commits) {
   require(libpq_function<decltype(PQexec)>("PQexec")(
       connection.get(),
       "SET client_min_messages = warning;"
-      "CREATE TABLE IF NOT EXISTS bare (id bigserial PRIMARY KEY, payload text NOT NULL)"));
+      "CREATE TABLE IF NOT EXISTS bare (id bigserial PRIMARY KEY, payload text NOT NULL);"
+      "PREPARE one_row AS INSERT INTO bare (payload) VALUES ($1)"));
   const std::string payload(80, 'x');
   const char* value = payload.c_str();
   return seconds_of([&] {
     for (int commit = 0; commit < commits; ++commit) {
-      require(execute(connection.get(), "INSERT INTO bare (payload) VALUES ($1)", 1, nullptr,
-                      &value, nullptr, nullptr, 0));
+      if (insert == Insert::prepared) {
+        require(execute_prepared(connection.get(), "one_row", 1, &value, nullptr, nullptr, 0));
+      } else {
+        require(execute(connection.get(), "INSERT INTO bare (payload) VALUES ($1)", 1, nullptr,
+                        &value, nullptr, nullptr, 0));
+      }
     }
   });
 }

@@ -5,9 +5,12 @@
 
 namespace runbook::bench {
 
-/// Inserts rows of the size of an event with PQexecParams, each in its own transaction. The
-/// statement is not prepared, because the store's statements must work through PgBouncer. Returns
-/// the seconds that this takes, without connecting. The role must be able to create a table.
-double seconds_of_bare_commits(const std::string& url, int commits);
+/// The store cannot prepare its statements, because they must work through PgBouncer.
+enum class Insert { unprepared, prepared };
+
+/// Inserts rows of the size of an event, each in its own transaction. Returns the seconds that this
+/// takes, without connecting. The role must be able to create a table.
+double seconds_of_bare_commits(const std::string& url, int commits,
+                               Insert insert = Insert::unprepared);
 
 }  // namespace runbook::bench

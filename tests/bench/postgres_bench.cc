@@ -33,18 +33,19 @@ int sequential_steps() {
   return 30 * test::share();
 }
 
-Figure postgres_one_by_one(const PostgresServer& server) {
+Figure postgres_one_by_one(const PostgresServer& server, Insert insert) {
   const int steps = sequential_steps();
+  const std::string kind = insert == Insert::prepared ? "prepared" : "unprepared";
   return measure(
-      {.name = "PostgreSQL: durable steps, one at a time",
+      {.name = "PostgreSQL: one at a time vs " + kind,
        .unit = "steps/s",
        .floor = 0.6,
        .goal = 0.8,
-       .limit_is = "libpq, an unprepared INSERT of one row per commit, with fsync",
+       .limit_is = "libpq, one " + kind + " INSERT of one row per commit, with fsync",
        .held_by =
            "a function that checks the token and updates the run's row, and the step itself"},
       kPostgresRounds, [&] { return one_by_one_per_second(steps, server.url); },
-      [&] { return steps / seconds_of_bare_commits(server.owner_url, steps); });
+      [&] { return steps / seconds_of_bare_commits(server.owner_url, steps, insert); });
 }
 
 Figure postgres_at_once(const PostgresServer& server) {
@@ -89,7 +90,9 @@ Figure postgres_latency(const PostgresServer& server) {
 
 std::vector<Figure> bench_postgres() {
   const PostgresServer server;
-  return {postgres_one_by_one(server), postgres_at_once(server), postgres_latency(server)};
+  return {postgres_one_by_one(server, Insert::unprepared),
+          postgres_one_by_one(server, Insert::prepared), postgres_at_once(server),
+          postgres_latency(server)};
 }
 
 }  // namespace runbook::bench
