@@ -11,6 +11,7 @@
 #include <sstream>
 #include <thread>
 
+#include "tests/crash/store_environment.h"
 #include "tests/support/catch.h"
 #include "tests/support/program.h"
 #include "tests/support/share.h"
@@ -43,15 +44,15 @@ std::string last_line(const std::filesystem::path& file) {
 }
 
 Ran resume(const Folder& folder) {
-  return test::run_runbook({"resume", "--state", (folder.path() / ".runbook").string()},
-                           folder.path());
+  return test::run_runbook({"resume"}, folder.path(), store_environment(folder));
 }
 
 /// Runs the recipe with the program that kills itself at this event.
 Ran run_until(const Folder& folder, const std::string& recipe, const std::string& point,
               int event) {
-  return test::run_program({CRASH_PROGRAM, "run", folder.path().string(), recipe}, folder.path(),
-                           {{"CRASH_POINT", point}, {"CRASH_AT", std::to_string(event)}});
+  return test::run_program(
+      {CRASH_PROGRAM, "run", folder.path().string(), recipe}, folder.path(),
+      store_environment(folder, {{"CRASH_POINT", point}, {"CRASH_AT", std::to_string(event)}}));
 }
 
 /// What an operator types after a kill: resume, or if nothing was recorded yet, the same again.
@@ -60,8 +61,7 @@ Ran go_on(const Folder& folder, const std::string& recipe) {
   if (resumed.err.find("there are no runs yet") == std::string::npos) {
     return resumed;
   }
-  return test::run_runbook({"run", recipe, "--state", (folder.path() / ".runbook").string()},
-                           folder.path());
+  return test::run_runbook({"run", recipe}, folder.path(), store_environment(folder));
 }
 
 /// Kills the run of `recipe` at each of its events in turn, resumes it and checks what is left.
@@ -147,9 +147,8 @@ step('start', function()
 end)
 )");
   const auto ticks = folder.path() / "ticks";
-  const int pid = test::start_runbook({"run", recipe.string(), "--grace", "500ms", "--state",
-                                       (folder.path() / ".runbook").string()},
-                                      folder.path());
+  const int pid = test::start_runbook({"run", recipe.string(), "--grace", "500ms"}, folder.path(),
+                                      store_environment(folder));
   REQUIRE(test::eventually([&] { return count_lines(ticks, "tick") > 3; }));
   ::kill(pid, SIGKILL);
   REQUIRE(test::wait_for(pid) == kKilled);
@@ -166,11 +165,10 @@ TEST_CASE("of two resumes at once one wins, the other exits 20 and names the hol
 step('first', function() return 1 end)
 sleep('nap', '4s')
 )");
-  const std::string state = (folder.path() / ".runbook").string();
   const Ran killed = run_until(folder, recipe.string(), "after_commit", 5);
   REQUIRE(killed.exit == kKilled);
-  const int first = test::start_runbook({"resume", "--state", state}, folder.path());
-  const int second = test::start_runbook({"resume", "--state", state}, folder.path());
+  const int first = test::start_runbook({"resume"}, folder.path(), store_environment(folder));
+  const int second = test::start_runbook({"resume"}, folder.path(), store_environment(folder));
   std::vector<int> exits{test::wait_for(first), test::wait_for(second)};
   std::ranges::sort(exits);
   CHECK(exits == std::vector<int>{0, 20});

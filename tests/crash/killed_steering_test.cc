@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "engine/base/json.h"
+#include "tests/crash/store_environment.h"
 #include "tests/support/catch.h"
 #include "tests/support/program.h"
 
@@ -63,7 +64,7 @@ struct Steering {
 };
 
 Ran runbook(const Folder& folder, const std::vector<std::string>& arguments) {
-  return test::run_runbook(arguments, folder.path());
+  return test::run_runbook(arguments, folder.path(), store_environment(folder));
 }
 
 std::string id_of(const Folder& folder) {
@@ -106,10 +107,10 @@ void kill_everywhere(const Steering& steering, const std::vector<std::string>& e
     const Folder folder;
     begin(folder, steering);
     const std::string at = std::to_string(head_of(folder) + event);
-    const Ran session =
-        test::run_program({CRASH_PROGRAM, steering.purpose, folder.path().string(),
-                           (folder.path() / "r.lua").string(), id_of(folder)},
-                          folder.path(), {{"CRASH_POINT", point}, {"CRASH_AT", at}});
+    const Ran session = test::run_program(
+        {CRASH_PROGRAM, steering.purpose, folder.path().string(),
+         (folder.path() / "r.lua").string(), id_of(folder)},
+        folder.path(), store_environment(folder, {{"CRASH_POINT", point}, {"CRASH_AT", at}}));
     INFO(point << " " << at << "\n" << session.err);
     if (session.exit == 0) {
       break;

@@ -2,7 +2,7 @@
 //   crash_program run FOLDER RECIPE [NAME=VALUE…]
 //   crash_program resume|undo|cancel FOLDER RECIPE RUN
 // CRASH_POINT is before_append, after_append or after_commit, CRASH_AT the event's sequence;
-// without them it lives. The journal is FOLDER/.runbook, as the normal program expects it.
+// without them it lives. RUNBOOK_STATE selects the store; the default is FOLDER/.runbook.
 
 #include <signal.h>
 #include <unistd.h>
@@ -15,9 +15,11 @@
 #include "engine/io/process/reaper.h"
 #include "engine/io/process/reaper_process.h"
 #include "engine/lua/module.h"
+#include "engine/recipe/project.h"
 #include "engine/runner/runner.h"
 #include "engine/service/service.h"
 #include "engine/service/supervisor.h"
+#include "engine/store/shared_store.h"
 #include "modules/modules.h"
 
 namespace runbook {
@@ -57,7 +59,10 @@ int run(const std::vector<std::string>& arguments) {
                     : command == "cancel" ? Purpose::cancel
                                           : Purpose::run;
   make_private_directory(options.state_folder);
-  const std::unique_ptr<Store> store = open_store(options.state_folder, OpenMode::create);
+  const char* state = std::getenv("RUNBOOK_STATE");
+  const std::unique_ptr<Store> store = open_store(
+      find_project(options.root, "", state != nullptr ? state : options.state_folder.string()),
+      OpenMode::create);
   SystemClock clock;
   const std::vector<Module> modules = all_modules();
   RunObserver nobody;
@@ -80,7 +85,7 @@ int main(int argc, char* argv[]) {
     return 2;
   }
   if (arguments[0] == "__reaper") {
-    return runbook::reaper_main(rest);
+    return runbook::reaper_main(rest, runbook::adopt_lease);
   }
   if (arguments[0] == "__service") {
     return runbook::supervisor_main(rest);

@@ -56,7 +56,7 @@ Rehearsal::Rehearsal(const Recipe& recipe, const Reference* reference, Disk disk
     disk_.emplace();
     power_.tie([this] { return disk_->is_dead(); });
   } else if (TestDatabase::is_available()) {
-    store_ = database_.emplace().open(folder_.path() / ".runbook");
+    store_ = database_.emplace().open_pooled(folder_.path() / ".runbook");
   } else {
     store_ = make_memory_store();
   }
@@ -98,7 +98,7 @@ RunReport Rehearsal::session(const Cut& relative) {
 
 // With the disk that this session sees; afterwards the machine is on again.
 RunReport Rehearsal::drive_on(const Cut& cut) {
-  std::unique_ptr<Store> own = changes_hosts() ? database_->open(root() / ".runbook") : nullptr;
+  auto own = changes_hosts() ? database_->open_pooled(root() / ".runbook") : nullptr;
   RunReport report;
   if (disk_) {
     report = drive_on_disk(cut);

@@ -106,12 +106,12 @@ bool is_plain_id(std::string_view text) {
   return std::ranges::all_of(text, [](char letter) { return letter >= ' ' && letter <= '~'; });
 }
 
-OpenProject::OpenProject(SharedStoreSettings settings, std::filesystem::path state_folder,
-                         OpenMode mode)
+OpenProject::OpenProject(std::shared_ptr<Connection> connection, SharedStoreSettings settings,
+                         std::filesystem::path state_folder, OpenMode mode)
     : settings_(std::move(settings)),
       state_folder_(std::move(state_folder)),
       mode_(mode),
-      connection_(std::make_shared<Connection>(settings_.url)) {
+      connection_(std::move(connection)) {
   require_schema(*connection_);
   Array key_ids = Array::of_texts();
   if (mode != OpenMode::read_only) {

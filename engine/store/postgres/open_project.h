@@ -30,7 +30,8 @@ struct Fence {
 class OpenProject final : public SharedStore {
  public:
   /// Throws as open_shared_store() does.
-  OpenProject(SharedStoreSettings settings, std::filesystem::path state_folder, OpenMode mode);
+  OpenProject(std::shared_ptr<Connection> connection, SharedStoreSettings settings,
+              std::filesystem::path state_folder, OpenMode mode);
   ~OpenProject() override;
 
   std::int64_t id() const { return id_; }

@@ -1,4 +1,4 @@
-// Runs and events in PostgreSQL.
+#include "engine/store/postgres/postgres_store.h"
 
 #include <fmt/core.h>
 
@@ -316,11 +316,19 @@ class PostgresStore final : public SharedTables {
 };
 
 }  // namespace
+
+std::unique_ptr<Store> open_store_on(std::shared_ptr<Connection> connection,
+                                     const SharedStoreSettings& settings,
+                                     const std::filesystem::path& state_folder, OpenMode mode) {
+  return std::make_unique<PostgresStore>(std::move(connection), settings, state_folder, mode);
+}
+
 }  // namespace postgres
 
 std::unique_ptr<Store> open_shared_store(const SharedStoreSettings& settings,
                                          const std::filesystem::path& state_folder, OpenMode mode) {
-  return std::make_unique<postgres::PostgresStore>(settings, state_folder, mode);
+  return postgres::open_store_on(std::make_shared<postgres::Connection>(settings.url), settings,
+                                 state_folder, mode);
 }
 
 void require_state_key(const SharedStore* store, std::string_view subject) {

@@ -4,9 +4,11 @@
 
 #include <chrono>
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "engine/store/postgres/open_project.h"
@@ -16,9 +18,9 @@ namespace runbook::postgres {
 
 class SharedTables : public Store {
  public:
-  SharedTables(const SharedStoreSettings& settings, const std::filesystem::path& state_folder,
-               OpenMode mode)
-      : project_(settings, state_folder, mode) {}
+  SharedTables(std::shared_ptr<Connection> connection, const SharedStoreSettings& settings,
+               const std::filesystem::path& state_folder, OpenMode mode)
+      : project_(std::move(connection), settings, state_folder, mode) {}
 
   std::vector<OpenIntent> open_intents(std::string_view resource_prefix) override;
   void keep_nonce(const SignedNonce& nonce) override;

@@ -9,6 +9,7 @@
 
 #include "engine/base/id.h"
 #include "engine/store/postgres/connection.h"
+#include "engine/store/postgres/postgres_store.h"
 #include "engine/store/postgres/values.h"
 #include "engine/store/shared_store.h"
 #include "engine/store/store.h"
@@ -32,6 +33,16 @@ postgres::Connection& owner_connection() {
   return connection;
 }
 
+std::shared_ptr<postgres::Connection> idle_connection() {
+  static std::vector<std::shared_ptr<postgres::Connection>> pool;
+  for (const std::shared_ptr<postgres::Connection>& connection : pool) {
+    if (connection.use_count() == 1) {
+      return connection;
+    }
+  }
+  return pool.emplace_back(std::make_shared<postgres::Connection>(TestDatabase::url()));
+}
+
 const std::vector<std::string>& data_tables() {
   static const std::vector<std::string> names = [] {
     postgres::Result tables = owner_connection().query(
@@ -49,8 +60,11 @@ bool TestDatabase::is_available() {
   return std::getenv(kMemberVariable) != nullptr;
 }
 
-TestDatabase::TestDatabase()
-    : settings{.url = url_from(kMemberVariable), .project = "test-" + new_uuid()} {
+std::string TestDatabase::url() {
+  return url_from(kMemberVariable);
+}
+
+TestDatabase::TestDatabase() : settings{.url = url(), .project = "test-" + new_uuid()} {
   std::string script;
   for (const std::string& table : data_tables()) {
     script += "DELETE FROM " + table + ";";
@@ -60,6 +74,10 @@ TestDatabase::TestDatabase()
 
 std::unique_ptr<Store> TestDatabase::open(const std::filesystem::path& state_folder) const {
   return open_shared_store(settings, state_folder, OpenMode::create);
+}
+
+std::unique_ptr<Store> TestDatabase::open_pooled(const std::filesystem::path& state_folder) const {
+  return postgres::open_store_on(idle_connection(), settings, state_folder, OpenMode::create);
 }
 
 void TestDatabase::execute(const std::string& sql) {

@@ -19,12 +19,17 @@ class TestDatabase {
  public:
   /// Returns whether this program has been given a database.
   static bool is_available();
+  /// Returns the member's URL. Throws std::runtime_error unless is_available().
+  static std::string url();
 
   /// Deletes all rows, and chooses a new project. Throws std::runtime_error unless is_available().
   TestDatabase();
 
   /// Opens the project's store, as a checkout with this state directory does.
   std::unique_ptr<Store> open(const std::filesystem::path& state_folder) const;
+  /// Like open(), on the connection of a store that has been closed. A new server process takes
+  /// longer to load its caches and compile the functions than a short run takes.
+  std::unique_ptr<Store> open_pooled(const std::filesystem::path& state_folder) const;
 
   /// Executes statements as the superuser.
   static void execute(const std::string& sql);
