@@ -15,6 +15,7 @@
 #include "engine/base/error.h"
 #include "engine/base/id.h"
 #include "engine/base/log.h"
+#include "engine/store/lock_holder.h"
 #include "engine/store/postgres/libpq.h"
 
 namespace runbook::postgres {
@@ -24,10 +25,12 @@ using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
 constexpr milliseconds kDefaultRetryTime{60'000};
+constexpr milliseconds kSilentRetryTime{2'000};
 constexpr milliseconds kFirstRetryPause{20};
 constexpr milliseconds kLongestRetryPause{1'000};
 constexpr int kPollMilliseconds = 100;
 constexpr std::size_t kBytesPerMillisecond = 1'000;  // the server needs time for a large statement
+constexpr const char* kReadOnlyState = "25006";
 
 /// libpq's messages have several lines, indented with tabs.
 std::string single_line(const char* text) {
@@ -47,14 +50,32 @@ Failure failure_of(const PGresult* result) {
       .hint = single_line(libpq().PQresultErrorField(result, PG_DIAG_MESSAGE_HINT))};
 }
 
+/// libpq gives no SQLSTATE for a failed login. Returns an empty string for the default hint.
+std::string login_hint(const std::string& message) {
+  const auto has = [&message](const char* text) { return message.find(text) != std::string::npos; };
+  if (has("too many c") || has("connection slots")) {
+    return "an executing run needs two connections: raise the limit, or connect through PgBouncer";
+  }
+  if (has("password") || has("role \"")) {
+    return "set PGUSER to your role, and put its password into PGPASSWORD or ~/.pgpass (mode 0600)";
+  }
+  return {};
+}
+
 Error error_of(const Failure& failure, const std::string& url) {
   const std::string& state = failure.state;
   if (state.starts_with('R')) {
     const Code code = Error::from_json({{"code", "RB" + state.substr(1)}, {"message", ""}}).code;
     return {code, failure.message, failure.hint};
   }
+  if (state == kReadOnlyState) {
+    return {Code::store_unreachable, fmt::format("{} is read-only: {}", url, failure.message),
+            "connect to the primary server, with a role that may write. If the URL lists several "
+            "hosts, add target_session_attrs=read-write"};
+  }
   if (is_transient(failure)) {
-    return {Code::store_unreachable, fmt::format("cannot reach {}: {}", url, failure.message)};
+    return {Code::store_unreachable, fmt::format("cannot reach {}: {}", url, failure.message),
+            login_hint(failure.message)};
   }
   const Json detail{{"sqlstate", state}};
   if (state == "3F000" || state == "42P01" || state == "42883") {
@@ -84,7 +105,7 @@ void log_server_notice(void* /*context*/, const char* message) {
 bool is_transient(const Failure& failure) {
   const std::string& state = failure.state;
   return state.empty() || state.starts_with("08") || state.starts_with("57") ||
-         state.starts_with("40") || state == "53300" || state == "55P03" || state == "25006";
+         state.starts_with("40") || state == "53300" || state == "55P03" || state == kReadOnlyState;
 }
 
 /// One established connection. Its functions throw Failure.
@@ -202,6 +223,7 @@ Result Connection::with_retries(const std::function<Result()>& attempt) {
   const std::lock_guard lock(mutex_);
   const auto start = steady_clock::now();
   has_retried_ = false;
+  has_warned_ = false;
   for (milliseconds pause = kFirstRetryPause;; pause = std::min(pause * 2, kLongestRetryPause)) {
     try {
       if (!socket_) {
@@ -227,10 +249,22 @@ Result Connection::with_retries(const std::function<Result()>& attempt) {
   }
 }
 
-bool Connection::may_retry(const Failure& failure, milliseconds elapsed) const {
+bool Connection::may_retry(const Failure& failure, milliseconds elapsed) {
   const std::optional<bool> decision =
       policy.should_retry ? policy.should_retry(failure, elapsed) : std::nullopt;
-  return decision.value_or(has_connected_ && elapsed < kDefaultRetryTime);
+  if (decision) {
+    return *decision;
+  }
+  // A few new connections may find the primary after a failover. A replica stays read-only.
+  const milliseconds limit = failure.state == kReadOnlyState ? kSilentRetryTime : kDefaultRetryTime;
+  if (!has_connected_ || elapsed >= limit) {
+    return false;
+  }
+  if (elapsed >= kSilentRetryTime && !std::exchange(has_warned_, true)) {
+    say_on_stderr(fmt::format("warning: cannot reach {}, retrying for up to {}: {}", url_,
+                              format_duration(limit), failure.message));
+  }
+  return true;
 }
 
 bool Connection::is_encrypted() const {

@@ -29,7 +29,8 @@ struct RetryPolicy {
   /// A statement fails if the server is silent for this time.
   std::chrono::milliseconds timeout{20'000};
   /// Decides whether to retry after a transient failure, and may throw instead. If it is empty or
-  /// returns nullopt, the first connection is not retried, and later failures are retried for 60 s.
+  /// returns nullopt, the first connection is not retried, and later failures are retried for 60 s
+  /// with a warning.
   std::function<std::optional<bool>(const Failure& failure, std::chrono::milliseconds elapsed)>
       should_retry{};
   /// Polled while the server is silent. If it returns true, the attempt fails at once.
@@ -71,13 +72,14 @@ class Connection {
  private:
   struct Socket;
   Result with_retries(const std::function<Result()>& attempt);
-  bool may_retry(const Failure& failure, std::chrono::milliseconds elapsed) const;
+  bool may_retry(const Failure& failure, std::chrono::milliseconds elapsed);
 
   std::mutex mutex_;  ///< held while a statement executes
   std::string url_;
   std::unique_ptr<Socket> socket_;
   bool has_connected_ = false;
   bool has_retried_ = false;
+  bool has_warned_ = false;  ///< about the retries of the current statement
 };
 
 }  // namespace runbook::postgres

@@ -96,13 +96,13 @@ void RunLease::require() const {
     throw Error(Code::lease_lost, fmt::format("another process has taken over run {}", grant_.run),
                 "see how the run is doing: " + command_text("status", {grant_.run}));
   }
-  throw Error(
-      Code::lease_lost,
-      fmt::format("the lease on run {} was not renewed in time: {} was unreachable, or this "
-                  "process was suspended",
-                  grant_.run, grant_.url),
-      fmt::format("check the connection: runbook doctor\nthen continue:        {}",
-                  command_text("resume", {grant_.run})));
+  const std::lock_guard lock(mutex_);
+  const std::string cause =
+      failure_.empty() ? grant_.url + " was unreachable, or this process was suspended" : failure_;
+  throw Error(Code::lease_lost,
+              fmt::format("the lease on run {} was not renewed in time: {}", grant_.run, cause),
+              fmt::format("check the connection: runbook doctor\nthen continue:        {}",
+                          command_text("resume", {grant_.run})));
 }
 
 void RunLease::wait_until_valid() const {
@@ -135,6 +135,8 @@ void RunLease::work() {
         mark_taken_over();
       } else {
         log_debug("lease: " + error.message);  // retried; the session reports an outage
+        const std::lock_guard lock(mutex_);
+        failure_ = error.message;
       }
     }
     if (has_more_logs_ && unsent_logs_.empty() && is_valid()) {
@@ -155,6 +157,8 @@ void RunLease::renew() {
                     store_connection_ == nullptr);
   if (shared_->extend(requested + times.duration + times.outage, grace)) {
     valid_until_ = requested + times.duration;
+    const std::lock_guard lock(mutex_);
+    failure_.clear();
   }
 }
 

@@ -102,7 +102,8 @@ class RunLease {
   Changes unsent_logs_;
   bool has_more_logs_ = false;
 
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
+  std::string failure_;  ///< the thread's last error since the last renewal
   std::condition_variable closing_;
   std::thread thread_;
 };

@@ -155,21 +155,24 @@ void SharedTables::remove_message(std::int64_t id) {
 std::optional<StateEntry> SharedTables::read_state(std::string_view key) {
   return first_of(read_state_rows(
       project_.connection().query("SELECT key, value, run, step, time FROM runbook.state"
-                                  " WHERE project = $1 AND key = $2 ORDER BY id DESC LIMIT 1",
+                                  " WHERE project = $1 AND substr(key, 1, 500) = substr($2, 1, 500)"
+                                  " AND key = $2 ORDER BY id DESC LIMIT 1",
                                   project_.id(), Bytea{key})));
 }
 
 std::vector<StateEntry> SharedTables::list_state(std::string_view prefix) {
   return read_state_rows(project_.connection().query(
       "SELECT DISTINCT ON (key) key, value, run, step, time FROM runbook.state"
-      " WHERE project = $1 AND key >= $2 AND substr(key, 1, length($2)) = $2 ORDER BY key, id DESC",
+      " WHERE project = $1 AND substr(key, 1, 500) >= substr($2, 1, 500)"
+      " AND substr(key, 1, length($2)) = $2 ORDER BY key, id DESC",
       project_.id(), Bytea{prefix}));
 }
 
 std::vector<StateEntry> SharedTables::state_history(std::string_view key) {
   return read_state_rows(
       project_.connection().query("SELECT key, value, run, step, time FROM runbook.state"
-                                  " WHERE project = $1 AND key = $2 ORDER BY id DESC",
+                                  " WHERE project = $1 AND substr(key, 1, 500) = substr($2, 1, 500)"
+                                  " AND key = $2 ORDER BY id DESC",
                                   project_.id(), Bytea{key}));
 }
 

@@ -58,7 +58,8 @@ CREATE TABLE IF NOT EXISTS runbook.blob (
 CREATE TABLE IF NOT EXISTS runbook.state (
   id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, project bigint NOT NULL, key bytea NOT NULL,
   value bytea NOT NULL, run text NOT NULL, step bytea NOT NULL, time bigint NOT NULL);
-CREATE INDEX IF NOT EXISTS state_by_key ON runbook.state (project, key, id);
+-- A key can be longer than an index entry may be.
+CREATE INDEX IF NOT EXISTS state_by_key ON runbook.state (project, substr(key, 1, 500), id);
 
 -- A removed message keeps its row for an hour, without a payload, so that a retry cannot add it again.
 CREATE TABLE IF NOT EXISTS runbook.message (
