@@ -67,8 +67,8 @@ Ran go_on(const Folder& folder, const std::string& recipe) {
 /// Kills the run of `recipe` at each of its events in turn, resumes it and checks what is left.
 void kill_everywhere(const std::string& recipe, const std::string& point,
                      const std::function<void(const Folder&, const Ran&)>& check) {
-  int event = 1;
-  for (;; ++event) {
+  int event = test::first_case();
+  for (;; event += test::stride()) {
     const Folder folder;
     const Ran killed = run_until(folder, recipe, point, event);
     INFO(recipe << ": " << point << " " << event << "\n" << killed.err);

@@ -12,6 +12,7 @@
 #include "tests/crash/store_environment.h"
 #include "tests/support/catch.h"
 #include "tests/support/program.h"
+#include "tests/support/share.h"
 
 namespace runbook {
 namespace {
@@ -103,7 +104,7 @@ void kill_everywhere(const Steering& steering, const std::vector<std::string>& e
                      const std::string& state) {
   const std::string point = GENERATE("before_append", "after_commit");
   int killed = 0;
-  for (std::int64_t event = 1;; ++event) {
+  for (std::int64_t event = test::first_case();; event += test::stride()) {
     const Folder folder;
     begin(folder, steering);
     const std::string at = std::to_string(head_of(folder) + event);
@@ -125,7 +126,7 @@ void kill_everywhere(const Steering& steering, const std::vector<std::string>& e
     CHECK(parse_json(runbook(folder, {"status", "@last", "--output", "json"}).out, "status")
               .at("state") == state);
   }
-  CHECK(killed > 10);
+  CHECK(killed >= 11 / test::stride());
 }
 
 const std::vector<std::string> kFirst = {"first",  "inner",   "send-a",  "check-a",

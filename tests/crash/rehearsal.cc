@@ -75,11 +75,11 @@ RunReport Rehearsal::session(const Cut& relative) {
   Cut cut = relative;
   cut.at += cut.counts_events() ? head() : 0;
   history_.push_back(cut.text());
-  const std::string number = std::to_string(++sessions_);
-  ::setenv("CRASH_SESSION", number.c_str(), 1);
+  ::setenv("CRASH_SESSION", std::to_string(++sessions_).c_str(), 1);
   power_.restore();
   world_.begin_session(cut);
   last_ = drive_on(cut);
+  state_.reset();
   history_.push_back(
       fmt::format("exit {}{}", last_->exit, last_->error ? ": " + last_->error->message : ""));
   if (!run_.empty()) {
@@ -151,8 +151,7 @@ RunReport Rehearsal::drive_with(Store& store, const Cut& cut) {
   options.recipe = recipe_.file;
   options.run = run_;
   options.rerun = std::exchange(rerun_, {});
-  const bool resumes = purpose_ == Purpose::cancel && state().cancel;
-  options.purpose = resumes ? Purpose::run : purpose_;
+  options.purpose = purpose_ == Purpose::cancel && state().cancel ? Purpose::run : purpose_;
   options.cancel_on_failure = cancels_on_failure_;
   // A session that is to be cut must not stop earlier to ask.
   options.host_gone = changes_hosts() && (confirms_host_gone_ || cut.point != Cut::Point::never);
@@ -255,6 +254,7 @@ void Rehearsal::record(const std::vector<Event>& events,
     write_secret_file(file, kept);
   }
   append_directly(*store_, run_, clock_, events);
+  state_.reset();
 }
 
 // The operator looks at the world. What is left of a step that did other things already is done by
@@ -344,11 +344,11 @@ std::string Rehearsal::history() const {
 }
 
 Sequence Rehearsal::head() {
-  return run_.empty() ? 0 : store_->find_run(run_)->head;
+  return run_.empty() ? 0 : state().last;
 }
 
-RunState Rehearsal::state() {
-  return read_run_state(*store_, run_);
+const RunState& Rehearsal::state() {
+  return state_ ? *state_ : state_.emplace(read_run_state(*store_, run_));
 }
 
 RunEnding Rehearsal::ending() {

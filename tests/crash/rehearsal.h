@@ -64,7 +64,8 @@ class Rehearsal {
   void cancel_on_failure() { cancels_on_failure_ = true; }
 
   Sequence head();  ///< 0 before the first session
-  RunState state();
+  /// The result is valid until the next session, or until the operator acts.
+  const RunState& state();
   RunEnding ending();
   std::string history() const;  ///< what happened, for the message of a failed test
   std::uint64_t effects() const { return world_.effects(); }
@@ -95,6 +96,7 @@ class Rehearsal {
   std::unique_ptr<Store> store_;  ///< if changes_hosts(): that of the operator's own checkout
   SystemClock clock_;
   std::string run_;
+  std::optional<RunState> state_;  ///< cached by state()
   std::vector<std::string> rerun_;
   bool has_denied_ = false;  ///< what is "denied at first"
   bool was_cut_ = false;

@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <memory>
+#include <mutex>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -54,6 +55,17 @@ const std::vector<std::string>& data_tables() {
   return names;
 }
 
+// A function's statements are planned once, not for each of thousands of tests.
+void create_clearing_function() {
+  std::string body;
+  for (const std::string& table : data_tables()) {
+    body += "DELETE FROM " + table + ";";
+  }
+  TestDatabase::execute(
+      "CREATE OR REPLACE FUNCTION public.clear_runbook() RETURNS void LANGUAGE plpgsql AS 'BEGIN " +
+      body + " END'");
+}
+
 }  // namespace
 
 bool TestDatabase::is_available() {
@@ -65,11 +77,9 @@ std::string TestDatabase::url() {
 }
 
 TestDatabase::TestDatabase() : settings{.url = url(), .project = "test-" + new_uuid()} {
-  std::string script;
-  for (const std::string& table : data_tables()) {
-    script += "DELETE FROM " + table + ";";
-  }
-  execute(script);
+  static std::once_flag created;
+  std::call_once(created, create_clearing_function);
+  execute("SELECT public.clear_runbook()");
 }
 
 std::unique_ptr<Store> TestDatabase::open(const std::filesystem::path& state_folder) const {

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { waitUntil } from '../../../conformance/project.mjs';
 
 const EXIT = { ok: 0, unknown: 11, locked: 20, store: 50 };
+const CRASHES = [70, 'SIGABRT', 'SIGBUS', 'SIGSEGV'];
 const EFFECTS = 24;
 const MOST_IDLE_SECONDS = 120;
 
@@ -78,8 +79,9 @@ export class CampaignRun {
 
   async #check(invocation) {
     await invocation.ended;
-    const wasKilled = invocation.isKilled || (diedWithHost(invocation) && invocation.code !== 70);
-    assert.ok(wasKilled || Object.values(EXIT).includes(invocation.code), `unexpected exit ${invocation.code}: ${invocation}`);
+    const exit = invocation.signalCode ?? invocation.code;
+    const isExpected = invocation.isKilled ? !CRASHES.includes(exit) : Object.values(EXIT).includes(exit);
+    assert.ok(isExpected, `unexpected exit ${exit}: ${invocation}`);
   }
 
   #canAct() {

@@ -82,6 +82,8 @@ function signal(pids, name) {
 /** One `runbook` process on a host. */
 class Invocation {
   id = randomUUID();
+  /** Whether the test has killed it, or its host. */
+  isKilled = false;
   #started;
   #parsed = 0;
   #events = [];
@@ -96,6 +98,8 @@ class Invocation {
   get hasEnded() { return this.#started.hasEnded; }
   /** The exit code; null if it was killed. */
   get code() { return this.#started.child.exitCode; }
+  /** The name of the signal that ended it, or null. */
+  get signalCode() { return this.#started.child.signalCode; }
   /** The process outside the host that waits for the engine. */
   get parent() { return this.#started.child.pid; }
 
@@ -206,6 +210,7 @@ class Host {
   async powerOff() {
     if (this.boot === undefined) return;
     this.boot = undefined;
+    for (const invocation of this.#invocations) invocation.isKilled = true;
     signal([this.#init], 'SIGKILL');
     // The host ends only when each nsenter has reaped its child, and one whose child was stopped stops itself.
     const hasEnded = await waitUntil(() => {
