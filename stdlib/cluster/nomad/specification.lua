@@ -42,7 +42,11 @@ local function driver_config(cluster, driver, job)
   -- Nomad reschedules after every exit code but 0.
   local arguments = { unpack(job.arguments) }
   table.insert(arguments, '--exit-zero')
-  if driver ~= 'docker' then return { command = 'runbook', args = arguments } end
+  if driver == 'raw_exec' then return { command = 'runbook', args = arguments } end
+  if driver == 'exec' then
+    -- This driver replaces the HOME of Env with that of the user nobody, which does not exist.
+    return { command = 'env', args = { 'HOME=${NOMAD_TASK_DIR}', 'runbook', unpack(arguments) } }
+  end
   return {
     image = cluster.image,
     entrypoint = { 'runbook' },

@@ -18,7 +18,7 @@ for (const driver of ['raw_exec', 'docker']) {
     await nextPayment();
 
     const drained = await waitForAllocation(run, 1, 'running');
-    await site.shows(run, new RegExp(drained.NodeName));
+    await site.shows(run, new RegExp(drained.JobID));
     await drain(t, drained);
     await site.shows(run, /was drained.*runbook resume/);
     await site.exits(0, 'resume', run, '--detach');

@@ -63,7 +63,7 @@ describe('a run on Nomad', { concurrency: 3 }, () => {
     assert.match(output, /RB3703/);
     const run = runIn(output);
     await site.shows(run, /2 with insufficient memory/);
-    await site.exits(0, 'cancel', run, '--yes');
+    await site.exits(0, 'cancel', run);
     await site.reaches(run, 'cancelled');
     assert.deepEqual((await api('GET', `jobs?prefix=runbook-${run}`)).map(({ Stop }) => Stop), [true]);
   });
@@ -83,7 +83,7 @@ describe('a run on Nomad', { concurrency: 3 }, () => {
     site.configure({ state: `postgres://stranger@${HOST}:${site.database.port}/postgres` });
     const run = await site.submit('payments.lua', ...site.chain.batch());
     await site.shows(run, /role "stranger" does not exist/);
-    await site.exits(0, 'cancel', run, '--yes');
+    await site.exits(0, 'cancel', run);
   });
 
   test('a file written before a gate stops the run at the file check, and --rerun writes it again', async (t) => {
@@ -93,7 +93,7 @@ describe('a run on Nomad', { concurrency: 3 }, () => {
     assert.match(await site.exits(12, 'resume', run, '--approve', 'release'), /RB1225.*receipt\.txt/);
     await waitForAllocation(run, 1, 'complete');
     assert.equal(await site.chain.payments(), 2);
-    assert.match(await site.exits(0, 'resume', run, '--approve', 'release', '--rerun', 'write the receipt', '--yes'), /receipt: batch 1/);
+    assert.match(await site.exits(0, 'resume', run, '--approve', 'release', '--rerun', 'write the receipt'), /receipt: batch 1/);
     await site.chain.assertPaidOnce();
   });
 
@@ -109,7 +109,9 @@ describe('a run on Nomad', { concurrency: 3 }, () => {
     assert.ok(!site.bob.exists('applied'));
 
     site.alice.write('infra/main.tf', `${resource}terraform {\nbackend "pg" { conn_str = "${site.database.url('postgres')}?sslmode=disable" }\n}\n`);
-    await site.exits(0, 'resume', runIn(output), '--update');
+    await site.exits(0, 'cancel', runIn(output));
+    await site.reaches(runIn(output), 'cancelled');
+    await site.exits(0, 'run', 'infra.lua', '--on', 'prod');
     assert.deepEqual(site.bob.lines('applied'), ['once']);
   });
 
