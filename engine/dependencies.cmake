@@ -58,6 +58,8 @@ target_compile_definitions(dependency_spdlog INTERFACE SPDLOG_FMT_EXTERNAL)
 runbook_dependency(curl curl/curl.h "")  # headers only: opened with dlopen by engine/io/http/http_curl
 find_path(libpq_INCLUDE libpq-fe.h PATH_SUFFIXES postgresql REQUIRED)
 runbook_dependency(libpq libpq-fe.h "")  # headers only: opened with dlopen by engine/store/postgres/libpq
+runbook_dependency(cmark cmark-gfm.h cmark-gfm)
+runbook_dependency(cmark_extensions cmark-gfm-core-extensions.h cmark-gfm-extensions)
 runbook_dependency(zlib zlib.h z)
 runbook_dependency(cli11 CLI/CLI.hpp "")
 runbook_dependency(cryptopp cryptopp/keccak.h cryptopp)

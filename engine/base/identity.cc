@@ -6,6 +6,7 @@
 
 #include <array>
 #include <cstdlib>
+#include <utility>
 
 namespace runbook {
 
@@ -33,9 +34,30 @@ const passwd* account() {
   return user != nullptr ? user : ::getpwuid(::getuid());
 }
 
+struct WebIdentity {
+  std::string name;
+  std::vector<std::string> groups;
+};
+
+WebIdentity& web_identity() {
+  static WebIdentity identity;
+  return identity;
+}
+
 }  // namespace
 
+void act_for_web_user(std::string name, std::vector<std::string> groups) {
+  web_identity() = {std::move(name), std::move(groups)};
+}
+
+bool acts_for_web_user() {
+  return !web_identity().name.empty();
+}
+
 std::string user_name() {
+  if (acts_for_web_user()) {
+    return web_identity().name;
+  }
   const passwd* user = account();
   return user != nullptr ? user->pw_name : "uid " + std::to_string(::getuid());
 }
@@ -47,10 +69,13 @@ std::string host_name() {
 }
 
 std::string actor_name() {
-  return user_name() + "@" + host_name();
+  return user_name() + "@" + (acts_for_web_user() ? "web" : host_name());
 }
 
 std::vector<std::string> group_names() {
+  if (acts_for_web_user()) {
+    return web_identity().groups;
+  }
   std::vector<std::string> names;
   for (const gid_t group : group_ids(account())) {
     if (const struct group* entry = ::getgrgid(group)) {

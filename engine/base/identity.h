@@ -17,4 +17,10 @@ std::string actor_name();
 /// Returns the names of the groups of user_name()'s account; without one, of this process's groups.
 std::vector<std::string> group_names();
 
+/// Makes this process act for a user whom the proxy of `runbook serve` has authenticated. The
+/// functions above then describe that user, and actor_name() returns "USER@web". Child processes
+/// are not affected. REQUIRES: no other thread is running.
+void act_for_web_user(std::string name, std::vector<std::string> groups);
+bool acts_for_web_user();
+
 }  // namespace runbook

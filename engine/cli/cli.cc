@@ -22,6 +22,7 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/io/process/first_process.h"
 #include "engine/view/failure_card.h"
+#include "engine/web/actions/command_process.h"
 
 namespace runbook {
 
@@ -83,6 +84,9 @@ const Command& chosen_command(std::vector<std::string>& arguments) {
 /// Tells `state_option` as soon as it is known: also the error that is thrown needs it.
 int dispatch(std::vector<std::string> arguments, Clock& clock, TextStream& out, TextStream& err,
              const ModuleList& modules, StateOption& state_option) {
+  if (!arguments.empty() && arguments.front() == "__web") {
+    arguments = web::receive_command();
+  }
   const Arguments none;
   Context bare{none, clock, out, err, modules};
   if (arguments.empty()) {

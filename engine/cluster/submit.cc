@@ -21,6 +21,7 @@
 #include "engine/session/admission.h"
 #include "engine/session/opened_run.h"
 #include "engine/session/session_record.h"
+#include "engine/session/stale_view.h"
 
 namespace runbook {
 namespace {
@@ -173,6 +174,7 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
   const Json flags =
       session_flags(options, typed_parameters(context, launcher.settings(), options));
   std::unique_ptr<RunLock> lock = context.store.lock_run(run, actor_name());
+  require_head(context.store, run, options.seen);
   check_resubmission(context, options);
   const RunState state = read_run_state(context.store, run);
   if (kind == Resubmission::after_input && !runs_on_cluster(state)) {

@@ -94,6 +94,7 @@ std::string notification_json(const Notification& notification) {
   json["code"] = text_or_null(notification.code);
   json["cause"] = text_or_null(notification.cause);
   json["next"] = notification.next;
+  json["url"] = text_or_null(notification.url);
   return document_line(json);
 }
 
@@ -113,6 +114,7 @@ std::string notification_slack(const Notification& notification) {
   add("Cause", notification.code.empty()
                    ? notification.cause
                    : fmt::format("{} ({})", notification.cause, notification.code));
+  add("Page", notification.url);
   add("Directory", notification.directory);
   for (std::size_t i = 0; i < notification.next.size(); ++i) {
     add(i == 0 ? "Next" : "Or", notification.next[i]);

@@ -21,6 +21,7 @@ struct Notification {
   std::string recipe, profile, once_for, limit;
   std::string run, state, step;  ///< for `blocked`, those of the blocking run
   std::string code, cause;
+  std::string url;                ///< of the run's page
   std::vector<std::string> next;  ///< commands, the best first
 };
 

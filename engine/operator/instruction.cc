@@ -86,13 +86,20 @@ std::string typed_context(const Instruction& instruction) {
 }  // namespace
 
 Json Instruction::to_json() const {
-  return {{"kind", kKinds.at(static_cast<std::size_t>(kind))},
-          {"run", run},
-          {"step", step},
-          {"actor", actor},
-          {"groups", groups},
-          {"typed_file", typed_file},
-          {"reply_to", reply_to}};
+  Json message = {{"kind", kKinds.at(static_cast<std::size_t>(kind))},
+                  {"run", run},
+                  {"step", step},
+                  {"actor", actor},
+                  {"groups", groups},
+                  {"typed_file", typed_file},
+                  {"reply_to", reply_to}};
+  if (seen != 0) {
+    message["seen"] = seen;
+  }
+  if (is_web_user) {
+    message["web_user"] = true;
+  }
+  return message;
 }
 
 Instruction Instruction::from_json(const Json& value) {
@@ -107,6 +114,13 @@ Instruction Instruction::from_json(const Json& value) {
   instruction.groups = groups_of(value);
   instruction.typed_file = text_of(value, "typed_file");
   instruction.reply_to = text_of(value, "reply_to");
+  if (const Json* head = find(value, "seen")) {
+    if (!head->is_number_unsigned()) {
+      malformed("seen is not a number");
+    }
+    instruction.seen = head->get<std::uint64_t>();
+  }
+  instruction.is_web_user = value.contains("web_user");
   return instruction;
 }
 

@@ -3,6 +3,7 @@
 // the run's inbox, and beside it a file with what was typed. In a shared store that input is part
 // of the message, and is encrypted if the sender has the team key.
 
+#include <cstdint>
 #include <filesystem>
 #include <string>
 #include <string_view>
@@ -44,6 +45,9 @@ struct Instruction {
   std::string reply_to;
   /// In a shared store: InboxMessage::roles. Never read from the message itself.
   std::vector<std::string> roles{};
+  std::uint64_t seen = 0;  ///< --if-head; see stale_instruction.h
+  /// The actor is a user of `runbook serve`, so `roles` are the server's and permit nothing.
+  bool is_web_user = false;
 
   /// Returns it as a message, without what was typed.
   Json to_json() const;

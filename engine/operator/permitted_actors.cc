@@ -14,7 +14,8 @@ void check_actor(const Instruction& said, std::string_view step,
   const auto is_role = [](const std::string& name) { return name.starts_with(kRolePrefix); };
   const auto is_meant = [&](const std::string& name) {
     if (is_role(name)) {
-      return std::ranges::count(said.roles, name.substr(kRolePrefix.size())) > 0;
+      return !said.is_web_user &&
+             std::ranges::count(said.roles, name.substr(kRolePrefix.size())) > 0;
     }
     return name.starts_with('@') ? std::ranges::count(said.groups, name.substr(1)) > 0
                                  : name == user;
@@ -24,7 +25,7 @@ void check_actor(const Instruction& said, std::string_view step,
   }
   const std::string message =
       fmt::format("{} can only be answered by {}, not by {}", step, fmt::join(by, ", "), user);
-  if (std::ranges::none_of(by, is_role)) {
+  if (said.is_web_user || std::ranges::none_of(by, is_role)) {
     throw Error(Code::may_not_answer, message);
   }
   if (said.roles.empty()) {

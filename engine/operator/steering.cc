@@ -16,6 +16,7 @@
 #include "engine/journal/rewind.h"
 #include "engine/operator/permitted_actors.h"
 #include "engine/operator/settled_call.h"
+#include "engine/operator/stale_instruction.h"
 #include "engine/operator/typed_answer.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/session/moved_project.h"
@@ -36,6 +37,7 @@ class Steering {
       throw Error(Code::run_finished,
                   fmt::format("run {} has already ended: {}", said_.run, phase_name(state_.phase)));
     }
+    reject_stale(state_, said_, driven_);
     switch (said_.kind) {
       case Instruction::Kind::approve:
       case Instruction::Kind::deny:

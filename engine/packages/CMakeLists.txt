@@ -33,7 +33,7 @@ install(FILES ${CMAKE_SOURCE_DIR}/LICENSE DESTINATION ${documents} RENAME copyri
 install(FILES Dockerfile DESTINATION ${documents})
 
 # What is linked into the program is copied with it, and so are its terms. Debian has them here.
-foreach(library boost1.81-dev crypto++-dev dtl-dev fmt-dev luajit-5.1-dev secp256k1-dev sqlite3-dev ssl-dev utf8proc-dev yaml-cpp-dev)
+foreach(library boost1.81-dev cmark-gfm-dev crypto++-dev dtl-dev fmt-dev luajit-5.1-dev secp256k1-dev sqlite3-dev ssl-dev utf8proc-dev yaml-cpp-dev)
   install(FILES /usr/share/doc/lib${library}/copyright DESTINATION ${documents}/linked RENAME ${library} OPTIONAL)
 endforeach()
 

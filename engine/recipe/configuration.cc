@@ -17,6 +17,7 @@
 #include "engine/base/file.h"
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/text_file.h"
+#include "engine/base/url.h"
 #include "engine/recipe/project_store.h"
 #include "engine/recipe/setting.h"
 
@@ -197,6 +198,17 @@ SharedStoreSettings read_store_settings(const std::map<std::string, Setting>& fi
   return store;
 }
 
+std::string read_web_url(const Setting& setting) {
+  const auto fields = setting.fields({"url"});
+  const std::string url = fields.empty() ? "" : fields.at("url").text();
+  const UrlParts parts = split_url(url);
+  if ((parts.scheme != "http" && parts.scheme != "https") || parts.host.empty() ||
+      !is_made_of(url, ":/.-_~[]%")) {
+    setting.reject("needs a url such as https://runbook.example.com, without a token or query");
+  }
+  return url.ends_with('/') ? url : url + "/";
+}
+
 /// Tells a broken file of ours from another tool's file, which must not get in the way.
 bool has_version_line(const std::string& text) {
   std::istringstream lines(text);
@@ -259,13 +271,18 @@ Configuration read_configuration(const std::filesystem::path& root) {
     configuration.ignored = "it does not have \"version: 1\"";
     return configuration;
   }
-  const auto fields = Setting(YAML::Load(text), "", "", 1)
-                          .fields({"version", "profiles", "state", "project", "lease", "clusters"});
+  const auto fields =
+      Setting(YAML::Load(text), "", "", 1)
+          .fields({"version", "profiles", "state", "project", "lease", "clusters", "web"});
   configuration.store = read_store_settings(fields);
+  if (fields.contains("web")) {
+    configuration.web_url = read_web_url(fields.at("web"));
+  }
   if (fields.contains("profiles")) {
     for (const Setting& entry : fields.at("profiles").entries("a map of names to profiles")) {
       Profile profile = read_profile_setting(entry, data.at("profiles").at(entry.key()));
       profile.root = root;
+      profile.web_url = configuration.web_url;
       configuration.profiles.emplace(entry.key(), std::move(profile));
     }
   }

@@ -21,6 +21,7 @@ struct Configuration {
   std::map<std::string, Profile> profiles;
   std::map<std::string, ClusterSettings> clusters;
   SharedStoreSettings store;  ///< state, project and lease; the first two may be empty
+  std::string web_url;        ///< of `runbook serve`, with a final slash; may be empty
 };
 
 /// Returns the project's configuration; an empty one if there is no file. Executes nothing. Throws

@@ -37,6 +37,7 @@ class Profile {
   Json parameters = Json::object();
   std::map<std::string, ValueSource> secrets;
   std::vector<NotificationTarget> notify;
+  std::string web_url;  ///< Configuration::web_url
   /// `parameters` with every scalar as it is written, so that 1.10 can be a string.
   Json parameter_texts = Json::object();
   /// Returns whether any known recipe declares a parameter of this name. May be empty.

@@ -19,6 +19,7 @@
 #include "engine/report/run_history.h"
 #include "engine/report/time_axis.h"
 #include "engine/step/item_limit.h"
+#include "engine/view/job_status.h"
 #include "engine/view/next_commands.h"
 #include "engine/view/wording.h"
 
@@ -90,11 +91,17 @@ void add_result(ReportModel& report, const ReportSource& source, const RunFacts&
       history.sessions.empty() ? history.time.to : history.sessions.back().time.to;
   report.name = source.text.line(state.created.name);
   report.run = source.text.line(facts.row.id);
-  report.state = phase_name(phase);
+  report.state = shown_phase(state, source.driven);
   report.headline = headline_of(phase, report_duration(history.time.from, end));
   if (phase != RunPhase::failed && phase != RunPhase::unknown) {  // these have an error instead
     report.cause =
         source.text.line(why_not_moving(state, phase, facts.driver, facts.now, facts.driver_host));
+  }
+  if (const std::string why = why_without_job(state, facts.now); !why.empty() && !source.driven) {
+    report.cause = source.text.line(why);
+  }
+  if (report.state == "submitted") {
+    report.headline = "Submitted";
   }
   ReportFields rows = {
       {"recipe", state.created.recipe},
@@ -105,6 +112,9 @@ void add_result(ReportModel& report, const ReportSource& source, const RunFacts&
                       fmt::format("{}, exit code {}", date_and_time(end), state.exit));
   }
   for (auto& row : run_option_rows(state, recorded_limit(state))) {
+    rows.push_back(std::move(row));
+  }
+  for (auto& row : job_rows(state, {}, facts.now)) {
     rows.push_back(std::move(row));
   }
   if (!state.finished && !source.driven) {
@@ -177,16 +187,12 @@ void add_attachments(ReportModel& report, const ReportSource& source, Store& sto
 
 }  // namespace
 
-ReportModel build_report(Store& store, const RunState& state, const RunFacts& facts,
-                         const ReportOptions& options) {
-  const bool driven = facts.driver != 0;
-  const RunHistory history = read_run_history(store, facts.row.id, state, driven, facts.now);
-  const TimeAxis axis(history);
-  const ReportText text(options.mask);
-  const ReportSource source{state, history, axis, text, options.logs, driven};
+ReportModel report_overview(const ReportSource& source, const RunFacts& facts) {
+  const RunState& state = source.state;
+  const ReportText& text = source.text;
   ReportModel report;
   add_result(report, source, facts);
-  add_report_steps(report, source);
+  add_report_errors(report, source);
   add_history(report, source);
   report.outputs = value_fields(report, text, state.outputs, "outputs");
   report.targets = value_fields(report, text, state.targets, "targets");
@@ -200,6 +206,18 @@ ReportModel build_report(Store& store, const RunState& state, const RunFacts& fa
   for (const std::string& note : latest_entries(report, state.notes, "notes")) {
     report.notes.push_back(text.block(note));
   }
+  return report;
+}
+
+ReportModel build_report(Store& store, const RunState& state, const RunFacts& facts,
+                         const ReportOptions& options) {
+  const bool driven = facts.driver != 0;
+  const RunHistory history = read_run_history(store, facts.row.id, state, driven, facts.now);
+  const TimeAxis axis(history);
+  const ReportText text(options.mask);
+  const ReportSource source{state, history, axis, text, options.logs, driven};
+  ReportModel report = report_overview(source, facts);
+  add_report_steps(report, source);
   add_attachments(report, source, store, options.embed_attachments);
   if (options.logs.empty()) {
     report.omissions.emplace_back("Logs and the results of calls are omitted (--no-logs).");

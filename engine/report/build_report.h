@@ -5,6 +5,7 @@
 
 #include "engine/journal/run_state.h"
 #include "engine/report/report.h"
+#include "engine/report/report_steps.h"
 #include "engine/report/report_text.h"
 #include "engine/store/store.h"
 #include "engine/view/run_page.h"
@@ -16,6 +17,9 @@ struct ReportOptions {
   bool embed_attachments = false;
   ReportText::Mask mask;
 };
+
+/// Returns the model without steps and attachments.
+ReportModel report_overview(const ReportSource& source, const RunFacts& facts);
 
 /// Throws as read_run_state() does. Logs that are missing or unreadable are left out.
 ReportModel build_report(Store& store, const RunState& state, const RunFacts& facts,

@@ -18,11 +18,6 @@ std::span<const EmbeddedFile> report_assets();  // generated from assets/
 
 namespace {
 
-std::string_view report_asset(std::string_view name) {
-  const std::span<const EmbeddedFile> files = report_assets();
-  return std::ranges::find(files, name, &EmbeddedFile::name)->text;
-}
-
 std::string policy_hash(std::string_view text) {
   const Digest digest = sha256(text);
   return "'sha256-" + to_base64(std::string(digest.begin(), digest.end())) + "'";
@@ -58,22 +53,6 @@ std::string html_next(const ReportModel& report) {
   return html_list(items);
 }
 
-std::string html_decisions(const ReportModel& report) {
-  std::string items;
-  for (const ReportDecision& made : report.decisions) {
-    items += fmt::format("<li>{} {} {} {}{}</li>", html_element("b", "actor", made.actor),
-                         html_text(made.action), html_element("code", "path", made.step),
-                         html_element("span", "muted time", made.time),
-                         html_element("div", "reason", made.reason));
-  }
-  if (items.empty()) {
-    return items;
-  }
-  return html_list(items) +
-         html_element("p", "muted",
-                      "Names are operating system accounts, as the runbook process reported them.");
-}
-
 std::string html_attachments(const ReportModel& report) {
   std::string items;
   for (const ReportAttachment& file : report.attachments) {
@@ -86,14 +65,6 @@ std::string html_attachments(const ReportModel& report) {
     }
     items += fmt::format("<li><b>{}</b> {}{}</li>", name, html_text(file.caption),
                          html_element("div", "muted", file.size + ", SHA-256 " + file.sha256));
-  }
-  return html_list(items);
-}
-
-std::string html_paragraphs(const std::vector<std::string>& texts) {
-  std::string items;
-  for (const std::string& text : texts) {
-    items += html_element("li", "message", text);
   }
   return html_list(items);
 }
@@ -129,8 +100,39 @@ std::string html_main(const ReportModel& report) {
 
 }  // namespace
 
+std::string_view report_asset(std::string_view name) {
+  const std::span<const EmbeddedFile> files = report_assets();
+  return std::ranges::find(files, name, &EmbeddedFile::name)->text;
+}
+
+std::string html_decisions(const ReportModel& report) {
+  std::string items;
+  for (const ReportDecision& made : report.decisions) {
+    items += fmt::format("<li>{} {} {} {}{}</li>", html_element("b", "actor", made.actor),
+                         html_text(made.action), html_element("code", "path", made.step),
+                         html_element("span", "muted time", made.time),
+                         html_element("div", "reason", made.reason));
+  }
+  if (items.empty()) {
+    return items;
+  }
+  return html_list(items) +
+         html_element("p", "muted",
+                      "Names are operating system accounts, as the runbook process reported them. "
+                      "NAME@web is a user of the web UI.");
+}
+
+std::string html_paragraphs(const std::vector<std::string>& texts) {
+  std::string items;
+  for (const std::string& text : texts) {
+    items += html_element("li", "message", text);
+  }
+  return html_list(items);
+}
+
 std::string html_report(const ReportModel& report) {
-  const std::string_view style = report_asset("report.css");
+  const std::string style =
+      fmt::format("{}{}", report_asset("base.css"), report_asset("report.css"));
   const std::string_view script = report_asset("report.js");
   return fmt::format(
       R"(<!doctype html>

@@ -17,20 +17,6 @@ namespace {
 
 constexpr std::size_t kStepsPerFold = 1000;
 
-/// Positions are SVG attributes, because the content security policy forbids style attributes.
-std::string html_track(const std::vector<ReportBar>& bars) {
-  constexpr double kNarrowest = 0.006;
-  std::string html = R"(<svg class="track" aria-hidden="true">)";
-  for (const ReportBar& bar : bars) {
-    const double width = std::max(bar.to - bar.from, kNarrowest);
-    html += fmt::format(
-        R"(<rect class="{}" x="{:.2f}%" width="{:.2f}%" height="100%" rx="2"><title>{}</title></rect>)",
-        html_text(bar.kind), 100 * std::min(bar.from, 1 - width), 100 * width,
-        html_text(bar.label));
-  }
-  return html + "</svg>";
-}
-
 std::string html_row(std::string_view state, std::string_view name, std::string_view remark,
                      std::string_view duration, const std::vector<ReportBar>& bars) {
   return html_badge(state) + html_element("span", "name", name) +
@@ -91,6 +77,20 @@ std::string html_sessions(const ReportModel& report) {
 }
 
 }  // namespace
+
+/// Positions are SVG attributes, because the content security policy forbids style attributes.
+std::string html_track(const std::vector<ReportBar>& bars) {
+  constexpr double kNarrowest = 0.006;
+  std::string html = R"(<svg class="track" aria-hidden="true">)";
+  for (const ReportBar& bar : bars) {
+    const double width = std::max(bar.to - bar.from, kNarrowest);
+    html += fmt::format(
+        R"(<rect class="{}" x="{:.2f}%" width="{:.2f}%" height="100%" rx="2"><title>{}</title></rect>)",
+        html_text(bar.kind), 100 * std::min(bar.from, 1 - width), 100 * width,
+        html_text(bar.label));
+  }
+  return html + "</svg>";
+}
 
 std::string html_timeline(const ReportModel& report) {
   std::string html = R"(<div class="tools" hidden>)"

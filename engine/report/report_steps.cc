@@ -75,16 +75,6 @@ std::string log_tail(const ReportSource& source, const RunHistory::Attempt& atte
   return fmt::format("{}", fmt::join(lines, "\n"));
 }
 
-std::string state_label(const ReportSource& source, const StepState& step) {
-  if (is_tolerated(source.state, step)) {
-    return "tolerated";
-  }
-  if (step.handled && step.state == State::failed) {
-    return "handled";
-  }
-  return std::string(state_name(step_state_now(step, source.driven)));
-}
-
 std::string remark_of(const ReportSource& source, const StepState& step) {
   if (std::string approval = approval_text(source.state, step); !approval.empty()) {
     return approval;
@@ -109,88 +99,9 @@ std::string remark_of(const ReportSource& source, const StepState& step) {
   return value.is_null() || !attempts.empty() ? attempts : value_text(value);
 }
 
-ReportStep summary_of(const ReportSource& source, const StepState& step) {
-  ReportStep shown;
-  shown.number = step.index + 1;
-  shown.path = source.text.line(step.path);
-  shown.state = state_label(source, step);
-  shown.remark = source.text.line(remark_of(source, step), 160);
-  if (const auto& attempts = source.history.attempts[step.index]; !attempts.empty()) {
-    // A wait that continues in a later session starts a new attempt, but is the same wait.
-    auto first = attempts.end() - 1;
-    while (first != attempts.begin() && (first - 1)->state == State::waiting) {
-      --first;
-    }
-    const TimeInterval time{first->time.from, attempts.back().time.to};
-    shown.duration = report_duration(time.from, time.to);
-    shown.bars = {source.axis.bar(time, shown.state, "")};
-  }
-  return shown;
-}
-
 void add_block(ReportStep& shown, std::string title, std::string text) {
   if (!text.empty()) {
     shown.blocks.emplace_back(std::move(title), std::move(text));
-  }
-}
-
-void add_attempts(ReportStep& shown, const ReportSource& source, const StepState& step) {
-  const auto& attempts = source.history.attempts[step.index];
-  shown.bars.clear();
-  if (attempts.size() > kReportedAttempts) {
-    shown.fields.emplace_back("omitted",
-                              report_count(attempts.size() - kReportedAttempts, "earlier attempt"));
-  }
-  for (const RunHistory::Attempt& attempt : last_elements(attempts, kReportedAttempts)) {
-    const std::string name = fmt::format("attempt {}", attempt.number);
-    const std::string state(state_name(attempt.state));
-    const std::string outcome =
-        fmt::format("{}, {}", state, report_duration(attempt.time.from, attempt.time.to));
-    const bool waited = only_waits(step.kind) && has_result(attempt.state);
-    shown.bars.push_back(source.axis.bar(attempt.time, waited ? "waiting" : state,
-                                         fmt::format("{}: {}", name, outcome)));
-    shown.fields.emplace_back(
-        name, fmt::format("{}, started {}", outcome, date_and_time(attempt.time.from)));
-    if (attempt.waits.size() > kReportedAttempts) {
-      shown.fields.emplace_back(
-          "omitted", report_count(attempt.waits.size() - kReportedAttempts, "earlier wait"));
-    }
-    for (const RunHistory::Wait& wait : last_elements(attempt.waits, kReportedAttempts)) {
-      const std::string label = "waited " + report_duration(wait.time.from, wait.time.to);
-      shown.bars.push_back(source.axis.bar(wait.time, "waiting", label));
-      shown.fields.emplace_back(label, source.text.line(wait.why));
-    }
-    const std::string suffix = attempts.size() > 1 ? " of " + name : "";
-    add_block(shown, "Error" + suffix,
-              source.text.block(code_and_message(parsed_or_null(attempt.error))));
-    add_block(shown, "Log" + suffix, log_tail(source, attempt, kLogTailLines));
-  }
-}
-
-void add_calls(ReportStep& shown, const ReportSource& source, const StepState& step) {
-  if (step.calls.size() > kReportedCalls) {
-    shown.fields.emplace_back("omitted",
-                              report_count(step.calls.size() - kReportedCalls, "earlier call"));
-  }
-  for (const std::uint32_t index : last_elements(step.calls, kReportedCalls)) {
-    const CallState& call = source.state.calls[index];
-    std::string_view outcome = "no outcome recorded";
-    std::string text = source.text.value(call.arguments);
-    if (call.end == CallState::End::failed) {
-      outcome = "failed";
-      text += "\n\n" + source.text.block(code_and_message(call.error));
-    } else if (call.end == CallState::End::ok) {
-      outcome = "ok";
-      // The result of a call holds its output, so it is left out together with the logs.
-      if (!call.result.empty() && !source.logs.empty()) {
-        text += "\n\nreturned:\n" + source.text.value(call.result.parse());
-      }
-    }
-    add_block(
-        shown,
-        source.text.line(fmt::format("Call {} (attempt {}): {}{}", call.primitive, call.attempt,
-                                     outcome, call.forgotten ? ", rewound" : "")),
-        std::move(text));
   }
 }
 
@@ -211,8 +122,8 @@ std::size_t add_details(ReportStep& shown, const ReportSource& source, const Ste
   if (const Json value = parsed_or_null(step.value); has_result(step.state) && !value.is_null()) {
     add_block(shown, "Result", source.text.value(value));
   }
-  add_calls(shown, source, step);
-  add_attempts(shown, source, step);
+  add_report_calls(shown, source, step);
+  add_report_attempts(shown, source, step);
   std::size_t bytes = 0;
   for (const auto& [title, text] : shown.blocks) {
     bytes += title.size() + text.size();
@@ -276,7 +187,7 @@ ReportError step_error_entry(const ReportSource& source, const StepState& step) 
   ReportError entry = error_entry(source, parsed_or_null(step.value));
   entry.step = step.index + 1;
   entry.path = source.text.line(step.path);
-  entry.state = state_label(source, step);
+  entry.state = report_step_state(source, step);
   if (entry.message.empty()) {
     entry.message = "No outcome was recorded.";
   }
@@ -322,7 +233,7 @@ void add_errors(ReportModel& report, const ReportSource& source,
 std::string counts_text(const ReportSource& source, const std::vector<const StepState*>& steps) {
   std::map<std::string, std::size_t> counts;
   for (const StepState* step : steps) {
-    ++counts[state_label(source, *step)];
+    ++counts[report_step_state(source, *step)];
   }
   std::string text = report_count(steps.size(), "step");
   std::string_view separator = ": ";
@@ -334,10 +245,112 @@ std::string counts_text(const ReportSource& source, const std::vector<const Step
 
 }  // namespace
 
+std::string report_step_state(const ReportSource& source, const StepState& step) {
+  if (is_tolerated(source.state, step)) {
+    return "tolerated";
+  }
+  if (step.handled && step.state == State::failed) {
+    return "handled";
+  }
+  return std::string(state_name(step_state_now(step, source.driven)));
+}
+
+ReportStep report_step_summary(const ReportSource& source, const StepState& step) {
+  ReportStep shown;
+  shown.number = step.index + 1;
+  shown.path = source.text.line(step.path);
+  shown.state = report_step_state(source, step);
+  shown.remark = source.text.line(remark_of(source, step), 160);
+  if (const auto& attempts = source.history.attempts[step.index]; !attempts.empty()) {
+    // A wait that continues in a later session starts a new attempt, but is the same wait.
+    auto first = attempts.end() - 1;
+    while (first != attempts.begin() && (first - 1)->state == State::waiting) {
+      --first;
+    }
+    const TimeInterval time{first->time.from, attempts.back().time.to};
+    shown.duration = report_duration(time.from, time.to);
+    shown.bars = {source.axis.bar(time, shown.state, "")};
+  }
+  return shown;
+}
+
+void add_report_attempts(ReportStep& shown, const ReportSource& source, const StepState& step) {
+  const auto& attempts = source.history.attempts[step.index];
+  shown.bars.clear();
+  if (attempts.size() > kReportedAttempts) {
+    shown.fields.emplace_back("omitted",
+                              report_count(attempts.size() - kReportedAttempts, "earlier attempt"));
+  }
+  for (const RunHistory::Attempt& attempt : last_elements(attempts, kReportedAttempts)) {
+    const std::string name = fmt::format("attempt {}", attempt.number);
+    const std::string state(state_name(attempt.state));
+    const std::string outcome =
+        fmt::format("{}, {}", state, report_duration(attempt.time.from, attempt.time.to));
+    const bool waited = only_waits(step.kind) && has_result(attempt.state);
+    shown.bars.push_back(source.axis.bar(attempt.time, waited ? "waiting" : state,
+                                         fmt::format("{}: {}", name, outcome)));
+    shown.fields.emplace_back(
+        name, fmt::format("{}, started {}", outcome, date_and_time(attempt.time.from)));
+    if (attempt.waits.size() > kReportedAttempts) {
+      shown.fields.emplace_back(
+          "omitted", report_count(attempt.waits.size() - kReportedAttempts, "earlier wait"));
+    }
+    for (const RunHistory::Wait& wait : last_elements(attempt.waits, kReportedAttempts)) {
+      const std::string label = "waited " + report_duration(wait.time.from, wait.time.to);
+      shown.bars.push_back(source.axis.bar(wait.time, "waiting", label));
+      shown.fields.emplace_back(label, source.text.line(wait.why));
+    }
+    const std::string suffix = attempts.size() > 1 ? " of " + name : "";
+    add_block(shown, "Error" + suffix,
+              source.text.block(code_and_message(parsed_or_null(attempt.error))));
+    add_block(shown, "Log" + suffix, log_tail(source, attempt, kLogTailLines));
+  }
+}
+
+void add_report_calls(ReportStep& shown, const ReportSource& source, const StepState& step) {
+  if (step.calls.size() > kReportedCalls) {
+    shown.fields.emplace_back("omitted",
+                              report_count(step.calls.size() - kReportedCalls, "earlier call"));
+  }
+  for (const std::uint32_t index : last_elements(step.calls, kReportedCalls)) {
+    const CallState& call = source.state.calls[index];
+    std::string_view outcome = "no outcome recorded";
+    std::string text = source.text.value(call.arguments);
+    if (call.end == CallState::End::failed) {
+      outcome = "failed";
+      text += "\n\n" + source.text.block(code_and_message(call.error));
+    } else if (call.end == CallState::End::ok) {
+      outcome = "ok";
+      // The result of a call holds its output, so it is left out together with the logs.
+      if (!call.result.empty() && !source.logs.empty()) {
+        text += "\n\nreturned:\n" + source.text.value(call.result.parse());
+      }
+    }
+    add_block(
+        shown,
+        source.text.line(fmt::format("Call {} (attempt {}): {}{}", call.primitive, call.attempt,
+                                     outcome, call.forgotten ? ", rewound" : "")),
+        std::move(text));
+  }
+}
+
+void add_report_errors(ReportModel& report, const ReportSource& source) {
+  std::vector<const StepState*> steps;
+  for (const StepState& step : source.state.steps) {
+    if (!step.is_moved) {
+      steps.push_back(&step);
+    }
+  }
+  const StepState* cause = source.state.find_step(string_field(source.state.error, "path"));
+  if (const auto found = std::ranges::find(steps, cause); found != steps.end()) {
+    std::rotate(steps.begin(), found, found + 1);
+  }
+  report.counts = counts_text(source, steps);
+  add_errors(report, source, steps);
+}
+
 void add_report_steps(ReportModel& report, const ReportSource& source) {
   auto [ordered, notable] = by_importance(source);
-  report.counts = counts_text(source, ordered);
-  add_errors(report, source, ordered);
   if (ordered.size() > kListedSteps) {
     report.omissions.push_back(
         fmt::format("{} of {} steps are not listed. To list them: runbook status {} --all",
@@ -347,7 +360,7 @@ void add_report_steps(ReportModel& report, const ReportSource& source) {
   std::size_t bytes = 0;
   std::size_t detailed = 0;
   for (const StepState* step : ordered) {
-    report.steps.push_back(summary_of(source, *step));
+    report.steps.push_back(report_step_summary(source, *step));
     if (detailed < std::min(notable, kDetailedSteps) && bytes < kDetailBytes) {
       bytes += add_details(report.steps.back(), source, *step);
       ++detailed;

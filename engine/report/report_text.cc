@@ -51,11 +51,15 @@ std::string ReportText::block(std::string_view text, std::size_t limit) const {
                      report_count(shown.size() - cut, "more byte"));
 }
 
-std::string ReportText::value(const Json& value) const {
+std::string ReportText::value(const Json& value, std::size_t limit) const {
   if (!value.is_structured() || value.empty()) {
-    return block(value_text(value));
+    return block(value_text(value), limit);
   }
-  return block(fmt::format("{}", fmt::join(value_outline(value), "\n")));
+  return block(fmt::format("{}", fmt::join(value_outline(value), "\n")), limit);
+}
+
+std::string displayable_text(std::string_view text) {
+  return without_direction_controls(valid_text(plain_text(text)));
 }
 
 std::string report_count(std::size_t count, std::string_view noun) {

@@ -23,13 +23,16 @@ class ReportText {
   /// Returns the first `limit` bytes of the text, and states how many more there are.
   std::string block(std::string_view text, std::size_t limit = 8192) const;
   /// Returns a value of the journal as an indented block.
-  std::string value(const Json& value) const;
+  std::string value(const Json& value, std::size_t limit = 8192) const;
+  /// Returns the whole text, masked and displayable.
+  std::string cleaned(std::string_view text) const;
 
  private:
-  std::string cleaned(std::string_view text) const;
   Mask mask_;
 };
 
+/// Returns valid UTF-8 without escape sequences, control characters and direction controls.
+std::string displayable_text(std::string_view text);
 /// Returns "1 step" or "2 steps".
 std::string report_count(std::size_t count, std::string_view noun);
 /// Returns the time between two timestamps; "0ms" if the clock went backwards.

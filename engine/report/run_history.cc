@@ -13,12 +13,12 @@
 
 namespace runbook {
 
-namespace {
-
 /// Folds the events again, because a step's index is known only from the state at each event:
 /// steps can be renamed.
-class HistoryReader {
+class RunHistoryReader::Fold {
  public:
+  explicit Fold(RunState& state) : state_(state) {}
+
   void read(const Event& event) {
     apply(state_, event);
     history_.attempts.resize(state_.steps.size());
@@ -220,7 +220,7 @@ class HistoryReader {
   }
   void take(const auto& /*payload*/) {}
 
-  RunState state_;
+  RunState& state_;
   RunHistory history_;
   const Event* event_ = nullptr;
   const StepState* step_ = nullptr;
@@ -230,17 +230,26 @@ class HistoryReader {
   std::map<std::uint32_t, RunHistory::Wait> open_waits_;
 };
 
-}  // namespace
+RunHistoryReader::RunHistoryReader() : fold_(std::make_unique<Fold>(state_)) {}
+RunHistoryReader::~RunHistoryReader() = default;
+
+void RunHistoryReader::read(const Event& event) {
+  fold_->read(event);
+}
+
+RunHistory RunHistoryReader::history(bool driven, Timestamp now) const {
+  return Fold(*fold_).finish(driven, now);
+}
 
 RunHistory read_run_history(Store& store, const std::string& run, const RunState& state,
                             bool driven, Timestamp now) {
-  HistoryReader reader;
+  RunHistoryReader reader;
   store.read_events(run, 0, [&](StoredEvent& stored) {
     if (stored.sequence <= state.last) {  // a running run may have more by now
       reader.read(decode(std::move(stored)));
     }
   });
-  return reader.finish(driven, now);
+  return reader.history(driven, now);
 }
 
 }  // namespace runbook

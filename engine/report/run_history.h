@@ -2,6 +2,7 @@
 // What the journal records and RunState does not keep: earlier attempts, sessions and decisions.
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,24 @@ struct RunHistory {
   std::vector<Decision> decisions;
   std::vector<TimeInterval> pauses;  ///< between sessions and at prompts; ordered and disjoint
   TimeInterval time;
+};
+
+/// Builds the state and the history of a run one event at a time.
+class RunHistoryReader {
+ public:
+  RunHistoryReader();
+  ~RunHistoryReader();
+
+  /// Throws as apply() does.
+  void read(const Event& event);
+  const RunState& state() const { return state_; }
+  /// Returns the history so far. If `driven`, what has not ended lasts until `now`.
+  RunHistory history(bool driven, Timestamp now) const;
+
+ private:
+  class Fold;
+  RunState state_;
+  std::unique_ptr<Fold> fold_;
 };
 
 /// Reads the events that `state` was made from. If `driven`, what has not ended lasts until `now`.

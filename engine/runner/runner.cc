@@ -16,6 +16,7 @@
 #include "engine/session/directory_change.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/recipe_lock.h"
+#include "engine/session/stale_view.h"
 #include "engine/session/takeover.h"
 
 namespace runbook {
@@ -139,6 +140,7 @@ SessionResult run_session(const RunContext& context, RunOptions options, Previou
     OpenedRun opened = open(context, options, std::exchange(previous.lock, nullptr), next);
     run = opened.id;
     if (is_first) {
+      require_head(context.store, run, options.seen);
       context.reporter.observer.begun(run);
     }
     for (const std::string& warning : fetch_run_directory(context.store, options, run)) {

@@ -50,7 +50,26 @@ std::string file_list(std::vector<std::string> lines, std::string_view separator
   return fmt::format("{}", fmt::join(lines, separator));
 }
 
-/// Returns how each source differs from the previous working directory, by name.
+std::string_view file_difference(const lua::FileState& here, const Json& recorded) {
+  if (here.type == "absent") {
+    return "is missing";
+  }
+  return string_field(recorded, "type") == "absent" ? "exists here, but not there" : "is different";
+}
+
+std::string writers_text(const std::vector<std::string>& steps) {
+  constexpr std::size_t kMostSteps = 3;
+  if (steps.empty()) {
+    return {};
+  }
+  const auto shown = static_cast<std::ptrdiff_t>(std::min(steps.size(), kMostSteps));
+  return fmt::format(" ({} \"{}\"{})", steps.size() == 1 ? "step" : "steps",
+                     fmt::join(steps.begin(), steps.begin() + shown, "\", \""),
+                     steps.size() > kMostSteps ? ", …" : "");
+}
+
+}  // namespace
+
 std::map<std::string, std::string> source_differences(
     const RunState& state, const std::map<std::string, std::string>& here) {
   std::map<std::string, std::string> differences;
@@ -73,26 +92,6 @@ std::map<std::string, std::string> source_differences(
   }
   return differences;
 }
-
-std::string_view file_difference(const lua::FileState& here, const Json& recorded) {
-  if (here.type == "absent") {
-    return "is missing";
-  }
-  return string_field(recorded, "type") == "absent" ? "exists here, but not there" : "is different";
-}
-
-std::string writers_text(const std::vector<std::string>& steps) {
-  constexpr std::size_t kMostSteps = 3;
-  if (steps.empty()) {
-    return {};
-  }
-  const auto shown = static_cast<std::ptrdiff_t>(std::min(steps.size(), kMostSteps));
-  return fmt::format(" ({} \"{}\"{})", steps.size() == 1 ? "step" : "steps",
-                     fmt::join(steps.begin(), steps.begin() + shown, "\", \""),
-                     steps.size() > kMostSteps ? ", …" : "");
-}
-
-}  // namespace
 
 // Mocks answer a tested run, so it ships nothing.
 DirectoryChange::DirectoryChange(const ModuleList& modules, const RunOptions& options,

@@ -12,6 +12,11 @@
 
 namespace runbook {
 
+/// Returns how the files of reachable_sources() differ from the run's: "has changed", by name.
+/// REQUIRES: the run has had a session.
+std::map<std::string, std::string> source_differences(
+    const RunState& state, const std::map<std::string, std::string>& here);
+
 class DirectoryChange {
  public:
   /// All arguments must outlive it. REQUIRES: the session is not recorded yet.

@@ -62,6 +62,7 @@ struct RunOptions {
   bool accept_files = false;    ///< --accept-files (directory_change.h)
   bool accept_changes = false;  ///< --accept-changes
   bool host_gone = false;       ///< --host-gone (takeover.h)
+  Sequence seen = 0;            ///< --if-head
 
   std::vector<std::string> approve;  ///< --approve STEP
   std::vector<std::string> answers;  ///< --answer STEP.field=value, as typed

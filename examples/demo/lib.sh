@@ -30,8 +30,22 @@ intro() {
     are in $DEMO_SCRATCH."
 }
 
+# start_web_ui: with --web, starts the server and opens its page. It inherits the secrets that the demo has exported.
+start_web_ui() {
+  [ -n "${DEMO_BROWSER:-}" ] || return 0
+  [ ! -S .runbook/mocks ] || set -- --mocks
+  runbook serve --listen 0 "$@" </dev/null >"$DEMO_SCRATCH/url" 2>"$DEMO_SCRATCH/serve.log" &
+  until [ -s "$DEMO_SCRATCH/url" ]; do
+    kill -0 $! 2>/dev/null || abort "$(cat "$DEMO_SCRATCH/serve.log")"
+    sleep 0.05
+  done
+  say 'Follow the demo in your browser:'
+  tee "$DEMO_BROWSER" <"$DEMO_SCRATCH/url"
+}
+
 # section TITLE: a numbered heading.
 section() {
+  [ "$sections" != 0 ] || start_web_ui
   sections=$((sections + 1))
   printf '\n%s== %s. %s%s\n' "$bold" "$sections" "$1" "$plain"
 }
@@ -92,7 +106,13 @@ pause() {
   fi
   while printf '%sdemo$ %s' "$cyan" "$plain" && IFS= read -r typed; do
     case $typed in
-      '' | exit) return 0 ;;
+      '' | exit)
+        # A session that was started in the browser must end first.
+        while [ -e "$DEMO_SCRATCH/url" ] && runbook runs --output json 2>/dev/null | grep -q '"state":"running"'; do
+          sleep 0.2
+        done
+        return 0
+        ;;
       cd | 'cd '* | 'export '* | help)
         say 'Each line runs in a new shell, in the directory of the demo. To look elsewhere, use a path: ls -R recipes'
         ;;
@@ -135,4 +155,5 @@ finish() {
   [ "$failed_checks" = 0 ] || exit 1
   echo
   wrap '' '' "Demo passed. $*"
+  [ ! -e "$DEMO_SCRATCH/url" ] || pause 'stop the web UI'
 }

@@ -11,6 +11,8 @@ linters | 480 | 480 | linters | modules stdlib recipes tests .clang-tidy .luarc.
 conformance | 420 | 140 | conformance | modules stdlib/core tests/conformance
 browser | 20 | 20 | browser | tests/engine/report
 submissions | 120 | 120 | postgres | tests/engine/cluster stdlib/cluster
+web_ui | 120 | 120 | web_ui | tests/engine/web tests/engine/report docs/web-ui.md
+web_benchmarks | 120 | 50 | web_ui | tests/bench/web
 prune_kills | 40 | 40 | | tests/engine/store
 everyday_kills | 90 | 90 | | examples tests/recipes/children modules/http
 campaign | 240 | 60 | | modules/eth tests/modules/eth
@@ -130,6 +132,10 @@ prove_campaign() {
 }
 prove_browser() { node --test tests/engine/report/report_test.mjs; }
 prove_submissions() { sh tests/real/setup.sh control_plane && offline node --test tests/engine/cluster/submissions_test.mjs; }
+prove_web_ui() {
+  for file in browser nginx postgres; do node "tests/engine/web/${file}_test.mjs" || return; done
+}
+prove_web_benchmarks() { node tests/bench/web/bench.mjs; }
 prove_prune_kills() { node --test tests/engine/store/prune_kill_test.mjs; }
 prove_postgres() {
   set --

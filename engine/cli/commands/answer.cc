@@ -127,6 +127,7 @@ Command answer_command() {
            {"field", "", "field=value or field=@FILE (default: prompt for each field)", many},
            kCommentParameter,
            {"--no-input", "", "never prompt; if fields are missing, fail and list them", optional},
+           kIfHeadParameter,
            kStateParameter},
           answer};
 }

@@ -22,7 +22,7 @@ Command approve_command() {
   return {"Everyday",
           "approve",
           "approve a pending approval gate",
-          {kRunParameter, kStepParameter, kCommentParameter, kStateParameter},
+          {kRunParameter, kStepParameter, kCommentParameter, kIfHeadParameter, kStateParameter},
           approve};
 }
 
@@ -30,7 +30,7 @@ Command deny_command() {
   return {"Everyday",
           "deny",
           "deny a pending approval gate, which fails its step",
-          {kRunParameter, kStepParameter, kCommentParameter, kStateParameter},
+          {kRunParameter, kStepParameter, kCommentParameter, kIfHeadParameter, kStateParameter},
           deny};
 }
 

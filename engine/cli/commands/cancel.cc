@@ -88,6 +88,7 @@ int cancel_notifying(Context& context, Notifier& notifier) {
   }
   RunOptions options = session_options(context.arguments, command.project);
   options.force = force;
+  options.seen = force ? command.instruction.seen : 0;  // otherwise already checked
   go_on_with(options, command.project, *command.store, command.row);
   options.purpose = Purpose::cancel;
   options.reason = command.instruction.reason;
@@ -110,7 +111,8 @@ Command cancel_command() {
               {kRunParameter,
                {"--reason", "TEXT", "reason to record in the journal", optional},
                {"--force", "", "cancel without running anything else, not even the finally steps",
-                optional}}),
+                optional},
+               kIfHeadParameter}),
           cancel};
 }
 

@@ -5,8 +5,10 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <optional>
 
 #include "engine/base/error.h"
+#include "engine/cli/commands/browser.h"
 #include "engine/cli/commands/demo_directory.h"
 #include "engine/cli/commands/demo_supervisor.h"
 #include "engine/cli/shared/terminal.h"
@@ -97,13 +99,16 @@ void provide_demo_tools(const DemoRun& run, bool install) {
   }
 }
 
-void play_demo(const DemoRun& run, const Arguments& arguments) {
+void play_demo(const DemoRun& run, const Arguments& arguments,
+               const std::optional<Browser>& browser) {
   fill_demo_directory(run.scratch, run.files);
   provide_demo_tools(run, arguments.has("install"));
   const bool interactive =
       can_ask(arguments) && isatty(STDOUT_FILENO) == 1 && tcgetpgrp(STDIN_FILENO) == getpgrp();
+  Environment environment = demo_environment(run.scratch, run.files, interactive);
+  environment.set("DEMO_BROWSER", browser ? browser->pipe_path() : "");
   const int code = run.supervisor.run({{run.files.root / "examples/demo" / run.name / "demo.sh"},
-                                       demo_environment(run.scratch, run.files, interactive),
+                                       environment,
                                        run.scratch / "project",
                                        interactive});
   if (code == code_info(Code::tool_missing).exit) {
@@ -141,11 +146,15 @@ void clean_up_demo(const fs::path& scratch, Context& context) {
 int demo(Context& context) {
   const Arguments& arguments = context.arguments;
   const DemoFiles files = find_demo_files();
+  std::optional<Browser> browser;
+  if (arguments.has("web")) {
+    browser.emplace();
+  }
   const DemoSupervisor supervisor;
   const DemoRun run{arguments.has("name") ? arguments.text("name") : "crib", supervisor, files,
                     make_demo_directory()};
   try {
-    play_demo(run, arguments);
+    play_demo(run, arguments, browser);
   } catch (const DemoInterrupted& interruption) {
     clean_up_demo(run.scratch, context);
     if (interruption.signal != SIGPIPE) {
@@ -172,6 +181,7 @@ Command demo_command() {
         "crib (default; needs anvil), coophive (needs anvil and Node.js) or bitte (needs no tools)",
         optional, "crib coophive bitte"},
        {"--install", "", "download missing tools with npm into ~/.cache/runbook", optional},
+       {"--web", "", "also show the runs in a browser, with runbook serve", optional},
        {"--keep", "", "keep the scratch directory, with its runs and logs", optional},
        {"--no-input", "", "do not pause, even at a terminal", optional}},
       demo};

@@ -53,6 +53,7 @@ Command mark_command() {
            {"--result", "JSON|@FILE",
             "the result to return to the recipe; valid only when marking as done or call-done",
             optional},
+           kIfHeadParameter,
            kStateParameter},
           mark};
 }

@@ -13,6 +13,7 @@
 #include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/dry_run.h"
+#include "engine/cli/shared/if_head.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/recorded_run.h"
 #include "engine/cli/shared/repeated_calls.h"
@@ -27,6 +28,7 @@
 #include "engine/session/mocked_run.h"
 #include "engine/session/run_options.h"
 #include "engine/session/run_search.h"
+#include "engine/session/stale_view.h"
 #include "engine/store/run_cursor.h"
 #include "engine/view/wording.h"
 
@@ -177,6 +179,8 @@ int resume_notifying(Context& context, Notifier& notifier) {
   const std::unique_ptr<Store> store =
       open_store(project, is_dry_run ? OpenMode::read_only : OpenMode::read_write);
   const RunRow row = run_to_resume(context, project, *store);
+  options.seen = if_head_argument(context.arguments);
+  require_head(*store, row.id, options.seen);  // checked again under the lock
   if (is_dry_run) {
     return plan_resume(context, project, *store, row, std::move(options));
   }
@@ -228,7 +232,8 @@ Command resume_command() {
                 "treat this step as new, even if it makes the same calls as a recorded step", many},
                kHereParameter,
                kUpdateParameter,
-               kMayChangeParameter}),
+               kMayChangeParameter,
+               kIfHeadParameter}),
           resume};
 }
 

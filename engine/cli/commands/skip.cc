@@ -30,6 +30,7 @@ Command skip_command() {
        kReasonParameter,
        {"--result", "JSON|@FILE", "the result to return to the recipe (default: nil)", optional},
        kAllowUnknownStepParameter,
+       kIfHeadParameter,
        kStateParameter},
       skip};
 }

@@ -32,6 +32,7 @@ Command meta_command();
 Command completion_command();
 Command man_command();
 Command version_command();
+Command serve_command();
 Command demo_command();
 Command new_command();
 Command report_command();
@@ -49,7 +50,7 @@ const std::vector<Command>& all_commands() {
       services_command(),  state_command(),      explain_command(), tools_command(),
       reference_command(), doctor_command(),     prune_command(),   store_command(),
       meta_command(),      completion_command(), man_command(),     version_command(),
-      demo_command(),      job_command()};
+      serve_command(),     demo_command(),       job_command()};
   return commands;
 }
 

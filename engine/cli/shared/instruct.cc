@@ -14,6 +14,7 @@
 #include "engine/cli/shared/operator_secrets.h"
 #include "engine/journal/load.h"
 #include "engine/operator/reply.h"
+#include "engine/operator/stale_instruction.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/store/driver_text.h"
 #include "engine/store/shared_store.h"
@@ -41,6 +42,9 @@ class Sender {
   InstructionResult run() {
     if (const std::unique_ptr<RunLock> lock = try_lock()) {
       return {carry_out(), false};
+    }
+    if (said_.seen != 0) {  // the driver checks again, unless it is an older version
+      reject_stale(read_run_state(with_.store, said_.run), said_, true);
     }
     head_ = with_.store.find_run(said_.run).value().head;
     said_.reply_to = new_uuid();
@@ -119,7 +123,10 @@ class Sender {
   std::optional<Instruction> without_secrets() const {
     OperatorSecrets secrets(with_.store, said_.run, with_.run_folder);
     const RunState state = read_run_state(with_.store, said_.run);
-    const SteeringResult steered = steer(state, said_, with_.clock.now(), false, secrets.vault());
+    Instruction unconditional = said_;
+    unconditional.seen = 0;
+    const SteeringResult steered =
+        steer(state, unconditional, with_.clock.now(), false, secrets.vault());
     const Json values = Json::array({said_.answers, said_.result});
     if (!steered.secrets.empty() || recordable_typed(secrets.vault(), values) != values) {
       return std::nullopt;

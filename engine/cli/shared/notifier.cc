@@ -232,6 +232,12 @@ Notification Notifier::refusal(Store* store, const Error& error) const {
 
 /// Returns whether all targets were reached.
 bool Notifier::send(Notification notification) {
+  if (notification.code == code_text(Code::run_changed)) {
+    return true;  // someone else was faster, and that session reports its own end
+  }
+  if (!profile_->web_url.empty() && !notification.run.empty()) {
+    notification.url = profile_->web_url + "?run=" + notification.run;
+  }
   for (std::string* text :
        {&notification.recipe, &notification.once_for, &notification.limit, &notification.step}) {
     *text = masked(*text);

@@ -7,14 +7,20 @@
 
 namespace runbook {
 
-void show_secret_names(Context& context, const Project& project, const std::string& run,
-                       const RunState& state) {
-  const auto redactor = std::make_shared<Redactor>();
+std::shared_ptr<Redactor> secret_name_redactor(const Project& project, const std::string& run,
+                                               const RunState& state) {
+  auto redactor = std::make_shared<Redactor>();
   SecretVault vault(run, *redactor);
   declare_recorded_secrets(vault, state);
   for (const auto& [name, value] : read_secret_file(run_folder(project, run) / "secrets.json")) {
     vault.declare(name);
   }
+  return redactor;
+}
+
+void show_secret_names(Context& context, const Project& project, const std::string& run,
+                       const RunState& state) {
+  const std::shared_ptr<Redactor> redactor = secret_name_redactor(project, run, state);
   context.out.redact_with(redactor);
   context.err.redact_with(redactor);
 }

@@ -39,6 +39,8 @@ SteeringCommand begin_steering(const Context& context, Instruction::Kind kind) {
   instruction.step = text_of(arguments, "step");
   instruction.actor = actor_name();
   instruction.groups = group_names();
+  instruction.is_web_user = acts_for_web_user();
+  instruction.seen = if_head_argument(arguments);
   instruction.reason = text_of(arguments, arguments.has("comment") ? "comment" : "reason");
   return command;
 }

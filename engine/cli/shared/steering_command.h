@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "engine/cli/shared/command.h"
+#include "engine/cli/shared/if_head.h"
 #include "engine/cli/shared/instruct.h"
 #include "engine/cli/shared/state_folder.h"
 

@@ -1,20 +1,14 @@
 // The HTML report in Chromium, and the Markdown report in a CommonMark parser.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { Parser } from 'commonmark';
-import { chromium } from 'playwright-core';
 import { exits, failedRollout, largeRun, MARKUP, untidyRun } from '../cli/report_runs.mjs';
+import { launchChromium } from './chromium.mjs';
 
-const executablePath = process.env.CHROMIUM
-  ?? process.env.PATH.split(delimiter).map((directory) => join(directory, 'chromium')).find(fs.existsSync);
-assert.ok(executablePath, 'install chromium, or set CHROMIUM to its path');
-const browser = await chromium.launch({
-  executablePath,
-  args: ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
-});
+const browser = await launchChromium();
 after(() => browser.close());
 
 const PHONE = { width: 390, height: 844 };

@@ -1,0 +1,267 @@
+#include "engine/web/actions/action.h"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "engine/base/error.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/journal/submission.h"
+#include "engine/journal/undo_order.h"
+#include "engine/operator/permitted_actors.h"
+#include "engine/operator/typed_answer.h"
+#include "engine/recipe/parameter_value.h"
+#include "engine/store/shared_store.h"
+#include "engine/web/model/recipes.h"
+
+namespace runbook::web {
+
+namespace {
+
+/// Validates a value. Returns "NAME=..." if it must not be displayed, and otherwise "".
+std::string check_value(Action& action, Invocation& command, const std::string& field,
+                        const Parameter& parameter, const std::string& value) {
+  const ParameterReading reading = read_parameter_text(parameter, value, {});
+  if (!reading.problem.empty()) {
+    action.problems[field] = parameter.name + " " + reading.problem;
+    return parameter.name + "=...";
+  }
+  for (const SecretPart& secret : secret_parts(parameter, reading.value)) {
+    if (secret.value.size() >= 6) {  // the command rejects shorter ones
+      command.secrets.emplace_back(secret.name, secret.value);
+    }
+  }
+  return may_hold_secret(parameter, reading.value) ? parameter.name + "=..." : "";
+}
+
+void add_session_options(Invocation& command, bool uses_mocks) {
+  command.add_hidden({"--no-input", "--output", command.is_plan ? "plain" : "json"});
+  if (command.is_plan) {
+    command.add_hidden({"--color", "always", "--timeout", "15m"});
+  }
+  if (uses_mocks) {
+    command.add_flag("--mocks");
+  }
+}
+
+void add_checkbox(Invocation& command, const Fields& form, const std::string& name) {
+  if (form.has(name)) {
+    command.add_flag("--" + name);
+  }
+}
+
+Action read_recipe_action(const Site& site, const Fields& form) {
+  const ListedRecipe recipe = listed_recipe(site, form.text("recipe"));
+  Action action;
+  Invocation& command = action.first;
+  command.command = form.text("action");
+  command.is_plan = command.command == "plan";
+  command.add_argument(recipe.name);
+  command.add_option("--profile", form.text("profile"));
+  for (const Parameter& parameter : recipe.header.parameters) {
+    if (const std::string field = "p." + parameter.name; form.has(field)) {
+      command.add_option("-p", parameter.name + "=" + form.text(field),
+                         check_value(action, command, field, parameter, form.text(field)));
+    }
+  }
+  command.add_option("--limit", form.text("limit"));
+  if (!command.is_plan) {
+    add_checkbox(command, form, "fresh");
+    if (form.has("cluster")) {
+      command.add_option("--on", form.text("cluster"));
+      command.add_flag("--detach");
+    }
+  }
+  add_session_options(command, site.uses_mocks);
+  return action;
+}
+
+class RunActionReader {
+ public:
+  RunActionReader(const Site& site, Store& store, const RunView& run, const Fields& form)
+      : site_(site), store_(store), run_(run), form_(form) {}
+
+  Action read() {
+    const std::string& name = form_.text("action");
+    if (form_.number("head") == 0 || form_.number("head") > run_.state.last) {
+      reject(400, "the action does not name the journal event that the page showed");
+    }
+    command().command = name;
+    command().add_argument(run_.id);
+    command().add_hidden({"--if-head", form_.text("head")});
+    if (is_answer_action(name)) {
+      read_answer_form();
+    } else if (name == "skip" || name == "mark") {
+      read_repair_form();
+    } else if (name == "cancel") {
+      command().add_option("--reason", form_.text("reason"));
+      add_checkbox(command(), form_, "force");
+      add_session(command(), resume_needs(site_, store_, run_));
+    } else {
+      read_resume_form();
+    }
+    return std::move(action_);
+  }
+
+ private:
+  Invocation& command() { return action_.first; }
+
+  void add_session(Invocation& session, const ResumeNeeds& needs) {
+    for (const MissingSecret& secret : needs.secrets) {
+      const std::string field = "s." + secret.field.name;
+      if (!form_.has(field)) {
+        continue;
+      }
+      const std::string& value = form_.text(field);
+      const std::string shown = check_value(action_, session, field, secret.field, value);
+      if (secret.variable.empty()) {
+        session.add_option("-p", secret.field.name + "=" + value, shown);
+      } else {
+        session.variables[secret.variable] = value;
+      }
+      Redactor unused;
+      if (form_.has("rotated") && !is_answer_action(form_.text("action"))) {
+        session.add_option("--may-change", secret.field.name);
+      } else if (!secret.fingerprint.empty() &&
+                 SecretVault(run_.id, unused).fingerprint(value) != secret.fingerprint) {
+        action_.problems.emplace(field, "This is not the value that the run started with.");
+      }
+    }
+    add_session_options(session, !run_.state.created.mocked.is_null());
+  }
+
+  void add_answers(const Question& question) {
+    for (const Parameter& parameter : question_fields(question)) {
+      const std::string field = "p." + parameter.name;
+      const std::string& value = form_.text(field);
+      if (!value.empty()) {  // a single @ would name a file on the server
+        command().add_argument(parameter.name + (value.starts_with('@') ? "=@" : "=") + value,
+                               check_value(action_, command(), field, parameter, value));
+      }
+    }
+  }
+
+  void read_answer_form() {
+    const StepState& step = run_.step(form_.number("step"));
+    command().add_argument(step.path, run_.text.line(step.path));
+    command().add_option("--comment", form_.text("reason"));
+    if (command().command == "answer" && run_.state.questions.contains(step.path)) {
+      add_answers(run_.state.questions.at(step.path));
+    }
+    if (!form_.has("continue") || runs_on_cluster(run_.state)) {
+      return;
+    }
+    const ResumeNeeds needs = resume_needs(site_, store_, run_);
+    const auto is_given = [this](const MissingSecret& secret) {
+      return form_.has("s." + secret.field.name);
+    };
+    if (needs.warnings.empty() && std::ranges::all_of(needs.secrets, is_given)) {
+      action_.resume.emplace().command = "resume";
+      action_.resume->add_argument(run_.id);
+      add_session(*action_.resume, needs);
+    }
+  }
+
+  void read_repair_form() {
+    const StepState& step = run_.step(form_.number("step"));
+    command().add_argument(step.path, run_.text.line(step.path));
+    if (command().command == "mark") {
+      command().add_argument(form_.text("as"), form_.has("as") ? "" : "...");
+    }
+    command().add_option("--reason", form_.has("reason") ? form_.text("reason") : "...");
+    if (!form_.has("reason")) {
+      action_.problems["reason"] = "Enter a reason.";
+    }
+    command().add_option("--result", form_.text("result"));
+    if (form_.has("result") && !Json::accept(form_.text("result"))) {  // also rules out @FILE
+      action_.problems["result"] = "The result must be JSON. A string needs double quotes.";
+    }
+  }
+
+  void read_resume_form() {
+    const ResumeNeeds needs = resume_needs(site_, store_, run_);
+    if (needs.sources != form_.text("sources")) {
+      throw Error(Code::run_changed, "the recipe has changed since this form was opened",
+                  "nothing was changed; close the form and open it again");
+    }
+    command().is_plan = command().command == "plan-resume";
+    command().command = "resume";
+    if (command().is_plan) {
+      command().add_flag("--dry-run");
+    } else if (runs_on_cluster(run_.state)) {
+      command().add_flag("--detach");
+    }
+    add_checkbox(command(), form_, "retry-failed");
+    add_session(command(), needs);
+  }
+
+  const Site& site_;
+  Store& store_;
+  const RunView& run_;
+  const Fields& form_;
+  Action action_;
+};
+
+}  // namespace
+
+bool is_answer_action(const std::string& action) {
+  return action == "approve" || action == "deny" || action == "answer";
+}
+
+void require_permission(const User& user, const std::string& action) {
+  static constexpr std::array<std::string_view, 7> kOperatorActions = {
+      "run", "plan", "resume", "plan-resume", "skip", "mark", "cancel"};
+  if (!user.may_answer) {
+    reject(403, "the server is read-only", "use the command line");
+  }
+  if (is_answer_action(action)) {
+    return;
+  }
+  if (std::ranges::count(kOperatorActions, action) == 0) {
+    reject(400, "there is no such action");
+  }
+  if (!user.may_operate) {
+    reject(403, user.name + " is not an operator",
+           "ask someone who is listed in runbook serve --operators");
+  }
+}
+
+std::string answer_restriction(const User& user, Store& store, const std::string& step,
+                               const Question& question) {
+  if (!user.may_answer) {
+    return "This server is read-only.";
+  }
+  Instruction answer;
+  answer.actor = user.name + "@web";
+  answer.groups = user.groups;
+  answer.is_web_user = user.is_proxied;
+  if (store.shared() != nullptr) {
+    answer.roles = store.shared()->roles();
+  }
+  try {
+    check_actor(answer, step, question.asked.by);
+    return {};
+  } catch (const Error& error) {
+    return error.message + ".";
+  }
+}
+
+bool stopped_for_answers(const RunView& run) {
+  return !run.driven && run.report.state == "waiting" && !undo_has_begun(run.state);
+}
+
+Action read_action(const Site& site, Runs& runs, const User& user, const Fields& form) {
+  require_permission(user, form.text("action"));
+  if (form.text("action") == "run" || form.text("action") == "plan") {
+    return read_recipe_action(site, form);
+  }
+  Action action;
+  runs.locked([&] {
+    action = RunActionReader(site, runs.store(), runs.current(form.text("run")), form).read();
+  });
+  return action;
+}
+
+}  // namespace runbook::web

@@ -1,0 +1,214 @@
+#include "engine/web/actions/command_process.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstddef>
+#include <cstdlib>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/base/file.h"
+#include "engine/base/identity.h"
+#include "engine/base/shown_text.h"
+#include "engine/io/process/launcher.h"
+#include "engine/io/process/program.h"
+
+namespace runbook::web {
+
+namespace {
+
+constexpr std::size_t kOutputBytes = std::size_t{32} << 20U;
+
+/// Unlike a pipe, it never blocks its writer, whatever happens to the server.
+FileDescriptor memory_file(std::string_view content) {
+  FileDescriptor file(::memfd_create("runbook", MFD_CLOEXEC));
+  if (!file.valid() || ::pwrite(file.get(), content.data(), content.size(), 0) !=
+                           static_cast<ssize_t>(content.size())) {
+    throw_spawn_failed("runbook", "cannot create a memory file", errno);
+  }
+  return file;
+}
+
+/// Appends to `text`. Returns false at the end of the input, or at the size limit.
+bool read_more(int fd, std::string& text) {
+  std::array<char, 16384> bytes{};
+  const ssize_t count = ::read(fd, bytes.data(), bytes.size());
+  if (count < 0) {
+    return errno == EINTR;
+  }
+  text.append(bytes.data(), static_cast<std::size_t>(count));
+  return count > 0 && text.size() < kOutputBytes;
+}
+
+std::string read_to_end(int fd) {
+  std::string text;
+  while (read_more(fd, text)) {
+  }
+  return text;
+}
+
+/// Reads events, and returns true at the start of a session. The command ignores a closed pipe.
+bool wait_for_session(int fd, const std::string& command, std::string& run) {
+  for (std::string text; read_more(fd, text);) {
+    for (std::size_t end = text.find('\n'); end != std::string::npos; end = text.find('\n')) {
+      const Json event = Json::parse(text.substr(0, end), nullptr, false);
+      text.erase(0, end + 1);
+      run = event.contains("run") ? string_field(event, "run") : run;
+      // `run` may first cancel an interrupted run that had --cancel-on-failure.
+      if (string_field(event, "type") == "session.started" &&
+          (command != "run" || !event.value("resumed", false))) {
+        return true;
+      }
+    }
+  }
+  return false;
+}
+
+struct CommandProcess {
+  int pid = 0;
+  FileDescriptor output, errors;
+};
+
+CommandProcess start_command_process(const Site& site, const User& user,
+                                     const Invocation& invocation) {
+  const FileDescriptor input = memory_file(dump_json({{"arguments", invocation.arguments()},
+                                                      {"variables", invocation.variables},
+                                                      {"user", user.is_proxied ? user.name : ""},
+                                                      {"groups", user.groups}}));
+  std::array<int, 2> pipe{};
+  if (::pipe2(pipe.data(), O_CLOEXEC) != 0) {
+    throw_spawn_failed("runbook", "cannot create a pipe", errno);
+  }
+  const FileDescriptor write_end(pipe[1]);
+  CommandProcess process{0, FileDescriptor(pipe[0]), memory_file("")};
+  Environment environment = Environment::inherited();
+  environment.unset("CREDENTIALS_DIRECTORY");  // systemd keeps the proxy's secret there
+  const std::array<const char*, 4> argv{"runbook", "__web", invocation.command.c_str(), nullptr};
+  const LaunchPlan plan{.executable = "/proc/self/exe",
+                        .argv = argv.data(),
+                        .envp = environment.pointers(),
+                        .cwd = site.project.root.c_str(),
+                        .streams = {input.get(), write_end.get(), process.errors.get()},
+                        .death_signal = invocation.is_plan ? SIGTERM : 0};
+  const LaunchResult launched = launch(plan);
+  const FileDescriptor unused(launched.pidfd);
+  if (launched.error != 0) {
+    throw_launch_failed("runbook", plan, launched);
+  }
+  process.pid = launched.pid;
+  return process;
+}
+
+/// Waits for the process, and logs how it ended.
+CommandResult reap(const Site& site, const CommandProcess& process, const Invocation& invocation) {
+  int status = 0;
+  while (::waitpid(process.pid, &status, 0) < 0 && errno == EINTR) {
+  }
+  Redactor redactor;
+  for (const auto& [name, value] : invocation.secrets) {
+    redactor.add(name, value);
+  }
+  ::lseek(process.errors.get(), 0, SEEK_SET);
+  CommandResult result;
+  result.exit = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+  result.errors = plain_text(redactor.redact(read_to_end(process.errors.get())));
+  const std::string ending = fmt::format("runbook {} (pid {}) exited with code {}",
+                                         invocation.command, process.pid, result.exit);
+  site.log(ending + "\n" + result.errors);
+  if (WIFSIGNALED(status)) {
+    result.errors += ending;
+  }
+  return result;
+}
+
+}  // namespace
+
+void Invocation::add_argument(const std::string& value, const std::string& shown) {
+  positionals_.push_back(value);
+  shown_positionals_.push_back(shown.empty() ? value : shown);
+}
+
+void Invocation::add_option(const std::string& name, const std::string& value,
+                            const std::string& shown) {
+  if (!value.empty()) {
+    add_hidden({name, value});
+    shown_options_.push_back(name + " " + shell_word(shown.empty() ? value : shown));
+  }
+}
+
+void Invocation::add_flag(const std::string& name) {
+  options_.push_back(name);
+  shown_options_.push_back(name);
+}
+
+void Invocation::add_hidden(const std::vector<std::string>& options) {
+  options_.insert(options_.end(), options.begin(), options.end());
+}
+
+std::vector<std::string> Invocation::arguments() const {
+  std::vector<std::string> all{command};
+  all.insert(all.end(), options_.begin(), options_.end());
+  all.emplace_back("--");
+  all.insert(all.end(), positionals_.begin(), positionals_.end());
+  return all;
+}
+
+std::string Invocation::text() const {
+  std::string assignments;
+  for (const auto& variable : variables) {
+    assignments += variable.first + "=... ";
+  }
+  return assignments + command_text(command, shown_positionals_,
+                                    fmt::format("{}", fmt::join(shown_options_, " ")));
+}
+
+CommandResult execute_command(const Site& site, const User& user, Invocation invocation) {
+  invocation.add_option("--state", site.state);
+  CommandProcess process = start_command_process(site, user, invocation);
+  site.log(fmt::format("{} started runbook {} (pid {})\n", one_line(user.name), invocation.command,
+                       process.pid));
+  std::string run;
+  std::string output = invocation.is_plan ? read_to_end(process.output.get()) : "";
+  const bool has_session =
+      !invocation.is_plan && wait_for_session(process.output.get(), invocation.command, run);
+  process.output.reset();
+  CommandResult result;
+  if (has_session) {
+    std::thread([&site, session = std::move(process), invocation] {
+      reap(site, session, invocation);
+    }).detach();
+  } else {
+    result = reap(site, process, invocation);
+  }
+  result.output = std::move(output);
+  result.run = std::move(run);
+  return result;
+}
+
+std::vector<std::string> receive_command() {
+  ::prctl(PR_SET_NAME, "runbook");  // instead of "exe"
+  const Json request = parse_json(read_to_end(STDIN_FILENO), "standard input");
+  const FileDescriptor nothing(::open("/dev/null", O_RDONLY | O_CLOEXEC));
+  RB_CHECK(::dup2(nothing.get(), STDIN_FILENO) == STDIN_FILENO);
+  act_for_web_user(string_field(request, "user"),
+                   request.at("groups").get<std::vector<std::string>>());
+  for (const auto& [name, value] : request.at("variables").items()) {
+    ::setenv(name.c_str(), value.get<std::string>().c_str(), 1);
+  }
+  return request.at("arguments").get<std::vector<std::string>>();
+}
+
+}  // namespace runbook::web

@@ -1,0 +1,115 @@
+#include "engine/web/model/live_run.h"
+
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "engine/base/error.h"
+#include "engine/report/build_report.h"
+#include "engine/store/encrypted_event.h"
+#include "engine/store/shared_store.h"
+#include "engine/web/http/message.h"
+
+namespace runbook::web {
+
+RunView::RunView(const Site& site, Store& store, const RunRow& row, const RunHistoryReader& reader,
+                 bool is_driven)
+    : id(row.id),
+      state(reader.state()),
+      driven(is_driven),
+      facts(site.facts(store, row, state)),
+      history(reader.history(driven, facts.now)),
+      axis(history),
+      text([redactor = site.redactor(id, state)](std::string_view raw) {
+        return redactor->redact(raw);
+      }),
+      source{state, history, axis, text, site.project.state / "runs" / id / "logs", driven},
+      tree(step_tree(source)) {
+  if (!driven) {
+    facts.driver = 0;  // a command such as approve may have the lock for a moment
+  }
+  report = report_overview(source, facts);
+}
+
+const StepState& RunView::step(std::uint64_t number) const {
+  if (number == 0 || number > state.steps.size()) {
+    reject(404, fmt::format("run {} has no step number {}", id, number), "check the link");
+  }
+  return state.steps[number - 1];
+}
+
+const Question* RunView::open_question(const StepState& asking) const {
+  const auto found = state.questions.find(asking.path);
+  if (state.finished || found == state.questions.end() || asking.state != State::waiting ||
+      !found->second.is_open(facts.now)) {
+    return nullptr;
+  }
+  return &found->second;
+}
+
+void LiveRun::read_new_events(Store& store) {
+  std::vector<StoredEvent> events;  // folded afterwards, to keep the read transaction short
+  store.read_events(id_, state().last, [&](StoredEvent& event) {
+    if (event.sequence <= row_.head) {
+      events.push_back(std::move(event));
+    }
+  });
+  for (StoredEvent& event : events) {
+    hash_ = chain(hash_, event);
+    if (link_of(hash_) != event.link) {
+      hash_ = recorded_chain_hash(event).value_or(hash_);
+    }
+    if (link_of(hash_) != event.link) {
+      return;
+    }
+    reader_.read(decode(std::move(event)));
+  }
+}
+
+void LiveRun::update(Store& store) {
+  // The lock is checked before and after the row is read. Otherwise a session that ends, or one
+  // that starts, in between would look like a crash.
+  const bool was_locked = row_.head != 0 && store.driver_of(id_).pid != 0;
+  const std::optional<RunRow> row = store.find_run(id_);
+  if (!row || row->head == 0) {
+    throw Error(Code::run_not_found, fmt::format("there is no run {}", id_),
+                "check the link; runbook prune may have removed the run");
+  }
+  row_ = *row;
+  const bool is_locked = was_locked || store.driver_of(id_).pid != 0;
+  if (row_.head > state().last) {
+    read_new_events(store);
+  }
+  if (row_.head != state().last || row_.head_hash != hash_) {
+    throw Error(Code::journal_corrupt,
+                fmt::format("the journal of run {} does not match its hashes after event {}", id_,
+                            state().last),
+                "for details, run: runbook status " + id_);
+  }
+  is_driven_ = is_locked && state().session_open;
+  const Timestamp tick =
+      state().finished && !is_driven_ ? 0 : site_.clock.now() / (is_driven_ ? 1000 : 10'000);
+  std::string version = fmt::format("{}.{:d}.{}", row_.head, is_driven_, tick);
+  if (version != version_) {
+    version_ = std::move(version);
+    view_.reset();
+    rendered.clear();
+  }
+}
+
+const RunView& LiveRun::view(Store& store) {
+  if (!view_) {
+    if (SharedStore* shared = store.shared()) {
+      shared->fetch_logs(id_);
+    }
+    view_.emplace(site_, store, row_, reader_, is_driven_);
+  }
+  return *view_;
+}
+
+}  // namespace runbook::web

@@ -1,0 +1,70 @@
+#pragma once
+// A run that is kept up to date by reading only its new events. All pages of the run share it.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "engine/report/report_steps.h"
+#include "engine/web/model/site.h"
+#include "engine/web/model/step_tree.h"
+
+namespace runbook::web {
+
+/// What the pages of a run are rendered from. Valid until the next LiveRun::update().
+struct RunView {
+  RunView(const Site& site, Store& store, const RunRow& row, const RunHistoryReader& reader,
+          bool is_driven);
+  RunView(const RunView&) = delete;
+  RunView& operator=(const RunView&) = delete;
+
+  /// Returns the step with this number, counted from 1. Rejects the request if there is none.
+  const StepState& step(std::uint64_t number) const;
+  /// Returns the step's question if it can be answered now; otherwise null.
+  const Question* open_question(const StepState& asking) const;
+
+  std::string id;
+  const RunState& state;
+  bool driven;
+  RunFacts facts;
+  RunHistory history;
+  TimeAxis axis;
+  ReportText text;
+  ReportSource source;
+  ReportModel report;  ///< report_overview()
+  std::vector<StepNode> tree;
+};
+
+class LiveRun {
+ public:
+  LiveRun(const Site& site, std::string id) : site_(site), id_(std::move(id)) {}
+
+  /// Reads new events, and checks whether the run's owner is alive. Throws as load_run() does; the
+  /// object must then be discarded.
+  void update(Store& store);
+  const RunState& state() const { return reader_.state(); }
+  bool is_driven() const { return is_driven_; }
+  const RunView& view(Store& store);
+  /// Changes with the last event and the owner's liveness, and with time if the run is unfinished.
+  const std::string& version() const { return version_; }
+
+  /// Responses that were rendered from this version, by user and query.
+  std::map<std::string, std::string> rendered;
+
+ private:
+  void read_new_events(Store& store);
+
+  const Site& site_;
+  std::string id_;
+  RunRow row_;
+  RunHistoryReader reader_;
+  Digest hash_{};
+  bool is_driven_ = false;
+  std::string version_;
+  std::optional<RunView> view_;
+};
+
+}  // namespace runbook::web

@@ -1,0 +1,22 @@
+#pragma once
+// The recipes that can be started from the web UI.
+
+#include <filesystem>
+#include <string>
+
+#include "engine/recipe/header.h"
+#include "engine/web/model/site.h"
+
+namespace runbook::web {
+
+struct ListedRecipe {
+  std::string name;  ///< as in the journal: "recipes/deploy.lua"
+  std::filesystem::path file;
+  Header header;
+};
+
+/// Rejects a name that is not one of the project's or the installed recipes, so that a request
+/// cannot load other files. Throws as read_recipe_file() does.
+ListedRecipe listed_recipe(const Site& site, const std::string& name);
+
+}  // namespace runbook::web

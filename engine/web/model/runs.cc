@@ -1,0 +1,142 @@
+#include "engine/web/model/runs.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+
+#include "engine/base/error.h"
+#include "engine/base/shown_text.h"
+#include "engine/session/opened_run.h"
+#include "engine/store/memory_store.h"
+#include "engine/view/job_status.h"
+#include "engine/web/http/message.h"
+
+namespace runbook::web {
+
+namespace {
+
+constexpr std::size_t kFollowedRuns = 128;
+constexpr Sequence kFollowedEvents = 1'000'000;
+constexpr std::size_t kCachedStatuses = 4096;
+constexpr std::chrono::milliseconds kUpdateInterval{750};
+
+const StepState* waiting_step(const RunState& state, bool is_answered) {
+  for (const auto& [path, question] : state.questions) {
+    const StepState* step = state.find_step(path);
+    if (step != nullptr && step->state == State::waiting &&
+        question.answer.has_value() == is_answered) {
+      return step;
+    }
+  }
+  return nullptr;
+}
+
+std::string status_detail(const RunState& state, const std::string& shown) {
+  if (shown == "waiting") {
+    if (const StepState* step = waiting_step(state, false)) {
+      return fmt::format("{}: needs {}", step->path, step->waiting_for.text());
+    }
+    const StepState* step = waiting_step(state, true);
+    return step == nullptr ? ""
+                           : fmt::format("{}: {}, waiting for a resume", step->path,
+                                         state.questions.at(step->path).answer->verdict);
+  }
+  if (shown == "failed" || shown == "unknown") {
+    const std::string& path = string_field(state.error, "path");
+    return path + (path.empty() ? "" : ": ") + string_field(state.error, "message");
+  }
+  return state.steps.empty() ? "" : "at " + state.steps.back().path;
+}
+
+}  // namespace
+
+std::string displayed_state(const RunState& state, bool driven) {
+  return std::string(driven && waiting_step(state, false) != nullptr ? "waiting"
+                                                                     : shown_phase(state, driven));
+}
+
+void Runs::locked(const std::function<void()>& use) {
+  const std::unique_lock lock(mutex_, std::chrono::seconds(10));
+  if (!lock.owns_lock()) {
+    reject(503, "the store is not responding", "check it with runbook doctor");
+  }
+  if (must_reopen_) {
+    store_.reset();
+    store_ = has_store(site_.project) ? open_store(site_.project, OpenMode::read_only)
+                                      : make_memory_store();
+    must_reopen_ = store_->select_runs({.limit = 1}).empty();  // the first run creates the project
+  }
+  try {
+    use();
+  } catch (const Error& error) {
+    if (error.code == Code::store_unreachable || error.code == Code::store_unreadable) {
+      must_reopen_ = true;
+    }
+    throw;
+  }
+}
+
+LiveRun& Runs::updated(const std::string& id) {
+  auto known = followed_.extract(id);  // an error discards it
+  auto run = known.empty() ? std::make_unique<LiveRun>(site_, id) : std::move(known.mapped().run);
+  run->update(*store_);
+  Sequence events = 0;
+  for (const auto& entry : followed_) {
+    events += entry.second.run->state().last;
+  }
+  while (followed_.size() >= kFollowedRuns || events > kFollowedEvents) {
+    const auto oldest = std::ranges::min_element(
+        followed_, {}, [](const auto& entry) { return entry.second.updated; });
+    events -= oldest->second.run->state().last;
+    followed_.erase(oldest);
+  }
+  return *(followed_[id] = {std::move(run), site_.clock.steady()}).run;
+}
+
+LiveRun& Runs::recent(const std::string& id) {
+  const auto found = followed_.find(id);
+  if (found != followed_.end() && site_.clock.steady() < found->second.updated + kUpdateInterval) {
+    return *found->second.run;
+  }
+  return updated(id);
+}
+
+const RunView& Runs::current(const std::string& id) {
+  return updated(id).view(*store_);
+}
+
+RunStatus Runs::status(const RunRow& row) {
+  const auto phase = static_cast<RunPhase>(row.state);
+  if (is_for_good(phase)) {
+    return {std::string(phase_name(phase)), ""};
+  }
+  const bool driven = phase == RunPhase::running && store_->driver_of(row.id).pid != 0;
+  const std::string key = fmt::format("{} {} {}", row.id, row.head, driven);
+  if (const auto found = statuses_.find(key); found != statuses_.end()) {
+    return found->second;
+  }
+  if (statuses_.size() >= kCachedStatuses) {
+    statuses_.clear();
+  }
+  try {
+    const LiveRun& run = updated(row.id);
+    const std::string shown = displayed_state(run.state(), run.is_driven());
+    const std::string detail =
+        site_.redactor(row.id, run.state())->redact(status_detail(run.state(), shown));
+    return statuses_[key] = {shown, one_line(detail, 160)};
+  } catch (const Error& error) {  // one damaged or pruned run must not hide the others
+    if (error.code == Code::store_unreachable) {
+      throw;
+    }
+    return {std::string(phase_name(phase)), one_line(error.message)};
+  }
+}
+
+}  // namespace runbook::web

@@ -1,0 +1,56 @@
+#pragma once
+// The server's read-only connection to the store, and the runs that it follows.
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "engine/web/model/live_run.h"
+
+namespace runbook::web {
+
+/// What a list shows of a run beyond its row.
+struct RunStatus {
+  std::string state;   ///< a phase, or "submitted"
+  std::string detail;  ///< where and why it has stopped; may be empty
+};
+
+class Runs {
+ public:
+  explicit Runs(const Site& site) : site_(site) {}
+
+  /// Calls `use` with exclusive access. All other functions, and their results, may only be used
+  /// in there. Rejects the request if the store stays busy for 10 seconds.
+  void locked(const std::function<void()>& use);
+
+  /// Returns an empty store until the project has one.
+  Store& store() { return *store_; }
+  /// Returns a run that may be a moment old, so that many pages cost no more than one.
+  LiveRun& recent(const std::string& id);
+  /// Returns the run as it is now.
+  LiveRun& updated(const std::string& id);
+  /// Returns the view of updated().
+  const RunView& current(const std::string& id);
+  RunStatus status(const RunRow& row);
+
+ private:
+  struct Followed {
+    std::unique_ptr<LiveRun> run;
+    std::chrono::steady_clock::time_point updated{};
+  };
+
+  const Site& site_;
+  std::timed_mutex mutex_;
+  std::unique_ptr<Store> store_;
+  bool must_reopen_ = true;
+  std::map<std::string, Followed> followed_;
+  std::map<std::string, RunStatus> statuses_;  ///< by ID, head and liveness
+};
+
+/// Returns shown_phase(), but "waiting" for a live session with an open question.
+std::string displayed_state(const RunState& state, bool driven);
+
+}  // namespace runbook::web

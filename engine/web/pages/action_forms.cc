@@ -1,0 +1,224 @@
+#include "engine/web/pages/action_forms.h"
+
+#include <cstddef>
+#include <string>
+
+#include "engine/base/error.h"
+#include "engine/journal/open_call.h"
+#include "engine/journal/submission.h"
+#include "engine/journal/tolerated_items.h"
+#include "engine/operator/typed_answer.h"
+#include "engine/web/actions/action.h"
+#include "engine/web/pages/form_fields.h"
+#include "engine/web/pages/resume_preview.h"
+#include "engine/web/pages/rich_text.h"
+
+namespace runbook::web {
+
+namespace {
+
+struct DialogParts {
+  std::string title;
+  Html body, buttons;
+};
+
+Html session_place(const Site& site, const RunState& state) {
+  if (runs_on_cluster(state)) {
+    return html("on the cluster <b>{}</b> ({})",
+                {state.submission->cluster, state.submission->place});
+  }
+  const bool is_same_host = site.account.ends_with("@" + state.session.host);
+  return html("as <b>{}</b>{}",
+              {site.account, is_same_host ? "" : " (it last ran on " + state.session.host + ")"});
+}
+
+Html warning_notices(const RunView& run, const ResumeNeeds& needs) {
+  Html notices;
+  for (const std::string& warning : needs.warnings) {
+    notices += html(R"(<p class="notice">{}</p>)", {run.text.line(warning)});
+  }
+  return notices;
+}
+
+Html secret_fields(const ResumeNeeds& needs) {
+  Html fields;
+  for (MissingSecret secret : needs.secrets) {
+    secret.field.required = false;
+    fields += parameter_field("s.", secret.field);
+  }
+  return fields;
+}
+
+Html session_fields(const Site& site, const RunView& run, const ResumeNeeds& needs) {
+  Html fields = html("<p>The session will run {}.</p>", {session_place(site, run.state)});
+  if (!needs.secrets.empty()) {
+    fields += html("<p>It needs secrets that the server does not have:</p>{}{}",
+                   {secret_fields(needs),
+                    checkbox_field("rotated", "These secrets were rotated after the run started")});
+  }
+  return fields;
+}
+
+Html continuation(const Site& site, Store& store, const RunView& run) {
+  if (run.driven) {
+    return html("<p>The process on <b>{}</b> continues with your answer.</p>",
+                {run.state.session.host});
+  }
+  if (runs_on_cluster(run.state)) {
+    return html("<p>The run continues {}.</p>", {session_place(site, run.state)});
+  }
+  const ResumeNeeds needs = resume_needs(site, store, run);
+  if (!needs.warnings.empty() || !stopped_for_answers(run)) {
+    return html("{}<p>Your answer will be recorded. An operator must then resume the run.</p>",
+                {warning_notices(run, needs)});
+  }
+  return html(
+      "{}{}",
+      {checkbox_field("continue",
+                      html("Then continue the run {}", {session_place(site, run.state)}), true),
+       html_if("<p>To continue, it needs secrets that the server does not have. Without them, your "
+               "answer is recorded and the run waits for a resume.</p>{}",
+               secret_fields(needs))});
+}
+
+DialogParts answer_dialog(const Site& site, Store& store, const RunView& run, const StepState& step,
+                          const std::string& action) {
+  const Question* question = run.open_question(step);
+  if (question == nullptr) {
+    throw Error(Code::run_changed, run.text.line(step.path + " is no longer waiting for an answer"),
+                run.text.line(approval_text(run.state, step)));
+  }
+  std::string verb = action == "deny" ? "Deny" : "Approve";
+  Html body = question_content(run, *question);
+  if (action == "answer") {
+    verb = "Answer";
+    for (const Parameter& field : question_fields(*question)) {
+      body += parameter_field("p.", field);
+    }
+  } else if (action == "deny") {
+    body += html("<p>A denial makes the step fail.</p>");
+  }
+  body += text_field("reason", "Comment");
+  body += continuation(site, store, run);
+  return {verb + " " + step.path, body,
+          submit_button(action, verb, action == "deny" ? "danger" : "primary")};
+}
+
+DialogParts repair_dialog(const RunView& run, const StepState& step, const std::string& action) {
+  const auto choice = [](const char* value, const char* label, const char* meaning) {
+    return html(
+        R"(<label class="choice"><input type="radio" name="as" value="{}" required><span><b>{}</b> {}</span></label>)",
+        {value, label, meaning});
+  };
+  Html body = open_calls_html(run, step);
+  if (action == "skip") {
+    body += html("<p>The step will not run again, and a resume continues after it.</p>");
+  } else {
+    Html choices;
+    if (!body.empty()) {
+      choices += choice("call-done", "The call took effect.", "The step continues after the call.");
+      choices += choice("not-done", "The call did not take effect.", "The step makes it again.");
+    }
+    choices += choice("done", "The whole step is done.", "The rest of it will not run.");
+    choices +=
+        choice("failed", "The step has failed.", "It will not run again, and raises an error.");
+    body += html("<fieldset><legend>What happened?</legend>{}</fieldset>", {choices});
+  }
+  body += text_field("reason", "Reason", "Recorded in the journal with your name.", true);
+  body += text_field("result", "Result", "Optional: the JSON value that the recipe receives.");
+  const std::string verb = action == "skip" ? "Skip" : "Mark";
+  return {verb + " " + step.path, body, submit_button(action, verb, "primary")};
+}
+
+DialogParts resume_dialog(const Site& site, Store& store, const RunView& run) {
+  if (run.driven) {
+    throw Error(Code::run_changed, "the run has already been resumed", "nothing was changed");
+  }
+  const ResumeNeeds needs = resume_needs(site, store, run);
+  Html body = html("{}{}{}", {resume_preview(run), warning_notices(run, needs),
+                              hidden_field("sources", needs.sources)});
+  if (const std::size_t count = tolerated_items(run.state).size(); count > 0) {
+    body += checkbox_field("retry-failed",
+                           "Also retry the " + report_count(count, "tolerated failure"));
+  }
+  body += session_fields(site, run, needs);
+  return {"Resume " + run.id, body,
+          html("{}{}", {submit_button("plan-resume", "Plan"),
+                        submit_button("resume", "Resume", "primary")})};
+}
+
+DialogParts cancel_dialog(const Site& site, Store& store, const RunView& run) {
+  Html body = html(
+      "<p>This ends the run <b>permanently</b>. Its finally steps run, and finished steps are not "
+      "undone.</p>{}",
+      {text_field("reason", "Reason")});
+  if (!run.driven) {
+    body += session_fields(site, run, resume_needs(site, store, run));
+    body += checkbox_field("force", "Force: do not run the finally steps");
+  }
+  return {"Cancel " + run.id, body, submit_button("cancel", "Cancel run", "danger")};
+}
+
+}  // namespace
+
+Html action_form(const Site& site, Store& store, const RunView& run, const User& user,
+                 const Fields& query) {
+  const std::string& action = query.text("action");
+  require_permission(user, action);
+  if (run.state.finished) {
+    throw Error(Code::run_changed, "the run has already ended", "nothing was changed");
+  }
+  DialogParts dialog;
+  if (is_answer_action(action)) {
+    dialog = answer_dialog(site, store, run, run.step(query.number("step")), action);
+  } else if (action == "skip" || action == "mark") {
+    dialog = repair_dialog(run, run.step(query.number("step")), action);
+  } else {
+    dialog = action == "cancel" ? cancel_dialog(site, store, run) : resume_dialog(site, store, run);
+  }
+  return html(
+      R"(<form data-action="{}"><h2 id="dialog-title" tabindex="-1" autofocus>{}</h2>{}{}{}{}{}</form>)",
+      {action, run.text.line(dialog.title), hidden_field("run", run.id),
+       hidden_field("step", query.text("step")), hidden_field("head", run.state.last), dialog.body,
+       form_footer(
+           html(R"(<button type="button" data-close>Close</button>{})", {dialog.buttons}))});
+}
+
+Html action_button(const RunView& run, const StepState* step, const char* action, const char* label,
+                   const char* style) {
+  return html(R"(<button type="button" class="{}" data-form="{}">{}…</button>)",
+              {style,
+               page_link({}, {{"run", run.id},
+                              {"action", action},
+                              {"step", step == nullptr ? "" : std::to_string(step->index + 1)}}),
+               label});
+}
+
+Html repair_buttons(const RunView& run, const User& user, const StepState& step) {
+  const bool is_acting = run.driven && step.state == State::running && !only_waits(step.kind);
+  if (!user.may_operate || run.state.finished || has_result(step.state) || is_acting) {
+    return {};
+  }
+  return html("{}{}", {action_button(run, &step, "mark", "Mark",
+                                     step.state == State::unknown ? "primary" : ""),
+                       action_button(run, &step, "skip", "Skip")});
+}
+
+Html question_content(const RunView& run, const Question& question) {
+  Html content = markdown_html(run.text.block(question.asked.text, std::string::npos));
+  if (!question.asked.shown.is_null()) {
+    content += html("<pre>{}</pre>", {run.text.value(question.asked.shown, std::string::npos)});
+  }
+  return content;
+}
+
+Html open_calls_html(const RunView& run, const StepState& step) {
+  Html calls;
+  for (const CallState* call : run.state.open_calls_of(step.path)) {
+    calls += html("<pre>{}\n{}</pre>",
+                  {run.text.line(open_call_text(*call)), run.text.line(arguments_text(*call))});
+  }
+  return html_if("<p>This call may or may not have taken effect:</p>{}", calls);
+}
+
+}  // namespace runbook::web

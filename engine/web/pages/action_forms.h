@@ -1,0 +1,25 @@
+#pragma once
+// The dialogs that confirm an action on a run. A dialog is not live: it shows the run as of the
+// event that it submits as `head`.
+
+#include "engine/web/http/access.h"
+#include "engine/web/model/live_run.h"
+#include "engine/web/pages/html.h"
+
+namespace runbook::web {
+
+/// Fields: action, step.
+Html action_form(const Site& site, Store& store, const RunView& run, const User& user,
+                 const Fields& query);
+
+/// Returns a button that opens such a dialog. `step` may be null.
+Html action_button(const RunView& run, const StepState* step, const char* action, const char* label,
+                   const char* style = "");
+/// Returns Skip and Mark, if they apply.
+Html repair_buttons(const RunView& run, const User& user, const StepState& step);
+/// Returns the text and the values of a question, without truncation.
+Html question_content(const RunView& run, const Question& question);
+/// Returns the step's calls that have no recorded outcome.
+Html open_calls_html(const RunView& run, const StepState& step);
+
+}  // namespace runbook::web

@@ -1,0 +1,119 @@
+#include "engine/web/pages/recipe_pages.h"
+
+#include <filesystem>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "engine/recipe/catalogue.h"
+#include "engine/recipe/configuration.h"
+#include "engine/web/model/recipes.h"
+#include "engine/web/pages/form_fields.h"
+#include "engine/web/pages/rich_text.h"
+#include "engine/web/pages/run_list.h"
+
+namespace runbook::web {
+
+namespace {
+
+std::string recipe_title(const std::string& recipe, const Header& header) {
+  return header.name.empty() ? std::filesystem::path(recipe).stem().string() : header.name;
+}
+
+Html catalogue_html(const char* title, const std::vector<CatalogueEntry>& entries) {
+  Html rows;
+  for (const CatalogueEntry& entry : entries) {
+    const Header header = entry.header.value_or(Header());
+    rows += html(
+        R"(<li class="what"><a href="{}"><b>{}</b> <span class="id">{}</span></a><div class="{}">{}</div></li>)",
+        {page_link({}, {{"recipe", entry.recipe}}), recipe_title(entry.recipe, header),
+         entry.recipe, entry.problem ? "problem" : "muted",
+         entry.problem ? entry.problem->message : header.summary});
+  }
+  return rows.empty()
+             ? rows
+             : html(R"(<section class="box"><h2>{}</h2><ul class="rows">{}</ul></section>)",
+                    {title, rows});
+}
+
+std::vector<std::string> keys_of(const auto& map) {
+  std::vector<std::string> keys;
+  keys.reserve(map.size());
+  for (const auto& entry : map) {
+    keys.push_back(entry.first);
+  }
+  return keys;
+}
+
+Html start_form(const Site& site, const User& user, const ListedRecipe& recipe,
+                const std::string& profile_name) {
+  Configuration configuration = read_configuration(site.project.root);
+  Html fields = hidden_field("recipe", recipe.name);
+  if (!configuration.profiles.empty()) {
+    fields += html("<div data-query>{}</div>",
+                   {select_field("profile", "Profile", "None", keys_of(configuration.profiles),
+                                 profile_name)});
+  }
+  Profile& profile = configuration.profiles[profile_name];
+  profile.root = site.project.root;
+  for (const Parameter& parameter : recipe.header.parameters) {
+    fields += parameter_field("p.", parameter, &profile);
+  }
+  if (!user.may_operate) {
+    return html(
+        R"(<p class="notice">{}</p><fieldset disabled>{}</fieldset>)",
+        {user.may_answer ? "Only operators can plan and start runs." : "This server is read-only.",
+         fields});
+  }
+  if (!configuration.clusters.empty()) {
+    fields += select_field("cluster", "Run on", "This server", keys_of(configuration.clusters));
+  }
+  // Plan comes first, so that Enter in a field changes nothing.
+  Html buttons = submit_button("plan", "Plan");
+  buttons += submit_button("run", "Run", "primary");
+  return html(
+      R"(<form data-action="run">{}<details><summary>More options</summary>{}{}</details>)"
+      R"(<p class="muted">On this server, recipes run as <b>{}</b>.</p>{}</form>)",
+      {fields,
+       text_field("limit", "Limit", "Run only the matching items of loops, such as web*,!web3"),
+       checkbox_field("fresh", "Start a new run even if an unfinished run exists"), site.account,
+       form_footer(buttons)});
+}
+
+}  // namespace
+
+Page recipe_list_page(const Site& site) {
+  const std::lock_guard lock(site.lua);
+  Html lists = catalogue_html("This project", read_catalogue(site.project, site.modules.all()));
+  if (lists.empty()) {
+    lists = html(
+        R"(<p class="box empty">This project has no recipes. Create one with <code>runbook new NAME</code>.</p>)");
+  }
+  lists += catalogue_html("Installed with runbook",
+                          read_installed_catalogue(site.project, site.modules.all()));
+  return {
+      "Recipes",
+      html(R"(<div class="narrow"><div class="title"><h1>Recipes</h1></div>{}</div>)", {lists})};
+}
+
+Page recipe_form_page(const Site& site, Runs& runs, const User& user, const Fields& query) {
+  const ListedRecipe recipe = listed_recipe(site, query.text("recipe"));
+  const std::string title = recipe_title(recipe.name, recipe.header);
+  Html recent;
+  runs.locked([&] { recent = recent_runs(site, runs, recipe.file); });
+  Html needs;
+  for (const Need& need : recipe.header.needs) {
+    needs += html("<dt>{}</dt><dd>{}</dd>", {need.tool, need.version});
+  }
+  return {
+      title,
+      html(
+          R"(<div class="narrow"><div class="title"><h1>{} <span class="id">{}</span></h1></div>{})"
+          R"(<div class="columns"><div>{}{}</div><div>{}{}</div></div></div>)",
+          {title, recipe.name, html_if(R"(<p class="lead">{}</p>)", recipe.header.summary),
+           box("Description", markdown_html(recipe.header.description)),
+           box("Start a run", start_form(site, user, recipe, query.text("profile"))),
+           box("Recent runs", recent), box("Required tools", html_if("<dl>{}</dl>", needs))})};
+}
+
+}  // namespace runbook::web

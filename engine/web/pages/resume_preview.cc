@@ -1,0 +1,107 @@
+#include "engine/web/pages/resume_preview.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "engine/base/path.h"
+#include "engine/journal/next_action.h"
+#include "engine/journal/open_call.h"
+
+namespace runbook::web {
+
+namespace {
+
+constexpr std::size_t kListedKeptSteps = 8;
+constexpr std::size_t kListedOtherSteps = 100;
+
+runbook::Action action_on_resume(const RunState& state, const StepState& step) {
+  if (step.state == State::pending) {
+    return Execute{};
+  }
+  return next_action(state, {.resumed = true}, {.path = step.path, .kind = step.kind});
+}
+
+/// The body of a replayed step does not run, so neither do the steps in it.
+bool is_kept(const RunState& state, std::string_view path) {
+  for (; !path.empty(); path = parent_path(path)) {
+    if (const StepState* step = state.find_step(path)) {
+      const runbook::Action action = action_on_resume(state, *step);
+      if (std::holds_alternative<Replay>(action) || std::holds_alternative<Withhold>(action)) {
+        return true;
+      }
+    }
+  }
+  return false;
+}
+
+Html preview_row(const char* style, const char* verdict, const Html& steps, const Html& why) {
+  return html(
+      R"(<tr><th scope="row"><span class="badge {}">{}</span></th><td>{}<div class="muted">{}</div></td></tr>)",
+      {style, verdict, steps, why});
+}
+
+Html unfinished_row(const RunView& run, const StepState& step) {
+  const std::string path = run.text.line(step.path);
+  if (const auto open = run.state.open_calls_of(step.path); !open.empty()) {
+    return preview_row("unknown", "check", path,
+                       "First checks whether " + open.front()->primitive + " took effect.");
+  }
+  if (std::holds_alternative<Refuse>(action_on_resume(run.state, step))) {
+    return preview_row("unknown", "stop", path, "Its outcome is unknown. Mark the step first.");
+  }
+  if (run.open_question(step) != nullptr) {
+    return preview_row("waiting", "wait", path, "It still needs an answer.");
+  }
+  if (step.state == State::waiting) {
+    return preview_row("running", "run", path, "Continues.");
+  }
+  const auto calls = run.state.calls_of(step);
+  const auto done =
+      static_cast<std::size_t>(std::ranges::count(calls, CallState::End::ok, &CallState::end));
+  return preview_row("running", "run", path,
+                     done == 0 ? "Runs again from its start."
+                               : "Runs again, without repeating its " +
+                                     report_count(done, "completed non-idempotent call") + ".");
+}
+
+}  // namespace
+
+Html resume_preview(const RunView& run) {
+  if (run.state.cancel) {
+    return html("<p>The run is being cancelled. Only its finally steps will run.</p>");
+  }
+  Html names;
+  Html rows;
+  std::size_t kept = 0;
+  std::size_t others = 0;
+  for (const StepState& step : run.state.steps) {
+    if (step.is_moved || is_under(step.path, "on_fail")) {
+      continue;
+    }
+    if (!is_kept(run.state, step.path)) {
+      rows += ++others <= kListedOtherSteps ? unfinished_row(run, step) : Html();
+    } else if (++kept <= kListedKeptSteps) {
+      names += (kept > 1 ? ", " : "") + run.text.line(step.path) +
+               (step.state == State::ok ? "" : " (" + report_step_state(run.source, step) + ")");
+    }
+  }
+  if (kept > kListedKeptSteps) {
+    names += html(" and {} more", {kept - kListedKeptSteps});
+  }
+  if (others > kListedOtherSteps) {
+    rows += preview_row("running", "run",
+                        report_count(others - kListedOtherSteps, "more unfinished step"), {});
+  }
+  return html(R"(<table class="preview" aria-label="What the resume does">{}{}{}</table>)",
+              {kept == 0 ? Html()
+                         : preview_row("ok", "keep", names,
+                                       report_count(kept, "step") + " will not run again."),
+               rows,
+               preview_row("pending", "then", "The steps that have not started",
+                           "Plan lists their changes.")});
+}
+
+}  // namespace runbook::web

@@ -1,0 +1,245 @@
+#include "engine/web/pages/run_details.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+
+#include "engine/journal/open_call.h"
+#include "engine/journal/undo_order.h"
+#include "engine/report/html_report.h"
+#include "engine/report/html_text.h"
+#include "engine/view/wording.h"
+#include "engine/web/actions/action.h"
+#include "engine/web/pages/action_forms.h"
+#include "engine/web/pages/step_panel.h"
+#include "engine/web/pages/step_rows.h"
+
+namespace runbook::web {
+
+namespace {
+
+constexpr std::size_t kExpandedErrors = 3;
+constexpr std::size_t kShownQuestions = 50;
+constexpr std::size_t kShownAttachments = 1000;
+
+Html alert_box(const std::string& state, const Html& title, const Html& body) {
+  return html(R"(<section class="alert {}"><h2>{}<span>{}</span></h2>{}</section>)",
+              {state, state_icon(state), title, body});
+}
+
+Html run_buttons(const RunView& run, const User& user) {
+  if (!user.may_operate) {
+    return {};
+  }
+  if (run.state.finished) {
+    const Json& profile = run.state.created.profile;
+    return html(
+        R"(<a class="button" href="{}">New run</a>)",
+        {page_link({}, {{"recipe", run.state.created.recipe},
+                        {"profile", profile.is_string() ? profile.get<std::string>() : ""}})});
+  }
+  Html buttons = action_button(run, nullptr, "cancel", "Cancel run", "danger");
+  if (!run.driven && (!undo_has_begun(run.state) || run.state.cancel)) {
+    const bool is_next = run.report.state == "failed" || run.report.state == "interrupted";
+    buttons += action_button(run, nullptr, "resume", "Resume", is_next ? "primary" : "");
+  }
+  return buttons;
+}
+
+Html run_header(const RunView& run, const User& user, const std::string& state) {
+  const event::RunCreated& created = run.state.created;
+  return html(
+      R"(<div class="title"><h1>{}<span>{} <span class="id">{}</span></span></h1><div class="buttons">{}</div></div>)"
+      R"(<dl class="box summary"><div><dt>Status</dt><dd class="status {}">{}</dd></div><div><dt>Steps</dt><dd>{}</dd></div>)"
+      R"(<div><dt>Started by {}@{}</dt><dd>{}</dd></div><div><dt>Recipe</dt><dd><a href="{}">{}</a></dd></div>{}</dl>)",
+      {state_icon(state), run.report.name, run.id, run_buttons(run, user), state,
+       state == "waiting" ? "Waiting" : run.report.headline, run.report.counts, created.user,
+       created.host, date_and_time(run.state.created_time),
+       page_link({}, {{"recipe", created.recipe}}), created.recipe,
+       created.profile.is_string()
+           ? html("<div><dt>Profile</dt><dd>{}</dd></div>", {created.profile.get<std::string>()})
+           : Html()});
+}
+
+Html error_alert(const RunView& run, const User& user, const ReportError& error) {
+  Html title = error.path.empty() ? "The run" : error.path;
+  Html body = html(R"(<p class="message">{}</p>{})",
+                   {error.message, html_if(R"(<p class="message muted">{}</p>)", error.hint)});
+  if (error.step != 0) {
+    const StepState& step = run.step(error.step);
+    title =
+        html(R"(<a href="?run={}&amp;step={}" data-reveal>{}</a>)", {run.id, error.step, title});
+    body += open_calls_html(run, step);
+    body += html_if(R"(<div class="buttons">{}</div>)",
+                    step.state == State::unknown ? repair_buttons(run, user, step) : Html());
+  }
+  return alert_box(error.state,
+                   html(R"({} <span class="muted">{} {}</span>)", {title, error.state, error.code}),
+                   body);
+}
+
+Html error_alerts(const RunView& run, const User& user) {
+  Html first;
+  Html rest;
+  std::size_t count = 0;
+  for (const ReportError& error : run.report.errors) {
+    (++count <= kExpandedErrors ? first : rest) += error_alert(run, user, error);
+  }
+  first += html_if("<details><summary>More errors</summary>{}</details>", rest);
+  return first;
+}
+
+Html question_alert(Store& store, const RunView& run, const User& user, const StepState& step,
+                    const Question& question) {
+  Html controls =
+      html_if(R"(<p class="notice">{}</p>)", answer_restriction(user, store, step.path, question));
+  if (controls.empty()) {
+    const bool has_fields = !question.asked.fields.is_null();
+    controls = html(R"(<div class="buttons">{}{}</div>)",
+                    {action_button(run, &step, has_fields ? "answer" : "approve",
+                                   has_fields ? "Answer" : "Approve", "primary"),
+                     action_button(run, &step, "deny", "Deny", "danger")});
+  }
+  const Html title =
+      html(R"({} <span class="muted">needs {}{}</span>)",
+           {run.text.line(step.path), run.text.line(step.waiting_for.text()),
+            question.asked.expires == 0 ? "" : ", until " + date_and_time(question.asked.expires)});
+  return alert_box("waiting", title, html("{}{}", {question_content(run, question), controls}));
+}
+
+Html why_not_resumed(const Site& site, Store& store, const RunView& run,
+                     const std::string& refusal) {
+  const ResumeNeeds needs = resume_needs(site, store, run);
+  Html reasons = html_if("<p>The resume was refused:</p><pre>{}</pre>", refusal);
+  for (const std::string& warning : needs.warnings) {
+    reasons += html("<p>{}</p>", {run.text.line(warning)});
+  }
+  for (const MissingSecret& secret : needs.secrets) {
+    reasons += html("<p>The server does not have the secret <b>{}</b>.</p>", {secret.field.name});
+  }
+  return reasons.empty()
+             ? html("<p>The answer is recorded, but no process is executing the run.</p>")
+             : reasons;
+}
+
+Html question_alerts(const Site& site, Store& store, const RunView& run, const User& user,
+                     const std::string& refusal) {
+  Html alerts;
+  Html reasons;
+  std::size_t count = 0;
+  for (const auto& [path, question] : run.state.questions) {
+    const StepState* step = run.state.find_step(path);
+    if (run.state.finished || step == nullptr || step->state != State::waiting) {
+      continue;
+    }
+    if (run.open_question(*step) != nullptr) {
+      alerts +=
+          ++count <= kShownQuestions ? question_alert(store, run, user, *step, question) : Html();
+    } else if (!question.answer) {
+      alerts += alert_box("waiting", run.text.line(path) + ": expired",
+                          html("<p>Resume the run to ask the question again.</p>"));
+    } else if (!run.driven && run.report.state != "submitted") {
+      reasons = reasons.empty() ? why_not_resumed(site, store, run, refusal) : reasons;
+      alerts += alert_box(
+          "waiting",
+          html("{}: {}, waiting for a resume", {run.text.line(path), question.answer->verdict}),
+          reasons);
+    }
+  }
+  if (count > kShownQuestions) {
+    alerts +=
+        html(R"(<p class="notice">{} more questions follow these.</p>)", {count - kShownQuestions});
+  }
+  return alerts;
+}
+
+Html next_steps_html(const RunView& run) {
+  Html items;
+  for (const auto& [command, meaning] : run.report.next) {
+    items += html(R"(<li>{}<span class="muted">{}</span></li>)", {command_line(command), meaning});
+  }
+  return box("Next steps", html_if(R"(<ul class="next">{}</ul>)", items));
+}
+
+Html attention(const Site& site, Store& store, const RunView& run, const User& user,
+               const std::string& refusal) {
+  Html alerts = error_alerts(run, user);
+  alerts += question_alerts(site, store, run, user, refusal);
+  Html notices;
+  if (!run.driven && (run.report.state != "waiting" || alerts.empty())) {
+    notices = html_if(R"(<p class="notice sentence">{}</p>)", run.report.cause);
+  }
+  if (run.driven && run.state.cancel) {
+    notices = html(R"(<p class="notice">{} is cancelling the run.</p>)", {run.state.cancel->actor});
+  }
+  for (const SilentHost& host : run.facts.silent_hosts) {
+    notices += html(
+        R"(<p class="notice">{} has lost its lease, and may still be executing a command.</p>)",
+        {host.name});
+  }
+  if (alerts.empty() && notices.empty() && !run.driven && !run.state.finished) {
+    notices = html(R"(<p class="notice">The run is ready to be resumed.</p>)");
+  }
+  notices += alerts;
+  return html(R"(<div class="attention" id="attention"><div>{}</div>{}</div>)",
+              {notices, next_steps_html(run)});
+}
+
+Html attachments_html(const RunView& run) {
+  const auto& all = run.state.attachments;
+  Html items;
+  for (std::size_t at = all.size() - std::min(all.size(), kShownAttachments); at < all.size();
+       ++at) {
+    items += html(
+        R"(<li><button type="button" class="link" data-download="?run={}&amp;index={}">{}</button> {} <span class="muted">{}</span></li>)",
+        {run.id, at, run.text.line(all[at].name), run.text.line(all[at].caption),
+         report_count(all[at].size, "byte")});
+  }
+  return html_if("<ul>{}</ul>", items);
+}
+
+Html record_boxes(const RunView& run) {
+  const ReportModel& report = run.report;
+  const auto fields = [](const ReportFields& rows) { return Html::trusted(html_fields(rows)); };
+  Html sessions;
+  for (const ReportSession& session : report.sessions) {
+    sessions +=
+        html(R"(<li>{} <b>{}</b> {}<div class="muted">{}</div></li>)",
+             {state_icon(session.state), session.name, session.duration, session.description});
+  }
+  Html boxes = box("Outputs", fields(report.outputs));
+  boxes += box("Attachments", attachments_html(run));
+  boxes += box("Decisions", Html::trusted(html_decisions(report)));
+  boxes += box("Notes", Html::trusted(html_paragraphs(report.notes)));
+  boxes += box("Parameters", fields(report.parameters));
+  boxes += box("Targets", fields(report.targets));
+  boxes += box("Services", fields(report.services));
+  boxes += box("Sessions", html_if("<ul>{}</ul>", sessions));
+  boxes += box("Details", fields(report.facts));
+  boxes += box("Omitted", Html::trusted(html_paragraphs(report.omissions)));
+  return html(R"(<div class="records" id="records">{}</div>)", {boxes});
+}
+
+}  // namespace
+
+Page run_details_page(const Site& site, Store& store, const RunView& run, const User& user,
+                      const Fields& query, const std::string& refusal) {
+  const std::string state = displayed_state(run.state, run.driven);
+  Html body = run_header(run, user, state);
+  body += attention(site, store, run, user, refusal);
+  if (const StepState* selected = selected_step(run, query)) {
+    body += html(
+        R"(<div class="workspace" id="workspace"><section class="box steps"><header><h2>Steps</h2>)"
+        R"(<input type="search" name="filter" value="{}" data-query aria-label="Filter steps" placeholder="Filter by name or state">)"
+        R"(<div class="axis"><span>{}</span><span>{}</span></div></header><div class="tree">{}</div></section>{}</div>)",
+        {query.text("filter"), clock_time(run.history.time.from), clock_time(run.history.time.to),
+         step_rows(run, query, selected), step_panel(run, user, query, *selected)});
+  }
+  body += record_boxes(run);
+  return {fmt::format("{} · {} {}", state, run.report.name, run.id), body,
+          run.state.finished ? 5000 : 1000};
+}
+
+}  // namespace runbook::web

@@ -1,0 +1,181 @@
+// The web UI in Chromium.
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { after, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { MARKUP, untidyRun } from '../cli/report_runs.mjs';
+import { assertAccessible, launchChromium } from '../report/chromium.mjs';
+import { releaseProject } from './release.mjs';
+import { killSession, serve, servedJob, status } from './server.mjs';
+
+const browser = await launchChromium();
+after(() => browser.close());
+
+const see = (page, text, within = 'body') => page.locator(within).getByText(text).first().waitFor();
+
+/** Opens a page. The test fails on a script error, a policy violation, an alert or a request to another host. */
+async function open(t, server, query = '', options = {}) {
+  const context = await browser.newContext({ reducedMotion: 'reduce', ...options });
+  context.setDefaultTimeout(90_000);
+  const problems = [];
+  context.on('request', (request) => request.url().includes(server.base) || problems.push(request.url()));
+  context.on('console', (message) => message.text().includes('Content Security Policy') && problems.push(message.text()));
+  context.on('weberror', (error) => problems.push(error.error().stack));
+  context.on('dialog', (dialog) => problems.push(dialog.message()) && dialog.dismiss());
+  t.after(async () => {
+    await context.close();
+    assert.deepEqual(problems, []);
+  });
+  const page = await context.newPage();
+  await page.goto(server.url.replace('#', `${query}#`));
+  return page;
+}
+
+async function tabTo(page, target) {
+  for (let presses = 0; !(await target.evaluate((element) => element === document.activeElement)); presses++) {
+    assert.ok(presses < 100, `${target} cannot be reached with Tab`);
+    await page.keyboard.press('Tab');
+  }
+}
+
+for (const [name, options] of Object.entries({ mouse: {}, keyboard: { viewport: { width: 390, height: 844 }, colorScheme: 'dark' } })) {
+  test(`a release is started, fails, resumes, is approved and finishes, by ${name}`, async (t) => {
+    const project = releaseProject(t);
+    const page = await open(t, await serve(project), '', options);
+    await page.evaluate(() => (window.wasNotReloaded = true));
+    const activate = async (role, label) => {
+      const target = page.getByRole(role, { name: label }).first();
+      await (name === 'mouse' ? target.click() : tabTo(page, target));
+      if (name === 'keyboard' && role !== 'textbox') await page.keyboard.press('Enter');
+    };
+    const check = async (text, within) => {
+      await see(page, text, within);
+      await assertAccessible(page);
+      assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+    };
+
+    await activate('link', 'Choose a recipe');
+    await check('Release a new version');
+    await activate('link', /^release/);
+    await activate('textbox', 'version');
+    await page.keyboard.type('2.4.0');
+    await see(page, 'runbook run release.lua -p version=2.4.0');
+    await activate('button', 'Plan');
+    await check('+image = shop:2.4.0');
+    await activate('button', /^Run$/);
+    await check('Applying 0043', '.log');
+    project.write('migrated', '');
+    await see(page, 'Failed after');
+    await check('no space left on device', '.log');
+    await activate('link', /back up/);
+    await see(page, 'backup: done', '.log');
+    await activate('link', /^Calls/);
+    await check('Call process.run');
+    project.write('repaired', '');
+    await activate('button', 'Resume…');
+    await check('will not run again');
+    await activate('button', /^Resume$/);
+    await check('runbook approve');
+    await activate('button', 'Approve…');
+    await activate('textbox', 'Comment');
+    await page.keyboard.type('change 4711');
+    await check('all traffic', 'dialog');
+    await activate('button', /^Approve$/);
+    await check('Succeeded in');
+    await see(page, 'change 4711', '.records');
+    await activate('link', /^Runs$/);
+    await check('release.lua', '#finished');
+    assert.ok(await page.evaluate(() => window.wasNotReloaded && location.hash === ''));
+    assert.deepEqual([project.lines('effects').length, new Set(project.lines('effects')).size], [7, 7]);
+  });
+}
+
+test('ten tabs follow a run and show its kill; a hidden tab does not poll', async (t) => {
+  const project = releaseProject(t);
+  const server = await serve(project);
+  const { run } = await server.submit({ action: 'run', recipe: 'release.lua', 'p.version': '1' });
+  const tabs = [await open(t, server, `?run=${run}`)];
+  const [page] = tabs;
+  while (tabs.length < 10) {
+    tabs.push(await page.context().newPage());
+    await tabs.at(-1).goto(`${server.base}?run=${run}`);
+  }
+  for (const tab of tabs) await see(tab, 'Applying 0043');
+  await page.getByLabel('Filter steps').fill('migr');
+  await killSession(project);
+  const killed = Date.now();
+  await Promise.all(tabs.map((tab) => see(tab, 'Interrupted after')));
+  t.diagnostic(`all ten tabs showed the kill after ${Date.now() - killed} ms`);
+  assert.equal(await page.evaluate(() => document.activeElement.value), 'migr');
+  await server.act(run, 'resume');
+  await see(page, 'Stopped with an unknown');
+  await assertAccessible(page);
+
+  const hide = (value) => page.evaluate((value) => {
+    Object.defineProperty(document, 'hidden', { value, configurable: true });
+    document.dispatchEvent(new Event('visibilitychange'));
+  }, value);
+  await hide(true);
+  let polls = 0;
+  page.on('request', (request) => (polls += request.url().includes('api/page')));
+  await sleep(3500);
+  assert.ok(polls <= 1, 'only a request that was already under way');
+  await server.act(run, 'cancel', '', { force: 'on' });
+  await hide(false);
+  await see(page, 'Cancelled after');
+});
+
+test('markup and terminal escapes stay text, and an attachment is a download', async (t) => {
+  const project = await untidyRun(t);
+  const server = await serve(project);
+  const { run } = await status(project);
+  const page = await open(t, server, `?run=${run}`);
+  await see(page, `</pre></script><h1>${MARKUP}`, '.log');
+  const [download] = await Promise.all([page.waitForEvent('download'), page.locator('[data-download]').click()]);
+  assert.equal(fs.readFileSync(await download.path(), 'utf8'), 'content');
+  const assertInert = async () => {
+    assert.equal(await page.locator(':is(main, dialog) :is(img, script)').count(), 0);
+    assert.doesNotMatch(await page.locator('body').textContent(), /[\x1b\x07\u202e]/);
+  };
+  for (const label of ['Resume…', 'Skip…', 'Mark…']) {
+    await page.getByText(label).click();
+    await see(page, MARKUP, 'dialog');
+    await assertInert();
+    await page.keyboard.press('Escape');
+  }
+  const tabs = ['step=1&tab=result', 'step=2', 'tab=result', 'tab=calls', 'tab=attempts'].map((query) => `run=${run}&${query}`);
+  for (const query of ['', 'recipe=untidy.lua', `run=${encodeURIComponent(MARKUP)}`, ...tabs]) {
+    await page.goto(`${server.base}?${query}`);
+    await page.locator('main h1').waitFor();
+    await assertInert();
+  }
+});
+
+test('a long log opens at its end, and the page reports a lost server and a new token', async (t) => {
+  const { project, server, run } = await servedJob(t, 1, "step('a', function() sh 'seq -f %0100g 1000; false' end)");
+  const page = await open(t, server, `?run=${run}`);
+  await see(page, /^0+1000$/, '.log');
+  await page.getByText('Load earlier lines').click();
+  await see(page, /^0+1$/, '.log');
+  assert.equal(await page.locator('.log').getByText(/^\d{100}$/).count(), 1000);
+  server.process.child.kill();
+  await see(page, 'Not updated since');
+  const next = await serve(project, '--listen', new URL(server.base).port);
+  await page.getByLabel('URL or token').fill(next.url);
+  await page.keyboard.press('Enter');
+  await see(page, 'Failed after');
+});
+
+test('a pasted answer keeps its line breaks, and an invalid field is marked', async (t) => {
+  const { project, server, run } = await servedJob(t, 10, "output(ask('a', { pem = param.string {}, count = param.integer {} }))");
+  const page = await open(t, server, `?run=${run}`, { permissions: ['clipboard-write'] });
+  await page.getByText('Answer…').click();
+  await page.evaluate(() => navigator.clipboard.writeText('one\ntwo'));
+  await page.getByLabel('pem').press('Control+V');
+  await page.getByLabel('count').fill('many');
+  await page.keyboard.press('Enter');
+  await page.locator('[aria-invalid=true]').fill('3');
+  await page.locator('dialog .primary').dblclick();
+  await see(page, 'Succeeded');
+  assert.deepEqual((await status(project)).outputs, { pem: 'one\ntwo', count: 3 });
+});
