@@ -19,6 +19,7 @@
 #include "engine/base/library_error.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/url.h"
+#include "engine/journal/submission.h"
 #include "engine/report/html_report.h"
 #include "engine/web/model/log_window.h"
 #include "engine/web/pages/action_forms.h"
@@ -247,7 +248,15 @@ Response Application::perform(const User& user, const Fields& form) {
     resume_after_answer(user, form.text("run"), *action.resume);
   }
   if (form.has("run")) {
-    runs_.locked([&] { runs_.updated(form.text("run")).rendered.clear(); });
+    runs_.locked([&] {
+      LiveRun& run = runs_.updated(form.text("run"));
+      run.rendered.clear();
+      if (runs_on_cluster(run.state()) && !is_submitted(run.state()) &&
+          is_answer_action(action.first.command)) {
+        refusals_[{form.text("run"), run.state().last}] =
+            result.errors;  // says why there is no job
+      }
+    });
   }
   return json_response({{"run", form.has("run") ? form.text("run") : result.run},
                         {"message", result.errors.substr(0, result.errors.find("\nNext:"))}});

@@ -30,7 +30,7 @@ class Application {
   const Site& site_;
   const Access access_;
   Runs runs_;
-  /// Errors of resume_after_answer(), by run and head. Guarded by the lock of `runs_`.
+  /// Why an answer did not continue its run, by run and head. Guarded by the lock of `runs_`.
   std::map<std::pair<std::string, Sequence>, std::string> refusals_;
   ActionQueue actions_;
 };

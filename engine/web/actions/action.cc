@@ -98,6 +98,9 @@ class RunActionReader {
     } else if (name == "cancel") {
       command().add_option("--reason", form_.text("reason"));
       add_checkbox(command(), form_, "force");
+      if (runs_on_cluster(run_.state)) {
+        command().add_flag("--detach");
+      }
       add_session(command(), resume_needs(site_, store_, run_));
     } else {
       read_resume_form();

@@ -2,7 +2,7 @@
 import { get, request, saveToken } from './api.js';
 import { keepLineBreaks, showCommand, submit } from './forms.js';
 import { updateLog } from './log.js';
-import { element, morph } from './dom.js';
+import { element, morph, saveFile } from './dom.js';
 
 const $ = (selector) => document.querySelector(selector);
 const main = $('main');
@@ -116,9 +116,7 @@ async function openForm(query) {
 
 async function download(button) {
   const response = await request(`attachment${button.dataset.download}`, { signal: null });
-  const href = URL.createObjectURL(await response.blob());
-  Object.assign(document.createElement('a'), { href, download: button.textContent }).click();
-  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+  saveFile(button.textContent, await response.blob());
 }
 
 async function copy(button) {
@@ -144,6 +142,7 @@ async function onClick(event) {
 }
 
 function onInput({ target }) {
+  target.form?.querySelector('.plan')?.remove(); // it was made for other values
   schedule(`input ${target.name}`, 200, () => {
     if (!target.isConnected) return;
     if (target.closest('[data-query]')) {

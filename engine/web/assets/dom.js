@@ -4,6 +4,12 @@ export function element(tag, className, textContent = '') {
   return Object.assign(document.createElement(tag), { className, textContent });
 }
 
+export function saveFile(name, blob) {
+  const href = URL.createObjectURL(blob);
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}
+
 /** A button that now opens another form is a new button: it must not inherit the focus. */
 const identity = (node) => `${node.nodeName} ${node.id} ${node.dataset?.form}`;
 

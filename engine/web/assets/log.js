@@ -1,27 +1,37 @@
 // Shows a log from its end. It follows new output while it is scrolled to the bottom.
 import { get } from './api.js';
-import { element } from './dom.js';
+import { element, saveFile } from './dom.js';
 
 const MAX_LINES = 5000;
+const DOWNLOAD_BYTES = 16 << 20;
 const views = new WeakMap();
 
 function size(bytes) {
   return bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${Math.round(bytes / 1e6)} MB`;
 }
 
+/** A line of the file is "TIME STREAM TEXT". The stream `end` lists the processes that a crash ended. */
+function lineElement(text) {
+  const [prefix = '', time = '', stream = 'out'] = text.match(/^(\S+Z) (out|err|log|end) /) ?? [];
+  const line = element('div', `line stream-${stream}`, (stream === 'end' ? 'Stopped with the session: ' : '') + text.slice(prefix.length));
+  line.dataset.time = time;
+  return line;
+}
+
 class LogView {
   chunks = []; // consecutive parts of the file: { from, count, node }
   to = 0;
   queue = Promise.resolve();
-  earlier = element('button', 'earlier');
-  lines = element('div', 'lines');
-  partial = element('div', 'partial');
-  latest = element('button', 'latest', 'Jump to the end');
 
-  constructor(box) {
+  constructor(root) {
+    root.append(document.querySelector('#console').content.cloneNode(true));
+    const box = root.querySelector('.log');
+    for (const name of ['earlier', 'lines', 'partial', 'latest']) this[name] = root.querySelector(`.${name}`);
     this.box = box;
-    this.earlier.hidden = this.latest.hidden = true;
-    box.append(this.earlier, this.lines, this.partial, this.latest);
+    this.path = `log${root.dataset.log}`;
+    this.search = root.querySelector('[type=search]');
+    this.search.oninput = () => this.filter(this.lines);
+    root.querySelector('.download').onclick = () => this.inTurn(() => this.download());
     this.earlier.onclick = () => this.inTurn(() => this.loadEarlier());
     this.latest.onclick = () => box.scrollTo(0, box.scrollHeight);
     box.onscroll = () => {
@@ -41,10 +51,24 @@ class LogView {
     return this.queue;
   }
 
+  filter(node) {
+    const wanted = this.search.value.toLowerCase();
+    for (const line of node.querySelectorAll('.line')) line.classList.toggle('unmatched', !line.textContent.toLowerCase().includes(wanted));
+  }
+
+  async download() {
+    const parts = [await get(this.path)];
+    while (parts[0].from > Math.max(0, parts.at(-1).to - DOWNLOAD_BYTES)) parts.unshift(await get(`${this.path}&before=${parts[0].from}`));
+    const note = parts[0].from > 0 ? `[${size(parts[0].from)} omitted; runbook logs prints everything]\n` : '';
+    const query = new URLSearchParams(this.path.split('?')[1]);
+    saveFile(`${query.get('run')}-${query.get('step')}.log`, new Blob([note, ...parts.map(({ lines, partial }) => lines + partial)]));
+  }
+
   chunk({ from, lines }) {
     const texts = lines === '' ? [] : lines.replace(/\n$/, '').split('\n');
     const node = element('div', '');
-    for (const text of texts) node.append(element('div', 'line', text));
+    for (const text of texts) node.append(lineElement(text));
+    this.filter(node);
     return { from, count: texts.length, node };
   }
 
@@ -58,7 +82,7 @@ class LogView {
 
   async loadNew() {
     if (!this.isAtEnd()) return;
-    const part = await get(`log${this.box.dataset.log}&after=${this.to}`);
+    const part = await get(`${this.path}&after=${this.to}`);
     if (!this.isAtEnd()) return;
     if (part.from !== this.to) this.chunks.splice(0).forEach(({ node }) => node.remove());
     if (part.lines !== '' || this.chunks.length === 0) {
@@ -74,7 +98,7 @@ class LogView {
 
   async loadEarlier() {
     if (this.chunks[0].from === 0) return;
-    this.chunks.unshift(this.chunk(await get(`log${this.box.dataset.log}&before=${this.chunks[0].from}`)));
+    this.chunks.unshift(this.chunk(await get(`${this.path}&before=${this.chunks[0].from}`)));
     const below = this.box.scrollHeight - this.box.scrollTop;
     this.lines.prepend(this.chunks[0].node);
     this.showStart();

@@ -34,6 +34,13 @@ RunView::RunView(const Site& site, Store& store, const RunRow& row, const RunHis
     facts.driver = 0;  // a command such as approve may have the lock for a moment
   }
   report = report_overview(source, facts);
+  for (const auto& [path, question] : state.questions) {  // a gate also waits between sessions
+    const StepState* asking = state.find_step(path);
+    if (asking != nullptr && open_question(*asking) != nullptr &&
+        !history.attempts[asking->index].empty()) {
+      history.attempts[asking->index].back().time.to = facts.now;
+    }
+  }
 }
 
 const StepState& RunView::step(std::uint64_t number) const {

@@ -123,6 +123,9 @@ DialogParts repair_dialog(const RunView& run, const StepState& step, const std::
     choices +=
         choice("failed", "The step has failed.", "It will not run again, and raises an error.");
     body += html("<fieldset><legend>What happened?</legend>{}</fieldset>", {choices});
+    if (runs_on_cluster(run.state)) {
+      body += html("<p>The run then continues on its cluster.</p>");
+    }
   }
   body += text_field("reason", "Reason", "Recorded in the journal with your name.", true);
   body += text_field("result", "Result", "Optional: the JSON value that the recipe receives.");

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <string>
+#include <string_view>
 
 #include "engine/journal/open_call.h"
 #include "engine/journal/undo_order.h"
@@ -20,6 +21,7 @@ namespace runbook::web {
 
 namespace {
 
+constexpr int kErrorLogLines = 4;
 constexpr std::size_t kExpandedErrors = 3;
 constexpr std::size_t kShownQuestions = 50;
 constexpr std::size_t kShownAttachments = 1000;
@@ -48,6 +50,18 @@ Html run_buttons(const RunView& run, const User& user) {
   return buttons;
 }
 
+Html inputs_summary(const RunView& run) {
+  std::string parameters;
+  for (const auto& [name, value] : run.report.parameters) {
+    parameters += (parameters.empty() ? "" : "  ") + name + "=" + value;
+  }
+  const Json& profile = run.state.created.profile;
+  Html summary = html_if("<div><dt>Profile</dt><dd>{}</dd></div>",
+                         profile.is_string() ? profile.get<std::string>() : "");
+  summary += html_if("<div><dt>Parameters</dt><dd>{}</dd></div>", run.text.line(parameters, 70));
+  return summary;
+}
+
 Html run_header(const RunView& run, const User& user, const std::string& state) {
   const event::RunCreated& created = run.state.created;
   return html(
@@ -57,16 +71,23 @@ Html run_header(const RunView& run, const User& user, const std::string& state) 
       {state_icon(state), run.report.name, run.id, run_buttons(run, user), state,
        state == "waiting" ? "Waiting" : run.report.headline, run.report.counts, created.user,
        created.host, date_and_time(run.state.created_time),
-       page_link({}, {{"recipe", created.recipe}}), created.recipe,
-       created.profile.is_string()
-           ? html("<div><dt>Profile</dt><dd>{}</dd></div>", {created.profile.get<std::string>()})
-           : Html()});
+       page_link({}, {{"recipe", created.recipe}}), created.recipe, inputs_summary(run)});
+}
+
+std::string_view last_lines_of(std::string_view text) {
+  while (std::ranges::count(text, '\n') >= kErrorLogLines) {
+    text.remove_prefix(text.find('\n') + 1);
+  }
+  return text;
 }
 
 Html error_alert(const RunView& run, const User& user, const ReportError& error) {
   Html title = error.path.empty() ? "The run" : error.path;
-  Html body = html(R"(<p class="message">{}</p>{})",
-                   {error.message, html_if(R"(<p class="message muted">{}</p>)", error.hint)});
+  Html body = html(R"(<p class="message">{}</p>)", {error.message});
+  if (error.state != "unknown" && error.state != "interrupted") {  // these show their open calls
+    body += html_if("<pre>{}</pre>", last_lines_of(error.log));
+    body += html_if(R"(<p class="message muted">{}</p>)", error.hint);
+  }
   if (error.step != 0) {
     const StepState& step = run.step(error.step);
     title =
@@ -158,7 +179,7 @@ Html question_alerts(const Site& site, Store& store, const RunView& run, const U
 Html next_steps_html(const RunView& run) {
   Html items;
   for (const auto& [command, meaning] : run.report.next) {
-    items += html(R"(<li>{}<span class="muted">{}</span></li>)", {command_line(command), meaning});
+    items += html(R"(<li><div class="muted">{}</div>{}</li>)", {meaning, command_line(command)});
   }
   return box("Next steps", html_if(R"(<ul class="next">{}</ul>)", items));
 }
@@ -183,6 +204,9 @@ Html attention(const Site& site, Store& store, const RunView& run, const User& u
     notices = html(R"(<p class="notice">The run is ready to be resumed.</p>)");
   }
   notices += alerts;
+  if (run.state.finished) {
+    notices += box("Outputs", Html::trusted(html_fields(run.report.outputs)));
+  }
   return html(R"(<div class="attention" id="attention"><div>{}</div>{}</div>)",
               {notices, next_steps_html(run)});
 }
@@ -209,7 +233,7 @@ Html record_boxes(const RunView& run) {
         html(R"(<li>{} <b>{}</b> {}<div class="muted">{}</div></li>)",
              {state_icon(session.state), session.name, session.duration, session.description});
   }
-  Html boxes = box("Outputs", fields(report.outputs));
+  Html boxes = run.state.finished ? Html() : box("Outputs", fields(report.outputs));
   boxes += box("Attachments", attachments_html(run));
   boxes += box("Decisions", Html::trusted(html_decisions(report)));
   boxes += box("Notes", Html::trusted(html_paragraphs(report.notes)));

@@ -29,7 +29,7 @@ struct RunSection {
 std::vector<RunSection> run_sections() {
   using enum RunPhase;
   return {{"waiting", "Waiting", states_of({waiting, running})},
-          {"failed", "Failed or interrupted", states_of({failed, unknown, interrupted, running})},
+          {"failed", "Failed", states_of({failed, unknown, interrupted, running})},
           {"running", "Running", states_of({running})},
           {"finished", "Finished", finished_states()}};
 }

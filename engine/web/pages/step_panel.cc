@@ -41,7 +41,7 @@ Html log_tab(const RunView& run, const Fields& query, const StepState& step) {
          attempts[at].number});
   }
   return html(
-      R"({}<div class="log" id="log-{}-{}" data-log="{}" data-keep tabindex="0" role="region" aria-label="Log"></div>)",
+      R"({}<div class="console" id="log-{}-{}" data-log="{}" data-keep></div>)",
       {html_if(R"(<nav class="attempts" aria-label="Attempts">{}</nav>)", links), number, chosen,
        page_link({}, {{"run", run.id}, {"step", number}, {"attempt", std::to_string(chosen)}})});
 }

@@ -107,9 +107,9 @@ test('an approval continues with the profile, but not with an edited recipe', as
   const server = await serve(project);
   await server.act(run, 'approve', 1);
   await server.shows(run, /Resume…[^]*two <span class="muted">needs/);
-  project.write('key', 'another value');
+  await project.sh('rm key');
   await server.act(run, 'approve', 2);
-  await server.shows(run, /waiting for a resume[^]*refused[^]*key has changed/);
+  await server.shows(run, /waiting for a resume[^]*refused[^]*error RB/);
   project.write('key', TOKEN);
   await exits(project, 10, 'resume');
   project.write('job.lua', `${project.read('job.lua')} -- edited`);

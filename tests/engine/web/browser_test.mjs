@@ -158,6 +158,10 @@ test('a long log opens at its end, and the page reports a lost server and a new 
   await page.getByText('Load earlier lines').click();
   await see(page, /^0+1$/, '.log');
   assert.equal(await page.locator('.log').getByText(/^\d{100}$/).count(), 1000);
+  await page.getByLabel('Search the loaded lines').fill('0777');
+  assert.equal(await page.locator('.line:visible').count(), 1);
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Download').click()]);
+  assert.ok(fs.readFileSync(await download.path(), 'utf8') === project.read(`.runbook/runs/${run}/logs/0001-a.1.log`));
   server.process.child.kill();
   await see(page, 'Not updated since');
   const next = await serve(project, '--listen', new URL(server.base).port);

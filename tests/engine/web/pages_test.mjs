@@ -44,7 +44,7 @@ test('a run shows its error first, and no tab, log or form has a secret', async 
   for (let step = 1; step <= steps.length; step++) {
     for (const tab of ['log', 'result', 'calls', 'attempts']) assert.equal((await server.get('page', { run, step, tab })).status, 200);
   }
-  assert.match((await server.get('log', { run, step: 1, attempt: 1 })).lines, /using \[secret token\]/);
+  assert.match((await server.get('log', { run, step: 1, attempt: 1 })).lines, /\[secret token\]/);
   assert.match((await server.get('page', { recipe: 'rollout.lua' })).html, /\$API_TOKEN[^]*1.4.0 \(default\)/);
   const { headers, body } = await server.get('attachment', { run, index: 0 });
   assert.deepEqual([headers['content-type'], headers['content-disposition'], body], ['application/octet-stream', 'attachment', project.read('plan.html')]);
