@@ -23,6 +23,7 @@
 #include "engine/journal/submission.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/step/step_log.h"
+#include "engine/view/next_commands.h"
 
 namespace runbook {
 namespace {
@@ -188,7 +189,7 @@ class RunFollower {
          fmt::format("job {} on {} {} ({}){}{}", state_.submission->job, state_.submission->cluster,
                      problem, job_->text(), job_->output.empty() ? "" : "\n", job_->output),
          fmt::format("{}{}{}: {}\nor cancel the run: {}", job_->hint,
-                     job_->hint.empty() ? "" : "\n", remedy, command_text("resume", {run_}),
+                     job_->hint.empty() ? "" : "\n", remedy, continue_command(state_, run_),
                      command_text("cancel", {run_}))});
   }
 
@@ -197,15 +198,14 @@ class RunFollower {
   }
 
   RunReport ending() const {
-    if (!runs_on_cluster(state_)) {
-      return ended_by({Code::run_locked,
-                       fmt::format("run {} was {} by {}@{}, outside the cluster", run_,
-                                   state_.cancel ? "cancelled" : "taken over", state_.session.user,
-                                   state_.session.host),
-                       command_text("status", {run_})});
-    }
     RunReport report{.phase = state_.phase, .exit = state_.exit};
-    if (!state_.submission->error.is_null()) {
+    if (!runs_on_cluster(state_)) {
+      report = ended_by({Code::run_locked,
+                         fmt::format("run {} was {} by {}@{}, outside the cluster", run_,
+                                     state_.cancel ? "cancelled" : "taken over",
+                                     state_.session.user, state_.session.host),
+                         command_text("status", {run_})});
+    } else if (!state_.submission->error.is_null()) {
       report = ended_by(Error::from_json(state_.submission->error));
     } else if (!state_.error.is_null()) {
       report.error = Error::from_json(state_.error);

@@ -63,7 +63,7 @@ Error job_rejection(Error error, const std::string& run, const Submission& submi
         submission.cluster);
   }
   return with_run_in_hint({error.code, redactor.redact(error.message), redactor.redact(error.hint)},
-                          run);
+                          run, JobRequest::from_json(submission.request).purpose);
 }
 
 }  // namespace

@@ -6,10 +6,15 @@
 #include <charconv>
 #include <chrono>
 #include <cstdint>
+#include <filesystem>
+#include <iterator>
 #include <memory>
+#include <sstream>
 #include <string_view>
 #include <thread>
 #include <utility>
+
+#include <boost/algorithm/string/replace.hpp>
 
 #include "engine/base/error.h"
 #include "engine/base/hash.h"
@@ -27,6 +32,25 @@ namespace {
 /// Takes the place of a recipe's path, which always ends in ".lua".
 constexpr const char* kScheduleRecipe = "(schedule)";
 constexpr const char* kScheduleValue = "schedule";
+
+/// Finds the usual typos, also for --print. The cluster validates the fields themselves.
+void check_schedule_syntax(const std::string& platform, const std::string& cron,
+                           const std::string& time_zone) {
+  std::istringstream words(cron);
+  const auto fields = std::distance(std::istream_iterator<std::string>(words), {});
+  const int most_fields = platform == "nomad" ? 7 : 5;
+  if (!cron.starts_with('@') && (fields < 5 || fields > most_fields)) {
+    refuse(Code::usage,
+           "--schedule needs five fields: minute, hour, day, month and day of the week",
+           "for 02:30 every day: --schedule '30 2 * * *'");
+  }
+  const std::filesystem::path zones = "/usr/share/zoneinfo";
+  if (std::filesystem::exists(zones / "UTC") &&
+      !std::filesystem::is_regular_file(zones / time_zone)) {
+    refuse(Code::usage, fmt::format("unknown time zone \"{}\"", one_line(time_zone)),
+           "use a name of the tz database, such as Europe/Berlin");
+  }
+}
 
 std::string find_schedule_record(Store& store, const std::string& digest) {
   for (const RunRow& row : store.runs_once_for(digest)) {
@@ -99,6 +123,7 @@ Json record_schedule(const ClusterContext& context, const ClusterLauncher& launc
                      const RunOptions& options, const std::string& cron,
                      const std::string& time_zone) {
   const ClusterSettings& cluster = launcher.settings();
+  check_schedule_syntax(cluster.platform, cron, time_zone);
   const RunDraft draft = draft_run(context, cluster, options);
   if (!draft.url_secrets.empty()) {
     refuse(Code::parameters_invalid,
@@ -154,6 +179,15 @@ Json record_schedule(const ClusterContext& context, const ClusterLauncher& launc
   context.print(fmt::format("Recorded {} as {}{}.", archive_summary(files), id,
                             existing.empty() ? "" : " (unchanged)"));
   return job;
+}
+
+Json submit_schedule(const ClusterLauncher& launcher, const Json& job) {
+  try {
+    return launcher.call("submit", job);
+  } catch (Error& error) {
+    boost::replace_all(error.hint, "runbook resume", "repeat the command");
+    throw;
+  }
 }
 
 bool is_schedule_record(const RunRow& row) {

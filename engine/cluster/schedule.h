@@ -19,6 +19,9 @@ Json record_schedule(const ClusterContext& context, const ClusterLauncher& launc
                      const RunOptions& options, const std::string& cron,
                      const std::string& time_zone);
 
+/// Creates or updates that job, and returns the launcher's result.
+Json submit_schedule(const ClusterLauncher& launcher, const Json& job);
+
 bool is_schedule_record(const RunRow& row);
 /// Throws Error(run_not_found) if `id` is not a schedule record.
 Json read_schedule(Store& store, const std::string& id);

@@ -93,7 +93,7 @@ void create_job(const ClusterContext& context, const ClusterLauncher& launcher,
     if (cause.hint.find("runbook resume") == std::string::npos) {
       cause.hint += "\nthen submit it again: runbook resume";
     }
-    cause = with_run_in_hint(cause, run);
+    cause = with_run_in_hint(cause, run, JobRequest::from_json(submission.request).purpose);
     if (withdraw_submission(context, run, submission.number, cause)) {
       throw cause;
     }
@@ -105,6 +105,13 @@ void create_job(const ClusterContext& context, const ClusterLauncher& launcher,
 bool is_request_unfinished(const Submission& submission) {
   return submission.is_open ||
          (submission.error.contains("detail") && submission.error["detail"].contains(kNotCreated));
+}
+
+/// Returns whether a submission without flags continues the previous request.
+bool keeps_request(const Submission& previous, Purpose purpose, Resubmission kind) {
+  const bool has_stopped_for_input = kind == Resubmission::after_input && previous.sessions > 0;
+  return JobRequest::from_json(previous.request).purpose == purpose &&
+         (has_stopped_for_input || is_request_unfinished(previous));
 }
 
 /// Prints how the files differ from the recorded ones. Returns false if they do not.
@@ -182,9 +189,8 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
   }
   const std::optional<Submission>& previous = state.submission;
   JobRequest request = previous ? JobRequest::from_json(previous->request) : JobRequest();
-  const bool continues = kind == Resubmission::after_input ||
-                         (previous && is_request_unfinished(*previous) && flags.empty() &&
-                          (options.purpose == Purpose::run || options.purpose == request.purpose));
+  const bool continues =
+      previous && flags.empty() && keeps_request(*previous, options.purpose, kind);
   if (!continues) {
     request.purpose = options.purpose;
     request.flags = encrypt_flags(*context.store.shared(), flags);
@@ -196,7 +202,7 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
       new_submission(launcher, run, previous ? previous->number + 1 : 1, std::move(request));
   append_run_events(context, run, {submission_event(next, continues)});
   lock.reset();
-  if (is_submitted(state)) {
+  if (previous && is_request_unfinished(*previous)) {
     remove_job(context, *previous);
   }
   create_job(context, launcher, run, next);
@@ -259,10 +265,12 @@ void append_run_events(const ClusterContext& context, const std::string& run,
   append_directly(context.store, run, context.clock, events);
 }
 
-Error with_run_in_hint(Error error, const std::string& run) {
-  const std::string resume = command_text("resume", {run});
-  if (error.hint.find(resume) == std::string::npos) {
-    boost::replace_all(error.hint, "runbook resume", resume);
+Error with_run_in_hint(Error error, const std::string& run, Purpose purpose) {
+  const bool names_run =
+      error.hint.find("resume " + run) != std::string::npos || error.detail.contains("run");
+  if (!names_run) {
+    boost::replace_all(error.hint, "runbook resume",
+                       command_text(purpose == Purpose::undo ? "undo" : "resume", {run}));
   }
   return error;
 }

@@ -53,7 +53,7 @@ void end_submission(const ClusterContext& context, const std::string& run, const
 void append_run_events(const ClusterContext& context, const std::string& run,
                        const std::vector<Payload>& payloads);
 
-/// Returns the error with the run's ID in each `runbook resume` of its hint.
-Error with_run_in_hint(Error error, const std::string& run);
+/// Replaces a bare `runbook resume` in the hint with the command that submits this run again.
+Error with_run_in_hint(Error error, const std::string& run, Purpose purpose);
 
 }  // namespace runbook

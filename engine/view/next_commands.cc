@@ -353,7 +353,10 @@ std::vector<std::string> look_commands(const RunState& state, const std::string&
 
 std::string continue_command(const RunState& state, const std::string& run,
                              std::string_view options) {
-  return command_text(undo_has_begun(state) && !state.cancel ? "undo" : "resume", {run}, options);
+  const bool is_undo_submitted =
+      is_submitted(state) && string_field(state.submission->request, "purpose") == "undo";
+  const bool undoes = is_undo_submitted || (undo_has_begun(state) && !state.cancel);
+  return command_text(undoes ? "undo" : "resume", {run}, options);
 }
 
 std::vector<std::string> next_commands(const RunState& state, const std::string& run,

@@ -313,7 +313,7 @@ Option may_lose(Required required) {
 std::vector<Code> apply_errors() {
   return with_errors({Code::terraform_locked, Code::terraform_unapproved, Code::terraform_stale,
                       Code::terraform_plan_gone, Code::terraform_partial,
-                      Code::terraform_state_unsaved});
+                      Code::terraform_state_unsaved, Code::workspace_ephemeral});
 }
 
 }  // namespace

@@ -66,7 +66,8 @@ Task<Json> run_other(Call& call) {
 }  // namespace
 
 Function run_function() {
-  Function function = tool::run_function(with_variables({}), with_errors({Code::option_missing}));
+  Function function = tool::run_function(
+      with_variables({}), with_errors({Code::option_missing, Code::workspace_ephemeral}));
   function.summary = "Runs any other terraform command in the same workspace.";
   function.run = run_other;
   function.describe = [](Call& call) {

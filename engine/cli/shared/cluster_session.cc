@@ -16,6 +16,7 @@
 #include "engine/journal/event_line.h"
 #include "engine/journal/load.h"
 #include "engine/journal/submission.h"
+#include "engine/journal/undo_order.h"
 #include "engine/session/opened_run.h"
 #include "engine/view/next_commands.h"
 
@@ -135,7 +136,7 @@ RunReport SessionPlacement::submit(RunOptions options, RunObserver& view) {
     const std::string run = options.run.empty() ? run_without_job(error) : options.run;
     const int exit = code_info(error.code).exit;
     return {.exit = exit == 1 && run.empty() ? 3 : exit,
-            .error = run.empty() ? error : with_run_in_hint(error, run),
+            .error = run.empty() ? error : with_run_in_hint(error, run, options.purpose),
             .run = run};
   }
 }
@@ -175,6 +176,9 @@ void continue_on_cluster(const Context& context, const Project& project, Store& 
   try {
     RunOptions options;
     go_on_with(options, project, store, row);
+    if (undo_has_begun(state) && !state.cancel) {
+      options.purpose = Purpose::undo;
+    }
     submit_again(cluster, ClusterLauncher(cluster, submission), options, Resubmission::after_input);
     cluster.print("Follow it:  " + command_text("logs", {row.id}, "-f"));
   } catch (const Error& error) {
@@ -204,7 +208,7 @@ void create_schedule(Context& context, const Project& project, Store& store,
     context.out.write(string_field(launcher.call("render", job), "text"));
     return;
   }
-  const Json created = launcher.call("submit", job);
+  const Json created = submit_schedule(launcher, job);
   cluster.print(
       fmt::format("Scheduled {} on {} ({}) as {}: {} ({}).\n{}To change its files, parameters or "
                   "time, repeat this "

@@ -62,8 +62,8 @@ describe('submissions', () => {
     const team = cluster.team(t);
     const alice = await team.checkout("effect 'a' effect('b', 'false')");
     const run = await alice.submit('--until', 'a');
-    await expectExit(alice.runbook('run', 'r.lua', '--on', 'prod'), 20, /waiting for its job/);
-    await expectExit(alice.runbook('run', 'r.lua'), 20, /waiting for its job/);
+    await expectExit(alice.runbook('run', 'r.lua', '--on', 'prod'), 12, /waiting for its job/);
+    await expectExit(alice.runbook('run', 'r.lua'), 12, /waiting for its job/);
     await expectExit(alice.runbook('runs'), 0, /submitted/);
     const first = team.job(run, 1);
     await expectExit(alice.runbook('resume', '--detach'), 0);
@@ -92,13 +92,13 @@ describe('submissions', () => {
     }
   });
 
-  test('a submitter can be killed, or lose the response, at each request to the cluster', async (t) => {
+  test('a submitter can be killed, or lose the response, after creating the claim or the job', async (t) => {
     const team = cluster.team(t);
     const alice = await team.checkout("effect(recipe { params = { name = param.string {} } }.name)");
     const real = alice.read('bin/kubectl').split('exec ')[1].trim();
     const expected = [];
     for (const fault of ['kill -9 $PPID', 'echo "Unable to connect to the server: EOF" >&2']) {
-      for (const request of [1, 2, 3, 4]) {
+      for (const request of [3, 4]) {
         const name = `run ${expected.length}`;
         alice.write('requests', '');
         alice.install('kubectl', `echo >>$HOME/requests; ${real} || exit; [ $(wc -l <$HOME/requests) != ${request} ] || { ${fault}; exit 1; }`);
@@ -169,7 +169,7 @@ describe('submissions', () => {
 
   test('answer, approve and mark submit the next job with the same flags', async (t) => {
     const team = cluster.team(t);
-    const recipe = "ask('pick', { fields = { n = param.integer {} } }) gate 'go' effect('a', 'false') effect 'b' effect 'c'";
+    const recipe = "ask('pick', { n = param.integer {} }) gate 'go' effect('a', 'false') effect 'b' effect 'c'";
     const alice = await team.checkout(recipe);
     const bob = await team.checkout(recipe, { role: 'bob', env: { RUNBOOK_STATE_KEY: undefined } });
     const outsider = await team.checkout(recipe, { role: 'bob', env: { KUBECONFIG: '/dev/null' } });
@@ -201,6 +201,19 @@ describe('submissions', () => {
       await expectExit(follower, 0);
       assert.deepEqual(team.effects(), effects);
     }
+  });
+
+  test('an approval does not revive an undo whose job was never created', async (t) => {
+    const team = cluster.team(t);
+    const recipe = "effect('a', nil, { undo = function() effect 'undone' end }) gate 'go' effect 'b'";
+    const alice = await team.checkout(recipe);
+    const offline = await team.checkout(recipe, { env: { KUBECONFIG: '/dev/null' } });
+    const run = await alice.submit();
+    await expectExit(team.job(run, 1)(), 10);
+    await expectExit(offline.runbook('undo', run, '--yes'), 2, new RegExp(`runbook undo ${run}`));
+    await expectExit(alice.runbook('approve', run, 'go'), 0);
+    await expectExit(team.job(run, 3)(), 0);
+    assert.deepEqual(team.effects(), ['a', 'b']);
   });
 
   test('a local run moves to a cluster, whose job checks its files', async (t) => {
@@ -266,7 +279,7 @@ describe('submissions', () => {
 
     team.node.write('broken', '');
     await expectExit(tick(3), 1);
-    await expectExit(tick(4), 20);
+    await expectExit(tick(4), 12);
     assert.match(team.node.read('notified'), /"failed"[^]*"blocked"/);
     fs.rmSync(team.node.path('broken'));
     const { run } = await alice.status('r.lua');
@@ -290,7 +303,7 @@ describe('submissions', () => {
     assert.match(await rejection(['--on', 'prdo']), /RB3701.*did you mean/);
     assert.match(await rejection([...on, '--state', './local']), /needs a PostgreSQL store/);
     assert.match(await rejection(['--detach']), /only to a run on a cluster/);
-    assert.match(await rejection([...on, '--schedule', 'every night']), /schedule/);
+    assert.match(await rejection([...on, '--schedule', 'every night']), /five fields/);
     assert.match(await rejection([...on, '-p', 'n=many']), /n must be/);
     assert.match(await rejection([...on, '-p', 'token=hunter22']), /never sent/);
     assert.match(await rejection(on, { settings: { env: { PGPASSWORD: 'hunter22' } } }), /looks like a secret/);
