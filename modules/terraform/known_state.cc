@@ -186,7 +186,9 @@ void require_durable_state(Call& call) {
         Code::workspace_ephemeral,
         fmt::format("terraform would write its state to the local file {}, which {}", file.string(),
                     workspace == JobWorkspace::schedule ? "the schedule's next run would not have"
-                                                        : "is lost when this job ends"));
+                                                        : "is lost when this job ends"),
+        fmt::format("configure a remote backend, then runbook cancel {0} and start a new run",
+                    call.host().run_id));
   }
 }
 
