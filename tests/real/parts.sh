@@ -71,6 +71,7 @@ teranode_containers | 2100 | 1300 | containers | recipes/teranode tests/recipes/
 teranode_kubernetes | 1200 | 1200 | releases | recipes/teranode tests/recipes/teranode modules/kubectl modules/helm tests/fakes/teranode tests/real/control_plane.sh
 teranode_infrastructure | 60 | 60 | terraform | recipes/teranode/infrastructure.lua modules/terraform tests/recipes/teranode/infrastructure_test.mjs
 teranode_release | 1500 | 240 | images | recipes/teranode tests/recipes/teranode tests/fakes/teranode tests/fakes/github tests/real/registry.sh
+cluster_database_cost | 240 | 90 | nomad_cluster | tests/engine/cluster tests/real/nomad
 recipe_plans | 600 | 600 | | recipes stdlib/test
 upgrade_bitte | 450 | 450 | released | recipes/bitte tests/recipes/bitte
 upgrade_coophive | 280 | 280 | released | recipes/coophive tests/recipes/coophive
@@ -242,7 +243,8 @@ on_nomad() {
   for subject in "$@"; do sh tests/real/nomad/cluster.sh node --test "tests/engine/cluster/nomad_${subject}_test.mjs" || return; done
 }
 prove_nomad_runs() { on_nomad launcher run recovery; }
-prove_nomad_campaign() { on_nomad campaign database_cost; }
+prove_nomad_campaign() { on_nomad campaign; }
+prove_cluster_database_cost() { on_nomad database_cost; }
 prove_nomad_oldest() {
   offline env RUNBOOK_TEST_NOMAD=real RUNBOOK_TEST_NOMAD_PROGRAM=nomad-1.6 build/tests/modules/nomad/test_modules_nomad \
     "A job is deployed*,A change that*,A plan reports*,A system job with*,Nomad's API and*"

@@ -13,9 +13,11 @@ const UNPLACEABLE = { resources: { memory: 999999 } };
 describe('a run on Nomad', { concurrency: 3 }, () => {
   for (const driver of ['docker', 'exec']) {
     test(`${driver} runs as nobody, with a writable project, HOME and /tmp`, async (t) => {
-      const files = { 'user.lua': shell('touch file "$HOME/file" /tmp/file; touch /usr/file || echo "uid $(id -u)"') };
+      const files = { 'user.lua': shell('touch file "$HOME/file" /tmp/file; id -u; grep " / " /proc/mounts') };
       const site = await Site.create(t, { settings: DRIVERS[driver], files });
-      assert.match(await site.exits(0, 'run', 'user.lua', '--on', 'prod'), /text: uid 65534/);
+      const output = await site.exits(0, 'run', 'user.lua', '--on', 'prod');
+      assert.match(output, /text: \W*65534/);
+      if (driver === 'docker') assert.match(output, / \/ \w+ ro,/);
     });
   }
 
