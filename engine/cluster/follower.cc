@@ -125,6 +125,9 @@ class RunFollower {
         first_session_ = state_.sessions + 1;
         return;
       }
+      if (purpose_.empty() && state_.submission) {
+        purpose_ = string_field(state_.submission->request, "purpose");
+      }
       has_ended_ = state_.submission && !state_.submission->is_open;
       if (!state_.submission || runs_on_cluster(state_)) {
         unshown_.push_back(std::move(event));
@@ -210,6 +213,9 @@ class RunFollower {
     } else if (!state_.error.is_null()) {
       report.error = Error::from_json(state_.error);
     }
+    if (report.exit == 0 && string_field(state_.submission->request, "purpose") != purpose_) {
+      report.exit = 143;  // a cancel or an undo has replaced the followed job
+    }
     report.is_remote = true;
     return report;
   }
@@ -226,6 +232,7 @@ class RunFollower {
   RunState state_;
   std::deque<Event> unshown_;
   std::uint32_t first_session_ = 1;
+  std::string purpose_;  ///< of the first followed submission
   bool has_ended_ = false;
   bool is_store_down_ = false;
   std::chrono::steady_clock::time_point active_;  ///< the last sign of a live session

@@ -52,18 +52,6 @@ void visit_job_flags(const Visit& visit) {
   visit("until", &RunOptions::until);
 }
 
-Json decrypt_flags(const StateKeys& keys, const std::string& text) {
-  if (text.empty()) {
-    return Json::object();
-  }
-  const std::string encrypted = from_base64(text);
-  const std::optional<std::string> plain = keys.decrypt(encrypted, kFlagsContext);
-  if (!plain) {
-    keys.reject(encrypted, "the record of the job's options");
-  }
-  return parse_json(*plain, "the job's options");
-}
-
 [[noreturn]] void reject_newer_request(const std::string& difference) {
   refuse(
       Code::store_too_new,
@@ -138,6 +126,18 @@ std::string encrypt_flags(const SharedStore& store, const Json& flags) {
   }
   require_state_key(&store, "the record of the job's options");
   return to_base64(store.keys().encrypt(dump_json(flags), kFlagsContext));
+}
+
+Json decrypt_flags(const StateKeys& keys, const std::string& text) {
+  if (text.empty()) {
+    return Json::object();
+  }
+  const std::string encrypted = from_base64(text);
+  const std::optional<std::string> plain = keys.decrypt(encrypted, kFlagsContext);
+  if (!plain) {
+    keys.reject(encrypted, "the record of the job's options");
+  }
+  return parse_json(*plain, "the job's options");
 }
 
 void apply_request(RunOptions& options, const RunState& state, const StateKeys& keys,

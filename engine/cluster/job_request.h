@@ -32,6 +32,8 @@ Json session_flags(const RunOptions& options, const Json& parameters = Json::obj
 /// Returns an empty string, and needs no key, if there are no flags. Throws
 /// Error(state_key_missing).
 std::string encrypt_flags(const SharedStore& store, const Json& flags);
+/// Throws Error(state_key_missing).
+Json decrypt_flags(const StateKeys& keys, const std::string& text);
 
 /// Sets the options for the next session of the run's open submission. A flag that must take effect
 /// only once, such as --rerun, is left out if an earlier attempt has used it. `scratch` receives a

@@ -5,12 +5,16 @@
 #include <chrono>
 #include <filesystem>
 #include <memory>
+#include <set>
 #include <utility>
 
+#include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/temporary_directory.h"
+#include "engine/journal/load.h"
 #include "engine/lua/values.h"
+#include "engine/recipe/parameter_value.h"
 #include "engine/recipe/parameters.h"
 #include "engine/recipe/profile.h"
 #include "engine/session/loop_options.h"
@@ -134,6 +138,28 @@ std::string predicted_lock(const ClusterContext& context, RunOptions options, Op
   }
 }
 
+/// The job compares the parameters too, including paths and URLs with secrets, but by then this
+/// command has superseded the previous job, and may have detached.
+void reject_changed_parameters(const RunState& state, const Header& header,
+                               const RunOptions& options, const CheckedParameters& typed) {
+  const std::set<std::string> allowed = changes_allowed(state, options);
+  const Json& recorded = state.created.parameters;
+  for (const Parameter& parameter : header.parameters) {
+    const std::string& name = parameter.name;
+    const bool is_comparable = typed.values.contains(name) && recorded.contains(name) &&
+                               !typed.relative_paths.contains(name) &&
+                               secret_parts(parameter, typed.values.at(name)).empty();
+    if (is_comparable && !parameter.may_change && !allowed.contains(name) &&
+        typed.values.at(name) != recorded.at(name)) {
+      refuse(Code::parameters_changed,
+             fmt::format("{} has changed since the run was started", name),
+             fmt::format("keep the old value: {}\nor cancel the run:  {}",
+                         command_text("resume", {options.run}),
+                         command_text("cancel", {options.run})));
+    }
+  }
+}
+
 }  // namespace
 
 RunDraft draft_run(const ClusterContext& context, const ClusterSettings& cluster,
@@ -175,12 +201,15 @@ Json typed_parameters(const ClusterContext& context, const ClusterSettings& clus
   const Header header =
       read_recipe_file(options.root, options.recipe, context.modules).header.value_or(Header());
   CheckedParameters checked = check_typed(cluster, header.parameters, options);
+  checked.values.update(checked.relative_paths);
+  if (!options.own_parameters) {
+    reject_changed_parameters(read_run_state(context.store, options.run), header, options, checked);
+  }
   for (const Parameter& parameter : header.parameters) {
     if (parameter.type == ParameterType::json && checked.values.contains(parameter.name)) {
       checked.values[parameter.name] = lua::unescape_keys(checked.values[parameter.name]);
     }
   }
-  checked.values.update(checked.relative_paths);
   return checked.values;
 }
 

@@ -30,7 +30,7 @@ RunDraft draft_run(const ClusterContext& context, const ClusterSettings& cluster
                    const RunOptions& options);
 
 /// Returns the values of -p and -P for a resume, with relative paths. Throws
-/// Error(parameters_invalid), also if one of them is a secret.
+/// Error(parameters_changed), and Error(parameters_invalid), also if one of them is a secret.
 Json typed_parameters(const ClusterContext& context, const ClusterSettings& cluster,
                       const RunOptions& options);
 

@@ -114,7 +114,7 @@ RunDraft scheduled_draft(Store& store, const Json& schedule, const std::string& 
                       .item_limit = schedule.at("limit")},
           .lock = schedule.at("lock"),
           .is_fresh = schedule.at("fresh"),
-          .fresh_command = "create the schedule with --fresh or --cancel-on-failure"};
+          .fresh_command = "create the schedule with --fresh"};
 }
 
 }  // namespace

@@ -102,16 +102,23 @@ void create_job(const ClusterContext& context, const ClusterLauncher& launcher,
                             submission.place, submission.job));
 }
 
-bool is_request_unfinished(const Submission& submission) {
-  return submission.is_open ||
-         (submission.error.contains("detail") && submission.error["detail"].contains(kNotCreated));
+/// Returns whether a submission continues the previous request, with its flags and its progress.
+bool keeps_request(const ClusterContext& context, const RunState& state, Purpose purpose,
+                   const Json& flags, Resubmission kind) {
+  if (!runs_on_cluster(state)) {
+    return false;
+  }
+  const JobRequest previous = JobRequest::from_json(state.submission->request);
+  const bool has_stopped_for_input =
+      kind == Resubmission::after_input && state.submission->sessions > 0;
+  return previous.purpose == purpose && (has_stopped_for_input || has_unfinished_request(state)) &&
+         (flags.empty() || flags == decrypt_flags(context.keys(), previous.flags));
 }
 
-/// Returns whether a submission without flags continues the previous request.
-bool keeps_request(const Submission& previous, Purpose purpose, Resubmission kind) {
-  const bool has_stopped_for_input = kind == Resubmission::after_input && previous.sessions > 0;
-  return JobRequest::from_json(previous.request).purpose == purpose &&
-         (has_stopped_for_input || is_request_unfinished(previous));
+/// Returns whether the cluster may still start the submission's job.
+bool may_have_job(const Submission& submission) {
+  return submission.is_open || (!submission.error.is_null() &&
+                                !run_without_job(Error::from_json(submission.error)).empty());
 }
 
 /// Prints how the files differ from the recorded ones. Returns false if they do not.
@@ -144,9 +151,9 @@ void record_files_again(const ClusterContext& context, const ClusterSettings& cl
 }
 
 /// REQUIRES: the run's lock.
-void check_resubmission(const ClusterContext& context, const RunOptions& options) {
+void check_resubmission(const ClusterContext& context, const RunOptions& options, bool continues) {
   const RunRow row = context.store.find_run(options.run).value();
-  if (finished_run(context.store, options) && options.rerun.empty()) {
+  if (finished_run(context.store, options) && options.rerun.empty() && !continues) {
     throw Error(Code::run_finished, fmt::format("run {} has already ended: {}", row.id,
                                                 phase_name(static_cast<RunPhase>(row.state))));
   }
@@ -182,15 +189,20 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
       session_flags(options, typed_parameters(context, launcher.settings(), options));
   std::unique_ptr<RunLock> lock = context.store.lock_run(run, actor_name());
   require_head(context.store, run, options.seen);
-  check_resubmission(context, options);
   const RunState state = read_run_state(context.store, run);
   if (kind == Resubmission::after_input && !runs_on_cluster(state)) {
     throw Error(Code::run_locked, fmt::format("run {} was resumed outside the cluster", run));
   }
   const std::optional<Submission>& previous = state.submission;
   JobRequest request = previous ? JobRequest::from_json(previous->request) : JobRequest();
-  const bool continues =
-      previous && flags.empty() && keeps_request(*previous, options.purpose, kind);
+  const bool continues = keeps_request(context, state, options.purpose, flags, kind);
+  check_resubmission(context, options, continues);
+  if (is_submitted(state)) {  // without access to the cluster, do not supersede a working job
+    launcher.call("inspect", {{"name", previous->job}});
+  }
+  if (continues && flags.empty() && !request.flags.empty()) {
+    context.print(fmt::format("The new job keeps the options of job {}.", previous->job));
+  }
   if (!continues) {
     request.purpose = options.purpose;
     request.flags = encrypt_flags(*context.store.shared(), flags);
@@ -202,11 +214,22 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
       new_submission(launcher, run, previous ? previous->number + 1 : 1, std::move(request));
   append_run_events(context, run, {submission_event(next, continues)});
   lock.reset();
-  if (previous && is_request_unfinished(*previous)) {
+  if (previous && may_have_job(*previous)) {
     remove_job(context, *previous);
   }
   create_job(context, launcher, run, next);
   return {run, state.last};
+}
+
+bool has_unfinished_request(const RunState& state) {
+  if (!runs_on_cluster(state)) {
+    return false;
+  }
+  // These rejections are caused by the job's environment, and not by its flags.
+  const auto code = parse_code(string_field(state.submission->error, "code"));
+  return may_have_job(*state.submission) || state.sessions == 0 || code == Code::tool_missing ||
+         code == Code::tool_version || code == Code::state_key_missing ||
+         code == Code::secret_source_failed || code == Code::store_too_new;
 }
 
 std::string run_without_job(const Error& error) {

@@ -38,6 +38,9 @@ enum class Resubmission {
 FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& launcher,
                          const RunOptions& options, Resubmission kind);
 
+/// Returns whether the latest job is still to execute the run, or could not start to.
+bool has_unfinished_request(const RunState& state);
+
 /// Returns the ID of the run if the error is that its job could not be created; otherwise "".
 std::string run_without_job(const Error& error);
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <set>
@@ -27,6 +28,13 @@ constexpr std::size_t kMostExaminedRuns = 20;
 /// An address may be spelled in another way.
 bool has_same_parameters(const event::RunCreated& other, const Replacement& by) {
   return shared_spelling(dump_json(other.parameters)) == shared_spelling(dump_json(by.parameters));
+}
+
+/// Returns the user and the role of RunRow::started_by. A job acts for its submitter, so
+/// RunRow::is_own does not apply.
+std::string starter_of(const RunRow& row) {
+  const std::size_t role = std::min(row.started_by.find(" as "), row.started_by.size());
+  return row.started_by.substr(0, row.started_by.rfind('@', role)) + row.started_by.substr(role);
 }
 
 /// In a shared store, the owner of an expired lease can renew it, unless the run has been taken.
@@ -57,7 +65,8 @@ std::vector<std::string> replace_runs(Store& store, const Project& project, cons
   std::vector<std::string> replaced;
   for (const std::string& id : others) {
     const std::optional<RunRow> row = store.find_run(id);
-    if (!row || !row->is_own || is_submitted(*row) || store.driver_of(id).pid != 0) {
+    if (!row || starter_of(*row) != starter_of(store.find_run(by.run).value_or(RunRow())) ||
+        is_submitted(*row) || store.driver_of(id).pid != 0) {
       continue;
     }
     const std::optional<RunState> readable = read_intact_run_state(store, id);

@@ -165,9 +165,12 @@ Task<std::vector<std::string>> RunningSession::replace_others() {
   if (run_->opened.resumed && !awaits_first_session(parts_.journal.state())) {
     co_return replaced;
   }
-  const Replacement by{.run = parts_.run_id,
-                       .recipe = options_.recorded_recipe(),
-                       .parameters = parts_.vault.to_references(run_->inputs.values)};
+  Replacement by{.run = parts_.run_id,
+                 .recipe = options_.recorded_recipe(),
+                 .parameters = parts_.vault.to_references(run_->inputs.values)};
+  if (run_->opened.resumed) {  // other submitted runs have the submitter's paths, too
+    by.parameters.update(parts_.journal.state().created.parameters);
+  }
   std::function<void(Store&)> replace = [&](Store& store) {
     for (const std::string& call : replace_runs(store, options_.project(), by)) {
       replaced.push_back("this run replaces " + call);

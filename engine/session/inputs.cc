@@ -166,6 +166,12 @@ std::string change_of(const Parameter& declared, const event::RunCreated& create
       name, declared.may_change ? "" : "declare it with may_change = true and ");
 }
 
+/// Returns whether the run got the parameter from -p or -P.
+bool was_typed(const event::RunCreated& created, const std::string& name) {
+  const std::string& source = string_field(created.sources, name.c_str());
+  return source == "-p" || source.starts_with("file ");
+}
+
 /// Keeps the profile from changing recorded values. A parameter with may_change follows the
 /// profile, unless the run overrode it with -p or -P.
 void freeze_profile(std::vector<Parameter>& declared, const event::RunCreated& created,
@@ -176,8 +182,7 @@ void freeze_profile(std::vector<Parameter>& declared, const event::RunCreated& c
         !is_in_profile(*given.profile, name)) {
       continue;
     }
-    const std::string source = string_field(created.sources, name.c_str());
-    if (!parameter.may_change || source == "-p" || source.starts_with("file ")) {
+    if (!parameter.may_change || was_typed(created, name)) {
       given.frozen.insert(name);
       parameter.env.clear();
     }
@@ -188,9 +193,8 @@ void freeze_profile(std::vector<Parameter>& declared, const event::RunCreated& c
 std::string change_in_profile(const Profile& profile, const Parameter& declared,
                               const event::RunCreated& created, const Json& recorded,
                               const SecretVault& vault) {
-  const std::string source = string_field(created.sources, declared.name.c_str());
   const Json value = literal_in_profile(profile, declared);
-  if (value.is_null() || source == "-p" || source.starts_with("file ")) {
+  if (value.is_null() || was_typed(created, declared.name)) {
     return {};
   }
   ParameterReading now = read_parameter_data(declared, value, created.root);
@@ -271,7 +275,9 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
     }
     const bool is_secret = parameter.type == ParameterType::secret;
     if (!is_secret && values.contains(parameter.name)) {
-      if (!parameter.may_change) {
+      // A job cannot repeat the -p that has overridden the cluster's variable.
+      if (!parameter.may_change ||
+          (options.submission != 0 && was_typed(created, parameter.name))) {
         parameter.env.clear();
       }
       parameter.fallback = values[parameter.name];

@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include "engine/cli/shared/cluster_options.h"
+#include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/profile.h"
 #include "engine/cli/shared/run_facts.h"
@@ -65,7 +67,11 @@ int cancel_damaged(Context& context, const SteeringCommand& command) {
 }
 
 int cancel_notifying(Context& context, Notifier& notifier) {
+  check_cluster_options(context.arguments);
   const SteeringCommand command = begin_steering(context, Instruction::Kind::cancel);
+  if (cancel_job_of_finished_run(context, command.project, *command.store, command.row)) {
+    return 0;
+  }
   const bool force = context.arguments.has("force");
   if (context.arguments.has("profile")) {  // another profile must not leave a cancel request behind
     RunOptions checked;

@@ -73,7 +73,10 @@ int execute_job(Context& context, const std::string& run, std::uint32_t number) 
       });
   if (result) {
     view->end(result->report);
-    notifier.report_end(*store, result->report);
+    // Kubernetes replaces an evicted job, but Nomad does not replace a drained one.
+    if (!result->needs_retry || context.arguments.has("exit-zero")) {
+      notifier.report_end(*store, result->report);
+    }
   } else {
     cluster.print(fmt::format("Nothing to do: submission {} of run {} is superseded or has ended.",
                               number, run));
@@ -142,6 +145,10 @@ int cluster_job(Context& context) {
     return run ? execute_job(context, *run, 1) : 0;
   } catch (const Error& error) {
     context.err.write(error_lines(error, {}));
+    const bool is_blocked = error.code == Code::unfinished_run || error.code == Code::lock_held;
+    if (is_blocked && arguments.has("exit-zero")) {
+      return 0;  // each retry would send the notification again
+    }
     return is_retried(error) ? kExitToRetry : exit_without_retry(code_info(error.code).exit);
   }
 }

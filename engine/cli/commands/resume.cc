@@ -11,6 +11,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/cluster_options.h"
+#include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/dry_run.h"
 #include "engine/cli/shared/if_head.h"
@@ -184,7 +185,8 @@ int resume_notifying(Context& context, Notifier& notifier) {
   if (is_dry_run) {
     return plan_resume(context, project, *store, row, std::move(options));
   }
-  if (!is_unfinished(row) && options.rerun.empty()) {
+  if (!is_unfinished(row) && options.rerun.empty() &&
+      (context.arguments.has("here") || !has_pending_rerun(*store, row.id))) {
     return say_finished(context, project, *store, row);
   }
   check_mocks(*store, row.id, context.arguments.has("mocks"), "resume");

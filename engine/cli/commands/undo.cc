@@ -6,6 +6,7 @@
 
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
+#include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/repeated_calls.h"
@@ -54,6 +55,7 @@ bool is_there_anything(Context& context, const RunRow& row, const RunState& stat
 
 int undo_notifying(Context& context, Notifier& notifier) {
   const Arguments& arguments = context.arguments;
+  check_cluster_options(arguments);
   const Project project = existing_project(arguments);
   RunOptions options = session_options(arguments, project);
   const std::unique_ptr<Store> store = open_store(project, OpenMode::read_write);

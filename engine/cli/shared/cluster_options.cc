@@ -16,7 +16,8 @@ struct OptionConflict {
 };
 
 constexpr const char* kDryRunIsLocal = "a dry run always executes on this machine";
-constexpr std::array<OptionConflict, 8> kClusterConflicts{{
+constexpr std::array<OptionConflict, 9> kClusterConflicts{{
+    {"on", "force", "a forced cancel needs no job"},
     {"on", "here", "choose one of them"},
     {"on", "dry-run", kDryRunIsLocal},
     {"update", "dry-run", kDryRunIsLocal},

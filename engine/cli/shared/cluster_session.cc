@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <memory>
 #include <utility>
 
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
+#include "engine/base/identity.h"
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/terminal.h"
@@ -98,7 +100,9 @@ SessionPlacement::SessionPlacement(Context& context, const Project& project, Sto
     previous_ = state.submission;
     cluster_ = previous_ ? previous_->cluster : "";
   }
-  if (arguments.has("on") && options.purpose == Purpose::run) {
+  // `run --on` does not move an earlier run only to cancel it.
+  is_chosen_ = arguments.has("on") && (options.purpose == Purpose::run || !options.own_parameters);
+  if (is_chosen_) {
     cluster_ = arguments.text("on");
     is_remote_ = true;
   }
@@ -116,9 +120,8 @@ RunReport SessionPlacement::submit(RunOptions options, RunObserver& view) {
     options.reason.clear();  // without flags, the submission needs no team key
   }
   try {
-    const ClusterLauncher launcher = arguments.has("on")
-                                         ? ClusterLauncher(cluster, cluster_)
-                                         : ClusterLauncher(cluster, previous_.value());
+    const ClusterLauncher launcher = is_chosen_ ? ClusterLauncher(cluster, cluster_)
+                                                : ClusterLauncher(cluster, previous_.value());
     const FollowedRun followed =
         options.run.empty() ? submit_new_run(cluster, launcher, options)
                             : submit_or_attach(cluster, launcher, options, arguments.has("update"));
@@ -162,6 +165,32 @@ void SessionPlacement::finish(const RunReport& report) {
   if (is_for_good(report.phase)) {
     delete_unneeded_volumes(cluster, cluster_);
   }
+}
+
+bool has_pending_rerun(Store& store, const std::string& run) {
+  const RunState state = store.shared() == nullptr ? RunState() : read_run_state(store, run);
+  return has_unfinished_request(state) &&
+         JobRequest::from_json(state.submission->request).purpose == Purpose::run;
+}
+
+bool cancel_job_of_finished_run(const Context& context, const Project& project, Store& store,
+                                const RunRow& row) {
+  if (store.shared() == nullptr || !is_for_good(static_cast<RunPhase>(row.state))) {
+    return false;
+  }
+  const std::unique_ptr<RunLock> lock = store.lock_run(row.id, actor_name());
+  const RunState state = read_run_state(store, row.id);
+  if (!state.finished || !is_submitted(state)) {
+    return false;
+  }
+  const ClusterContext cluster = cluster_context(context, project, store);
+  end_submission(
+      cluster, row.id,
+      {Code::cancelled, "the job was cancelled by " + actor_name(), "the run is unchanged"});
+  remove_job(cluster, *state.submission);
+  cluster.print(
+      fmt::format("Cancelled job {}. Run {} is unchanged.", state.submission->job, row.id));
+  return true;
 }
 
 void continue_on_cluster(const Context& context, const Project& project, Store& store,

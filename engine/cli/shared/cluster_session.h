@@ -38,9 +38,16 @@ class SessionPlacement {
   Store& store_;
   std::optional<Submission> previous_;
   std::string cluster_;
+  bool is_chosen_ = false;  ///< by --on
   bool is_remote_ = false;
   bool is_cancel_recorded_ = false;
 };
+
+/// Returns whether a --rerun of a finished run was submitted, and its job has not started.
+bool has_pending_rerun(Store& store, const std::string& run);
+/// Cancels the job of such a --rerun, or of an undo. Returns false if there is none.
+bool cancel_job_of_finished_run(const Context& context, const Project& project, Store& store,
+                                const RunRow& row);
 
 /// Makes sure that a job continues the run after an approval, an answer or a mark. If this machine
 /// cannot submit one, prints who can. REQUIRES: runs_on_cluster(state).

@@ -136,7 +136,7 @@ std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> ow
       std::move(own), {"-p,--param", "-P,--params-file", "--profile", "--state", "-o,--output",
                        "--color", "--no-input", "--timeout", "--paths", "--add-mask", "--mocks",
                        "--accept-files", "--host-gone"});
-  own.insert(own.end(), {kMayChangeParameter, kHereParameter, kDetachParameter});
+  own.insert(own.end(), {kMayChangeParameter, kOnParameter, kHereParameter, kDetachParameter});
   return own;
 }
 

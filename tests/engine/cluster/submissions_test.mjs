@@ -47,6 +47,7 @@ describe('submissions', () => {
     await expectExit(first, 10, /Recorded 4 files/, /start +r run=/, /read: using \[secret token\]/, /runbook approve/);
     assert.deepEqual(team.node.lines('seen'), [`${TOKEN} ${url}`]);
 
+    await expectExit(alice.runbook('resume', run, '--detach', '-p', 'amount=2'), 12, /amount has changed/);
     team.secrets.token = 'a-rotated-token';
     await expectExit(alice.runbook('approve', run, 'go', '--comment', `with ${TOKEN}`), 0, /Submitted run/);
     await expectExit(team.job(run, 2)(), 12);
@@ -125,7 +126,8 @@ describe('submissions', () => {
       await expectExit(pod, 50);
       assert.equal((await alice.status(run)).state, 'submitted');
     }
-    const pod = team.job(run, 2)();
+    await expectExit(alice.runbook('resume', '--rerun', 'a', '--detach'), 0);
+    const pod = team.job(run, 3)();
     await waitUntil(() => /waiting +release/.test(pod.output));
     follower.child.kill('SIGINT');
     await expectExit(follower, 130, /continues on prod/);
@@ -216,6 +218,36 @@ describe('submissions', () => {
     assert.deepEqual(team.effects(), ['a', 'b']);
   });
 
+  test('a follower fails if another command cancels its run', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout("effect('a', 'false')");
+    const offline = await team.checkout('', { env: { KUBECONFIG: '/dev/null' } });
+    const run = await alice.submit();
+    await expectExit(team.job(run, 1)(), 1);
+    const follower = await follow(alice, 'resume');
+    await expectExit(offline.runbook('resume'), 2);
+    assert.equal((await alice.status(run)).state, 'submitted');
+    await expectExit(alice.runbook('cancel', run, '--detach'), 0);
+    await expectExit(team.job(run, 3)(), 0);
+    await expectExit(follower, 143, /Cancelled/);
+  });
+
+  test('a pending --rerun of a finished run can be submitted again, or cancelled', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout("effect(recipe { params = { name = param.string { env = 'NAME', may_change = true } } }.name)",
+      { settings: { workspace: 'ephemeral', env: { NAME: 'overridden' } } });
+    const run = await alice.submit('-p', 'name=a');
+    await expectExit(team.job(run, 1)(), 0);
+    await expectExit(alice.runbook('resume', run, '--rerun', 'a', '--detach'), 0);
+    await expectExit(alice.runbook('resume', run, '--detach'), 0, /keeps the options/);
+    await expectExit(team.job(run, 3)(), 0);
+    await expectExit(alice.runbook('resume', run, '--rerun', 'a', '--detach'), 0);
+    const job = team.job(run, 4);
+    await expectExit(alice.runbook('cancel', run), 0);
+    await expectExit(job(), 0, NOTHING);
+    assert.deepEqual([team.effects(), (await alice.status(run)).state], [['a', 'a'], 'ok']);
+  });
+
   test('a local run moves to a cluster, whose job checks its files', async (t) => {
     const team = cluster.team(t);
     const alice = await team.checkout("step('write', function() fs.write('made', 'x') end) gate 'go' effect('a', 'cat made')");
@@ -231,13 +263,13 @@ describe('submissions', () => {
   test('the follower reports a job that is rejected, does not start, or is gone', async (t) => {
     const team = cluster.team(t);
     const alice = await team.checkout("recipe { needs = { 'no-such-tool' } } effect 'a'");
-    const rejected = await follow(alice, 'run', 'r.lua', '--on', 'prod');
+    const rejected = await follow(alice, 'run', 'r.lua', '--on', 'prod', '--until', 'a');
     await expectExit(team.job(rejected.run, 1)(), 40);
     await expectExit(rejected, 40, /no-such-tool/, /add the tool to the image/);
 
     const lost = await follow(alice, 'resume');
     team.kubectl('delete', 'jobs', '--all');
-    assert.match((await expectExit(lost, 40)).output, /RB3704/);
+    assert.match((await expectExit(lost, 40, /keeps the options/)).output, /RB3704/);
     const impatient = await team.checkout('', { settings: { start_timeout: '1s' } });
     assert.match((await expectExit(impatient.runbook('resume'), 40)).output, /RB3703/);
     await expectExit(impatient.runbook('status'), 0, /submitted/, /has not started within start_timeout/);
