@@ -12,13 +12,13 @@ local M = {}
 
 local SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount/'
 
-local function connect(cluster)
+local function client_for(cluster)
   settings.check(cluster)
-  return kubernetes_client.connect(cluster)
+  return kubernetes_client.new(cluster)
 end
 
 local function ensure_claim(client, cluster, job)
-  local claim = client:call('get', { 'persistentvolumeclaim/' .. job.volume })
+  local claim = client:get('persistentvolumeclaims', job.volume)
   if not claim then
     client:call('apply', { objects = { manifests.claim(cluster, job) } })
   elseif claim.metadata.deletionTimestamp then
@@ -57,8 +57,12 @@ end
 --- @param job table
 --- @return { remove_command: string? }
 function M.submit(cluster, job)
-  local client = connect(cluster)
-  if job.volume then ensure_claim(client, cluster, job) end
+  local client = client_for(cluster)
+  if job.volume then
+    ensure_claim(client, cluster, job)
+  else
+    client:get('jobs', job.name) -- fails sooner than apply if the cluster is unreachable
+  end
   client:call('apply', { objects = { manifests.workload(cluster, job) } })
   if not job.schedule then return {} end
 
@@ -72,7 +76,7 @@ end
 --- @param job { name: string }
 --- @return table
 function M.inspect(cluster, job)
-  return diagnosis.inspect(connect(cluster), job.name)
+  return diagnosis.inspect(client_for(cluster), job.name)
 end
 
 --- Deletes a Job, without waiting for its pods to stop.
@@ -80,21 +84,20 @@ end
 --- @param job { name: string }
 --- @return table
 function M.remove(cluster, job)
-  connect(cluster):call('delete', { 'job/' .. job.name, wait = false })
+  local client = client_for(cluster)
+  if client:get('jobs', job.name) then client:call('delete', { 'job/' .. job.name, wait = false }) end
   return {}
 end
 
---- Lists the claims of a project's runs, except those that are being deleted.
+--- Lists the claims of a project's runs, including deleted claims that finished pods still hold.
 --- @param cluster table
 --- @param query { project: string }
 --- @return { volumes: { name: string, run: string }[] }
 function M.volumes(cluster, query)
-  local selector = ('%s=%s,%s'):format(manifests.PROJECT_LABEL, query.project, manifests.RUN_LABEL)
+  local selector = ('labelSelector=%s=%s,%s'):format(manifests.PROJECT_LABEL, query.project, manifests.RUN_LABEL)
   local volumes = data.array {}
-  for _, claim in ipairs(connect(cluster):call('list', { 'persistentvolumeclaims', selector = selector })) do
-    if not claim.metadata.deletionTimestamp then
-      table.insert(volumes, { name = claim.metadata.name, run = claim.metadata.labels[manifests.RUN_LABEL] })
-    end
+  for _, claim in ipairs(client_for(cluster):list('persistentvolumeclaims', selector)) do
+    table.insert(volumes, { name = claim.metadata.name, run = claim.metadata.labels[manifests.RUN_LABEL] })
   end
   return { volumes = volumes }
 end
@@ -104,11 +107,12 @@ end
 --- @param ended { volume: string, run: string }
 --- @return table
 function M.delete_volume(cluster, ended)
-  local client = connect(cluster)
+  local client = client_for(cluster)
+  local jobs = client:list('jobs', ('labelSelector=%s=%s'):format(manifests.RUN_LABEL, ended.run))
   client:call('delete', { 'persistentvolumeclaim/' .. ended.volume, wait = false })
   -- Kubernetes keeps a claim while a finished pod refers to it. Unlike deletion, expiry lets the last job finish.
   local expired = { spec = { ttlSecondsAfterFinished = 0 } }
-  for _, job in ipairs(client:call('list', { 'jobs', selector = manifests.RUN_LABEL .. '=' .. ended.run })) do
+  for _, job in ipairs(jobs) do
     local ok, problem = pcall(client.call, client, 'patch', { 'job/' .. job.metadata.name, expired })
     if not ok and problem.code ~= 'RB3104' then error(problem) end -- RB3104: it has expired in the meantime
   end

@@ -24,6 +24,27 @@ function Client:call(primitive, options)
   return kubectl[primitive](options)
 end
 
+--- Lists objects with one request. Read before you write: other commands repeat API discovery five times before they
+--- report that the server does not respond.
+--- Errors: RB3101 the cluster is unreachable · RB3103 permission denied · RB3108 no such context
+--- @param resource 'events'|'jobs'|'persistentvolumeclaims'|'pods'
+--- @param query string
+--- @return table[]
+function Client:list(resource, query)
+  local api = '/api/v1'
+  if resource == 'jobs' then api = '/apis/batch/v1' end
+  local path = ('%s/namespaces/%s/%s?%s'):format(api, self.namespace, resource, query)
+  return self:call('run', { 'get', '--raw', path, '--request-timeout=10s', reads = true, decode = 'json' }).value.items
+end
+
+--- Returns an object, or nil if it does not exist.
+--- @param resource 'jobs'|'persistentvolumeclaims'
+--- @param name string
+--- @return table?
+function Client:get(resource, name)
+  return self:list(resource, 'fieldSelector=metadata.name=' .. name)[1]
+end
+
 --- Returns a kubectl command line for a hint.
 --- @param ... string arguments
 --- @return string
@@ -34,17 +55,13 @@ function Client:command(...)
   return table.concat(words, ' ')
 end
 
---- Errors: RB3101 the cluster is unreachable · RB3102 the credentials were rejected · RB3108 no such context
 --- @param cluster table
 --- @return cluster.KubernetesClient
-function M.connect(cluster)
+function M.new(cluster)
   local place = cluster.kubernetes
   local kubeconfig = place.kubeconfig
   if kubeconfig and kubeconfig:sub(1, 1) ~= '/' then kubeconfig = cluster.root .. '/' .. kubeconfig end
-  local client = setmetatable({ context = place.context, namespace = place.namespace, kubeconfig = kubeconfig }, Client)
-  -- Other commands repeat API discovery five times before they report that the server does not respond.
-  client:call('run', { 'get', '--raw=/version', '--request-timeout=8s', reads = true })
-  return client
+  return setmetatable({ context = place.context, namespace = place.namespace, kubeconfig = kubeconfig }, Client)
 end
 
 return M

@@ -25,19 +25,21 @@ local function container_state(pod)
   return {}
 end
 
-local function last_warning(client, object)
+-- Other warnings, such as DNSConfigForming, do not keep a pod from starting.
+local function last_failure(client, object)
   local latest = { lastTimestamp = '' }
-  local selector = 'type=Warning,involvedObject.uid=' .. object.metadata.uid
-  for _, event in ipairs(client:call('list', { 'events', field_selector = selector })) do
+  local query = 'fieldSelector=type=Warning,involvedObject.uid=' .. object.metadata.uid
+  for _, event in ipairs(client:list('events', query)) do
     -- The scheduler's events have no lastTimestamp. The pod's condition has their message while it applies.
-    if event.lastTimestamp and event.lastTimestamp >= latest.lastTimestamp then latest = event end
+    local is_failure = event.lastTimestamp and (event.reason or ''):find 'Failed'
+    if is_failure and event.lastTimestamp >= latest.lastTimestamp then latest = event end
   end
   return latest.message
 end
 
 -- Returns the newest unfinished pod and the newest finished pod. Either can be nil.
 local function newest_pods(client, name)
-  local pods = client:call('list', { 'pods', selector = manifests.JOB_LABEL .. '=' .. name })
+  local pods = client:list('pods', ('labelSelector=%s=%s'):format(manifests.JOB_LABEL, name))
   table.sort(pods, function(a, b) return a.metadata.creationTimestamp < b.metadata.creationTimestamp end)
   local active, finished
   for _, pod in ipairs(pods) do
@@ -73,9 +75,9 @@ end
 local function why_unbound(client, pod)
   for _, volume in ipairs(pod.spec.volumes) do
     local source = volume.persistentVolumeClaim
-    local claim = source and client:call('get', { 'persistentvolumeclaim/' .. source.claimName })
+    local claim = source and client:get('persistentvolumeclaims', source.claimName)
     if claim and claim.status.phase == 'Pending' then
-      local cause = last_warning(client, claim)
+      local cause = last_failure(client, claim)
       if not cause and not claim.spec.storageClassName then cause = 'the cluster has no default storage class' end
       if cause then return ('the claim %s has no volume: %s'):format(source.claimName, cause) end
     end
@@ -106,8 +108,8 @@ local function why_pending(client, pod)
   if not pod.spec.nodeName then return why_unscheduled(client, pod) end
   local reason = why_waiting(pod.status.initContainerStatuses) or why_waiting(pod.status.containerStatuses)
   if reason then return reason end
-  local warning = last_warning(client, pod)
-  if warning then return 'the pod cannot start: ' .. warning end
+  local failure = last_failure(client, pod)
+  if failure then return 'the pod cannot start: ' .. failure end
   return 'the pod is starting'
 end
 
@@ -133,19 +135,21 @@ end
 local function why_no_pod(client, job, finished)
   if job.spec.suspend then return 'the job is suspended' end
   -- A quota, Pod Security or a missing service account leaves no trace but an event.
-  local warning = last_warning(client, job)
-  if warning then
+  local failure = last_failure(client, job)
+  if failure then
     -- The name of the rejected pod changes with each attempt.
-    local cause = warning:gsub('^.-Error creating: ', ''):gsub('^pods ".-" is forbidden: ', '')
+    local cause = failure:gsub('^.-Error creating: ', ''):gsub('^pods ".-" is forbidden: ', '')
     return 'the pod cannot be created: ' .. cause
   end
   if finished then return why_failed(finished) end
   return 'the pod has not been created yet'
 end
 
-local function of_idle_job(client, job, finished)
+local function of_idle_job(client, name, finished)
+  local job = client:get('jobs', name)
+  if not job then return { state = 'missing', reason = 'the job was deleted, has expired, or was never created' } end
   if condition(job, 'Complete', 'True') then return { state = 'ended', reason = 'the job has finished' } end
-  local hint = client:command('describe', 'job', job.metadata.name)
+  local hint = client:command('describe', 'job', name)
   local failure = condition(job, 'Failed', 'True')
   if failure then return { state = 'ended', reason = why_ended(failure, finished), hint = hint } end
   return { state = 'pending', reason = why_no_pod(client, job, finished), hint = hint }
@@ -156,15 +160,12 @@ end
 --- @param name string the name of the Job
 --- @return table
 function M.inspect(client, name)
-  local job = client:call('get', { 'job/' .. name })
-  if not job then return { state = 'missing', reason = 'the job was deleted, has expired, or was never created' } end
-
   local active, finished = newest_pods(client, name)
   local result
   if active then
     result = of_active_pod(client, active)
   else
-    result = of_idle_job(client, job, finished)
+    result = of_idle_job(client, name, finished)
   end
   local exit = finished and container_state(finished).terminated
   if exit and exit.reason ~= 'StartError' then result.output = exit.message end
