@@ -81,7 +81,7 @@ foreach(suite modules/local_plan modules/chainlink/plan modules/devspace/plan mo
   set_tests_properties("plan: ${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
 endforeach()
 
-foreach(suite modules/download modules/download_ranges engine/store/prune
+foreach(suite modules/download modules/download_ranges engine/cluster/kubernetes_manifest engine/store/prune
     engine/web/access engine/web/actions engine/web/pages)
   add_test(NAME "${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
   set_tests_properties("${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")

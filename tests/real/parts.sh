@@ -43,6 +43,7 @@ docker_current | 60 | 60 | containers | modules/docker modules/compose tests/mod
 git | 20 | 20 | git | modules/git tests/modules/git
 nomad | 300 | 300 | nomad | modules/nomad tests/modules/nomad tests/real/nomad_agent.sh
 nomad_oldest | 90 | 90 | nomad16 | modules/nomad tests/modules/nomad tests/real/nomad_agent.sh
+kubernetes_runs | 800 | 240 | pods | stdlib/cluster modules/kubectl tests/engine/cluster tests/real/kubelet docs/kubernetes.md docs/running-on-a-cluster.md
 nomad_runs | 480 | 480 | nomad_cluster | stdlib/cluster modules/nomad tests/engine/cluster tests/real/nomad docs/nomad.md
 nomad_campaign | 720 | 180 | nomad_cluster | stdlib/cluster modules/nomad tests/engine/cluster tests/real/nomad
 helm | 850 | 230 | releases | modules/helm modules/kubectl tests/modules/helm
@@ -71,6 +72,7 @@ teranode_containers | 2100 | 1300 | containers | recipes/teranode tests/recipes/
 teranode_kubernetes | 1200 | 1200 | releases | recipes/teranode tests/recipes/teranode modules/kubectl modules/helm tests/fakes/teranode tests/real/control_plane.sh
 teranode_infrastructure | 60 | 60 | terraform | recipes/teranode/infrastructure.lua modules/terraform tests/recipes/teranode/infrastructure_test.mjs
 teranode_release | 1500 | 240 | images | recipes/teranode tests/recipes/teranode tests/fakes/teranode tests/fakes/github tests/real/registry.sh
+kubernetes_campaign | 1200 | 200 | pods | stdlib/cluster tests/engine/cluster tests/real/kubelet
 cluster_database_cost | 240 | 90 | nomad_cluster | tests/engine/cluster tests/real/nomad
 recipe_plans | 600 | 600 | | recipes stdlib/test
 upgrade_bitte | 450 | 450 | released | recipes/bitte tests/recipes/bitte
@@ -175,6 +177,15 @@ prove_crib_published_contracts() { node --test tests/recipes/crib/published_cont
 prove_hardhat_node() { program modules/test_chains '[.hardhat]'; }
 prove_hardhat() { program modules/test_modules_hardhat '[.hardhat]'; }
 prove_kubernetes() { program modules/kubectl/test_modules_kubectl '[.kubernetes]'; }
+# on_kubelets NAME…: the files tests/engine/cluster/NAME_test.mjs, one at a time, on one cluster.
+on_kubelets() { sh tests/real/kubelet/cluster.sh sh -ec 'for name; do node "tests/engine/cluster/${name}_test.mjs"; done' - "$@"; }
+# If time is short, one of the files, chosen at random. The campaign makes 10 runs here.
+prove_kubernetes_runs() {
+  set -- kubernetes_schedule kubernetes_start kubernetes_campaign kubernetes
+  [ "$RUNBOOK_SHARE" = 100 ] || set -- "$(shuf -n 1 -e "$@")"
+  RUNBOOK_SHARE=10 on_kubelets "$@"
+}
+prove_kubernetes_campaign() { on_kubelets kubernetes_campaign; }
 prove_ssh() {
   program modules/ssh/test_modules_ssh '[.ssh]' && program modules/systemd/test_modules_systemd '[.systemd]' &&
     node --test tests/modules/ssh/plan_test.mjs tests/modules/systemd/plan_test.mjs

@@ -40,12 +40,14 @@ export async function eventually(check, seconds = 300) {
     } catch (error) {
       if (!(error instanceof assert.AssertionError) || Date.now() > deadline) throw error;
     }
-    await sleep(2000);
+    await sleep(4000);
   }
 }
 
+/** Only the role `jobs`, which a test may add, needs a password. */
 export function startDatabase(t) {
-  return startPostgres(t, { listen: HOST, roles: ['alice', 'bob', 'job'], hba: ['host all all 10.88.0.0/16 trust'] });
+  const hba = ['host all jobs all scram-sha-256', 'host all all 10.88.0.0/16 trust'];
+  return startPostgres(t, { listen: HOST, roles: ['alice', 'bob', 'pod'], hba });
 }
 
 /** A `restricted` namespace with the manual's roles, and a project whose user has only the operator's role. */
@@ -82,7 +84,7 @@ export class Site {
     this.settings = {
       kubernetes: { context: 'prod', namespace: this.namespace, ...kubernetes },
       image: IMAGE,
-      state: this.database.url('job'),
+      state: this.database.url('pod'),
       env: { ...SHORT_LEASE, ...env },
       secrets: { RUNBOOK_STATE_KEY: 'runbook/state-key', PAYER_KEY: 'runbook/payer-key' },
       ...settings,
@@ -117,10 +119,6 @@ export class Site {
   /** Submits a run without following it, and returns its ID. */
   async submit(...args) {
     return runIn(await this.expect(0, 'run', ...args, '--on', 'prod', '--detach'));
-  }
-
-  async runs() {
-    return JSON.parse((await this.project.runbook('runs', '--output', 'json')).stdout);
   }
 
   /** Waits until `runbook status` prints a match, regardless of line breaks. */
@@ -171,10 +169,11 @@ export function runIn(output) {
 /** Sends SIGKILL to the 'init' process of a pod, which ends the container, or to its 'engine'. Returns false if that has ended. */
 export function kill(pod, target) {
   const container = pod.status.containerStatuses[0].containerID.replace('containerd://', '');
-  const command = { init: 'job', engine: 'resume' }[target];
+  const pidsIn = (file) => fs.readFileSync(file, 'utf8').match(/\d+/g) ?? [];
+  const isInit = (pid) => /^NSpid:.*\s1$/m.test(fs.readFileSync(`/proc/${pid}/status`, 'utf8'));
   try {
-    const pids = fs.readFileSync(`/sys/fs/cgroup/pids/k8s.io/${container}/cgroup.procs`, 'utf8').split('\n').filter(Boolean);
-    const pid = pids.find((each) => fs.readFileSync(`/proc/${each}/cmdline`, 'utf8').split('\0')[1] === command);
+    let pid = pidsIn(`/sys/fs/cgroup/pids/k8s.io/${container}/cgroup.procs`).find(isInit);
+    if (pid && target === 'engine') [pid] = pidsIn(`/proc/${pid}/task/${pid}/children`);
     return pid !== undefined && process.kill(Number(pid), 'SIGKILL');
   } catch (error) {
     if (['ENOENT', 'ENODEV', 'ESRCH'].includes(error.code)) return false;
