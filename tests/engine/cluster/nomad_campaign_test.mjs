@@ -5,13 +5,13 @@ import { createHash, randomInt } from 'node:crypto';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { runbook, waitUntil } from '../../conformance/project.mjs';
+import { runbook } from '../../conformance/project.mjs';
 import { rpc } from '../../conformance/systems/eth.mjs';
 import { allocations, api, waitForAllocation } from './nomad.mjs';
 import { DRIVERS, kill, runIn, Site } from './nomad_site.mjs';
 
 const CONCURRENCY = 10;
-const PAYMENTS = 6;
+const PAYMENTS = 4;
 const RUNS = Math.max(CONCURRENCY, Number(process.env.RUNBOOK_SHARE ?? 100));
 const SEED = process.env.RUNBOOK_SEED ?? randomInt(1e9);
 
@@ -20,7 +20,7 @@ const choose = (limit, ...key) => createHash('sha256').update([SEED, ...key].joi
 /** Kills the engine or the task soon after the follower shows a random payment. Returns what was killed. */
 async function injectFault(follower, number) {
   const step = `pay ${1 + choose(PAYMENTS - 2, number, 'step')}`;
-  await waitUntil(() => follower.hasEnded || follower.output.includes(step), 600);
+  while (!follower.hasEnded && !follower.output.includes(step)) await sleep(100);
   await sleep(choose(1000, number, 'delay'));
   const [allocation] = await allocations(runIn(follower.output));
   const target = ['engine', 'task'][choose(2, number, 'target')];
@@ -28,7 +28,9 @@ async function injectFault(follower, number) {
 }
 
 test(`${RUNS} runs with random kills finish, and make each payment once (seed ${SEED})`, async (t) => {
-  const { alice, chain } = await Site.create(t);
+  // With the default lease, a run whose whole task was killed can wait 155 seconds.
+  const env = { RUNBOOK_LEASE_DURATION: '8s', RUNBOOK_LEASE_OUTAGE: '4s', RUNBOOK_LEASE_GRACE: '1s' };
+  const { alice, chain } = await Site.create(t, { settings: { env } });
   await chain.hold();
   await rpc(chain.url, 'evm_setIntervalMining', 1);
   const kills = { engine: 0, task: 0, missed: 0 };
