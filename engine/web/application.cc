@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <exception>
@@ -11,6 +12,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 
 #include "engine/base/embedded.h"
@@ -110,6 +112,20 @@ Response attachment_response(Store& store, const RunState& state, std::uint64_t 
     reject(404, "there is no such attachment");
   }
   return {200, "application/octet-stream", std::move(*content)};
+}
+
+/// A process keeps the lock for a moment after its session has ended, to send notifications.
+void wait_for_release(Runs& runs, const std::string& run) {
+  for (int attempt = 0; attempt < 50; ++attempt) {
+    bool is_leaving = false;
+    runs.locked([&] {
+      is_leaving = !runs.updated(run).is_driven() && runs.store().driver_of(run).pid != 0;
+    });
+    if (!is_leaving) {
+      return;
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
 }
 
 std::string action_key(const User& user, const Fields& fields) {
@@ -232,6 +248,9 @@ Response Application::perform(const User& user, const Fields& form) {
                           {"problems", action.problems}},
                          422);
   }
+  if (form.has("run")) {
+    wait_for_release(runs_, form.text("run"));
+  }
   const CommandResult result = execute_command(site_, user, action.first);
   if (action.first.is_plan) {
     const Html plan =
@@ -263,6 +282,7 @@ Response Application::perform(const User& user, const Fields& form) {
 }
 
 void Application::resume_after_answer(const User& user, const std::string& run, Invocation resume) {
+  wait_for_release(runs_, run);
   Sequence head = 0;
   runs_.locked([&] {
     const RunView& answered = runs_.current(run);

@@ -137,6 +137,7 @@ prove_browser() { node --test tests/engine/report/report_test.mjs; }
 prove_submissions() { sh tests/real/setup.sh control_plane && offline node --test tests/engine/cluster/submissions_test.mjs; }
 prove_web_ui() {
   for file in browser nginx postgres; do node "tests/engine/web/${file}_test.mjs" || return; done
+  offline node tests/engine/web/cluster_test.mjs
 }
 prove_web_benchmarks() { node tests/bench/web/bench.mjs; }
 prove_prune_kills() { node --test tests/engine/store/prune_kill_test.mjs; }

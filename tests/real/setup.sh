@@ -358,7 +358,7 @@ members_of() {
     hosts) echo compose docker hardhat nginx ssh ;;
     infrastructure) echo terraform terraform15 tofu provider terraform012 terraform012_providers ;;
     kubernetes) echo control_plane kwok ;;
-    web_ui) echo browser nginx postgres ;;
+    web_ui) echo browser control_plane nginx postgres ;;
     peers) echo hardhat postgres pyinfra ssh ;;
     linters) echo clang lua_language_server ;;
     nomad_cluster) echo docker nomad postgres terraform ;;

@@ -143,6 +143,7 @@ async function onClick(event) {
 
 function onInput({ target }) {
   target.form?.querySelector('.plan')?.remove(); // it was made for other values
+  if (target.name === 'cluster') target.form.noValidate = target.value !== ''; // a job has its own variables and secrets
   schedule(`input ${target.name}`, 200, () => {
     if (!target.isConnected) return;
     if (target.closest('[data-query]')) {

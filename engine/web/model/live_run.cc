@@ -106,6 +106,8 @@ void LiveRun::update(Store& store) {
     version_ = std::move(version);
     view_.reset();
     rendered.clear();
+  } else if (view_ && store.shared() != nullptr) {
+    store.shared()->fetch_logs(id_);  // their upload can lag behind the events
   }
 }
 

@@ -79,7 +79,7 @@ for i = 1, 600 do step('tick ' .. i, function() sh 'seq 20; sleep .5' end) end`)
     const server = await serve(project);
     const { run } = await server.submit({ action: 'run', recipe: 'job.lua' });
     await server.shows(run, /tick 1/);
-    server.options.agent = new http.Agent({ keepAlive: true });
+    server.options.agent = new http.Agent({ keepAlive: true, timeout: 3000 });
     const ticks = () => fs.readFileSync(`/proc/${server.process.child.pid}/stat`, 'utf8').split(' ').slice(13, 15).reduce((a, b) => +a + +b);
     const [startTicks, start] = [ticks(), performance.now()];
     await Promise.all(Array.from({ length: 50 }, async (_, tab) => {

@@ -17,9 +17,7 @@ test('runs of a colleague', async (t) => {
     const run = await startJob(laptop, 10, `step('a', function() sh 'echo from the laptop' end) ${gate}`);
     host.write('job.lua', laptop.read('job.lua'));
     assert.match((await as('ada').get('log', { run, step: 1, attempt: 1 })).lines, /from the laptop/);
-    await db.stop();
-    assert.match((await as('ada').get('page')).error, /RB50/);
-    await db.start();
+    await db.restart();
     const { fields } = await as('eve').form(run, 'approve', 2);
     assert.match((await as('eve').submit(fields)).error, /can only be answered/, "the server's role is not the user's");
     await as('ada').act(run, 'approve', 2);

@@ -1,0 +1,29 @@
+// The web UI and runs on a cluster.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { expectExit, startManualCluster } from '../cluster/manual_cluster.mjs';
+import { serve } from './server.mjs';
+
+const cluster = await startManualCluster({ after });
+
+test('a run is started, approved, resumed and cancelled on a cluster, without local secrets', async (t) => {
+  const team = cluster.team(t);
+  const project = await team.checkout("recipe { params = { token = param.secret { env = 'TOKEN' } } } gate 'go' effect('a', 'false')");
+  const server = await serve(project);
+  const { run, body } = await server.submit({ action: 'run', recipe: 'r.lua', cluster: 'prod' });
+  assert.ok(run, body);
+  await server.shows(run, /Submitted[^]*has not started/);
+  assert.match((await server.get('page', { state: 'running' })).html, /badge submitted/);
+  await expectExit(team.job(run, 1)(), 10);
+  const { html } = await server.form(run, 'approve', 1);
+  assert.ok(html.includes('on the cluster <b>prod') && !html.includes('s.token'));
+  await server.act(run, 'approve', 1);
+  await expectExit(team.job(run, 2)(), 1);
+  const { fields } = await server.form(run, 'resume');
+  await server.act(run, 'resume');
+  assert.match((await server.submit(fields)).error, /RB3802/);
+  await server.act(run, 'cancel');
+  await team.job(run, 4)().ended;
+  await server.shows(run, /Cancelled after/);
+  assert.deepEqual(team.effects(), ['a']);
+});
