@@ -4,6 +4,7 @@
 #include <string>
 
 #include "engine/journal/run_state.h"
+#include "engine/journal/submission.h"
 
 namespace runbook {
 
@@ -22,7 +23,8 @@ inline std::string answered_text(const RunState& state, const StepState& step) {
     return {};
   }
   const event::AnswerRecorded& answer = *question->second.answer;
-  return answer.verdict + " by " + answerer_text(answer) + ", waiting for `runbook resume`";
+  return answer.verdict + " by " + answerer_text(answer) +
+         (is_submitted(state) ? ", waiting for its job" : ", waiting for `runbook resume`");
 }
 
 }  // namespace runbook

@@ -240,8 +240,14 @@ std::string approval_text(const RunState& state, const StepState& step) {
 
 std::vector<NextStep> suggested_steps(const RunState& state, const RunFacts& facts) {
   if (is_submitted(state) && facts.driver == 0) {
-    return {{continue_command(state, facts.row.id), "replaces the job with a new one"},
-            {command_text("cancel", {facts.row.id}), "cancels the run and removes the job"}};
+    std::vector<NextStep> steps{
+        {continue_command(state, facts.row.id), "replaces the job with a new one"},
+        {command_text("cancel", {facts.row.id}), "cancels the run and removes the job"}};
+    if (!facts.job.is_over()) {
+      steps.insert(steps.begin(),
+                   {command_text("logs", {facts.row.id}, "-f"), "waits for the job"});
+    }
+    return steps;
   }
   return next_steps(state, facts.row.id, phase_now(state, facts.driver != 0), facts.now);
 }
