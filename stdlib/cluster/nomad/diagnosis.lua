@@ -58,7 +58,8 @@ local function describe_start(client, allocation)
   if not event then return 'the task is starting' end
   local path = message_of(event):match 'Missing: nomad%.var%.block%(([^@)]+)'
   if not path then return 'the task is starting: ' .. message_of(event) end
-  return ('the variable %s does not exist, or no ACL policy lets the job read it'):format(path),
+  -- Nomad reports the same event for a variable that is absent, forbidden or slow to arrive.
+  return ('the task is waiting for the variable %s; check that it exists and an ACL policy allows it'):format(path),
     client:command('var list', path)
 end
 

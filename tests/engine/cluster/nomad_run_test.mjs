@@ -46,7 +46,7 @@ describe('a run on Nomad', { concurrency: 3 }, () => {
     site.configure({ secrets: { ...SECRETS, PAYER_KEY: `${path}/key` } });
     await site.chain.hold();
     const run = await site.submit('payments.lua', ...site.chain.batch());
-    await site.shows(run, new RegExp(`the variable ${path} does not exist`));
+    await site.shows(run, new RegExp(`waiting for the variable ${path};`));
     await putVariable(path, { key: PAYER_KEY });
     await site.chain.waitForPayment();
 
