@@ -4,12 +4,20 @@
 #include <cstdlib>
 #include <set>
 #include <string>
+#include <utility>
 
 namespace runbook {
 namespace {
 
 bool moves_everywhere() {
   return std::getenv("RUNBOOK_TEST_FRESH_CHECKOUTS") != nullptr;
+}
+
+std::vector<Recipe> selected(std::vector<Recipe> recipes) {
+  if (const char* name = std::getenv("CRASH_RECIPE")) {
+    std::erase_if(recipes, [name](const Recipe& recipe) { return recipe.name != name; });
+  }
+  return recipes;
 }
 
 }  // namespace
@@ -29,6 +37,8 @@ Recipe nasty_recipe(const std::string& name) {
     recipe.answers = {"roll out/us/size.size=7", "roll out/us/size.token=correct-horse"};
   }
   recipe.moves = moves_everywhere() && !needs_own_files(recipe);
+  // Unlike a failure, an unknown outcome lets the later items of a loop start.
+  recipe.assumes_host_gone = name == "handled_each";
   return recipe;
 }
 
@@ -41,7 +51,7 @@ std::vector<Recipe> nasty_recipes() {
     }
   }
   std::ranges::sort(recipes, {}, &Recipe::name);
-  return recipes;
+  return selected(std::move(recipes));
 }
 
 std::vector<Recipe> examples() {
@@ -65,7 +75,7 @@ std::vector<Recipe> examples() {
   for (Recipe& recipe : recipes) {
     recipe.moves = moves_everywhere() && !needs_own_files(recipe);
   }
-  return recipes;
+  return selected(std::move(recipes));
 }
 
 }  // namespace runbook

@@ -27,6 +27,7 @@ struct Recipe {
   std::string ledger;                         ///< a file whose lines are effects of child processes
   bool is_steady = true;                      ///< results and attachments are the same in every run
   bool moves = false;                         ///< every session has a fresh working directory
+  bool assumes_host_gone = false;  ///< the operator passes --host-gone without being asked
 };
 
 /// The once calls that a step made in a run that was not cut: what an operator would do by hand.
@@ -100,7 +101,7 @@ class Rehearsal {
   std::vector<std::string> rerun_;
   bool has_denied_ = false;  ///< what is "denied at first"
   bool was_cut_ = false;
-  bool confirms_host_gone_ = false;
+  bool confirms_host_gone_ = recipe_.assumes_host_gone;
   Purpose purpose_ = Purpose::run;
   bool cancels_on_failure_ = false;
   int sessions_ = 0;
