@@ -309,8 +309,13 @@ export class Site extends Project {
 
   /** Puts a program on the PATH of all hosts. */
   addTool(file, name) {
-    const isSameDisk = fs.statSync(file).dev === fs.statSync(this.root).dev;
-    (isSameDisk ? fs.linkSync : fs.copyFileSync)(fs.realpathSync(file), this.path(`tools/${name}`));
+    const tool = this.path(`tools/${name}`);
+    try {
+      fs.linkSync(fs.realpathSync(file), tool);
+    } catch (error) {
+      if (error.code !== 'EXDEV') throw error;
+      fs.copyFileSync(file, tool);
+    }
   }
 
   /** Boots a host for each name, with `files` in its checkouts. Users and clocks differ from one host to the next. */
