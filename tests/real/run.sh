@@ -28,7 +28,7 @@ fi
 
 # Those that were named, as lines of a plan.
 chosen=$(for name in "$@"; do
-  { parts; named_parts; } | sed -n "s/^$name |[^|]*|[^|]*|  *\([a-z]*\).*/touched $name 0 100 \1/p" | grep . ||
+  { parts; named_parts; } | sed -n "s/^$name |[^|]*|[^|]*|  *\([a-z0-9_]*\).*/touched $name 0 100 \1/p" | grep . ||
     printf 'there is no part %s; tests/real/parts.sh lists them\n' "$name" >&2
 done)
 if [ "$(printf '%s' "$chosen" | grep -c .)" != $# ]; then exit 2; fi
