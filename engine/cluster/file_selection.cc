@@ -30,10 +30,7 @@ bool is_in_git_checkout(const fs::path& directory) {
          (directory.has_relative_path() && is_in_git_checkout(directory.parent_path()));
 }
 
-Task<void> await_git_listing(Processes& processes, fs::path root, ProcessResult& result) {
-  ProcessSpec spec;
-  spec.argv = {"git", "ls-files", "-z", "--recurse-submodules"};
-  spec.cwd = std::move(root);
+Task<void> await_git_listing(Processes& processes, ProcessSpec spec, ProcessResult& result) {
   result = co_await processes.run(std::move(spec), nullptr);
 }
 
@@ -49,19 +46,21 @@ class FileSelection {
           "the files listed in include:");
       return;
     }
-    Loop loop(context_.clock);
-    Processes processes(loop, nullptr, {});
-    ProcessResult result;
-    loop.spawn(await_git_listing(processes, root_, result));
-    loop.run();
-    if (result.exit != 0) {
-      refuse(Code::cluster_files, "git ls-files failed: " + one_line(result.err));
+    for (const std::string& name : list_with_git({"--recurse-submodules"})) {
+      add(name);
     }
-    std::istringstream names(result.out);
-    for (std::string name; std::getline(names, name, '\0');) {
-      if (!is_excluded(name)) {
-        add(name);
-      }
+  }
+
+  /// Names the files that are neither selected nor ignored, because `git add` is easy to forget.
+  void note_untracked(const FileArchive& files) const {
+    if (!is_in_git_checkout(root_)) {
+      return;
+    }
+    std::vector<std::string> names = list_with_git({"--others", "--exclude-standard"});
+    std::erase_if(names, [&files](const std::string& name) { return files.contains(name); });
+    if (!names.empty()) {
+      context_.print("note: the job does not get these untracked files: " +
+                     one_line(fmt::format("{}", fmt::join(names, ", "))));
     }
   }
 
@@ -104,6 +103,27 @@ class FileSelection {
   }
 
  private:
+  /// Returns the output of `git ls-files`, without excluded files.
+  std::vector<std::string> list_with_git(std::vector<std::string> arguments) const {
+    arguments.insert(arguments.begin(), {"git", "ls-files", "-z"});
+    Loop loop(context_.clock);
+    Processes processes(loop, nullptr, {});
+    ProcessResult result;
+    loop.spawn(await_git_listing(processes, {.argv = arguments, .cwd = root_}, result));
+    loop.run();
+    if (result.exit != 0) {
+      refuse(Code::cluster_files, "git ls-files failed: " + one_line(result.err));
+    }
+    std::vector<std::string> names;
+    std::istringstream listing(result.out);
+    for (std::string name; std::getline(listing, name, '\0');) {
+      if (!is_excluded(name)) {
+        names.push_back(name);
+      }
+    }
+    return names;
+  }
+
   bool is_excluded(const fs::path& name) const {
     const auto is_internal = [](const fs::path& part) {
       return part == ".runbook" || part == ".git";
@@ -220,6 +240,7 @@ FileArchive select_files(const ClusterContext& context, const ClusterSettings& c
     selection.add_included(pattern);
   }
   FileArchive files = selection.read();
+  selection.note_untracked(files);
   check_files_left_behind(context, files, paths);
   return files;
 }

@@ -172,9 +172,9 @@ class RunFollower {
       return job_failure(Code::job_lost, "will not continue", "submit a new job");
     }
     if (job_ && inspected_ - active_ >= start_timeout_) {
-      return job_failure(Code::job_not_started,
-                         "has not started within " + format_duration(start_timeout_),
-                         "the job can still start. To replace it");
+      return job_failure(
+          Code::job_not_started, "has not started within " + format_duration(start_timeout_),
+          "the job can still start; raise start_timeout if it needs more time\nto replace it");
     }
     if (job_ && !job_->reason.empty() && std::exchange(reason_, job_->reason) != job_->reason) {
       view_.notice(fmt::format("job {} is {}", submission.job, job_->text()));

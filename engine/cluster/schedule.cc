@@ -86,6 +86,9 @@ void write_schedule_record(const ClusterContext& context, const std::string& id,
                          .once_for = digest},
        event::SessionStarted{.pid = ::getpid(), .user = user_name(), .host = host_name()},
        event::ValueRecorded{.function = kScheduleValue, .value = schedule},
+       event::OutputSet{.values = {{"recipe", schedule.at("recipe")},
+                                   {"cluster", schedule.at("cluster")},
+                                   {"schedule", schedule.at("cron")}}},
        event::SessionEnded{.state = RunPhase::ok, .exit = 0},
        event::RunFinished{.state = RunPhase::ok}});
 }
@@ -144,6 +147,7 @@ Json record_schedule(const ClusterContext& context, const ClusterLauncher& launc
     request.volume = name;
   }
   Json schedule{{"job", name},
+                {"cron", fmt::format("{} ({})", cron, time_zone)},
                 {"scope", scope},
                 {"cluster", cluster.name},
                 {"place", launcher.place()},
@@ -186,6 +190,9 @@ Json submit_schedule(const ClusterLauncher& launcher, const Json& job) {
     return launcher.call("submit", job);
   } catch (Error& error) {
     boost::replace_all(error.hint, "runbook resume", "repeat the command");
+    if (error.code == Code::nomad_job_invalid) {
+      error.hint = "check --schedule, and " + error.hint;
+    }
     throw;
   }
 }

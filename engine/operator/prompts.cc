@@ -8,6 +8,7 @@
 #include "engine/base/duration.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/value_outline.h"
+#include "engine/journal/submission.h"
 #include "engine/operator/typed_answer.h"
 
 namespace runbook {
@@ -196,6 +197,9 @@ Error input_needed(const RunState& state, const std::string& run, Timestamp now)
               fmt::format("{0}runbook resume {1}; or in one command: runbook resume {1}{2}", hint,
                           run, flags),
               Json{{"questions", open}});
+  if (runs_on_cluster(state)) {
+    error.hint = hint + "a new job continues the run";
+  }
   error.path = open.empty() ? std::string() : open.front()["step"].get<std::string>();
   return error.with_effect(EffectDone::none);
 }

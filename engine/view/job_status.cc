@@ -31,6 +31,10 @@ std::string JobStatus::text() const {
       kLongestJobText);
 }
 
+bool is_undo_submitted(const RunState& state) {
+  return is_submitted(state) && string_field(state.submission->request, "purpose") == "undo";
+}
+
 std::string_view shown_phase(const RunState& state, bool driven) {
   return is_submitted(state) && !driven ? "submitted" : phase_name(phase_now(state, driven));
 }
@@ -50,7 +54,7 @@ std::string why_without_job(const RunState& state, Timestamp now) {
   if (!state.starts.empty() && state.starts.back() > submission.sequence) {
     return "its job was interrupted, and has not been restarted";
   }
-  return fmt::format("its job was submitted {} by {}, and has not started",
+  return fmt::format("its job was submitted {} by {}, and has not started the run yet",
                      ago(submission.time, now), one_line(submission.actor));
 }
 

@@ -151,7 +151,9 @@ std::vector<NextStep> steps_for_waiting(const RunState& state, const std::string
       steps.push_back({command_text("deny", {run, step->path}), "denies the gate: the step fails"});
     }
   }
-  steps.push_back({continue_command(state, run), "continues, and prompts again if necessary"});
+  if (steps.empty() || !runs_on_cluster(state)) {  // a job cannot prompt
+    steps.push_back({continue_command(state, run), "continues, and prompts again if necessary"});
+  }
   return steps;
 }
 
@@ -353,9 +355,7 @@ std::vector<std::string> look_commands(const RunState& state, const std::string&
 
 std::string continue_command(const RunState& state, const std::string& run,
                              std::string_view options) {
-  const bool is_undo_submitted =
-      is_submitted(state) && string_field(state.submission->request, "purpose") == "undo";
-  const bool undoes = is_undo_submitted || (undo_has_begun(state) && !state.cancel);
+  const bool undoes = is_undo_submitted(state) || (undo_has_begun(state) && !state.cancel);
   return command_text(undoes ? "undo" : "resume", {run}, options);
 }
 

@@ -24,7 +24,9 @@
 #include "engine/cli/shared/state_warnings.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
+#include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
+#include "engine/journal/submission.h"
 #include "engine/session/admission.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/run_options.h"
@@ -146,10 +148,12 @@ bool confirm_older(Context& context, const Project& project, Store& store, const
 /// Nothing is left to do: says so, and gives the results again.
 int say_finished(Context& context, const Project& project, Store& store, const RunRow& row) {
   if (static_cast<RunPhase>(row.state) != RunPhase::ok) {
+    const RunState state = read_intact_run_state(store, row.id).value_or(RunState());
+    const std::string on = runs_on_cluster(state) ? "--on " + state.submission->cluster : "";
     throw Error(Code::run_finished,
                 fmt::format("run {} has already ended: {}", row.id,
                             phase_name(static_cast<RunPhase>(row.state))),
-                "start a new run: " + command_text("run", {row.recipe}));
+                "start a new run: " + command_text("run", {row.recipe}, on));
   }
   context.err.write(fmt::format("Nothing left to do: run {} of {} is done.\n", row.id, row.recipe));
   print_recorded_results(context, project, store, row.id);

@@ -60,7 +60,8 @@ FollowedRun submit_or_attach(const ClusterContext& cluster, const ClusterLaunche
     if (!is_submitted(state) || state.submission->cluster != launcher.settings().name) {
       throw;
     }
-    cluster.print(fmt::format("Job {} is already executing the run.", state.submission->job));
+    cluster.print(fmt::format("Following job {}, which is already executing the run.",
+                              state.submission->job));
     return {options.run, state.submission->sequence - 1};
   }
 }
@@ -161,6 +162,10 @@ void SessionPlacement::finish(const RunReport& report) {
   }
   if (!is_remote_ && previous_->is_open && report.phase != RunPhase::running) {
     remove_job(cluster, *previous_);
+  }
+  if (is_remote_ && report.phase == RunPhase::failed) {
+    cluster.print("The job uses the recorded files. After an edit:  " +
+                  command_text("resume", {report.run}, "--update"));
   }
   if (is_for_good(report.phase)) {
     delete_unneeded_volumes(cluster, cluster_);

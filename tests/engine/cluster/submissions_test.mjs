@@ -44,7 +44,8 @@ describe('submissions', () => {
     assert.ok(run, first.output);
     fs.rmSync(alice.path('in put.txt'));
     await expectExit(team.job(run, 1)(), 10);
-    await expectExit(first, 10, /Recorded 4 files/, /start +r run=/, /read: using \[secret token\]/, /runbook approve/);
+    await expectExit(first, 10, /Recorded 4 files/, /start +r run=/, /read: using \[secret token\]/, /runbook approve/, /does not get.* bin\//);
+    assert.doesNotMatch(first.output, /then runbook resume|prompts again/);
     assert.deepEqual(team.node.lines('seen'), [`${TOKEN} ${url}`]);
 
     await expectExit(alice.runbook('resume', run, '--detach', '-p', 'amount=2'), 12, /amount has changed/);
