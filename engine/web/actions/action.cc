@@ -189,6 +189,11 @@ class RunActionReader {
       throw Error(Code::run_changed, "the recipe has changed since this form was opened",
                   "nothing was changed; close the form and open it again");
     }
+    for (const MissingSecret& secret : needs.secrets) {
+      if (secret.variable.empty() && !form_.has("s." + secret.field.name)) {
+        action_.problems["s." + secret.field.name] = "The run needs this secret.";
+      }
+    }
     command().is_plan = command().command == "plan-resume";
     command().command = "resume";
     if (command().is_plan) {

@@ -9,7 +9,8 @@ export function keepLineBreaks(event) {
   const text = event.clipboardData.getData('text');
   if (!event.target.name?.match(/^[ps]\./) || event.target.tagName !== 'INPUT' || !text.trim().includes('\n')) return;
   event.preventDefault();
-  event.target.value = text.replace(/\r?\n/g, '⏎');
+  const isList = event.target.dataset.type === 'list' && !text.trim().startsWith('[');
+  event.target.value = isList ? text.trim().replace(/,?\s*\n/g, ', ') : text.replace(/\r?\n/g, '⏎');
   pasted.add(event.target);
   event.target.dispatchEvent(new Event('input', { bubbles: true }));
 }
@@ -18,6 +19,7 @@ function fieldsOf(form, action) {
   const fields = new URLSearchParams(new FormData(form));
   for (const input of form.elements) {
     if (pasted.has(input)) fields.set(input.name, input.value.replaceAll('⏎', '\n'));
+    if (![undefined, 'string', 'secret'].includes(input.dataset.type)) fields.set(input.name, fields.get(input.name).trim());
   }
   fields.set('action', action);
   return fields;

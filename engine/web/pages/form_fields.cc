@@ -66,7 +66,7 @@ std::string preset_of(const Parameter& parameter, const Profile* profile) {
 std::string type_hint(const Parameter& parameter) {
   switch (parameter.type) {
     case ParameterType::list:
-      return "list, separated by commas";
+      return "list, as a,b or JSON";
     case ParameterType::duration:
       return "duration, such as 30s or 2h";
     case ParameterType::path:
@@ -95,8 +95,9 @@ Html parameter_field(const std::string& prefix, const Parameter& parameter,
     control = html(R"(<textarea {} placeholder="{}"></textarea>)", {attributes, preset});
   } else {
     control = html(
-        R"(<input {} type="{}" placeholder="{}" autocomplete="off" autocapitalize="off" spellcheck="false">)",
-        {attributes, parameter.type == ParameterType::secret ? "password" : "text", preset});
+        R"(<input {} data-type="{}" type="{}" placeholder="{}" autocomplete="off" autocapitalize="off" spellcheck="false">)",
+        {attributes, parameter_type_name(parameter.type),
+         parameter.type == ParameterType::secret ? "password" : "text", preset});
   }
   const Html label = html(R"({} <span class="muted">{}{}</span>)",
                           {parameter.name, type_hint(parameter), is_required ? ", required" : ""});

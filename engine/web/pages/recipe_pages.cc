@@ -7,6 +7,7 @@
 
 #include "engine/recipe/catalogue.h"
 #include "engine/recipe/configuration.h"
+#include "engine/session/run_search.h"
 #include "engine/web/model/recipes.h"
 #include "engine/web/pages/form_fields.h"
 #include "engine/web/pages/rich_text.h"
@@ -56,9 +57,12 @@ Html start_form(const Site& site, const User& user, const ListedRecipe& recipe,
   }
   Profile& profile = configuration.profiles[profile_name];
   profile.root = site.project.root;
+  Html optional_fields;
   for (const Parameter& parameter : recipe.header.parameters) {
-    fields += parameter_field("p.", parameter, &profile);
+    const bool is_required = parameter.required && parameter.fallback.is_null();
+    (is_required ? fields : optional_fields) += parameter_field("p.", parameter, &profile);
   }
+  fields += optional_fields;
   if (!user.may_operate) {
     return html(
         R"(<p class="notice">{}</p><fieldset disabled>{}</fieldset>)",
@@ -100,7 +104,17 @@ Page recipe_form_page(const Site& site, Runs& runs, const User& user, const Fiel
   const ListedRecipe recipe = listed_recipe(site, query.text("recipe"));
   const std::string title = recipe_title(recipe.name, recipe.header);
   Html recent;
-  runs.locked([&] { recent = recent_runs(site, runs, recipe.file); });
+  Html start;
+  runs.locked([&] {
+    recent = recent_runs(site, runs, recipe.file);
+    if (const auto row = RecipeRuns(site.project, runs.store(), recipe.file)
+                             .newest({.states = unfinished_states()})) {
+      start = html(R"(<p class="notice">Run <a href="?run={}">{}</a> is unfinished, and may block )"
+                   "a new run. Finish or cancel it, or see More options.</p>",
+                   {row->id, row->id});
+    }
+  });
+  start += start_form(site, user, recipe, query.text("profile"));
   Html needs;
   for (const Need& need : recipe.header.needs) {
     needs += html("<dt>{}</dt><dd>{}</dd>", {need.tool, need.version});
@@ -111,8 +125,7 @@ Page recipe_form_page(const Site& site, Runs& runs, const User& user, const Fiel
           R"(<div class="narrow"><div class="title"><h1>{} <span class="id">{}</span></h1></div>{})"
           R"(<div class="columns"><div>{}{}</div><div>{}{}</div></div></div>)",
           {title, recipe.name, html_if(R"(<p class="lead">{}</p>)", recipe.header.summary),
-           box("Description", markdown_html(recipe.header.description)),
-           box("Start a run", start_form(site, user, recipe, query.text("profile"))),
+           box("Description", markdown_html(recipe.header.description)), box("Start a run", start),
            box("Recent runs", recent), box("Required tools", html_if("<dl>{}</dl>", needs))})};
 }
 

@@ -52,8 +52,8 @@ Html run_buttons(const RunView& run, const User& user) {
 
 Html inputs_summary(const RunView& run) {
   std::string parameters;
-  for (const auto& [name, value] : run.report.parameters) {
-    parameters += (parameters.empty() ? "" : "  ") + name + "=" + value;
+  for (const auto& [name, value] : run.state.created.parameters.items()) {
+    parameters += (parameters.empty() ? "" : "  ") + name + "=" + value_text(value);
   }
   const Json& profile = run.state.created.profile;
   Html summary = html_if("<div><dt>Profile</dt><dd>{}</dd></div>",

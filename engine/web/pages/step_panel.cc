@@ -108,8 +108,8 @@ Html step_panel(const RunView& run, const User& user, const Fields& query, const
        html_if(" · {}",
                is_waiting || step.marked || step.state == State::skipped ? summary.remark : ""),
        repair_buttons(run, user, step), tab("log", "Log", {}), tab("result", "Result", {}),
-       tab("calls", "Calls", step.calls.size()), tab("attempts", "Attempts", step.attempts),
-       content,
+       tab("calls", "Calls", step.calls.empty() ? Html() : Html(step.calls.size())),
+       tab("attempts", "Attempts", step.attempts), content,
        command_line(run.facts.state_option.put_into(
            command_text(chosen == "log" ? "logs" : "show", {run.id, summary.path})))});
 }

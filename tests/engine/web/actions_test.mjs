@@ -33,6 +33,7 @@ step('write', function() require('fs').write('out', p.n .. '\\n') end) gate 'go'
   assert.equal(first.run, second.run);
   await server.shows(first.run, /Resume…/);
   assert.match((await server.submit(form)).error, new RegExp(`error RB[^]*${first.run}`));
+  assert.match((await server.get('page', { recipe: 'job.lua' })).html, /is unfinished/);
   assert.ok(!server.process.output.includes(TOKEN));
 });
 
@@ -95,6 +96,7 @@ gate 'one' step('look', function() sh 'cat /proc/$PPID/cmdline >argv' end) gate 
   assert.equal(project.read('argv'), 'runbook\0__web\0resume\0');
   await server.act(run, 'approve', 3);
   await server.shows(run, /approved, waiting for a resume[^]*does not have the secret <b>key/);
+  assert.ok((await server.submit((await server.form(run, 'resume')).fields)).problems['s.key']);
   await server.act(run, 'resume', '', secrets);
   await server.shows(run, /Succeeded/);
 });

@@ -178,7 +178,7 @@ test('a pasted answer keeps its line breaks, and an invalid field is marked', as
   await page.getByLabel('pem').press('Control+V');
   await page.getByLabel('count').fill('many');
   await page.keyboard.press('Enter');
-  await page.locator('[aria-invalid=true]').fill('3');
+  await page.locator('[aria-invalid=true]').fill('3 ');
   await page.locator('dialog .primary').dblclick();
   await see(page, 'Succeeded');
   assert.deepEqual((await status(project)).outputs, { pem: 'one\ntwo', count: 3 });
