@@ -31,6 +31,14 @@ local function ensure_claim(client, cluster, job)
   end
 end
 
+-- Unlike deletion, expiry lets a running job finish.
+local function expire(client, job)
+  if job.spec.ttlSecondsAfterFinished == 0 then return end
+  local change = { 'job/' .. job.metadata.name, { spec = { ttlSecondsAfterFinished = 0 } } }
+  local ok, problem = pcall(client.call, client, 'patch', change)
+  if not ok and problem.code ~= 'RB3104' then error(problem) end -- RB3104: it has expired in the meantime
+end
+
 --- Validates the settings, without contacting the cluster.
 --- @param cluster table
 --- @return { place: string }
@@ -110,12 +118,8 @@ function M.delete_volume(cluster, ended)
   local client = client_for(cluster)
   local jobs = client:list('jobs', ('labelSelector=%s=%s'):format(manifests.RUN_LABEL, ended.run))
   client:call('delete', { 'persistentvolumeclaim/' .. ended.volume, wait = false })
-  -- Kubernetes keeps a claim while a finished pod refers to it. Unlike deletion, expiry lets the last job finish.
-  local expired = { spec = { ttlSecondsAfterFinished = 0 } }
-  for _, job in ipairs(jobs) do
-    local ok, problem = pcall(client.call, client, 'patch', { 'job/' .. job.metadata.name, expired })
-    if not ok and problem.code ~= 'RB3104' then error(problem) end -- RB3104: it has expired in the meantime
-  end
+  -- Kubernetes keeps a claim while a finished pod refers to it.
+  for _, job in ipairs(jobs) do expire(client, job) end
   return {}
 end
 

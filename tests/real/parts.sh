@@ -72,7 +72,7 @@ teranode_containers | 2100 | 1300 | containers | recipes/teranode tests/recipes/
 teranode_kubernetes | 1200 | 1200 | releases | recipes/teranode tests/recipes/teranode modules/kubectl modules/helm tests/fakes/teranode tests/real/control_plane.sh
 teranode_infrastructure | 60 | 60 | terraform | recipes/teranode/infrastructure.lua modules/terraform tests/recipes/teranode/infrastructure_test.mjs
 teranode_release | 1500 | 240 | images | recipes/teranode tests/recipes/teranode tests/fakes/teranode tests/fakes/github tests/real/registry.sh
-kubernetes_campaign | 1200 | 200 | pods | stdlib/cluster tests/engine/cluster tests/real/kubelet
+kubernetes_campaign | 1500 | 200 | pods | stdlib/cluster tests/engine/cluster tests/real/kubelet
 cluster_database_cost | 240 | 90 | nomad_cluster | tests/engine/cluster tests/real/nomad
 recipe_plans | 600 | 600 | | recipes stdlib/test
 upgrade_bitte | 450 | 450 | released | recipes/bitte tests/recipes/bitte

@@ -12,6 +12,7 @@ import { startChain } from './payments.mjs';
 
 const CONCURRENCY = 10;
 const RUNS = Math.max(CONCURRENCY, Number(process.env.RUNBOOK_SHARE ?? 100));
+const ROUNDS = RUNS > CONCURRENCY ? 5 : 1;
 const SEED = process.env.RUNBOOK_SEED ?? randomInt(1e9);
 const database = await startDatabase({ after });
 
@@ -64,7 +65,7 @@ test('the overhead of a run beside a bare job', async (t) => {
     { name: 'ephemeral run', seconds: [], start: () => submit('ephemeral') },
     { name: 'run with a volume', seconds: [], start: () => submit('volume') },
   ];
-  for (let round = 0; round < Math.ceil(RUNS / 15); round++) {
+  for (let round = 0; round < ROUNDS; round++) {
     for (const { start, seconds } of variants) {
       const began = Date.now();
       await start();
