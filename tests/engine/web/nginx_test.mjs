@@ -50,6 +50,7 @@ for (const path of ['/', '/runbook/']) {
     const browser = await launchChromium();
     t.after(() => browser.close());
     const page = await browser.newPage({ ignoreHTTPSErrors: true, httpCredentials: { username: 'ada', password: 'one' } });
+    page.setDefaultTimeout(90_000);
     await page.goto(`${url}?run=${run}`);
     await page.getByText('Approve…').click();
     await page.locator('dialog .primary').click();

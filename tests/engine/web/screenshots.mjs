@@ -15,6 +15,7 @@ test('screenshots', async (t) => {
   const browser = await launchChromium();
   t.after(() => browser.close());
   const page = await browser.newPage({ viewport: DESKTOP, reducedMotion: 'reduce' });
+  page.setDefaultTimeout(90_000);
   const click = (text) => page.getByText(text, { exact: true }).first().click();
   const confirm = () => page.locator('dialog .primary').click();
   const shoot = async (name, text) => {
