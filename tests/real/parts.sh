@@ -12,7 +12,6 @@ conformance | 420 | 140 | conformance | modules stdlib/core tests/conformance
 browser | 20 | 20 | browser | tests/engine/report
 submissions | 120 | 120 | postgres | tests/engine/cluster stdlib/cluster
 web_ui | 120 | 120 | web_ui | tests/engine/web tests/engine/report docs/web-ui.md
-web_benchmarks | 120 | 50 | web_ui | tests/bench/web
 prune_kills | 40 | 40 | | tests/engine/store
 everyday_kills | 90 | 90 | | examples tests/recipes/children modules/http
 campaign | 240 | 60 | | modules/eth tests/modules/eth
@@ -36,6 +35,7 @@ threads | 200 | 200 | clang | tests/engine/journal
 crib_kills | 180 | 45 | | recipes/crib modules/eth modules/chainlink tests/recipes/crib
 crib_provisioning_kills | 240 | 60 | | recipes/crib modules/eth modules/chainlink tests/recipes/crib
 benchmarks | 420 | 420 | peers | tests/bench modules/eth modules/ssh
+web_benchmarks | 120 | 50 | web_ui | tests/bench/web
 sanitizers | 700 | 420 | clang | stdlib tests
 fuzzing | 700 | 200 | clang | modules/eth tests/fuzz
 docker | 200 | 200 | containers | modules/docker modules/compose tests/modules/docker tests/real/docker_daemon.sh
@@ -43,7 +43,7 @@ docker_current | 60 | 60 | containers | modules/docker modules/compose tests/mod
 git | 20 | 20 | git | modules/git tests/modules/git
 nomad | 300 | 300 | nomad | modules/nomad tests/modules/nomad tests/real/nomad_agent.sh
 nomad_oldest | 90 | 90 | nomad16 | modules/nomad tests/modules/nomad tests/real/nomad_agent.sh
-kubernetes_runs | 800 | 240 | pods | stdlib/cluster modules/kubectl tests/engine/cluster tests/real/kubelet docs/kubernetes.md docs/running-on-a-cluster.md
+kubernetes_runs | 800 | 240 | pods | stdlib/cluster tests/engine/cluster tests/real/kubelet docs/kubernetes.md docs/running-on-a-cluster.md
 nomad_runs | 480 | 480 | nomad_cluster | stdlib/cluster modules/nomad tests/engine/cluster tests/real/nomad docs/nomad.md
 nomad_campaign | 720 | 180 | nomad_cluster | stdlib/cluster modules/nomad tests/engine/cluster tests/real/nomad
 helm | 850 | 230 | releases | modules/helm modules/kubectl tests/modules/helm

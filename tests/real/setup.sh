@@ -13,7 +13,7 @@ top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
 all='age arm64 aws aws1 aws_provider browser cfssl clang compose consul crane cue cue016 debian docker docker_cli geth git hardhat helm helm3
-keystone_contracts kubernetes lua_language_server nginx nix nomad nomad16 pods postgres provider pyinfra registry released sops ssh
+keystone_contracts kubernetes lua_language_server nginx nix nomad nomad16 containerd kubelet postgres provider pyinfra registry released sops ssh
 terraform terraform012 terraform15 terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
@@ -25,6 +25,7 @@ need() { command -v "$1" >/dev/null 2>&1 || lack "$2" "$1 is not installed"; }
 
 # shellcheck source-path=SCRIPTDIR
 . "$top/tests/real/conda.sh"
+. "$top/tests/real/tool_sets.sh"
 
 have_clang() { command -v clang++-14 >/dev/null 2>&1 && command -v clang-tidy-14 >/dev/null 2>&1; }
 fetch_clang() { sh "$top/examples/setup.sh" real && have_clang || lack clang 'apt does not install it'; }
@@ -158,6 +159,10 @@ fetch_docker() {
   ln -s iptables-nft "$cache/debian/docker/usr/sbin/iptables"
   ln -sf ../debian/docker/usr/bin/docker "$cache/bin/docker"
 }
+
+# isolated.sh needs this of the machine.
+have_cgroup_v1() { [ -d /sys/fs/cgroup/memory ]; }
+fetch_cgroup_v1() { lack 'a test cluster' 'it needs cgroup v1'; }
 
 # The container runtime of kubelet/cluster.sh.
 have_containerd() { [ -f "$cache/debian/containerd/complete" ]; }
@@ -338,37 +343,6 @@ seconds_for() {
     consul) echo 220 ;;
     released) echo 400 ;;
     *) conda_row "$1" >/dev/null && echo 10 ;;
-  esac
-}
-
-# A part of the integration tests names one tool, or one of these groups.
-members_of() {
-  case $1 in
-    accounts) echo aws aws1 docker ;;
-    chains) echo control_plane kwok geth ;;
-    clusters)
-      echo aws aws1 aws_provider cfssl consul cue docker nix nomad provider sops ssh terraform012 terraform012_providers tofu vault
-      ;;
-    conformance) echo aws aws1 compose control_plane docker hardhat helm kwok nix nomad ssh terraform vault ;;
-    containers) echo docker compose docker_cli ;;
-    deployments)
-      echo age aws_provider cue cue016 docker nix nomad provider sops ssh terraform terraform012 terraform012_providers vault
-      ;;
-    images) echo arm64 crane registry ssh ;;
-    hosts) echo compose docker hardhat nginx ssh ;;
-    infrastructure) echo terraform terraform15 tofu provider terraform012 terraform012_providers ;;
-    kubernetes) echo control_plane kwok ;;
-    web_ui) echo browser control_plane nginx postgres ;;
-    peers) echo hardhat postgres pyinfra ssh ;;
-    linters) echo clang lua_language_server ;;
-    nomad_cluster) echo docker nomad postgres terraform ;;
-    packages) echo debian docker ;;
-    pods) echo containerd control_plane kubelet postgres ;;
-    releases) echo control_plane kwok helm helm3 ;;
-    secrets) echo age sops ;;
-    shared_state) echo postgres terraform ;;
-    tokens) echo aws aws1 vault ;;
-    *) echo "$1" ;;
   esac
 }
 

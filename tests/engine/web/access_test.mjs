@@ -95,8 +95,9 @@ describe('access', { concurrency: 2 }, () => {
     project.write('secret', PROXY_SECRET);
     const server = await serve(project, '--token-file', 'secret');
     assert.equal(server.token, PROXY_SECRET);
+    assert.match((await project.runbook('serve', '--listen', new URL(server.base).port)).output, /RB3801.*in use/);
     for (const [pattern, ...flags] of [
-      [/RB3801.*not a loopback/, '--listen', '0.0.0.0:0'], [/RB3801.*in use/, '--listen', new URL(server.base).port],
+      [/RB3801.*not a loopback/, '--listen', '0.0.0.0:0'],
       [/must be a port/, '--listen', '70000'], [/at least 32/, '--proxy-secret-file', 'short'],
       [/URL in runbook.yaml/, '--proxy-secret-file', 'secret'], [/needs --proxy-secret-file/, '--operators', 'ada'],
     ]) assert.match((await project.runbook('serve', ...flags)).output, pattern);
