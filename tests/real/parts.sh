@@ -10,11 +10,11 @@ parts() {
 linters | 480 | 480 | linters | modules stdlib recipes tests .clang-tidy .luarc.json
 conformance | 420 | 140 | conformance | modules stdlib/core tests/conformance
 browser | 20 | 20 | browser | tests/engine/report
-submissions | 120 | 120 | postgres | tests/engine/cluster stdlib/cluster
-web_ui | 120 | 120 | web_ui | tests/engine/web tests/engine/report docs/web-ui.md
 prune_kills | 40 | 40 | | tests/engine/store
 everyday_kills | 90 | 90 | | examples tests/recipes/children modules/http
 campaign | 240 | 60 | | modules/eth tests/modules/eth
+submissions | 120 | 120 | postgres | tests/engine/cluster stdlib/cluster
+web_ui | 120 | 120 | web_ui | tests/engine/web tests/engine/report docs/web-ui.md
 geth | 45 | 45 | geth | modules/eth tests/modules/eth tests/support/contracts
 random_kills | 240 | 30 | | tests/crash examples
 terraform | 270 | 170 | infrastructure | modules/terraform tests/modules/terraform modules/process modules/tool.cc modules/tool.h tests/engine/cli/test_terraform.cc

@@ -334,7 +334,7 @@ fetch_keystone_contracts() {
 
 seconds_for() {
   case $1 in
-    age | cfssl | nginx | nix | registry | ssh) echo 5 ;;
+    age | cfssl | cgroup_v1 | nginx | nix | registry | ssh) echo 5 ;;
     containerd | docker | postgres) echo 20 ;;
     clang | cue | keystone_contracts | pyinfra) echo 40 ;;
     arm64 | browser | debian | hardhat) echo 60 ;;
