@@ -23,6 +23,7 @@
 #include "engine/base/file.h"
 #include "engine/base/identity.h"
 #include "engine/base/shown_text.h"
+#include "engine/base/state_keys.h"
 #include "engine/io/process/launcher.h"
 #include "engine/io/process/program.h"
 
@@ -96,6 +97,9 @@ CommandProcess start_command_process(const Site& site, const User& user,
   CommandProcess process{0, FileDescriptor(pipe[0]), memory_file("")};
   Environment environment = Environment::inherited();
   environment.unset("CREDENTIALS_DIRECTORY");  // systemd keeps the proxy's secret there
+  if (const char* key = std::getenv(kStateKeyVariable)) {
+    environment.set(kStateKeyVariable, key);  // inherited() withholds it from other programs
+  }
   const std::array<const char*, 4> argv{"runbook", "__web", invocation.command.c_str(), nullptr};
   const LaunchPlan plan{.executable = "/proc/self/exe",
                         .argv = argv.data(),
