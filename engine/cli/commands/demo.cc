@@ -106,7 +106,9 @@ void play_demo(const DemoRun& run, const Arguments& arguments,
   const bool interactive =
       can_ask(arguments) && isatty(STDOUT_FILENO) == 1 && tcgetpgrp(STDIN_FILENO) == getpgrp();
   Environment environment = demo_environment(run.scratch, run.files, interactive);
-  environment.set("DEMO_BROWSER", browser ? browser->pipe_path() : "");
+  if (browser) {
+    environment.set("DEMO_BROWSER", browser->pipe_path());
+  }
   const int code = run.supervisor.run({{run.files.root / "examples/demo" / run.name / "demo.sh"},
                                        environment,
                                        run.scratch / "project",
