@@ -161,8 +161,9 @@ TEST_CASE("the scripts are valid in the shells that are here", "[cli][completion
 
 TEST_CASE("every parameter of every command has a kind of value, or is free text",
           "[cli][completion]") {
-  const std::vector<std::string_view> free = {"TEXT", "N",       "DURATION", "STEP.FIELD=VALUE",
-                                              "NAME", "PATTERN", "URL"};
+  const std::vector<std::string_view> free = {
+      "TEXT", "N",    "DURATION", "STEP.FIELD=VALUE", "NAME",       "PATTERN",
+      "URL",  "CRON", "NUMBER",   "[HOST:]PORT",      "USER,@GROUP"};
   for (const Command& command : all_commands()) {
     for (const CommandParameter& parameter : command.parameters) {
       INFO(command.name << " " << parameter.name << " " << parameter.value);
