@@ -94,16 +94,16 @@ describe('submissions', () => {
     }
   });
 
-  test('a submitter can be killed, or lose the response, after creating the claim or the job', async (t) => {
+  test('a submitter can be killed, or lose the response, before or after the job is created', async (t) => {
     const team = cluster.team(t);
-    const alice = await team.checkout("effect(recipe { params = { name = param.string {} } }.name)");
+    const alice = await team.checkout("effect(recipe { params = { name = param.string {} } }.name)", { settings: { workspace: 'ephemeral' } });
     const real = alice.read('bin/kubectl').split('exec ')[1].trim();
     const expected = [];
     for (const fault of ['kill -9 $PPID', 'echo "Unable to connect to the server: EOF" >&2']) {
-      for (const request of [3, 4]) {
+      for (const request of [':', real]) {
         const name = `run ${expected.length}`;
-        alice.write('requests', '');
-        alice.install('kubectl', `echo >>$HOME/requests; ${real} || exit; [ $(wc -l <$HOME/requests) != ${request} ] || { ${fault}; exit 1; }`);
+        alice.write('armed', '');
+        alice.install('kubectl', `case " $* " in *' apply '*) if rm $HOME/armed 2>/dev/null; then ${request}; ${fault}; exit 1; fi; esac; ${real}`);
         const command = ['run', 'r.lua', '--on', 'prod', '--detach', '--once-for', name, '-p', `name=${name}`];
         assert.notEqual((await alice.runbook(...command)).code, 0);
         const run = (await expectExit(alice.runbook(...command), 0)).stdout.trim();
