@@ -13,6 +13,7 @@ const commands = JSON.parse(readFileSync(join(build, 'compile_commands.json')));
 /** The definitions and include paths of a directory's sources, which may belong to different targets. */
 function flagsOf(directory) {
   const own = commands.filter(({ file }) => file.startsWith(`${resolve(directory)}/`));
+  if (own.length === 0) return flagsOf(dirname(directory)); // the fuzzers are not part of this build
   const flags = own.flatMap(({ command }) => command.match(/(?<= )(-[DI]|-isystem )\S+/g));
   const arguments_ = [...new Set(flags)].flatMap((flag) => flag.replaceAll('\\"', '"').split(' '));
   return ['-std=c++20', '-w', ...arguments_];
