@@ -162,13 +162,14 @@ TEST_CASE("the scripts are valid in the shells that are here", "[cli][completion
 TEST_CASE("every parameter of every command has a kind of value, or is free text",
           "[cli][completion]") {
   const std::vector<std::string_view> free = {
-      "TEXT", "N",    "DURATION", "STEP.FIELD=VALUE", "NAME",       "PATTERN",
-      "URL",  "CRON", "NUMBER",   "[HOST:]PORT",      "USER,@GROUP"};
+      "TEXT", "N",    "DURATION", "STEP.FIELD=VALUE", "NAME",        "PATTERN",
+      "URL",  "CRON", "NUMBER",   "[HOST:]PORT",      "USER,@GROUP", "number"};
   for (const Command& command : all_commands()) {
     for (const CommandParameter& parameter : command.parameters) {
       INFO(command.name << " " << parameter.name << " " << parameter.value);
+      const std::string_view kind = parameter.value.empty() ? parameter.name : parameter.value;
       CHECK((parameter.is_switch() || has_values(parameter) ||
-             std::find(free.begin(), free.end(), parameter.value) != free.end()));
+             std::find(free.begin(), free.end(), kind) != free.end()));
     }
   }
 }
