@@ -112,7 +112,7 @@ class RunFollower {
     return has_ended_ ? std::nullopt : watch_job();
   }
 
-  /// Stops at the end of the submission: a later one is another command's.
+  /// Stops at the end of the submission: later submissions belong to other commands.
   void read_events() {
     context_.store.read_events(run_, state_.last, [this](StoredEvent& stored) {
       Event event = decode(std::move(stored));

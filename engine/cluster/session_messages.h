@@ -1,5 +1,5 @@
 #pragma once
-// Carries a job's notices and log() lines, which are not events, to those who follow the run. They
+// Carries a job's notices and log() lines, which are not events, to the followers of the run. They
 // are JSON lines in logs/session-N.jsonl, so the store uploads them with the step logs.
 
 #include <cstdint>

@@ -11,7 +11,6 @@
 // A job's session has the option `submission`. The end of that session also ends the submission,
 // unless it is to be retried, so no crash can separate the two.
 
-#include <optional>
 #include <string_view>
 
 #include "engine/base/json.h"
@@ -26,9 +25,6 @@ inline constexpr const char* kCompletedInputs = "inputs";
 /// RunRow::exit of an unfinished run with an open submission. Its RunRow::state is `running`.
 inline constexpr int kExitWhileSubmitted = -2;
 
-inline const std::optional<Submission>& latest_submission(const RunState& state) {
-  return state.submission;
-}
 /// Returns whether the run's next session is submitted to a cluster by default.
 inline bool runs_on_cluster(const RunState& state) {
   return state.submission && !state.submission->is_taken_local;

@@ -14,7 +14,7 @@
 
 namespace runbook::web {
 
-/// What the pages of a run are rendered from. Valid until the next LiveRun::update().
+/// The data for rendering the pages of a run. Valid until the next LiveRun::update().
 struct RunView {
   RunView(const Site& site, Store& store, const RunRow& row, const RunHistoryReader& reader,
           bool is_driven);
