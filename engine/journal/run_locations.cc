@@ -46,6 +46,14 @@ LocationRecord read_locations(const Json& value) {
   return record;
 }
 
+LocationRecord first_location(const RunState& state, const std::string& run_folder) {
+  LocationRecord record;
+  record.root = state.created.root;
+  record.run_folder = run_folder;
+  record.locations.push_back({0, record.root, run_folder});
+  return record;
+}
+
 }  // namespace
 
 std::string escaped_directory(const std::string& directory) {
@@ -58,11 +66,18 @@ LocationRecord recorded_locations(const RunState& state, std::string_view run) {
   if (saved != state.values.end()) {
     return read_locations(saved->second);
   }
-  LocationRecord record;
-  record.root = state.created.root;
-  record.run_folder = (std::filesystem::path(record.root) / ".runbook" / "runs" / run).string();
-  record.locations.push_back({0, record.root, record.run_folder});
-  return record;
+  return first_location(state,
+                        std::filesystem::path(state.created.root) / ".runbook" / "runs" / run);
+}
+
+bool has_saved_locations(const RunState& state) {
+  return state.values.contains(value_key("", kLocations, ""));
+}
+
+event::ValueRecorded first_location_event(const RunState& state, const std::string& run_folder) {
+  return {.function = kLocations,
+          .key = {},
+          .value = locations_json(first_location(state, run_folder))};
 }
 
 RunLocations::RunLocations(LocationRecord record) : record_(std::move(record)) {

@@ -38,6 +38,9 @@ struct LocationRecord {
 /// Returns the run's record. For a run that has never moved, it is derived from run.created and
 /// assumes the default state directory.
 LocationRecord recorded_locations(const RunState& state, std::string_view run);
+bool has_saved_locations(const RunState& state);
+/// Returns the event that saves the run directory of a run that has never moved.
+event::ValueRecorded first_location_event(const RunState& state, const std::string& run_folder);
 
 /// Reads the record of a run at its present location. Default: a run that has never moved.
 class RunLocations {

@@ -32,9 +32,11 @@ void check_exceptions(const std::vector<const StepState*>& steps,
   }
 }
 
-[[noreturn]] void refuse_undo(const std::string& run, const std::vector<std::string>& missing) {
+[[noreturn]] void refuse_undo(const std::string& run, const std::vector<std::string>& missing,
+                              std::vector<std::string> except) {
+  except.insert(except.end(), missing.begin(), missing.end());
   std::string left;
-  for (const std::string& step : missing) {
+  for (const std::string& step : except) {
     left += (left.empty() ? "--except " : " --except ") + shell_word(step);
   }
   Error error(Code::undo_missing,
@@ -86,7 +88,7 @@ std::vector<Undo> plan_undo(const Session& session, const std::string& run,
     }
   }
   if (!missing.empty()) {
-    refuse_undo(run, missing);
+    refuse_undo(run, missing, except);
   }
   return undos;
 }

@@ -12,6 +12,7 @@
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/path_prefixes.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/opened_run.h"
@@ -29,6 +30,22 @@ std::vector<std::string> locks_of(const RunRow& run) {
     locks.insert(locks.begin(), run.lock);
   }
   return locks;
+}
+
+/// In a shared store, a lock that contains the project root is also held with "." in its place, so
+/// that it excludes runs in other checkouts. The literal name stays, because it may be a remote
+/// path.
+RunRow with_portable_locks(Store& store, const Project& project, RunRow run) {
+  if (store.shared() == nullptr) {
+    return run;
+  }
+  for (const std::string& lock : locks_of(run)) {
+    auto portable = replace_directories(lock, {{project.root.string(), "."}}).get<std::string>();
+    if (portable != lock && std::ranges::count(run.child_locks, portable) == 0) {
+      run.child_locks.push_back(std::move(portable));
+    }
+  }
+  return run;
 }
 
 /// Returns the first lock of `other` that is also in `wanted`; empty if there is none.
@@ -58,7 +75,7 @@ class RivalSearch {
   RivalSearch(Store& store, const Project& project, const RunRow& asked, RunFilter filter)
       : store_(store),
         asked_(asked),
-        locks_(locks_of(asked)),
+        locks_(locks_of(with_portable_locks(store, project, asked))),
         root_(project.root.string()),
         recipe_(project, store, asked.recipe),
         filter_(std::move(filter)) {
@@ -279,7 +296,7 @@ std::optional<OnceForRun> find_once_for(Store& store, const Project& project,
 
 std::optional<Rival> admit(Store& store, const Project& project, const Admission& asked) {
   std::optional<Rival> rival;
-  store.admit_run(asked.run, [&] {
+  store.admit_run(with_portable_locks(store, project, asked.run), [&] {
     if (asked.is_new) {
       if (const auto same_value =
               find_once_for(store, project, asked.run.recipe, asked.run.once_for,

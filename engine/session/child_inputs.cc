@@ -74,7 +74,7 @@ class ChildInputs {
     }
     for (const Parameter& parameter : call_.declared) {
       if (holds_paths(parameter) && values_.contains(parameter.name)) {
-        values_[parameter.name] = resolved_paths(values_[parameter.name], options_.base());
+        values_[parameter.name] = resolved_paths(values_[parameter.name], parts_.child_path_root);
       }
     }
     return std::move(values_);
@@ -193,7 +193,8 @@ class ChildInputs {
       }
     }
     values_[parameter.name] = parts_.vault.conceal(
-        holds_paths(parameter) ? portable_paths(reading.value, options_.base()) : reading.value);
+        holds_paths(parameter) ? portable_paths(reading.value, parts_.child_path_root)
+                               : reading.value);
   }
 
   [[noreturn]] void refuse_problems() const {

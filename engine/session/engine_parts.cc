@@ -75,6 +75,9 @@ void connect(EngineParts& parts, RunReporter& reporter) {
   session.probe_call = [&parts](const CallState& call, CancelPtr cancel) {
     return parts.adapter.probe(call, std::move(cancel));
   };
+  session.present_arguments = [&parts](const CallState& call) {
+    return parts.adapter.present_arguments(call);
+  };
   session.view.use_of_name = [&parts](std::string_view name) {
     return parts.state.sources().use_of_name(name);
   };
@@ -127,6 +130,7 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
               options.dry_run != nullptr ? std::filesystem::path() : run_folder / "secrets.json") {
   SessionLocations found = session_locations(options, journal.state(), run_id);
   session.locations = std::move(found.locations);
+  child_path_root = found.kept_root.empty() ? options.base() : found.kept_root;
   for (const std::string& notice : found.notices) {
     context.reporter.notice(notice);
   }

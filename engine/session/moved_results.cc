@@ -42,7 +42,7 @@ class ResultRelocation {
 
   SessionLocations decide() {
     const Location last = record_.locations.back();
-    if (record_.locations.size() == 1 && last.root == here_.root) {
+    if (!has_saved_locations(state_) && last.root == here_.root) {
       return {};
     }
     if (last.root != here_.root || last.run_folder != here_.run_folder) {
@@ -57,12 +57,25 @@ class ResultRelocation {
     } else if (options_.paths == "old") {
       return_to_old_root();
     }
-    return {RunLocations(std::move(record_)), std::move(notices_)};
+    return {RunLocations(record_), std::move(notices_), kept_root()};
   }
 
  private:
   bool is_cancelling() const {
     return options_.purpose == Purpose::cancel || (state_.cancel && !state_.finished);
+  }
+
+  /// A cancel cannot ask the operator, and must reach the items that are named after old paths.
+  std::string kept_root() const {
+    if (record_.keep) {
+      return record_.root;
+    }
+    for (const Location& location : record_.locations) {
+      if (is_cancelling() && item_named_after(state_, location.root + "/") != nullptr) {
+        return location.root;
+      }
+    }
+    return {};
   }
 
   /// A name that the recipe computes from its location changes with it, so the step would run

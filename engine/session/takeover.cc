@@ -12,6 +12,7 @@
 #include "engine/base/error.h"
 #include "engine/io/process/process_table.h"
 #include "engine/journal/lost_work.h"
+#include "engine/session/repeated_command.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {
@@ -44,6 +45,14 @@ std::vector<LostSession> remaining_sessions(Store& store, const std::string& run
   return remaining;
 }
 
+std::string host_gone_command(const RunOptions& options, const std::string& run) {
+  if (options.purpose == Purpose::run) {
+    return repeated_command(options, run, "--host-gone");
+  }
+  // An undo has recorded its exceptions by now.
+  return command_text(options.purpose == Purpose::cancel ? "cancel" : "undo", {run}, "--host-gone");
+}
+
 std::string takeover_notice(const EngineParts& parts, const RunOptions& options,
                             const LostSession& lost) {
   std::string waiting = fmt::format(
@@ -53,11 +62,8 @@ std::string takeover_notice(const EngineParts& parts, const RunOptions& options,
   if (options.submission != 0) {
     return waiting;
   }
-  const char* command = options.purpose == Purpose::run      ? "resume"
-                        : options.purpose == Purpose::cancel ? "cancel"
-                                                             : "undo";
   return fmt::format("{}. If you know that they have ended, press Ctrl-C and run: {}", waiting,
-                     command_text(command, {parts.run_id}, "--host-gone"));
+                     host_gone_command(options, parts.run_id));
 }
 
 }  // namespace
@@ -92,12 +98,11 @@ std::vector<std::string> fetch_run_directory(Store& store, const RunOptions& opt
   if (options.accept_files || options.purpose == Purpose::cancel) {
     return {"warning: " + problem};
   }
-  refuse(Code::files_differ, problem,
-         fmt::format("continue in the directory of the last session, which {} names\n"
-                     "or continue without them: {}",
-                     command_text("status", {run}),
-                     command_text(options.purpose == Purpose::undo ? "undo" : "resume", {run},
-                                  "--accept-files")));
+  refuse(
+      Code::files_differ, problem,
+      fmt::format("continue in the directory of the last session, which {} names\n"
+                  "or continue without them: {}",
+                  command_text("status", {run}), repeated_command(options, run, "--accept-files")));
 }
 
 Task<void> wait_for_lost_sessions(EngineParts& parts, const RunOptions& options) {

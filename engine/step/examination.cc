@@ -223,8 +223,9 @@ void StepExaminer::fail(Error error) const {
 Task<Json> StepExaminer::describe_calls(const Scope& scope) const {
   Json list = Json::array();
   for (const CallState* call : session.state().calls_of(*session.state().find_step(path))) {
+    Json arguments = session.present_arguments ? session.present_arguments(*call) : call->arguments;
     Json entry{{"primitive", call->primitive},
-               {"arguments", call->arguments},
+               {"arguments", std::move(arguments)},
                {"intent", call->intents.back()}};
     if (call->end == CallState::End::ok) {
       Json result = co_await recorded_result(session, scope, *call);

@@ -6,6 +6,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/journal/lost_work.h"
+#include "engine/journal/undo_order.h"
 #include "engine/journal/working_directories.h"
 
 namespace runbook {
@@ -27,13 +28,20 @@ bool is_unproven(const Session& session, const CallState& call, const Outcome& o
                                                      lost_session_of(session, call) != nullptr);
 }
 
+const char* continuing_command(const RunState& state) {
+  if (state.cancel && !state.finished) {
+    return "cancel";
+  }
+  return undo_has_begun(state) ? "undo" : "resume";
+}
+
 std::string silent_host_text(const Session& session, const CallState& call) {
   return fmt::format(
       "the session on {0} lost its lease without ending the call, which can still take effect if "
       "that machine or process is only suspended. Once no process of that session is left, resume "
-      "the run on {0}, or run: {1}",
+      "the run in its directory on {0}, or run: {1}",
       lost_session_of(session, call)->host,
-      command_text("resume", {session.journal.run()}, "--host-gone"));
+      command_text(continuing_command(session.state()), {session.journal.run()}, "--host-gone"));
 }
 
 }  // namespace

@@ -105,6 +105,8 @@ struct Session {
   std::function<Task<void>()> before_first_action;
   /// Asks the primitive of a call that was cut off what became of it. nullopt: it has no probe.
   std::function<Task<std::optional<Outcome>>(const CallState& call, CancelPtr cancel)> probe_call;
+  /// Returns the arguments of a recorded call, with its path options at the present location.
+  std::function<Json(const CallState& call)> present_arguments;
   /// Asks at the terminal, until the question is answered or nobody is there. What is answered is
   /// recorded, and wakes the step.
   std::function<Task<void>(const std::string& path, CancelPtr cancel)> ask;

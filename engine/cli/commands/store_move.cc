@@ -9,13 +9,17 @@
 #include <system_error>
 
 #include "engine/base/error.h"
+#include "engine/base/identity.h"
 #include "engine/base/shown_text.h"
 #include "engine/cli/commands/prune_selection.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/event.h"
+#include "engine/journal/load.h"
+#include "engine/journal/run_locations.h"
 #include "engine/recipe/project.h"
 #include "engine/recipe/project_store.h"
+#include "engine/session/run_search.h"
 #include "engine/store/database_url.h"
 #include "engine/store/store_move.h"
 #include "engine/view/state_option.h"
@@ -37,8 +41,25 @@ Project move_target(const Arguments& arguments, const Project& current) {
   return target;
 }
 
+/// Lets recorded paths, such as those of fs.temp, follow the run's directory out of `source.state`.
+void record_run_directory(const Project& source, Clock& clock, const std::string& run) {
+  const std::unique_ptr<Store> store = open_store(source, OpenMode::read_write);
+  const std::unique_ptr<RunLock> lock = store->lock_run(run, actor_name());
+  try {
+    const RunState state = read_run_state(*store, run);
+    if (!has_saved_locations(state)) {
+      append_directly(*store, run, clock,
+                      {{.payload = first_location_event(state, source.state / "runs" / run)}});
+    }
+  } catch (const Error& error) {
+    if (error.code != Code::journal_corrupt) {  // the move reports damaged journals
+      throw;
+    }
+  }
+}
+
 /// A shared store keeps run directories in root/.runbook, and each project has one root.
-void check_other_state_folder(const Project& source, Clock& clock) {
+void prepare_other_state_folder(const Project& source, Clock& clock) {
   std::unique_ptr<Store> store;
   try {
     store = open_store(source, OpenMode::read_only);
@@ -46,7 +67,7 @@ void check_other_state_folder(const Project& source, Clock& clock) {
     if (error.code != Code::store_moved) {
       throw;
     }
-    return;  // an earlier attempt has checked it
+    return;  // an earlier attempt has prepared it
   }
   for (const RunRow& row : store->list_runs()) {
     const std::filesystem::path root = recorded_root(*store, row.id);
@@ -64,6 +85,9 @@ void check_other_state_folder(const Project& source, Clock& clock) {
                          source.state.string()),
              fmt::format("wait for the run, and stop its services: runbook services {}", row.id));
     }
+  }
+  for (const RunRow& row : store->select_runs({.states = unfinished_states()})) {
+    record_run_directory(source, clock, row.id);
   }
 }
 
@@ -97,7 +121,7 @@ int store_move(Context& context) {
   const SharedStoreSettings& settings = *target.shared;
   try {
     if (source.state != target.state) {
-      check_other_state_folder(source, context.clock);
+      prepare_other_state_folder(source, context.clock);
     }
     report_move(context, move_store(source.state, settings, chain), source, settings);
   } catch (Error& error) {

@@ -16,6 +16,7 @@
 #include "engine/lua/calls/made_secrets.h"
 #include "engine/lua/calls/passing.h"
 #include "engine/lua/calls/primitive.h"
+#include "engine/lua/calls/relocated_options.h"
 #include "engine/lua/calls/secret_numbers.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/registry.h"
@@ -324,6 +325,10 @@ const ModuleList& Adapter::modules() const {
 
 Task<std::optional<Outcome>> Adapter::probe(const CallState& call, CancelPtr cancel) {
   return impl_->effects.probe(call, std::move(cancel));
+}
+
+Json Adapter::present_arguments(const CallState& call) const {
+  return with_present_paths(impl_->session.locations, call, impl_->primitives).arguments;
 }
 
 }  // namespace runbook::lua

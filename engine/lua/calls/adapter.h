@@ -34,6 +34,8 @@ class Adapter {
   /// Returns what the primitive's probe says of a cut-off call; nullopt if it has none, and
   /// cannot_tell if the call has a secret without a value. Throws what the probe throws.
   Task<std::optional<Outcome>> probe(const CallState& call, CancelPtr cancel);
+  /// Implements Session::present_arguments.
+  Json present_arguments(const CallState& call) const;
   /// Refuses from now on what recipe{ allow = } does not list.
   void limit(Permissions permissions);
   /// Keeps a secret's value in the secret file, so that a resume has it. It is on the disk when

@@ -326,8 +326,7 @@ Task<Json> EffectCalls::run(AskedPtr asked, CancelPtr cancel, std::vector<Json> 
 Task<std::optional<Outcome>> EffectCalls::probe(const CallState& recorded, CancelPtr cancel) {
   const Primitive* known = primitives_.find(recorded.primitive);
   const bool is_named = known == nullptr || known->function->in_lua;
-  const CallState call =
-      with_present_paths(session_.locations, recorded, is_named ? nullptr : known->function);
+  const CallState call = with_present_paths(session_.locations, recorded, primitives_);
   const bool is_probed =
       is_named ? is_probed_in_lua(call.intents) : known->function->probe != nullptr;
   if (CallAnswers* answers = host_.answers) {

@@ -6,12 +6,13 @@
 namespace runbook::lua {
 
 CallState with_present_paths(const RunLocations& locations, CallState call,
-                             const Function* function) {
+                             Primitives& primitives) {
+  const Primitive* known = primitives.find(call.primitive);
   std::vector<std::string> names;
-  if (function == nullptr) {
+  if (known == nullptr || known->function->in_lua) {  // a Lua module has named the call with `as`
     names = {"cwd", "creates"};  // the path options of process.run and process.sh
   } else {
-    for (const Option& option : function->options) {
+    for (const Option& option : known->function->options) {
       if (option.type == Type::path) {
         names.emplace_back(option.name);
       }

@@ -2,13 +2,12 @@
 // Lets a probe look in this session's project for a call that began at another location.
 
 #include "engine/journal/run_locations.h"
-#include "engine/lua/module.h"
+#include "engine/lua/calls/primitive.h"
 
 namespace runbook::lua {
 
 /// Returns the call with its options of Type::path at the present location. Other arguments and
-/// the intents are unchanged. `function` is null for a call that a Lua module has named with `as`.
-CallState with_present_paths(const RunLocations& locations, CallState call,
-                             const Function* function);
+/// the intents are unchanged.
+CallState with_present_paths(const RunLocations& locations, CallState call, Primitives& primitives);
 
 }  // namespace runbook::lua

@@ -91,7 +91,8 @@ Task<void> check_target(Globals& globals, Target target) {
   const Json recorded =
       globals.session.vault.from_references(globals.session.state().targets.at(target.name));
   const Json found = co_await globals.look(target.read, globals.session.root, target.arguments);
-  Json same = found == recorded;
+  const RunLocations& locations = globals.session.locations;
+  Json same = locations.present_form(found) == locations.present_form(recorded);
   if (target.verify && globals.session.dry_run != nullptr) {
     co_return;  // verify may have side effects, such as sending a lost transaction again
   }

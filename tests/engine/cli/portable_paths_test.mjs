@@ -231,3 +231,67 @@ test('--once-for does not guess the project of a run in a shared state directory
   await night(0, 'other', 'other-monday');
   assert.deepEqual(effects(project), ['pay', 'pay']);
 });
+
+test("a step's own probe receives path options at the new location", async (t) => {
+  const project = projectWith(t, `local function probe(calls)
+      if fs.exists(calls[1].arguments.cwd .. '/made') then return outcome.done() end
+      return outcome.not_done()
+    end
+    step('make', { probe = probe }, function()
+      process.sh { 'echo made >> "$HOME/effects"; touch made; kill -9 $PPID', cwd = p.out }
+    end)`);
+  await exits(project, 137, 'a', 'run', 'r.lua', '-p', 'out=sub');
+  await project.sh('mv a b');
+  await exits(project, 0, 'b', 'resume');
+  assert.deepEqual(effects(project), ['made']);
+});
+
+test('a target may change by the location of the project, and by nothing else', async (t) => {
+  const project = projectWith(t, "target('config', function() return { p.out, fs.read 'sub/keep' } end) gate 'go'");
+  await exits(project, 10, 'a', 'run', 'r.lua');
+  await project.sh('cp -a a c && echo other > c/sub/keep && mv a b');
+  assert.match(await exits(project, 12, 'c', 'resume', '--approve', 'go'), /RB1209/);
+  await exits(project, 0, 'b', 'resume', '--approve', 'go');
+});
+
+/** Runs `parent`, which calls child.lua, up to a gate in a/. Then moves the project to b/. */
+async function movedWithChild(t, parent, child) {
+  const project = projectWith(t, child);
+  project.write('a/child.lua', project.read('a/r.lua').replace('recipe {', 'recipe { lock = function(p) return p.out end,'));
+  project.write('a/r.lua', `${parent} gate 'go'`);
+  await exits(project, 10, 'a', 'run', 'r.lua');
+  await project.sh('mv a b');
+  return project;
+}
+
+const CALL = "run_recipe 'child.lua'";
+const CALL_WITH_PATH = "run_recipe('child.lua', { out = recipe { params = { out = param.path { default = 'out' } } }.out })";
+const NAMED_ITEMS = "each('copy', { p.out }, function(path) did(path) end) finally(function() step('clean', function() did 'cleaned' end) end)";
+
+for (const [command, expected] of [['cancel', ['made', 'cleaned']], ['undo', ['made', 'undone', 'cleaned']]]) {
+  test(`${command} reaches a called recipe whose lock is a project path`, async (t) => {
+    const project = await movedWithChild(t, CALL, `finally(function() step('clean', function() did 'cleaned' end) end)
+      step('make', { undo = function() did 'undone' end }, function() did 'made' end)`);
+    await exits(project, 0, 'b', command, '@last', ...(command === 'undo' ? ['--yes'] : []));
+    assert.deepEqual(effects(project), expected);
+  });
+}
+
+for (const [source, parent] of [['default', CALL], ['passed', CALL_WITH_PATH]]) {
+  for (const command of [['resume', '--paths', 'old', '--approve', 'go'], ['cancel', '@last']]) {
+    test(`${command.join(' ')} keeps the items that a called recipe names after a ${source} path`, async (t) => {
+      const project = await movedWithChild(t, parent, NAMED_ITEMS);
+      assert.match(await exits(project, 12, 'b', 'resume'), /--paths old/);
+      await exits(project, 0, 'b', ...command);
+      assert.deepEqual(effects(project), ['/a/out', 'cleaned']);
+    });
+  }
+}
+
+test('a renamed call of a recipe is recognized although its path argument has moved', async (t) => {
+  const project = await movedWithChild(t, CALL_WITH_PATH, "step('make', function() did(p.out) end)");
+  project.write('b/r.lua', project.read('b/r.lua').replace('.out })', ".out }, { name = 'renamed' })"));
+  assert.match(await exits(project, 12, 'b', 'resume'), /--same renamed /);
+  await exits(project, 0, 'b', 'resume', '--same', 'renamed', '--approve', 'go');
+  assert.deepEqual(effects(project), ['/a/out']);
+});

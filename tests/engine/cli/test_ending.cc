@@ -308,6 +308,8 @@ step('last', { undo = back 'last' }, function() end)
   CHECK_THAT(refused.err, ContainsSubstring("outer/hidden"));
   CHECK_FALSE(std::filesystem::exists(folder.path() / "log"));
   CHECK(status_of(folder).at("state") == "ok");
+  CHECK_THAT(run(folder, {"undo", "@last", "--yes", "--except", "last"}).err,
+             ContainsSubstring("--except last --except outer/hidden"));
   const Ran unknown = run(folder, {"undo", "@last", "--yes", "--except", "outer/hiden"});
   CHECK(unknown.exit == 2);
   CHECK_THAT(unknown.err, ContainsSubstring("outer/hidden"));

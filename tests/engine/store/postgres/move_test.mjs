@@ -213,6 +213,25 @@ test('a store in another directory moves only with the runs of one project', asy
   assert.deepEqual(await listRuns(sharedProject(t, db, 'elsewhere')), [[run, 'ok']]);
 });
 
+test('the temporary files of a store in another directory follow their run', async (t) => {
+  const project = localProject(t, 'temporary');
+  project.env.RUNBOOK_STATE = project.path('state');
+  project.write('temp.lua', `local fs = require 'fs'
+    local file = step('dump', function()
+      local path = fs.temp() .. '/dump'
+      fs.write(path, 'rows')
+      return path
+    end)
+    gate 'go'
+    step('use', function() fs.write('copy', fs.read(file)) end)`);
+  await project.run(10, 'temp.lua');
+  await move(project);
+  await project.sh('rm -r state');
+  project.env.RUNBOOK_STATE = db.url();
+  await project.exits(0, 'resume', '--approve', 'go');
+  assert.equal(project.read('copy'), 'rows');
+});
+
 const released = join(cache, 'released/runbook');
 test('the last release rejects a moved store', { skip: !fs.existsSync(released) }, async (t) => {
   const project = localProject(t, 'released');

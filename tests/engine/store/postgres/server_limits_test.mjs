@@ -22,6 +22,9 @@ test('a failed login says where the password goes', async (t) => {
   assert.match(await project.exits(50, 'run', 'job.lua'), /RB5007.*\nhint: .*PGPASSWORD/);
   project.env.PGPASSWORD = 'correct-horse';
   await project.exits(0, 'run', 'job.lua');
+  delete project.env.PGPASSWORD;
+  await project.sh('umask 077; echo "*:*:*:with_password:correct-horse" > "$HOME/.pgpass"');
+  await project.exits(0, 'run', 'job.lua');
 });
 
 test('a read-only server can be read, and is not treated as an outage', async (t) => {
