@@ -116,6 +116,9 @@ std::string database_url_problem(std::string_view url) {
   if (url_has_password(url)) {
     return "must not contain a password; put it into PGPASSWORD or ~/.pgpass";
   }
+  if (url.ends_with(' ') || url.find_first_of("\t\r\n") != std::string_view::npos) {
+    return "must not end with a space, or contain a tab or a newline";
+  }
   return {};
 }
 

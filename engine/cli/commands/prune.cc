@@ -221,6 +221,10 @@ int prune(Context& context) {
   } else {
     context.out.write((is_dry_run ? prune_listing(entries, now) : "") +
                       prune_summary(entries, is_dry_run) + compaction_text(outcome));
+    if (project.shared && !is_dry_run && PruneTotals(entries).with_secrets > 0) {
+      context.out.write(
+          "Other checkouts keep their copies of the secrets until you run prune there.\n");
+    }
   }
   warn_of_prune_problems(context, entries, outcome);
   if (!outcome.errors.empty()) {

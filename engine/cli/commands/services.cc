@@ -75,8 +75,9 @@ int services(Context& context) {
   const Services files(loop, run_folder(project, row.id), row.id);
   std::vector<std::pair<std::string, std::string>> rows;
   for (const ServiceLine& line : service_lines(context, project, row.id, state)) {
-    rows.emplace_back(line.name,
-                      fmt::format("{}  log {}", line.status, files.log_path(line.name).string()));
+    const std::filesystem::path log = files.log_path(line.name);
+    const bool has_log = !project.shared || std::filesystem::exists(log);
+    rows.emplace_back(line.name, has_log ? line.status + "  log " + log.string() : line.status);
   }
   context.out.write(aligned(rows, ""));
   return 0;

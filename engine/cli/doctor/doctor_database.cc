@@ -13,6 +13,7 @@
 #include "engine/base/state_keys.h"
 #include "engine/cli/doctor/doctor.h"
 #include "engine/cli/shared/chosen_run.h"
+#include "engine/cli/shared/state_warnings.h"
 #include "engine/store/database_health.h"
 #include "engine/store/store_files.h"
 
@@ -107,11 +108,12 @@ void look_at_replaced_store(const Project& project, std::vector<Finding>& findin
     if (!runs.empty()) {
       findings.push_back(
           {unfinished > 0 ? Is::wrong : Is::remark, "local",
-           fmt::format("{} has not been moved: the database does not know its runs ({} finished, "
+           fmt::format("{} has not been moved: the database may lack its runs ({} finished, "
                        "{} unfinished), project state and nonces",
                        database_file(project.state).string(), std::ssize(runs) - unfinished,
                        unfinished),
-           "runbook store move"});
+           "runbook store move; or, if it is obsolete or a copy of a moved store: " +
+               set_aside_command(project)});
     }
   } catch (const Error& error) {
     if (error.code != Code::store_moved || !error.detail.value("finished", false)) {

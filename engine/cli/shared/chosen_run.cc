@@ -13,6 +13,7 @@
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/suggestion.h"
+#include "engine/cli/shared/state_warnings.h"
 #include "engine/cluster/schedule.h"
 #include "engine/lua/module.h"
 #include "engine/operator/state_removal.h"
@@ -205,6 +206,7 @@ RunRow choose_run_or_recipe(Store& store, const Project& project, const std::str
     if (std::optional<RunRow> row = newest_run_of(store, project, text)) {
       return *std::move(row);
     }
+    reject_unmoved_run(project, text);
   }
   return choose_run(store, text);
 }
@@ -221,6 +223,7 @@ RunRow choose_run_to_change(Store& store, const Project& project, const std::str
       refuse_colleagues_run("runs of " + theirs->recipe, *theirs);
     }
   }
+  reject_unmoved_run(project, text);
   refuse_run(store, text);
 }
 

@@ -19,8 +19,7 @@ namespace runbook {
 
 namespace {
 
-std::string describe(const ServiceStatus& status, const Json& recorded, Timestamp now,
-                     bool is_shared) {
+std::string describe(const ServiceStatus& status, const Json& recorded, Timestamp now) {
   std::string text;
   if (status.running) {
     text = fmt::format("running  pid {}", status.pid);
@@ -32,7 +31,7 @@ std::string describe(const ServiceStatus& status, const Json& recorded, Timestam
   } else if (status.signal) {
     text = fmt::format("killed by signal {}", *status.signal);
   } else {
-    return is_shared ? "not running on this host" : "not running";
+    return "not running";
   }
   return status.since == 0 ? text : fmt::format("{}  since {}", text, ago(status.since, now));
 }
@@ -108,9 +107,13 @@ std::vector<ServiceLine> service_lines(Context& context, const Project& project,
   }
   Loop loop(context.clock);
   Services services(loop, run_folder(project, run), run);
+  const std::vector<std::string> started_here = services.names();
   for (const auto& [name, recorded] : state.services) {
-    lines.push_back({name, describe(services.status(name), recorded, context.clock.now(),
-                                    project.shared != nullptr)});
+    if (project.shared && std::ranges::count(started_here, name) == 0) {
+      lines.push_back({name, "unknown: started in another working directory"});
+    } else {
+      lines.push_back({name, describe(services.status(name), recorded, context.clock.now())});
+    }
   }
   return lines;
 }
@@ -123,7 +126,7 @@ RunFacts run_facts(Context& context, const Project& project, Store& store, const
   facts.driver = driver.pid;
   facts.driver_host = driver.host;
   facts.now = context.clock.now();
-  facts.state_option = context.state_option;
+  facts.state_option = context.state_option.for_run(row.id);
   facts.services = service_lines(context, project, row.id, state);
   facts.silent_hosts = silent_hosts(store, row, state, facts.now);
   return facts;

@@ -182,6 +182,11 @@ RunOptions session_options(const Arguments& arguments, const Project& project) {
       throw Error(Code::usage, "--once-for must be one line of text of at most 200 bytes",
                   "pass a value such as a date");
     }
+    if (options.once_for.starts_with(' ') || options.once_for.ends_with(' ')) {
+      throw Error(
+          Code::usage, "--once-for starts or ends with a space",
+          "remove the space, which would make the value differ from that of an earlier run");
+    }
   }
   options.retry_failed = arguments.has("retry-failed");
   options.accept_new = arguments.has("accept-new");
@@ -222,10 +227,11 @@ RunReport report_session(Context& context, const Project& project, Notifier& not
     mocks = testing::connect_to_mocks(project.state);
     options.call_answers = mocks.get();
   }
+  const StateOption state_option = context.state_option.for_run(options.run);
   const OutputFormat format = output_format(context.arguments, true);
   const std::unique_ptr<View> view =
       make_view(format, {context.out, context.err, log_files(project),
-                         screen_style(context.arguments, format), context.state_option,
+                         screen_style(context.arguments, format), state_option,
                          github_summary_file(), &context.clock, can_ask(context.arguments)});
   context.out.redact_with(view->redactor, format == OutputFormat::json
                                               ? TextStream::Reader::program

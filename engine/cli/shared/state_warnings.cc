@@ -10,37 +10,80 @@
 #include <system_error>
 
 #include "engine/base/error.h"
+#include "engine/base/log.h"
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/session/admission.h"
+#include "engine/session/run_search.h"
 #include "engine/store/run_cursor.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {
 namespace {
 
-void check_unmoved_runs(Context& context, const Project& project, const RunOptions& options) {
+/// Returns whether the local store is a copy of one that has been moved, and was not used since.
+bool is_copy_of_moved_store(Store& local, Store& shared) {
+  const auto is_ahead = [&shared](const RunRow& row) {
+    const std::optional<RunRow> moved = shared.find_run(row.id);
+    return !moved || moved->head < row.head;
+  };
+  const std::optional<RunRow> newest = find_newest_run(local, {});
+  return newest && !is_ahead(*newest) &&
+         !find_newest_run(local, {.states = unfinished_states()}, is_ahead);
+}
+
+/// Describes the local data without which a new run of the recipe could repeat work. Returns an
+/// empty string if there is none.
+std::string unmoved_data(Store& local, const Project& project, const std::string& recipe) {
+  if (const std::optional<Rival> rival = find_rival(local, project, recipe)) {
+    return fmt::format("run {} of this recipe is unfinished", rival->run.id);
+  }
+  const auto has_lock = [](const RunRow& row) {
+    return !row.lock.empty() || !row.child_locks.empty();
+  };
+  if (const auto holder = find_newest_run(local, {.states = unfinished_states()}, has_lock)) {
+    return fmt::format("unfinished run {} holds a lock", holder->id);
+  }
+  for (const StateEntry& entry : local.list_state("")) {
+    if (entry.value != "null") {  // a removed key
+      return fmt::format("the project state has the key \"{}\"", one_line(entry.key));
+    }
+  }
+  return {};
+}
+
+std::string move_command(const Project& project) {
+  return "runbook store move --to " + shell_word(project.shared->url);
+}
+
+void check_unmoved_store(Context& context, const Project& project, Store& shared,
+                         const RunOptions& options) {
   const std::unique_ptr<Store> local = open_store(project.state, OpenMode::read_only);
+  if (is_copy_of_moved_store(*local, shared)) {
+    return;
+  }
   const std::string recipe = options.recorded_recipe();
-  const std::string move = "runbook store move --to " + shell_word(project.shared->url);
+  const std::string move = move_command(project);
   if (const auto same = find_once_for(*local, project, recipe, options.once_for, true)) {
     refuse(Code::unfinished_run,
            fmt::format("run {} for {} is in the local store {}, which has not been moved",
                        same->run.id, one_line(options.once_for), project.state.string()),
            "move the local runs: " + move);
   }
-  const std::optional<Rival> rival = find_rival(*local, project, recipe);
-  if (!rival) {
+  const std::string data = unmoved_data(*local, project, recipe);
+  if (data.empty()) {
     return;
   }
   const std::string problem = fmt::format(
-      "run {} of this recipe is unfinished in the local store {}. The shared store does not have "
-      "that run, so its steps may be repeated",
-      rival->run.id, project.state.string());
+      "{} in the local store {}, which has not been moved. A run in the shared store may therefore "
+      "repeat work",
+      data, project.state.string());
   if (!options.beside_others) {
     refuse(Code::unfinished_run, problem,
-           fmt::format("move the local runs: {}\nor add --fresh to start a new run anyway", move));
+           fmt::format("move the local runs: {}\nor, if they are obsolete: {}\nor add --fresh to "
+                       "start a new run anyway",
+                       move, set_aside_command(project)));
   }
   context.err.write(fmt::format("warning: {}. To move the local runs: {}\n", problem, move));
 }
@@ -79,6 +122,29 @@ void reject_forgotten_database(const Context& context, const Project& project) {
                      shell_word(project.state.string())));
 }
 
+std::string set_aside_command(const Project& project) {
+  const std::string state = project.state.string();
+  return fmt::format("mv {} {}", shell_word(state), shell_word(state + ".old"));
+}
+
+void reject_unmoved_run(const Project& project, const std::string& id_prefix) {
+  std::optional<RunRow> row;
+  try {
+    if (project.shared && has_store(project.state)) {
+      row = find_newest_run(*open_store(project.state, OpenMode::read_only),
+                            {.id_prefix = id_prefix});
+    }
+  } catch (const Error& error) {  // usually store_moved; the caller reports the missing run
+    log_debug(error.message);
+  }
+  if (row) {
+    refuse(Code::run_not_found,
+           fmt::format("run {} is in the local store {}, which has not been moved", row->id,
+                       project.state.string()),
+           "move the local runs: " + move_command(project));
+  }
+}
+
 void check_shared_start(Context& context, const Project& project, Store& store,
                         const RunOptions& options) {
   if (!project.shared) {
@@ -86,7 +152,7 @@ void check_shared_start(Context& context, const Project& project, Store& store,
   }
   try {
     if (has_store(project.state)) {
-      check_unmoved_runs(context, project, options);
+      check_unmoved_store(context, project, store, options);
     }
   } catch (const Error& error) {
     if (error.code == Code::unfinished_run ||

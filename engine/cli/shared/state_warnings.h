@@ -17,8 +17,14 @@ void warn_of_state_in_ci(Context& context, const Project& project, Store& store,
 /// used a shared one, as on a branch from before runbook.yaml named the database.
 void reject_forgotten_database(const Context& context, const Project& project);
 
-/// In a shared store, throws Error(unfinished_run) if the local store has a run that would keep
-/// this one from starting there, and prints a note before a project's first run.
+/// Returns the shell command that takes an obsolete local store out of use, without deleting it.
+std::string set_aside_command(const Project& project);
+
+/// For a run that the shared store lacks: throws Error(run_not_found) if the local store has it.
+void reject_unmoved_run(const Project& project, const std::string& id_prefix);
+
+/// In a shared store, throws Error(unfinished_run) if the local store has project state, a held
+/// lock or a run that would block this one. Prints a note before a project's first run.
 void check_shared_start(Context& context, const Project& project, Store& store,
                         const RunOptions& options);
 

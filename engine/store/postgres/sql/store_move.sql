@@ -57,7 +57,7 @@ BEGIN
       PERFORM runbook.fail('5012',
         format('project %s in the database already has run %s%s', taken.name, taken.run,
           CASE WHEN taken.runs > 1 THEN format(' and %s more of these runs', taken.runs - 1) END),
-        'if this directory is a copy of a store that has been moved, do not use it again: its runs continue in the database');
+        'if this directory is a copy of a store that has been moved, its runs continue in the database: rename its .runbook');
     END IF;
     PERFORM runbook.discard_staging(taken.id);
   END LOOP;
@@ -115,8 +115,8 @@ BEGIN
     USING (key) WHERE staged.value NOT IN (target.value, 'null') LIMIT 1;
   IF FOUND THEN
     PERFORM runbook.fail('5012',
-      format('the state key "%s" has a different value in project %s', encode(c.key, 'escape'), project_name),
-      format('to keep the value in the database, first run: runbook state remove %L', encode(c.key, 'escape')));
+      format('the state key "%s" has a different value in project %s, or was removed there', encode(c.key, 'escape'), project_name),
+      format('to discard the local value, first run: runbook state remove %L', encode(c.key, 'escape')));
   END IF;
   SELECT staged.id AS here, target.id AS there INTO c FROM runbook.run staged, runbook.run target
     WHERE staged.project = staging_id AND staged.state NOT IN (6, 7, 8) AND staged.head > 0

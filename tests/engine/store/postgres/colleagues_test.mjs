@@ -76,6 +76,20 @@ test('a recipe with a lock excludes only runs with the same lock', async (t) => 
   assert.deepEqual(await statesOf(bob), ['ok', 'waiting', 'ok']);
 });
 
+test('a lock that contains a project path is the same lock in every checkout', async (t) => {
+  const [alice, bob, carol] = team(t, 'alice', 'bob', 'carol');
+  const run = await startRun(10, alice, 'folder.lua');
+  assert.match(await expectExit(12, bob, 'run', 'folder.lua'), /holds the lock "\.\/data"/);
+  await expectExit(12, bob, 'run', 'folder.lua', '-p', `dir=${alice.path('data')}`);
+  await expectExit(10, bob, 'run', 'folder.lua', '-p', 'dir=other');
+  await expectExit(10, carol, 'resume', run);
+  bob.write('parent.lua', "run_recipe 'folder.lua'");
+  assert.match(await expectExit(12, bob, 'run', 'parent.lua'), /holds the lock "\.\/data"/);
+  await expectExit(0, alice, 'resume', run, '--approve', 'go');
+  await expectExit(10, bob, 'resume', 'parent');
+  await expectExit(12, alice, 'run', 'folder.lua');
+});
+
 test('a run that is chosen by default is never a colleague\'s', async (t) => {
   const [alice, bob] = team(t, 'alice', 'bob');
   const failed = await startRun(1, alice, 'fails.lua');
@@ -217,6 +231,50 @@ test('local runs that have not been moved are not repeated, and CI needs no warn
   assert.match(await expectExit(10, alice, 'run', 'gate.lua', '--fresh'), /^warning: run \S+ of this recipe is unfinished/);
   await alice.sh(`${runbook} ${/move the local runs: runbook (store move .*)$/m.exec(output)[1]}`);
   assert.doesNotMatch(await expectExit(10, alice, 'run', 'gate.lua', '--fresh'), /warning/);
+});
+
+test('project state and locks in a local store that has not been moved stop a new run', async (t) => {
+  for (const [exit, recipe, reason] of [
+    [0, "step('put', function() require('state').put('made', 1) end)", /has the key "made"/],
+    [10, "recipe { lock = 'prod' } gate 'go'", /holds a lock/],
+  ]) {
+    const [alice] = team(t, 'alice');
+    alice.write('local.lua', recipe);
+    await expectExit(exit, alice, 'run', 'local.lua', '--state', '.runbook');
+    const run = (await alice.sh('ls .runbook/runs')).trim();
+    const output = await expectExit(12, alice, 'run', 'hello.lua');
+    assert.match(output, reason);
+    for (const command of ['status', 'resume']) assert.match(await expectExit(2, alice, command, run), /runbook store move/);
+    await alice.sh(/obsolete: (.*)/.exec(output)[1]);
+    await expectExit(0, alice, 'run', 'hello.lua');
+  }
+});
+
+test('a copy of a moved store defers to the database', async (t) => {
+  const [alice, copy] = team(t, 'alice', 'alice');
+  await expectExit(10, alice, 'run', 'gate.lua', '--state', '.runbook');
+  await copy.sh(`cp -r ${alice.path('.runbook')} .`);
+  await expectExit(0, alice, 'store', 'move');
+  assert.match(await expectExit(12, copy, 'run', 'gate.lua'), /an unfinished run of this recipe exists/);
+  await expectExit(0, copy, 'run', 'gate.lua', '--continue', '--approve', 'go');
+  assert.deepEqual(await statesOf(alice), ['ok']);
+  await expectExit(10, copy, 'run', 'gate.lua');
+});
+
+test("the hints for a colleague's run name that run", async (t) => {
+  const [alice, bob] = team(t, 'alice', 'bob');
+  for (const checkout of [alice, bob]) {
+    checkout.write('hint.lua', "step('try', function() fail { 'no', hint = 'runbook resume, or runbook cancel @last' } end)");
+  }
+  const run = await startRun(1, alice, 'hint.lua');
+  const output = (await expectExit(1, bob, 'resume', run)).replace(/\s+/g, ' ');
+  assert.ok(output.includes(`runbook resume ${run}, or runbook cancel ${run}`), output);
+});
+
+test('stray whitespace in the URL or in --once-for is rejected', async (t) => {
+  const [alice] = team(t, 'alice');
+  assert.match(await expectExit(2, alice, 'runs', '--state', `${db.url()}\n`), /newline/);
+  assert.match(await expectExit(2, alice, 'run', 'hello.lua', '--once-for', 'monday '), /ends with a space/);
 });
 
 test('a forgotten database or a mistyped project does not silently start afresh', async (t) => {

@@ -34,6 +34,7 @@ const withService = (restart) => `
 test('a service without a restart rule stops the resume, which names its directory', async (t) => {
   const [first, second] = checkouts(t, withService('never'));
   await expectExit(10, first, 'run', 'recipe.lua');
+  assert.match(await expectExit(0, second, 'services'), /^web +unknown: started in another working directory\n$/);
   const output = await expectExit(12, second, 'resume', '--approve', 'go');
   assert.ok(output.includes(`${first.root}), and may still be running there`), output);
   assert.match(await expectExit(0, second, 'cancel', '@last'), /service web: may still be running in .* runbook services stop/);
@@ -80,12 +81,13 @@ test('deleting .runbook during a session loses no stored file or secret', async 
 
 test('a temporary directory beyond the limit stops each resume until its absence is accepted', async (t) => {
   const [first, second] = checkouts(t, `
-    step('fill', function() process.run { 'truncate', '-s', '65M', fs.temp {} .. '/large' } end)
+    step('fill', { undo = function() end }, function() process.run { 'truncate', '-s', '65M', fs.temp {} .. '/large' } end)
     gate 'go'`);
   await expectExit(10, first, 'run', 'recipe.lua');
   for (const attempt of [1, 2]) {
     assert.match(await expectExit(12, second, 'resume'), /RB1225.*files\/tmp-[^]*--accept-files/, `attempt ${attempt}`);
   }
+  assert.match(await expectExit(12, second, 'undo', '@last', '--yes', '--except', 'fill'), /--except fill --accept-files/);
   await expectExit(10, first, 'resume');
   await expectExit(0, second, 'resume', '--accept-files', '--approve', 'go');
 });
@@ -98,12 +100,15 @@ test('a command that has outlived engine and reaper is not repeated on the same 
     end)`);
   first.env.OUTSIDE = db.checkout(t, 'alice').root;
   const lines = async () => (await first.sh('cat "$OUTSIDE/started" 2>/dev/null || :')).split('\n').filter(Boolean);
+  first.env.RUNBOOK_LEASE_OUTAGE = '8s';
   const engine = first.start(runbook, 'run', 'recipe.lua');
   assert.ok(await waitUntil(async () => (await lines()).length === 1, 30), engine.output);
   const reaper = /pid (\d+)/.exec(await first.sh('head -n 1 .runbook/runs/*/children.lock'))[1];
   process.kill(Number(reaper), 'SIGKILL');
   engine.child.kill('SIGKILL');
 
-  assert.match(await expectExit(11, second, 'resume'), /lost its lease without ending the call[^]*--host-gone/);
+  const output = await expectExit(11, second, 'resume', '--until', 'work');
+  assert.match(output, /press Ctrl-C and run: runbook resume \S+ --until work --host-gone/);
+  assert.match(output, /lost its lease without ending the call[^]*--host-gone/);
   assert.equal((await lines()).length, 1);
 });
