@@ -48,6 +48,20 @@ void declare(CLI::App& app, Slot& slot) {
   option->required(parameter.count == CommandParameter::Count::required);
 }
 
+/// CLI11 compares each new option with all others, so options that cannot occur are not declared.
+bool is_needed(const CommandParameter& parameter, const std::vector<std::string>& arguments) {
+  if (!parameter.is_option() || parameter.count == CommandParameter::Count::required) {
+    return true;
+  }
+  return std::ranges::any_of(arguments, [&parameter](const std::string& word) {
+    if (word.starts_with(kMark)) {
+      return word.starts_with("--help") || word.starts_with(parameter.long_name());
+    }
+    const bool has_short_name = parameter.name != parameter.long_name();
+    return word.starts_with('-') && (has_short_name || word.find('h') != std::string::npos);
+  });
+}
+
 bool has_arguments(const Command& command) {
   return std::any_of(command.parameters.begin(), command.parameters.end(),
                      [](const CommandParameter& parameter) { return !parameter.is_option(); });
@@ -129,7 +143,9 @@ Parsed parse(const Command& command, const std::vector<std::string>& arguments) 
   app.allow_extras();
   std::deque<Slot> slots;
   for (const CommandParameter& parameter : command.parameters) {
-    declare(app, slots.emplace_back(Slot{&parameter, {}, false}));
+    if (is_needed(parameter, arguments)) {
+      declare(app, slots.emplace_back(Slot{&parameter, {}, false}));
+    }
   }
   Parsed parsed;
   try {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <mutex>
 #include <thread>
 
 #include <sqlite3.h>
@@ -19,6 +20,13 @@ namespace {
 
 constexpr std::chrono::milliseconds kSilence{2'000};
 constexpr int kLongWal = 1'000;  ///< pages, as SQLite's own checkpoints have it
+
+/// By default SQLite preallocates 20 pages for each connection, IN list and sort, and locks a mutex
+/// to count each allocation. Without effect if a test has already initialized SQLite.
+void configure_sqlite() {
+  sqlite3_config(SQLITE_CONFIG_PAGECACHE, nullptr, 0, 0);
+  sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
+}
 
 // Which number a failure has: damage is damage wherever it is found.
 Code code_of(int result, bool writing) {
@@ -111,6 +119,8 @@ bool Rows::is_null(int column) const {
 
 Database::Database(std::string path, Access access, const char* vfs)
     : path_(std::move(path)), vfs_(vfs) {
+  static std::once_flag configured;
+  std::call_once(configured, configure_sqlite);
   // One connection is used by one thread at a time, so SQLite need not lock. A file is created by
   // the store itself, with the right mode; only a test's VFS has none yet.
   int flags = SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE |

@@ -66,7 +66,7 @@ bool takes_state(const Command& command) {
 
 StateOption state_option_for(const Arguments& arguments) {
   const Project project = project_of(arguments);
-  if (project.shared && !arguments.has("state")) {
+  if (!arguments.has("state") && (project.shared || std::getenv("RUNBOOK_STATE") == nullptr)) {
     return {};
   }
   const Project found = find_project(fs::current_path(), "", "");
