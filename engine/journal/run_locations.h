@@ -50,6 +50,9 @@ class RunLocations {
   explicit RunLocations(LocationRecord record);
 
   bool has_moved() const { return record_.locations.size() > 1; }
+  const std::vector<Location>& all() const { return record_.locations; }
+  /// Returns the old project root after --paths old; otherwise an empty string.
+  std::string kept_root() const { return record_.keep ? record_.root : std::string(); }
   /// Returns the event that saves the record; nullopt if the journal already has it.
   std::optional<event::ValueRecorded> unsaved(const RunState& state) const;
 

@@ -32,20 +32,8 @@ std::vector<std::string> locks_of(const RunRow& run) {
   return locks;
 }
 
-/// In a shared store, a lock that contains the project root is also held with "." in its place, so
-/// that it excludes runs in other checkouts. The literal name stays, because it may be a remote
-/// path.
-RunRow with_portable_locks(Store& store, const Project& project, RunRow run) {
-  if (store.shared() == nullptr) {
-    return run;
-  }
-  for (const std::string& lock : locks_of(run)) {
-    auto portable = replace_directories(lock, {{project.root.string(), "."}}).get<std::string>();
-    if (portable != lock && std::ranges::count(run.child_locks, portable) == 0) {
-      run.child_locks.push_back(std::move(portable));
-    }
-  }
-  return run;
+RunRow row_for_store(Store& store, const Project& project, const RunRow& run) {
+  return store.shared() == nullptr ? run : with_portable_locks(project, run);
 }
 
 /// Returns the first lock of `other` that is also in `wanted`; empty if there is none.
@@ -75,7 +63,7 @@ class RivalSearch {
   RivalSearch(Store& store, const Project& project, const RunRow& asked, RunFilter filter)
       : store_(store),
         asked_(asked),
-        locks_(locks_of(with_portable_locks(store, project, asked))),
+        locks_(locks_of(row_for_store(store, project, asked))),
         root_(project.root.string()),
         recipe_(project, store, asked.recipe),
         filter_(std::move(filter)) {
@@ -187,6 +175,16 @@ std::optional<Rival> search_rival(Store& store, const Project& project, const Ad
 
 }  // namespace
 
+RunRow with_portable_locks(const Project& project, RunRow run) {
+  for (const std::string& lock : locks_of(run)) {
+    auto portable = replace_directories(lock, {{project.root.string(), "."}}).get<std::string>();
+    if (portable != lock && std::ranges::count(run.child_locks, portable) == 0) {
+      run.child_locks.push_back(std::move(portable));
+    }
+  }
+  return run;
+}
+
 std::string run_with_starter(const RunRow& run) {
   return run.is_own ? run.id : fmt::format("{} (started by {})", run.id, one_line(run.started_by));
 }
@@ -296,7 +294,7 @@ std::optional<OnceForRun> find_once_for(Store& store, const Project& project,
 
 std::optional<Rival> admit(Store& store, const Project& project, const Admission& asked) {
   std::optional<Rival> rival;
-  store.admit_run(with_portable_locks(store, project, asked.run), [&] {
+  store.admit_run(row_for_store(store, project, asked.run), [&] {
     if (asked.is_new) {
       if (const auto same_value =
               find_once_for(store, project, asked.run.recipe, asked.run.once_for,

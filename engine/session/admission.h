@@ -71,6 +71,11 @@ std::optional<Rival> find_rival(Store& store, const Project& project, const Admi
 std::optional<Rival> find_own_rival(Store& store, const Project& project, const std::string& recipe,
                                     const std::string& lock);
 
+/// Returns the row for a shared store: a lock that contains the project root is also held with "."
+/// in its place, to exclude runs in other checkouts. The literal name may be a remote path, and
+/// stays.
+RunRow with_portable_locks(const Project& project, RunRow run);
+
 /// Returns the run's ID, followed by " (started by bob@host)" if it is a colleague's run.
 std::string run_with_starter(const RunRow& run);
 

@@ -15,6 +15,7 @@
 #include "engine/lua/globals/value_globals.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/path_parameters.h"
+#include "engine/session/moved_project.h"
 #include "engine/session/renamed_children.h"
 #include "engine/session/session_record.h"
 
@@ -74,7 +75,7 @@ class ChildInputs {
     }
     for (const Parameter& parameter : call_.declared) {
       if (holds_paths(parameter) && values_.contains(parameter.name)) {
-        values_[parameter.name] = resolved_paths(values_[parameter.name], parts_.child_path_root);
+        values_[parameter.name] = resolve(parameter.name);
       }
     }
     return std::move(values_);
@@ -84,6 +85,45 @@ class ChildInputs {
   const RunState& state() const { return parts_.journal.state(); }
   std::string full_name(const std::string& name) const {
     return join_path(call_.recipe.prefix, name);
+  }
+
+  const RunLocations& locations() const { return parts_.session.locations; }
+  std::filesystem::path root() const {
+    const std::filesystem::path kept = locations().kept_root();
+    return kept.empty() ? options_.base() : kept;
+  }
+
+  /// Returns the absolute value of a path parameter. If items of this recipe are named after its
+  /// value at an earlier location, it stays there. The longest root wins, because checkouts can
+  /// nest.
+  Json resolve(const std::string& name) const {
+    const Json& value = values_.at(name);
+    std::string named_root;
+    for (const Location& location : locations().all()) {
+      const Json paths = resolved_paths(value, location.root);
+      std::vector<std::string> list;
+      for (const Json& path : paths) {
+        list.push_back(path.get<std::string>());
+      }
+      if (location.root.size() > named_root.size() &&
+          find_item_named_by_path(state(), call_.recipe.path, list) != nullptr) {
+        named_root = location.root;
+      }
+    }
+    Json present = resolved_paths(value, root());
+    if (named_root.empty() || resolved_paths(value, named_root) == present) {
+      return present;
+    }
+    parts_.session.notice(
+        fmt::format("the parameter {} keeps its path in {}, because steps are named after it",
+                    full_name(name), named_root));
+    return resolved_paths(value, named_root);
+  }
+
+  /// Returns a form of the value that is equal at all locations of the run.
+  Json comparable(const Parameter& parameter, const Json& value) const {
+    const bool is_path = holds_paths(parameter) && !value.is_null();
+    return locations().present_form(is_path ? resolved_paths(value, root()) : value);
   }
 
   bool is_passed(const Parameter& parameter) const {
@@ -193,8 +233,7 @@ class ChildInputs {
       }
     }
     values_[parameter.name] = parts_.vault.conceal(
-        holds_paths(parameter) ? portable_paths(reading.value, parts_.child_path_root)
-                               : reading.value);
+        holds_paths(parameter) ? portable_paths(reading.value, root()) : reading.value);
   }
 
   [[noreturn]] void refuse_problems() const {
@@ -213,8 +252,9 @@ class ChildInputs {
     for (const Parameter& parameter : call_.declared) {
       const std::string& name = parameter.name;
       const Json value = values_.value(name, Json());
-      if (!recorded_.contains(name) || recorded_.at(name) == value || may_change(parameter) ||
-          !has_done_work(state(), call_.recipe.path)) {
+      if (!recorded_.contains(name) ||
+          comparable(parameter, recorded_.at(name)) == comparable(parameter, value) ||
+          may_change(parameter) || !has_done_work(state(), call_.recipe.path)) {
         continue;
       }
       std::string message =

@@ -130,7 +130,6 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
               options.dry_run != nullptr ? std::filesystem::path() : run_folder / "secrets.json") {
   SessionLocations found = session_locations(options, journal.state(), run_id);
   session.locations = std::move(found.locations);
-  child_path_root = found.kept_root.empty() ? options.base() : found.kept_root;
   for (const std::string& notice : found.notices) {
     context.reporter.notice(notice);
   }

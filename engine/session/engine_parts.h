@@ -29,7 +29,6 @@ struct EngineParts {
   Purpose purpose;  ///< of the session
   const std::string& run_id;
   std::filesystem::path run_folder;
-  std::filesystem::path child_path_root;  ///< where the relative paths of called recipes start
   Terminal terminal;  ///< its settings, which are put back before the watchdog ends the process
   Redactor& redactor;
   const SessionMasking masking{redactor};

@@ -132,17 +132,8 @@ class ProjectMove {
     return fmt::format("{}", fmt::join(names, ", "));
   }
 
-  /// Returns an item of `each` whose key is an old path. With a new key it would run again.
   const StepState* step_named_by_path() const {
-    const std::vector<std::string> paths = affected_paths();
-    for (const StepState& step : state_.steps) {
-      const std::string name = Json(boost::replace_all_copy(step.path, "%2F", "/")).dump();
-      const auto is_named = [&name](const std::string& path) { return mentions_path(name, path); };
-      if (step.path.find("%2F") != std::string::npos && std::ranges::any_of(paths, is_named)) {
-        return &step;
-      }
-    }
-    return nullptr;
+    return find_item_named_by_path(state_, "", affected_paths());
   }
 
   /// Returns why the paths cannot simply follow the project; empty if they can.
@@ -254,6 +245,23 @@ class ProjectMove {
 SessionPaths session_paths(const Header& header, const RunOptions& options, const RunState& state,
                            const SecretVault& vault) {
   return ProjectMove(header, options, state, vault).decide();
+}
+
+const StepState* find_item_named_by_path(const RunState& state, std::string_view group,
+                                         const std::vector<std::string>& paths) {
+  for (const StepState& step : state.steps) {
+    if (step.path.find("%2F") == std::string::npos ||
+        (!group.empty() && !is_under(step.path, group))) {
+      continue;
+    }
+    const std::string name =
+        Json(boost::replace_all_copy(step.path.substr(group.size()), "%2F", "/")).dump();
+    const auto is_named = [&name](const std::string& path) { return mentions_path(name, path); };
+    if (std::ranges::any_of(paths, is_named)) {
+      return &step;
+    }
+  }
+  return nullptr;
 }
 
 std::string path_root(const RunState& state) {

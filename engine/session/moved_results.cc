@@ -57,7 +57,7 @@ class ResultRelocation {
     } else if (options_.paths == "old") {
       return_to_old_root();
     }
-    return {RunLocations(record_), std::move(notices_), kept_root()};
+    return {RunLocations(std::move(record_)), std::move(notices_)};
   }
 
  private:
@@ -65,25 +65,12 @@ class ResultRelocation {
     return options_.purpose == Purpose::cancel || (state_.cancel && !state_.finished);
   }
 
-  /// A cancel cannot ask the operator, and must reach the items that are named after old paths.
-  std::string kept_root() const {
-    if (record_.keep) {
-      return record_.root;
-    }
-    for (const Location& location : record_.locations) {
-      if (is_cancelling() && item_named_after(state_, location.root + "/") != nullptr) {
-        return location.root;
-      }
-    }
-    return {};
-  }
-
   /// A name that the recipe computes from its location changes with it, so the step would run
   /// again, or never. Only the operator knows where the name comes from.
-  void check_step_names(const Location& last) const {
+  void check_step_names(const Location& last) {
     const bool has_chosen = options_.paths == "old" || options_.paths == "parameters" ||
                             (record_.keep && options_.paths.empty());
-    if (has_chosen || is_cancelling()) {
+    if (has_chosen) {
       return;
     }
     for (const auto& [from, to] :
@@ -92,6 +79,13 @@ class ResultRelocation {
       const StepState* item = item_named_after(state_, from + "/");
       if (item == nullptr || from == to || std::filesystem::equivalent(from, to, absent)) {
         continue;
+      }
+      if (is_cancelling()) {
+        notices_.push_back(fmt::format(
+            "warning: the name of step \"{}\" contains an old path. Unless it comes from a "
+            "parameter or a step's result, finally steps that were registered later do not run",
+            item->path));
+        return;
       }
       RunOptions at_old_root = options_;
       at_old_root.paths.clear();

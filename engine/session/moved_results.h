@@ -5,7 +5,6 @@
 // starts with the old project root may be a path on another host or in a container; only the
 // operator can tell.
 
-#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -17,9 +16,6 @@ namespace runbook {
 struct SessionLocations {
   RunLocations locations;
   std::vector<std::string> notices;
-  /// The earlier project root that the path parameters of called recipes keep; empty if they follow
-  /// the project.
-  std::filesystem::path kept_root;
 };
 
 /// Returns the run's locations, including that of this session. Throws Error(target_changed) if the

@@ -98,16 +98,18 @@ Task<void> take_recipe_lock(EngineParts& parts, const RunOptions& options, std::
 Task<void> take_child_lock(EngineParts& parts, const RunOptions& options, std::string name) {
   const bool may_take = !parts.session.settings.replay_only;
   const RunLocations& locations = parts.session.locations;  // a lock can contain a project path
+  const auto present = locations.present_form(name).get<std::string>();
   bool is_missing = false;
   std::optional<Rival> rival;
   std::function<void(Store&)> take = [&](Store& store) {
     Admission asked{.run = store.find_run(parts.run_id).value()};
     std::vector<std::string>& locks = asked.run.child_locks;
-    is_missing = std::ranges::none_of(locks, [&](const std::string& held) {
-      return locations.present_form(held) == locations.present_form(name);
-    });
-    if (std::ranges::find(locks, name) == locks.end()) {
-      locks.push_back(name);
+    is_missing = std::ranges::none_of(
+        locks, [&](const std::string& held) { return locations.present_form(held) == present; });
+    for (const std::string& form : {name, present}) {  // they differ after --paths old
+      if (std::ranges::find(locks, form) == locks.end()) {
+        locks.push_back(form);
+      }
     }
     if (may_take || !is_missing) {
       rival = admit(store, options.project(), asked);

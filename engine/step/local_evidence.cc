@@ -28,6 +28,16 @@ bool is_unproven(const Session& session, const CallState& call, const Outcome& o
                                                      lost_session_of(session, call) != nullptr);
 }
 
+/// A step's probe may have checked such a path, although the project was moved away from there.
+bool has_stale_path(const Session& session, const CallState& call, const Outcome& outcome) {
+  if (outcome.kind != Outcome::Kind::not_done || outcome.evidence == Evidence::remote ||
+      !session.locations.has_moved()) {
+    return false;
+  }
+  const Json arguments = session.present_arguments(call);
+  return session.locations.present_form(arguments) != arguments;
+}
+
 const char* continuing_command(const RunState& state) {
   if (state.cancel && !state.finished) {
     return "cancel";
@@ -66,7 +76,7 @@ Outcome unless_unproven(const Session& session, const CallState& call, Outcome o
 const CallState* first_unproven(const Session& session, std::string_view step,
                                 const Outcome& outcome) {
   for (const CallState* call : session.state().open_calls_of(step)) {
-    if (is_unproven(session, *call, outcome)) {
+    if (is_unproven(session, *call, outcome) || has_stale_path(session, *call, outcome)) {
       return call;
     }
   }
@@ -75,6 +85,12 @@ const CallState* first_unproven(const Session& session, std::string_view step,
 
 std::string ignored_probe_text(const Session& session, const CallState& call,
                                const Outcome& outcome) {
+  if (!is_unproven(session, call, outcome)) {
+    return fmt::format(
+        "{}: its probe reports \"not done\", but the project has moved, and the interrupted call's "
+        "arguments contain the old location",
+        call.step);
+  }
   if (!lacks_local_evidence(session, call, outcome)) {
     return fmt::format("{}: its probe reports \"not done\", but {}", call.step,
                        silent_host_text(session, call));

@@ -30,8 +30,9 @@ bool lacks_run(std::string_view command, std::string_view rest, std::string_view
   if (command != "resume" && command != "status" && command != "logs" && command != "show") {
     return false;
   }
-  if (rest.starts_with(" -")) {  // the ID can follow the options
-    return rest.substr(0, rest.find(kProgram)).find(run) == std::string_view::npos;
+  if (rest.starts_with(" -")) {  // the ID, or another recipe's name, can follow the options
+    return command == "resume" &&
+           rest.substr(0, rest.find(kProgram)).find(run) == std::string_view::npos;
   }
   return !rest.starts_with(' ') || rest.starts_with(" to ") || rest.starts_with(" (");
 }
@@ -49,6 +50,7 @@ StateOption StateOption::for_run(std::string run) const {
 
 std::string StateOption::put_into(std::string_view text) const {
   std::string done;
+  bool follows_new_run = false;  // @last then refers to that run
   for (std::size_t at = text.find(kProgram); at != std::string_view::npos;
        at = text.find(kProgram)) {
     const std::string_view command = first_word(text.substr(at + kProgram.size()));
@@ -62,10 +64,11 @@ std::string StateOption::put_into(std::string_view text) const {
     if (std::find(commands_.begin(), commands_.end(), command) != commands_.end()) {
       done += option_;
     }
+    follows_new_run = follows_new_run || command == "run";
     if (!names_run) {
       continue;
     }
-    if (text.starts_with(kLatestRun)) {
+    if (text.starts_with(kLatestRun) && !follows_new_run) {
       text.remove_prefix(kLatestRun.size());
       done += " " + run_;
     } else if (lacks_run(command, text, run_)) {

@@ -19,6 +19,7 @@
 #include "engine/journal/run_locations.h"
 #include "engine/recipe/project.h"
 #include "engine/recipe/project_store.h"
+#include "engine/session/admission.h"
 #include "engine/session/run_search.h"
 #include "engine/store/database_url.h"
 #include "engine/store/store_move.h"
@@ -41,36 +42,10 @@ Project move_target(const Arguments& arguments, const Project& current) {
   return target;
 }
 
-/// Lets recorded paths, such as those of fs.temp, follow the run's directory out of `source.state`.
-void record_run_directory(const Project& source, Clock& clock, const std::string& run) {
-  const std::unique_ptr<Store> store = open_store(source, OpenMode::read_write);
-  const std::unique_ptr<RunLock> lock = store->lock_run(run, actor_name());
-  try {
-    const RunState state = read_run_state(*store, run);
-    if (!has_saved_locations(state)) {
-      append_directly(*store, run, clock,
-                      {{.payload = first_location_event(state, source.state / "runs" / run)}});
-    }
-  } catch (const Error& error) {
-    if (error.code != Code::journal_corrupt) {  // the move reports damaged journals
-      throw;
-    }
-  }
-}
-
 /// A shared store keeps run directories in root/.runbook, and each project has one root.
-void prepare_other_state_folder(const Project& source, Clock& clock) {
-  std::unique_ptr<Store> store;
-  try {
-    store = open_store(source, OpenMode::read_only);
-  } catch (const Error& error) {
-    if (error.code != Code::store_moved) {
-      throw;
-    }
-    return;  // an earlier attempt has prepared it
-  }
-  for (const RunRow& row : store->list_runs()) {
-    const std::filesystem::path root = recorded_root(*store, row.id);
+void check_other_state_folder(const Project& source, Store& store, Clock& clock) {
+  for (const RunRow& row : store.list_runs()) {
+    const std::filesystem::path root = recorded_root(store, row.id);
     std::error_code absent;
     if (root != source.root && std::filesystem::is_directory(root, absent)) {
       refuse(
@@ -86,8 +61,44 @@ void prepare_other_state_folder(const Project& source, Clock& clock) {
              fmt::format("wait for the run, and stop its services: runbook services {}", row.id));
     }
   }
+}
+
+/// Lets the run's locks match in other checkouts, and its recorded paths, such as those of fs.temp,
+/// follow its directory out of another state directory.
+void make_run_portable(const Project& source, Clock& clock, const std::string& run) {
+  const std::unique_ptr<Store> store = open_store(source, OpenMode::read_write);
+  const std::unique_ptr<RunLock> lock = store->lock_run(run, actor_name());
+  store->admit_run(with_portable_locks(source, store->find_run(run).value()), [] { return true; });
+  try {
+    const RunState state = read_run_state(*store, run);
+    if (shares_state(source) && !has_saved_locations(state)) {
+      append_directly(*store, run, clock,
+                      {{.payload = first_location_event(state, run_folder(source, run))}});
+    }
+  } catch (const Error& error) {
+    if (error.code != Code::journal_corrupt) {  // the move reports damaged journals
+      throw;
+    }
+  }
+}
+
+void prepare_move(const Project& source, Clock& clock) {
+  std::unique_ptr<Store> store;
+  try {
+    store = open_store(source, OpenMode::read_only);
+  } catch (const Error& error) {
+    if (error.code != Code::store_moved) {
+      throw;
+    }
+    return;  // an earlier attempt has prepared it
+  }
+  if (shares_state(source)) {
+    check_other_state_folder(source, *store, clock);
+  }
   for (const RunRow& row : store->select_runs({.states = unfinished_states()})) {
-    record_run_directory(source, clock, row.id);
+    if (shares_state(source) || with_portable_locks(source, row).child_locks != row.child_locks) {
+      make_run_portable(source, clock, row.id);
+    }
   }
 }
 
@@ -120,9 +131,7 @@ int store_move(Context& context) {
   }
   const SharedStoreSettings& settings = *target.shared;
   try {
-    if (source.state != target.state) {
-      prepare_other_state_folder(source, context.clock);
-    }
+    prepare_move(source, context.clock);
     report_move(context, move_store(source.state, settings, chain), source, settings);
   } catch (Error& error) {
     // The suggested commands are meant for the local store, which need not be the default.

@@ -328,7 +328,11 @@ Task<std::optional<Outcome>> Adapter::probe(const CallState& call, CancelPtr can
 }
 
 Json Adapter::present_arguments(const CallState& call) const {
-  return with_present_paths(impl_->session.locations, call, impl_->primitives).arguments;
+  const RunLocations& locations = impl_->session.locations;
+  if (!locations.kept_root().empty()) {
+    return call.arguments;
+  }
+  return with_present_paths(locations, call, impl_->primitives).arguments;
 }
 
 }  // namespace runbook::lua

@@ -68,9 +68,23 @@ Task<Json> call_check(Globals& globals, const Target& target, Ref function, Json
   co_return co_await globals.look(function, globals.session.root, arguments);
 }
 
+/// A target that is named after a project path keeps its first name when the run moves.
+std::string recorded_target_name(const Session& session, const std::string& name) {
+  const auto& recorded = session.state().targets;
+  if (!recorded.contains(name)) {
+    for (const Json& form : session.locations.earlier_forms(name)) {
+      if (recorded.contains(form.get<std::string>())) {
+        return form.get<std::string>();
+      }
+    }
+  }
+  return name;
+}
+
 }  // namespace
 
 Task<void> declare_target(Globals& globals, Scope& scope, Target target) {
+  target.name = recorded_target_name(globals.session, target.name);
   globals.targets.push_back(target);
   const bool known = globals.session.state().targets.contains(target.name);
   if (!known && globals.session.settings.replay_only) {

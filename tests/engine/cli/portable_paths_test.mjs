@@ -232,22 +232,34 @@ test('--once-for does not guess the project of a run in a shared state directory
   assert.deepEqual(effects(project), ['pay', 'pay']);
 });
 
-test("a step's own probe receives path options at the new location", async (t) => {
-  const project = projectWith(t, `local function probe(calls)
-      if fs.exists(calls[1].arguments.cwd .. '/made') then return outcome.done() end
-      return outcome.not_done()
-    end
-    step('make', { probe = probe }, function()
-      process.sh { 'echo made >> "$HOME/effects"; touch made; kill -9 $PPID', cwd = p.out }
-    end)`);
-  await exits(project, 137, 'a', 'run', 'r.lua', '-p', 'out=sub');
+for (const [move, flags] of [['mv a b', []], ['cp -a a b && rm b/sub/made', ['--paths', 'old']]]) {
+  test(`a step's own probe receives the path options that the call would use after ${move}`, async (t) => {
+    const project = projectWith(t, `local function probe(calls)
+        if fs.exists(calls[1].arguments.cwd .. '/made') then return outcome.done() end
+        return outcome.not_done()
+      end
+      step('make', { probe = probe }, function()
+        process.sh { 'echo made >> "$HOME/effects"; touch made; kill -9 $PPID', cwd = p.out }
+      end)`);
+    await exits(project, 137, 'a', 'run', 'r.lua', '-p', 'out=sub');
+    await project.sh(move);
+    await exits(project, 0, 'b', 'resume', ...flags);
+    assert.deepEqual(effects(project), ['made']);
+  });
+}
+
+test("a step's probe cannot prove with an old path that a call did not happen", async (t) => {
+  const project = projectWith(t, `step('make', { probe = function() return outcome.not_done() end }, function()
+    process.run { 'sh', '-c', 'echo made >> "$HOME/effects"; touch "$0"; kill -9 $PPID', p.out }
+  end)`);
+  await exits(project, 137, 'a', 'run', 'r.lua');
   await project.sh('mv a b');
-  await exits(project, 0, 'b', 'resume');
+  assert.match(await exits(project, 11, 'b', 'resume'), /arguments contain the old location/);
   assert.deepEqual(effects(project), ['made']);
 });
 
 test('a target may change by the location of the project, and by nothing else', async (t) => {
-  const project = projectWith(t, "target('config', function() return { p.out, fs.read 'sub/keep' } end) gate 'go'");
+  const project = projectWith(t, "target(p.out, function() return { p.out, fs.read 'sub/keep' } end) gate 'go'");
   await exits(project, 10, 'a', 'run', 'r.lua');
   await project.sh('cp -a a c && echo other > c/sub/keep && mv a b');
   assert.match(await exits(project, 12, 'c', 'resume', '--approve', 'go'), /RB1209/);
@@ -294,4 +306,24 @@ test('a renamed call of a recipe is recognized although its path argument has mo
   assert.match(await exits(project, 12, 'b', 'resume'), /--same renamed /);
   await exits(project, 0, 'b', 'resume', '--same', 'renamed', '--approve', 'go');
   assert.deepEqual(effects(project), ['/a/out']);
+});
+
+test("--paths parameters does not repeat a called recipe's items", async (t) => {
+  const project = await movedWithChild(t, CALL, NAMED_ITEMS);
+  assert.match(await exits(project, 0, 'b', 'resume', '--paths', 'parameters', '--approve', 'go'), /child\/out keeps its path/);
+  assert.deepEqual(effects(project), ['/a/out', 'cleaned']);
+});
+
+test("a cancel cleans up at the new location although the caller's items are named after the old one", async (t) => {
+  const items = "each('copy', { recipe { params = { file = param.path { default = 'r.lua' } } }.file }, function() end)";
+  const project = await movedWithChild(t, `${items} ${CALL}`, "finally(function() step('clean', function() did(p.out) end) end)");
+  assert.match(await exits(project, 0, 'b', 'cancel', '@last'), /warning: the name of step/);
+  assert.deepEqual(effects(project), ['/b/out']);
+});
+
+test('a temporary directory that is passed to a called recipe has not changed by moving', async (t) => {
+  const parent = "run_recipe('child.lua', { out = step('temp', function() return require('fs').temp() end) })";
+  const project = await movedWithChild(t, parent, "step('make', function() did 'made' end)");
+  await exits(project, 0, 'b', 'resume', '--paths', 'old', '--approve', 'go');
+  assert.deepEqual(effects(project), ['made']);
 });

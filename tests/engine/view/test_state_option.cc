@@ -18,7 +18,8 @@ TEST_CASE("A run is named in the commands that would select the latest run") {
   CHECK(option.put_into("`runbook resume -p a=b`") == "`runbook resume 7f3a -p a=b`");
   CHECK(option.put_into("runbook cancel @last --force") == "runbook cancel 7f3a --force");
   for (const char* complete : {"runbook resume 7f3a", "runbook status 99aa", "runbook doctor",
-                               "runbook logs -f -- 7f3a -step", "runbook show deploy.lua",
+                               "runbook logs -f -- 7f3a -step", "runbook logs -f deploy.lua",
+                               "runbook run a.lua, then runbook approve @last go",
                                "runbook approve 7f3a 'read the runbook logs'"}) {
     CHECK(option.put_into(complete) == complete);
   }

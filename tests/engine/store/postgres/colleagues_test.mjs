@@ -90,6 +90,17 @@ test('a lock that contains a project path is the same lock in every checkout', a
   await expectExit(12, alice, 'run', 'folder.lua');
 });
 
+test('a lock with a project path also excludes after a store move, and after --paths old', async (t) => {
+  const [alice, bob, carol] = team(t, 'alice', 'bob', 'carol');
+  await expectExit(10, alice, 'run', 'folder.lua', '--state', '.runbook');
+  await expectExit(0, alice, 'store', 'move');
+  await expectExit(12, carol, 'run', 'folder.lua');
+  await expectExit(0, alice, 'resume', '--approve', 'go');
+  for (const checkout of [alice, bob]) checkout.write('parent.lua', "gate 'first' run_recipe 'folder.lua'");
+  await expectExit(10, bob, 'resume', await startRun(10, alice, 'parent.lua'), '--paths', 'old', '--approve', 'first');
+  await expectExit(12, carol, 'run', 'folder.lua');
+});
+
 test('a run that is chosen by default is never a colleague\'s', async (t) => {
   const [alice, bob] = team(t, 'alice', 'bob');
   const failed = await startRun(1, alice, 'fails.lua');
