@@ -2,13 +2,16 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
 #include <cstdlib>
 #include <filesystem>
 #include <memory>
 #include <string>
 #include <system_error>
+#include <thread>
 
 #include "engine/base/error.h"
+#include "engine/base/file_lock.h"
 #include "engine/base/identity.h"
 #include "engine/base/shown_text.h"
 #include "engine/cli/commands/prune_selection.h"
@@ -40,6 +43,19 @@ Project move_target(const Arguments& arguments, const Project& current) {
            "runbook store move --to postgres://HOST/DATABASE");
   }
   return target;
+}
+
+/// A reaper exits shortly after its engine, so a run that has just ended can still look busy.
+void wait_for_reapers(const Project& source, Store& store) {
+  constexpr std::chrono::seconds kTimeout(1);
+  constexpr std::chrono::milliseconds kInterval(10);
+  const auto deadline = std::chrono::steady_clock::now() + kTimeout;
+  for (const RunRow& row : store.list_runs()) {
+    while (std::chrono::steady_clock::now() < deadline &&
+           FileLock::holder_pid(run_folder(source, row.id) / "children.lock") != 0) {
+      std::this_thread::sleep_for(kInterval);
+    }
+  }
 }
 
 /// A shared store keeps run directories in root/.runbook, and each project has one root.
@@ -92,6 +108,7 @@ void prepare_move(const Project& source, Clock& clock) {
     }
     return;  // an earlier attempt has prepared it
   }
+  wait_for_reapers(source, *store);
   if (shares_state(source)) {
     check_other_state_folder(source, *store, clock);
   }

@@ -150,6 +150,20 @@ test('refuses while a run or its commands are executing; a service stays findabl
   }
 });
 
+test('waits for the reaper of a run that has just ended', async (t) => {
+  const project = localProject(t, 'just-ended');
+  project.write('late.lua', `step('work', function() require('process').run { 'true' } end)
+    wait_until('go', { every = '20ms', timeout = '1m' }, function() return require('fs').exists 'go' end)`);
+  const engine = project.start(runbook, 'run', 'late.lua');
+  assert.ok(await waitUntil(() => /ok +work/.test(engine.output)), engine.output);
+  const reaper = Number(/pid (\d+)/.exec(await project.sh('cat .runbook/runs/*/children.lock'))[1]);
+  process.kill(reaper, 'SIGSTOP');
+  project.write('go', '');
+  await waitUntil(() => engine.child.exitCode !== null);
+  setTimeout(() => process.kill(reaper, 'SIGCONT'), 200);
+  await move(project);
+});
+
 test('a missing key, a wrong key or a copied directory leaves the source usable', async (t) => {
   const project = localProject(t, 'keys');
   assert.match(await move(project, 50), /RB5012.*no store to move/);
