@@ -2,6 +2,7 @@
 
 #include <cctype>
 #include <cstddef>
+#include <utility>
 
 namespace runbook {
 namespace {
@@ -42,6 +43,17 @@ std::string with_directories_replaced(std::string_view text,
   return replaced;
 }
 
+void visit_keys(Json& object, const std::function<void(std::string&)>& visit) {
+  Json changed = Json::object();
+  for (auto& [key, member] : object.get_ref<Json::object_t&>()) {
+    std::string new_key = key;
+    visit(new_key);
+    const bool is_taken = object.contains(new_key) || changed.contains(new_key);
+    changed[is_taken ? key : new_key] = std::move(member);
+  }
+  object = std::move(changed);
+}
+
 }  // namespace
 
 bool is_path_in(std::string_view text, std::string_view directory) {
@@ -61,6 +73,9 @@ void visit_strings(Json& value, const std::function<void(std::string&)>& visit) 
   } else if (value.is_structured()) {
     for (Json& member : value) {
       visit_strings(member, visit);
+    }
+    if (value.is_object()) {
+      visit_keys(value, visit);
     }
   }
 }

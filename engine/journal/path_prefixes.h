@@ -1,5 +1,5 @@
 #pragma once
-// Replaces directories in the strings of a JSON value. Object keys are never changed.
+// Replaces directories in the strings of a JSON value, including its object keys.
 
 #include <functional>
 #include <string>
@@ -21,7 +21,8 @@ bool is_path_in(std::string_view text, std::string_view directory);
 /// Returns the path with its directory replaced. REQUIRES: is_path_in(path, change.from).
 std::string moved_path(std::string_view path, const PrefixChange& change);
 
-/// Calls `visit` for every string in the value.
+/// Calls `visit` for every string and object key in the value. A key stays unchanged if the object
+/// already has the new key, so no member is lost.
 void visit_strings(Json& value, const std::function<void(std::string&)>& visit);
 
 /// Replaces the directories wherever they occur in a string, unless a longer name continues them

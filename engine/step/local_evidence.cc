@@ -28,7 +28,8 @@ bool is_unproven(const Session& session, const CallState& call, const Outcome& o
                                                      lost_session_of(session, call) != nullptr);
 }
 
-/// A step's probe may have checked such a path, although the project was moved away from there.
+/// Returns whether a local "not done" concerns a call whose arguments contain an old location of
+/// the project. The probe may have checked that location, from which the files were moved away.
 bool has_stale_path(const Session& session, const CallState& call, const Outcome& outcome) {
   if (outcome.kind != Outcome::Kind::not_done || outcome.evidence == Evidence::remote ||
       !session.locations.has_moved()) {

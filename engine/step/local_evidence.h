@@ -17,8 +17,9 @@ namespace runbook {
 /// Session::lost_sessions, remote evidence is unproven, too, and any "cannot tell" names the host.
 Outcome unless_unproven(const Session& session, const CallState& call, Outcome outcome);
 
-/// Returns the first open call of the step for which the outcome of the step's probe is unproven,
-/// also because the call's arguments contain an old location of the project; null if there is none.
+/// Returns the first open call of the step that the outcome of the step's probe cannot settle:
+/// the outcome is unproven, or the call's arguments contain an old location of the project.
+/// Returns null if there is none.
 const CallState* first_unproven(const Session& session, std::string_view step,
                                 const Outcome& outcome);
 

@@ -113,6 +113,18 @@ for (const [choice, result, parameter] of [['new', 'b', 'b'], ['parameters', 'a'
   });
 }
 
+test('paths that are table keys follow the project, and replace no other key', async (t) => {
+  const project = projectWith(t, `
+    local ids = step('create', function() return { [p.out] = 'id', ['$TOP/a/x'] = 'old', ['$TOP/b/x'] = 'new' } end)
+    finally(function() did(('delete %s %s %s'):format(ids[p.out], ids['$TOP/a/x'], ids['$TOP/b/x'])) end)
+    gate 'go'`);
+  await exits(project, 10, 'a', 'run', 'r.lua');
+  await project.sh('mv a b');
+  assert.match(await exits(project, 12, 'b', 'resume', '--approve', 'go'), /step "create": \S+\/a\/out/);
+  await exits(project, 0, 'b', 'resume', '--approve', 'go', '--paths', 'new');
+  assert.deepEqual(effects(project), ['delete id old new']);
+});
+
 test('--paths new leaves later results alone, and --paths old reverts it', async (t) => {
   const project = projectWith(t, `local file = step('build', function() return p.out end)
     gate 'one'
