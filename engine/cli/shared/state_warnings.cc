@@ -2,8 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cstdint>
 #include <cstdlib>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,15 +25,35 @@
 namespace runbook {
 namespace {
 
-/// Returns whether the local store is a copy of one that has been moved, and was not used since.
+/// Returns the start of the chain hash after an event; nullopt if the run has no such event.
+std::optional<std::int64_t> chain_link_at(Store& store, const std::string& run, Sequence sequence) {
+  std::optional<std::int64_t> link;
+  store.read_events(run, sequence - 1, [&](const StoredEvent& event) {
+    if (event.sequence == sequence) {
+      link = event.link;
+    }
+  });
+  return link;
+}
+
+/// Returns whether the shared store has every event of the local store.
 bool is_copy_of_moved_store(Store& local, Store& shared) {
-  const auto is_ahead = [&shared](const RunRow& row) {
-    const std::optional<RunRow> moved = shared.find_run(row.id);
-    return !moved || moved->head < row.head;
-  };
   const std::optional<RunRow> newest = find_newest_run(local, {});
-  return newest && !is_ahead(*newest) &&
-         !find_newest_run(local, {.states = unfinished_states()}, is_ahead);
+  if (!newest || !shared.find_run(newest->id)) {
+    return false;
+  }
+  std::map<std::string, Digest> moved_heads;
+  for (const RunRow& row : shared.select_runs({.after = {{newest->created + 1, 0}}})) {
+    moved_heads[row.id] = row.head_hash;
+  }
+  return std::ranges::all_of(local.list_runs(), [&](const RunRow& row) {
+    const auto moved = moved_heads.find(row.id);
+    if (moved == moved_heads.end()) {
+      return false;
+    }
+    return moved->second == row.head_hash ||
+           chain_link_at(shared, row.id, row.head) == chain_link_at(local, row.id, row.head);
+  });
 }
 
 /// Describes the local data without which a new run of the recipe could repeat work. Returns an

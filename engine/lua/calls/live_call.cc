@@ -3,6 +3,8 @@
 #include <fmt/core.h>
 
 #include "engine/base/secrets/secret.h"
+#include "engine/base/shown_text.h"
+#include "engine/journal/path_prefixes.h"
 #include "engine/journal/shared_rows.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/calls/outside.h"
@@ -23,6 +25,26 @@ void refuse_secret(const SecretVault& vault, const std::string& key, const Json&
                      vault.conceal(key)),
          "save the secret's location (a path or a name) instead");
 }
+
+/// Warns, once per session, about a state key that checkouts at other paths would not find.
+class CheckoutKeyWarning {
+ public:
+  void check(const Session& session, const std::string& root, const std::string& key) {
+    if (has_warned_ || session.journal.shared_store() == nullptr) {
+      return;
+    }
+    if (replace_directories(key, {{root, "."}}) != key) {
+      has_warned_ = true;
+      session.notice(fmt::format(
+          "warning: the state key \"{}\" contains the path of this checkout, so runs in "
+          "other checkouts will not find it. Use a relative path in the key",
+          one_line(key)));
+    }
+  }
+
+ private:
+  bool has_warned_ = false;
+};
 
 /// State that an older runbook wrote may refer to secrets: never to those of this run.
 void refuse_reference(const SecretVault& vault, const std::string& key, const Json& value) {
@@ -234,6 +256,7 @@ Task<std::vector<StateEntry>> LiveCall::state_list(std::string prefix) {
 
 void LiveCall::state_put(std::string key, Json value) {
   refuse_secret(session_.vault, key, value);
+  host().of_session<CheckoutKeyWarning>().check(session_, host().root.string(), key);
   event::StatePut put{.key = std::move(key), .value = std::move(value)};
   session_.journal.append(std::move(put), scope_ == nullptr ? std::string() : scope_->attempt->path,
                           scope_ == nullptr ? 0 : scope_->attempt->number);

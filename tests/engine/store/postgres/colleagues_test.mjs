@@ -272,6 +272,31 @@ test('a copy of a moved store defers to the database', async (t) => {
   await expectExit(10, copy, 'run', 'gate.lua');
 });
 
+test('a copy that continued locally is not mistaken for the moved store', async (t) => {
+  const [alice, copy] = team(t, 'alice', 'alice');
+  const local = ['--state', '.runbook'];
+  for (const checkout of [alice, copy]) checkout.write('pay.lua', "gate('go') step('pay', function() end) gate('done')");
+  await expectExit(10, alice, 'run', 'pay.lua', ...local);
+  await expectExit(0, alice, 'run', 'hello.lua', ...local);
+  await copy.sh(`cp -r ${alice.path('.runbook')} .`);
+  await expectExit(0, alice, 'store', 'move');
+  const { run } = (await runsOf(alice))[1];
+  await expectExit(10, copy, 'resume', run, '--approve', 'go', ...local);
+  for (let session = 0; session < 10; session++) await expectExit(10, alice, 'resume', run); // a longer journal
+  assert.match(await expectExit(12, copy, 'run', 'pay.lua', '--continue', '--approve', 'go'), /has not been moved/);
+});
+
+test('a state key that contains the path of the checkout gets one warning', async (t) => {
+  const [alice] = team(t, 'alice');
+  alice.write('keys.lua', `local p = recipe { params = { dir = param.path { default = 'data' } } }
+    step('save', function()
+      for _, key in ipairs { 'plain', 'built:' .. p.dir, p.dir } do require('state').put(key, true) end
+    end)`);
+  const output = await expectExit(0, alice, 'run', 'keys.lua');
+  assert.deepEqual(output.match(/the state key "[^"]*"/g), [`the state key "built:${alice.path('data')}"`]);
+  assert.doesNotMatch(await expectExit(0, alice, 'run', 'keys.lua', '--state', 'local'), /the state key/);
+});
+
 test("the hints for a colleague's run name that run", async (t) => {
   const [alice, bob] = team(t, 'alice', 'bob');
   for (const checkout of [alice, bob]) {
