@@ -24,6 +24,9 @@ for place in /proc /dev /sys "$top" "$cache" "$folder"; do
 done
 cat /etc/hosts >"$root/etc/hosts"
 cat /etc/ssl/certs/ca-certificates.crt >"$root/etc/ssl/certs/ca-certificates.crt"
+# Hides the sites of an nginx that is installed on this machine: Debian's default site would take port 80.
+mkdir -p "$root/etc/nginx"
+mount -t tmpfs nginx "$root/etc/nginx"
 tar -C "$cache/debian/nginx" -c . | tar -C "$root" -x --keep-directory-symlink
 cp "$root/lib/systemd/system/nginx.service" "$root/etc/systemd/system/" # where that systemctl looks
 exec chroot "$root" sh "$top/tests/real/ssh_server.sh" "$folder"
