@@ -3,10 +3,12 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <utility>
 
 #include "engine/base/command_text.h"
+#include "engine/base/duration.h"
 #include "engine/base/normal_form.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/damaged_run.h"
@@ -48,12 +50,33 @@ std::string shared_lock(const RunRow& other, const std::vector<std::string>& wan
   return {};
 }
 
-/// Returns whether the owner of an expired lease may still be alive, and renew the lease.
-bool may_renew(Store& store, const std::string& run) {
-  return store.shared() != nullptr &&
-         std::ranges::any_of(store.shared()->lost_sessions(run), [](const LostSession& lost) {
-           return lost.remaining.count() > 0 && lost.place != LostSession::Place::this_directory;
-         });
+struct RunOwner {
+  Driver driver{};
+  std::optional<LostSession> silent{};  ///< its lease has expired, but it may be alive and renew it
+};
+
+RunOwner find_run_owner(Store& store, const std::string& run) {
+  const Driver driver = store.driver_of(run);
+  if (driver.pid != 0 || store.shared() == nullptr) {
+    return {.driver = driver};
+  }
+  for (const LostSession& lost : store.shared()->lost_sessions(run)) {
+    if (lost.remaining.count() > 0 && lost.place != LostSession::Place::this_directory) {
+      return {.silent = lost};
+    }
+  }
+  return {.driver = store.driver_of(run)};  // the lease may have been renewed between the queries
+}
+
+Error silent_starter_error(const RunRow& run, const LostSession& starter) {
+  return {
+      Code::run_locked,
+      fmt::format("run {} was being started on {}. That process has stopped renewing its lease, "
+                  "but may still continue",
+                  run.id, one_line(starter.host)),
+      "repeat the command in " +
+          format_duration(std::chrono::ceil<std::chrono::seconds>(starter.remaining)),
+      Json{{"run", run.id}}};
 }
 
 /// Searches the unfinished runs, the newest first, for one that blocks the asked run.
@@ -117,11 +140,15 @@ class RivalSearch {
     if (!counts_if_idle && static_cast<RunPhase>(other.state) != RunPhase::running) {
       return std::nullopt;
     }
-    Rival found{.run = other, .driver = store_.driver_of(other.id), .lock = lock};
+    const RunOwner owner = find_run_owner(store_, other.id);
+    Rival found{.run = other, .driver = owner.driver, .lock = lock};
     if (found.driver.pid == 0 && !is_submitted(other)) {
       const RunState state = counts_if_idle ? read_run_state(store_, other.id) : RunState();
-      if (state.steps.empty() && !(counts_if_idle && may_renew(store_, other.id))) {
+      if (state.steps.empty() && !(counts_if_idle && owner.silent)) {
         return std::nullopt;
+      }
+      if (state.last == 0) {
+        found.silent_starter = owner.silent;
       }
       found.payments = open_payments_text(state);
       found.way_on = undo_has_begun(state) && !state.cancel ? "undo" : "resume";
@@ -190,6 +217,9 @@ std::string run_with_starter(const RunRow& run) {
 }
 
 Error Rival::refusal(const std::string& start) const {
+  if (silent_starter) {
+    return silent_starter_error(run, *silent_starter);
+  }
   const Json detail{{"run", run.id}, {"way_on", way_on}};
   if (driver.pid == 0 && is_submitted(run)) {
     return {lock.empty() ? Code::unfinished_run : Code::lock_held,
@@ -237,11 +267,14 @@ Error Rival::refusal(const std::string& start) const {
 
 Error Rival::refusal_with_lock(const std::string& start) const {
   Error error = refusal(start);
-  error.hint = Rival{run, driver, run.lock, payments, way_on}.refusal(start).hint;
+  error.hint = Rival{run, driver, run.lock, payments, way_on, silent_starter}.refusal(start).hint;
   return error;
 }
 
 Error OnceForRun::refusal() const {
+  if (silent_starter) {
+    return silent_starter_error(run, *silent_starter);
+  }
   const auto phase = static_cast<RunPhase>(run.state);
   const std::string subject = fmt::format("run {} for {}", run.id, one_line(run.once_for));
   const Json detail{{"run", run.id}};
@@ -275,15 +308,18 @@ std::optional<OnceForRun> find_once_for(Store& store, const Project& project,
     if (has_journal ? !is_run_of(project, store, other, recipe) : other.recipe != recipe) {
       continue;
     }
-    const Driver driver = store.driver_of(other.id);
+    const RunOwner owner = find_run_owner(store, other.id);
     other = store.find_run(other.id).value_or(other);  // its driver may have ended it meanwhile
     const auto phase = static_cast<RunPhase>(other.state);
     if (phase == RunPhase::ok) {
       return OnceForRun{.run = other};
     }
     if (!is_for_good(phase)) {
-      if (driver.pid != 0 || other.head > 0) {  // else it died before it did anything
-        return OnceForRun{.run = other, .driver = driver};
+      if (owner.driver.pid != 0 || other.head > 0) {
+        return OnceForRun{.run = other, .driver = owner.driver};
+      }
+      if (owner.silent) {  // otherwise its process died before the first event
+        return OnceForRun{.run = other, .silent_starter = owner.silent};
       }
     } else if (!ended && !is_fresh) {
       ended = OnceForRun{.run = other};

@@ -10,6 +10,7 @@
 
 #include "engine/base/error.h"
 #include "engine/recipe/project.h"
+#include "engine/store/lost_session.h"
 
 namespace runbook {
 
@@ -21,9 +22,11 @@ struct Rival {
   /// What it may have paid, and nobody has looked yet. Empty as long as it is driven.
   std::string payments = {};
   std::string way_on = "resume";  ///< goes on with it once nobody drives it: resume, or undo
+  std::optional<LostSession> silent_starter{};  ///< see OnceForRun::silent_starter
 
-  /// Returns the error for whoever was kept out: lock_held if a live process has the lock, else
-  /// unfinished_run. `start` is fresh_start_command(); empty if no new run was to begin.
+  /// Returns the error for the blocked run: lock_held if a live process has the lock, run_locked
+  /// for a silent starter, else unfinished_run. `start` is fresh_start_command(); empty if no new
+  /// run was to begin.
   Error refusal(const std::string& start) const;
   /// Returns refusal() for a run of the same recipe whose lock rules out --fresh. `start` is
   /// start_command(), to be typed after that run has ended.
@@ -41,6 +44,9 @@ struct Admission {
 struct OnceForRun {
   RunRow run;       ///< possibly of a pruned run: see Store::runs_once_for()
   Driver driver{};  ///< pid 0 if no process executes it, or it has succeeded
+  /// The owner of a run without events, if its lease has expired but can still be renewed. Such a
+  /// run can be neither resumed nor cancelled, so other runs have to wait.
+  std::optional<LostSession> silent_starter{};
 
   /// Returns the error for a second run: run_locked, once_for_ended or unfinished_run.
   Error refusal() const;

@@ -115,7 +115,8 @@ std::optional<RunRow> existing_run_for(Context& context, Store& store, const Run
   }
   const RunRow& row = found->run;
   const auto phase = static_cast<RunPhase>(row.state);
-  if (found->driver.pid != 0 || phase == RunPhase::cancelled || phase == RunPhase::undone) {
+  if (found->driver.pid != 0 || found->silent_starter || phase == RunPhase::cancelled ||
+      phase == RunPhase::undone) {
     throw found->refusal();
   }
   if (!store.find_run(row.id)) {  // pruned: there is nothing to compare

@@ -241,6 +241,8 @@ test(`${FAULTS} faults, CAMPAIGN_SEED=${SEED}`, async (t) => {
     assert.deepEqual(await campaign.rows(`SELECT function, count(*) FROM audit.write WHERE token <> current_token GROUP BY 1`), []);
   });
 
+  if (campaign.hasFailed) return; // engines are still writing, so the journals would not match the ledger
+
   // Each event with the append that wrote it.
   const events = await campaign.rows(`SELECT j.run, j.sequence, j.type, j.step, w.token, w.host, extract(epoch FROM w.time) * 1000 AS time
     FROM runbook.journal j LEFT JOIN (SELECT *, lag(head, 1, 0) OVER (PARTITION BY run ORDER BY id) AS previous
