@@ -7,6 +7,7 @@
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
 #include "engine/journal/journal.h"
+#include "engine/store/run_owner.h"
 #include "engine/store/unused_run_id.h"
 
 namespace runbook {
@@ -17,7 +18,11 @@ constexpr const char* kRemovalRecipe = "(state remove)";
 
 void refuse_while_executing(Store& store) {
   for (const RunRow& row : store.select_runs({.states = {static_cast<int>(RunPhase::running)}})) {
-    if (store.driver_of(row.id).pid != 0) {
+    const RunOwner owner = find_run_owner(store, row.id);
+    if (owner.silent) {
+      throw silent_owner_error(row.id, *owner.silent, "executing");
+    }
+    if (owner.driver.pid != 0) {
       refuse(Code::run_locked,
              fmt::format("cannot change the project state while run {} is executing", row.id),
              fmt::format("wait for the run to end: {}", command_text("logs", {row.id}, "-f")));

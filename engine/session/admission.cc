@@ -3,12 +3,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
 #include <utility>
 
 #include "engine/base/command_text.h"
-#include "engine/base/duration.h"
 #include "engine/base/normal_form.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/damaged_run.h"
@@ -21,7 +19,7 @@
 #include "engine/session/run_search.h"
 #include "engine/store/driver_text.h"
 #include "engine/store/run_cursor.h"
-#include "engine/store/shared_store.h"
+#include "engine/store/run_owner.h"
 
 namespace runbook {
 namespace {
@@ -48,35 +46,6 @@ std::string shared_lock(const RunRow& other, const std::vector<std::string>& wan
     }
   }
   return {};
-}
-
-struct RunOwner {
-  Driver driver{};
-  std::optional<LostSession> silent{};  ///< its lease has expired, but it may be alive and renew it
-};
-
-RunOwner find_run_owner(Store& store, const std::string& run) {
-  const Driver driver = store.driver_of(run);
-  if (driver.pid != 0 || store.shared() == nullptr) {
-    return {.driver = driver};
-  }
-  for (const LostSession& lost : store.shared()->lost_sessions(run)) {
-    if (lost.remaining.count() > 0 && lost.place != LostSession::Place::this_directory) {
-      return {.silent = lost};
-    }
-  }
-  return {.driver = store.driver_of(run)};  // the lease may have been renewed between the queries
-}
-
-Error silent_starter_error(const RunRow& run, const LostSession& starter) {
-  return {
-      Code::run_locked,
-      fmt::format("run {} was being started on {}. That process has stopped renewing its lease, "
-                  "but may still continue",
-                  run.id, one_line(starter.host)),
-      "repeat the command in " +
-          format_duration(std::chrono::ceil<std::chrono::seconds>(starter.remaining)),
-      Json{{"run", run.id}}};
 }
 
 /// Searches the unfinished runs, the newest first, for one that blocks the asked run.
@@ -143,8 +112,11 @@ class RivalSearch {
     const RunOwner owner = find_run_owner(store_, other.id);
     Rival found{.run = other, .driver = owner.driver, .lock = lock};
     if (found.driver.pid == 0 && !is_submitted(other)) {
-      const RunState state = counts_if_idle ? read_run_state(store_, other.id) : RunState();
-      if (state.steps.empty() && !(counts_if_idle && owner.silent)) {
+      if (!counts_if_idle && !owner.silent) {
+        return std::nullopt;
+      }
+      const RunState state = read_run_state(store_, other.id);
+      if (state.steps.empty() && !owner.silent) {
         return std::nullopt;
       }
       if (state.last == 0) {
@@ -218,7 +190,7 @@ std::string run_with_starter(const RunRow& run) {
 
 Error Rival::refusal(const std::string& start) const {
   if (silent_starter) {
-    return silent_starter_error(run, *silent_starter);
+    return silent_owner_error(run.id, *silent_starter, "being started");
   }
   const Json detail{{"run", run.id}, {"way_on", way_on}};
   if (driver.pid == 0 && is_submitted(run)) {
@@ -273,7 +245,7 @@ Error Rival::refusal_with_lock(const std::string& start) const {
 
 Error OnceForRun::refusal() const {
   if (silent_starter) {
-    return silent_starter_error(run, *silent_starter);
+    return silent_owner_error(run.id, *silent_starter, "being started");
   }
   const auto phase = static_cast<RunPhase>(run.state);
   const std::string subject = fmt::format("run {} for {}", run.id, one_line(run.once_for));

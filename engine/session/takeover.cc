@@ -50,7 +50,8 @@ std::string host_gone_command(const RunOptions& options, const std::string& run)
     return repeated_command(options, run, "--host-gone");
   }
   // An undo has recorded its exceptions by now.
-  return command_text(options.purpose == Purpose::cancel ? "cancel" : "undo", {run}, "--host-gone");
+  return command_text(options.purpose == Purpose::cancel ? "cancel" : "undo", {run},
+                      options.force ? "--force --host-gone" : "--host-gone");
 }
 
 std::string takeover_notice(const EngineParts& parts, const RunOptions& options,
@@ -106,7 +107,7 @@ std::vector<std::string> fetch_run_directory(Store& store, const RunOptions& opt
 }
 
 Task<void> wait_for_lost_sessions(EngineParts& parts, const RunOptions& options) {
-  if (parts.journal.shared_store() == nullptr || options.force) {
+  if (parts.journal.shared_store() == nullptr) {
     co_return;
   }
   std::vector<LostSession>& sessions = parts.session.lost_sessions;

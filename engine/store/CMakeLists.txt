@@ -21,7 +21,7 @@ runbook_embed(postgres_schema_source postgres_schema_files ${CMAKE_CURRENT_SOURC
 
 runbook_library(runbook_store HOT
   SOURCES store.cc sqlite_shared.cc sqlite_store.cc pruner.cc sqlite_pruner.cc store_files.cc memory_store.cc run_cursor.cc
-    encrypted_event.cc sqlite_move_source.cc ${new_store_source}
+    run_owner.cc encrypted_event.cc sqlite_move_source.cc ${new_store_source}
   LINK runbook_sqlite)
 
 runbook_library(runbook_postgres

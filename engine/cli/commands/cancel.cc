@@ -14,6 +14,7 @@
 #include "engine/service/service.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/run_options.h"
+#include "engine/store/run_owner.h"
 
 namespace runbook {
 
@@ -38,6 +39,10 @@ Task<void> stop_services(Context& context, Loop& loop, Services& services) {
 int cancel_damaged(Context& context, const SteeringCommand& command) {
   Store& store = *command.store;
   const std::string& run = command.row.id;
+  const RunOwner owner = find_run_owner(store, run);
+  if (owner.silent && !context.arguments.has("host-gone")) {
+    throw silent_owner_error(run, *owner.silent, "executing");
+  }
   const std::unique_ptr<RunLock> lock =
       store.lock_run(run, fmt::format("{}, runbook cancel", command.instruction.actor));
   const std::vector<OpenIntent> open =

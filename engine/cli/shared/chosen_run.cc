@@ -104,10 +104,11 @@ bool is_of_path(const Project& project, const RunRow& row, const std::string& pa
 }
 
 [[noreturn]] void refuse_run(Store& store, const std::string& text) {
-  if (store.find_run(text)) {
-    throw Error(Code::run_not_found,
-                fmt::format("run {} has recorded nothing, so none of its steps has started", text),
-                "if its process has ended, repeat the command that started it");
+  if (const auto empty = find_newest_run(store, {.id_prefix = text, .with_empty = true})) {
+    throw Error(
+        Code::run_not_found,
+        fmt::format("run {} has recorded nothing, so none of its steps has started", empty->id),
+        "if its process has ended, repeat the command that started it");
   }
   require_any_run(store);
   if (text.starts_with('@')) {

@@ -36,7 +36,7 @@ std::optional<std::int64_t> chain_link_at(Store& store, const std::string& run, 
   return link;
 }
 
-/// Returns whether the shared store has every event of the local store.
+/// Returns whether the shared store has received every event of the local store.
 bool is_copy_of_moved_store(Store& local, Store& shared) {
   const std::optional<RunRow> newest = find_newest_run(local, {});
   if (!newest || !shared.find_run(newest->id)) {
@@ -49,7 +49,7 @@ bool is_copy_of_moved_store(Store& local, Store& shared) {
   return std::ranges::all_of(local.list_runs(), [&](const RunRow& row) {
     const auto moved = moved_heads.find(row.id);
     if (moved == moved_heads.end()) {
-      return false;
+      return !is_unfinished(row) && shared.is_id_taken(row.id);  // pruned after the move
     }
     return moved->second == row.head_hash ||
            chain_link_at(shared, row.id, row.head) == chain_link_at(local, row.id, row.head);
@@ -188,7 +188,7 @@ void check_shared_start(Context& context, const Project& project, Store& store,
                       one_line(error.message)));
     }
   }
-  if (!find_newest_run(store, {})) {
+  if (!find_newest_run(store, {.with_empty = true})) {
     context.err.write(fmt::format("note: project {} has no runs at {} yet\n",
                                   project.shared->project, project.shared->url));
   }

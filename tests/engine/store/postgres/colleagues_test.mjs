@@ -272,6 +272,17 @@ test('a copy of a moved store defers to the database', async (t) => {
   await expectExit(10, copy, 'run', 'gate.lua');
 });
 
+test('a copy of a moved store is still recognized after its old runs were pruned', async (t) => {
+  const [alice, copy] = team(t, 'alice', 'alice');
+  for (const recipe of ['hello.lua', 'hello.lua']) await expectExit(0, alice, 'run', recipe, '--state', '.runbook');
+  await expectExit(10, alice, 'run', 'gate.lua', '--state', '.runbook');
+  await copy.sh(`cp -r ${alice.path('.runbook')} .`);
+  await expectExit(0, alice, 'store', 'move');
+  await expectExit(0, alice, 'prune', '--keep', '1', '--yes');
+  assert.equal((await runsOf(alice)).length, 2);
+  await expectExit(0, copy, 'run', 'gate.lua', '--continue', '--approve', 'go');
+});
+
 test('a copy that continued locally is not mistaken for the moved store', async (t) => {
   const [alice, copy] = team(t, 'alice', 'alice');
   const local = ['--state', '.runbook'];

@@ -1,0 +1,110 @@
+// A process whose lease has expired may still renew it, so other commands must not treat it as dead.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { runbook, waitUntil } from '../../../conformance/project.mjs';
+import { startPostgres } from '../../../support/postgres.mjs';
+
+const db = await startPostgres({ after });
+const RUN = ['run', 'pay.lua'];
+const MONDAY = [...RUN, '--once-for', 'monday'];
+
+async function expectExit(exit, checkout, ...command) {
+  const { code, output } = await checkout.runbook(...command);
+  assert.equal(code, exit, `${command.join(' ')}\n${output}`);
+  return output;
+}
+
+/** Returns two checkouts of a recipe. Alice reaches the database through a proxy. */
+async function team(t, project, outage, recipe) {
+  const proxied = await db.proxy();
+  const env = { RUNBOOK_PROJECT: project, RUNBOOK_LEASE_DURATION: '1s', RUNBOOK_LEASE_OUTAGE: outage, RUNBOOK_LEASE_GRACE: '500ms' };
+  const [alice, bob] = [proxied.checkout(t, 'alice', env), db.checkout(t, 'bob', env)];
+  for (const checkout of [alice, bob]) checkout.write('pay.lua', recipe);
+  return { alice, bob, faults: proxied.faults };
+}
+
+/** Starts Alice's run, with a partition between its admission and its first event. */
+async function interruptStart(t, project, outage) {
+  const { alice, bob, faults } = await team(t, project, outage, "step('pay', function() require('fs').write('paid', '') end)");
+  const admitted = faults.dropAcknowledgement(/admit_run/).then(() => faults.blackHole());
+  const engine = alice.start(runbook, ...MONDAY);
+  await admitted;
+  return { alice, bob, engine, faults };
+}
+
+/** Starts Alice's run, with a partition during its command, and waits until the lease has expired. */
+async function interruptCommand(t, project, header = '') {
+  const { alice, bob, faults } = await team(t, project, '5m', `${header}
+    step('save', function() require('state').put('key', 1) end)
+    step('pay', function() require('process').sh 'touch begun; while test -e busy; do sleep 0.1; done' end)`);
+  alice.write('busy', '');
+  const engine = alice.start(runbook, ...RUN);
+  assert.ok(await waitUntil(() => alice.exists('begun'), 30), engine.output);
+  faults.blackHole();
+  const listed = async () => JSON.parse((await bob.runbook('runs', '-o', 'json')).stdout)[0];
+  assert.ok(await waitUntil(async () => (await listed()).state !== 'running', 30));
+  const finish = async () => {
+    faults.heal();
+    await alice.sh('rm busy');
+    return (await engine.ended).code;
+  };
+  return { bob, run: (await listed()).run, finish };
+}
+
+test('no second run starts while the first process can still continue', async (t) => {
+  const { alice, bob, engine, faults } = await interruptStart(t, 'continues', '5m');
+  assert.ok(await waitUntil(async () => !(await expectExit(20, bob, ...MONDAY, '--fresh')).includes('already running'), 30));
+  let output;
+  for (const command of [MONDAY, [...MONDAY, '--fresh'], RUN, [...RUN, '--continue']]) {
+    output = await expectExit(20, bob, ...command);
+    assert.match(output, /may still continue\nhint: repeat the command in \dm/);
+  }
+  assert.match(await expectExit(2, bob, 'resume', /run (\S+) was/.exec(output)[1]), /has recorded nothing/);
+  faults.heal();
+  assert.equal((await engine.ended).code, 0, engine.output);
+  assert.match(await expectExit(0, bob, ...MONDAY), /Nothing to do/);
+  assert.deepEqual([alice.exists('paid'), bob.exists('paid')], [true, false]);
+});
+
+test('after the deadline another run starts, and the first process does not continue', async (t) => {
+  const { alice, bob, engine, faults } = await interruptStart(t, 'replaced', '1s');
+  engine.child.kill('SIGSTOP');
+  faults.heal();
+  try {
+    assert.ok(await waitUntil(async () => (await bob.runbook(...MONDAY)).code !== 20, 30));
+  } finally {
+    engine.child.kill('SIGCONT');
+  }
+  await engine.ended;
+  assert.deepEqual([alice.exists('paid'), bob.exists('paid')], [false, true], engine.output);
+});
+
+test('a superseded run still blocks new runs and the removal of state keys', async (t) => {
+  const { bob, finish } = await interruptCommand(t, 'superseded');
+  await expectExit(0, bob, ...RUN, '--fresh');
+  await expectExit(12, bob, ...RUN);
+  assert.match(await expectExit(20, bob, 'state', 'remove', 'key'), /may still continue/);
+  assert.equal(await finish(), 0);
+  await expectExit(0, bob, 'state', 'remove', 'key');
+});
+
+test('cancel --force keeps the lock while a command may be running', async (t) => {
+  const { bob, run, finish } = await interruptCommand(t, 'forced', "recipe { lock = 'production' }");
+  const cancel = bob.start(runbook, 'cancel', run, '--force');
+  assert.ok(await waitUntil(() => cancel.output.includes(`runbook cancel ${run} --force --host-gone`), 30), cancel.output);
+  cancel.child.kill('SIGINT');
+  await cancel.ended;
+  assert.match(await expectExit(12, bob, ...RUN), /holds the lock "production"/);
+  await expectExit(0, bob, 'cancel', run, '--force', '--host-gone');
+  await expectExit(0, bob, ...RUN);
+  assert.equal(await finish(), 50);
+});
+
+test('cancel --force of a damaged journal also needs --host-gone', async (t) => {
+  const { bob, run, finish } = await interruptCommand(t, 'damaged');
+  await db.sql(`UPDATE runbook.run SET head_hash = sha256(head_hash) WHERE id = '${run}'`);
+  assert.match(await expectExit(20, bob, 'cancel', run, '--force'), /may still continue/);
+  assert.match(await expectExit(0, bob, 'cancel', run, '--force', '--host-gone'), /damaged journal/);
+  assert.equal(await finish(), 50);
+});
