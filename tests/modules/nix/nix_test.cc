@@ -141,6 +141,12 @@ TEST_CASE("A build that is cut off at any moment is there afterwards", "[.nix]")
   const RealNix nix;
   const Repository repository;
   repository.git({"add", "."});
+  // nix corrupts a new store if it is killed while creating it, so the store must already exist.
+  REQUIRE(run_program({(real_cache() / "bin/nix").string(), "--extra-experimental-features",
+                       "nix-command", "store", "ping"},
+                      nix.home.path(), nix.environment)
+              .exit == 0);
+  REQUIRE(std::filesystem::exists(nix.home.path() / ".nix/var/db/schema"));
   const KillingTool tool(real_cache() / "bin/nix", moment, " build ", nix.environment);
   const std::string build = step_of("nix.build('tools', { folder = 'infra-ops' })");
   CHECK(repository.run(build, tool.environment()).exit == 128 + SIGKILL);
