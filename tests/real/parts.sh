@@ -55,9 +55,9 @@ bitte_bootstrap | 600 | 300 | clusters | recipes/bitte modules/nix modules/sops 
 packages | 240 | 240 | packages | engine/packages examples/demo tests/real/packages.sh
 aws_stand_in | 240 | 120 | accounts | modules/aws tests/fakes/aws tests/fakes/stand_in.mjs tests/fakes/started.mjs
 postgres | 300 | 300 | postgres | tests/engine/store tests/support
-postgres_matrix | 4000 | 300 | postgres | tests/crash tests/support examples
+postgres_matrix | 2000 | 300 | postgres | tests/crash tests/support examples
 postgres_hosts | 120 | 120 | shared_state | tests/engine/store tests/support recipes/crib modules/terraform
-postgres_campaign | 600 | 120 | postgres | tests/engine/store tests/support modules/eth
+postgres_campaign | 120 | 60 | postgres | tests/engine/store tests/support modules/eth
 END
 }
 
