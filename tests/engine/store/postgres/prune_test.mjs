@@ -102,3 +102,10 @@ test('removes many runs without taking their leases', async (t) => {
   assert.ok(proxied.faults.requests - before < 3 * 120, `${proxied.faults.requests - before} statements`);
   assert.equal(project.directories().length, 1);
 });
+
+test('warns that other checkouts keep their copies of removed secrets', async (t) => {
+  const [, bob] = await withJobs(t, db, 'copies', 'old', 'new');
+  const prune = () => bob.exits(0, 'prune', '--keep', '1', '--yes');
+  assert.match(await prune(), /Other checkouts keep their copies/);
+  assert.doesNotMatch(await prune(), /Other checkouts/);
+});

@@ -108,3 +108,17 @@ test('cancel --force of a damaged journal also needs --host-gone', async (t) => 
   assert.match(await expectExit(0, bob, 'cancel', run, '--force', '--host-gone'), /damaged journal/);
   assert.equal(await finish(), 50);
 });
+
+test('an undo waits for the lost host, and suggests a command that continues the undo', async (t) => {
+  const { bob, run, finish } = await interruptCommand(t, 'undone', `
+    step('open', { undo = function() require('fs').write('closed', '') end }, function() end)`);
+  const undo = bob.start(runbook, 'undo', run, '--yes');
+  const suggested = () => /runbook (undo .*--host-gone)/.exec(undo.output)?.[1];
+  assert.ok(await waitUntil(suggested, 30), undo.output);
+  undo.child.kill('SIGINT');
+  await undo.ended;
+  assert.equal(bob.exists('closed'), false);
+  await expectExit(0, bob, ...suggested().split(' '), '--yes');
+  assert.equal(bob.exists('closed'), true);
+  assert.equal(await finish(), 50);
+});
