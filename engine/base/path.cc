@@ -55,8 +55,7 @@ std::string name_segment(std::string_view name) {
   return std::string(name);
 }
 
-std::string key_segment(std::string_view key) {
-  check_segment(key);
+std::string escape_key(std::string_view key) {
   std::string segment;
   for (const char c : key) {
     if (c == '/' || c == '%' || c == '*' || c == '?') {
@@ -65,6 +64,12 @@ std::string key_segment(std::string_view key) {
       segment += c;
     }
   }
+  return segment;
+}
+
+std::string key_segment(std::string_view key) {
+  check_segment(key);
+  std::string segment = escape_key(key);
   check_length(segment);
   return segment;
 }

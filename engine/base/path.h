@@ -14,6 +14,8 @@ namespace runbook {
 std::string name_segment(std::string_view name);
 /// Returns the key of an item of `each` as a segment, with / % * ? escaped: %2F. Fails likewise.
 std::string key_segment(std::string_view key);
+/// Escapes part of a key as key_segment does, without validating it.
+std::string escape_key(std::string_view key);
 
 /// Returns "a/b/c" for "a/b" and "c"; "c" for "" and "c".
 std::string join_path(std::string_view parent, std::string_view segment);

@@ -15,7 +15,7 @@
 #include "engine/lua/globals/value_globals.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/path_parameters.h"
-#include "engine/session/moved_project.h"
+#include "engine/session/path_items.h"
 #include "engine/session/renamed_children.h"
 #include "engine/session/session_record.h"
 
@@ -106,7 +106,7 @@ class ChildInputs {
         list.push_back(path.get<std::string>());
       }
       if (location.root.size() > named_root.size() &&
-          find_item_named_by_path(state(), call_.recipe.path, list) != nullptr) {
+          find_item_named_by_path(state(), call_.recipe.path, location.root, list) != nullptr) {
         named_root = location.root;
       }
     }

@@ -5,12 +5,10 @@
 #include <algorithm>
 #include <utility>
 
-#include <boost/algorithm/string/replace.hpp>
-
-#include "engine/base/path.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/submission.h"
 #include "engine/recipe/path_parameters.h"
+#include "engine/session/path_items.h"
 #include "engine/session/repeated_command.h"
 
 namespace runbook {
@@ -20,16 +18,6 @@ Json recorded_paths(const RunState& state) {
   const Json& options =
       awaits_first_session(state) ? state.submission->request : state.session.options;
   return options.is_object() ? options.value("paths", Json::object()) : Json::object();
-}
-
-/// Returns whether the JSON text contains the path, or a path below it.
-bool mentions_path(const std::string& json, std::string path) {
-  path.erase(path.find_last_not_of('/') + 1);
-  std::string quoted = Json(path).dump(-1, ' ', false, Json::error_handler_t::replace);
-  quoted = quoted.substr(1, quoted.size() - 2);
-  return std::ranges::any_of(std::string_view("/\"' \\"), [&](char next) {
-    return !quoted.empty() && json.find(quoted + next) != std::string::npos;
-  });
 }
 
 /// Decides which paths a session uses.
@@ -133,7 +121,7 @@ class ProjectMove {
   }
 
   const StepState* step_named_by_path() const {
-    return find_item_named_by_path(state_, "", affected_paths());
+    return find_item_named_by_path(state_, "", old_root_.string(), affected_paths());
   }
 
   /// Returns why the paths cannot simply follow the project; empty if they can.
@@ -245,23 +233,6 @@ class ProjectMove {
 SessionPaths session_paths(const Header& header, const RunOptions& options, const RunState& state,
                            const SecretVault& vault) {
   return ProjectMove(header, options, state, vault).decide();
-}
-
-const StepState* find_item_named_by_path(const RunState& state, std::string_view group,
-                                         const std::vector<std::string>& paths) {
-  for (const StepState& step : state.steps) {
-    if (step.path.find("%2F") == std::string::npos ||
-        (!group.empty() && !is_under(step.path, group))) {
-      continue;
-    }
-    const std::string name =
-        Json(boost::replace_all_copy(step.path.substr(group.size()), "%2F", "/")).dump();
-    const auto is_named = [&name](const std::string& path) { return mentions_path(name, path); };
-    if (std::ranges::any_of(paths, is_named)) {
-      return &step;
-    }
-  }
-  return nullptr;
 }
 
 std::string path_root(const RunState& state) {

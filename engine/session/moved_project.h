@@ -10,7 +10,6 @@
 // Runs of earlier releases have no such record.
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "engine/base/secrets/secret.h"
@@ -31,11 +30,6 @@ struct SessionPaths {
 /// and the operator has to choose with --paths; never for a cancel.
 SessionPaths session_paths(const Header& header, const RunOptions& options, const RunState& state,
                            const SecretVault& vault);
-
-/// Returns an item of `each` whose key contains one of the paths; with a new key it would run
-/// again. Searches below `group`, or the whole run if that is empty. Returns null if there is none.
-const StepState* find_item_named_by_path(const RunState& state, std::string_view group,
-                                         const std::vector<std::string>& paths);
 
 /// Returns the directory that the run's latest session resolved relative paths against.
 std::string path_root(const RunState& state);

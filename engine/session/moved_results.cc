@@ -9,26 +9,13 @@
 #include <utility>
 #include <vector>
 
-#include <boost/algorithm/string/replace.hpp>
-
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
+#include "engine/session/path_items.h"
 #include "engine/session/repeated_command.h"
 
 namespace runbook {
 namespace {
-
-/// Returns an item of `each` whose key contains the directory. With a new key it would run again.
-const StepState* item_named_after(const RunState& state, std::string directory) {
-  for (const auto& [plain, escaped] :
-       {std::pair{"%", "%25"}, {"/", "%2F"}, {"*", "%2A"}, {"?", "%3F"}}) {
-    boost::replace_all(directory, plain, escaped);
-  }
-  const auto item = std::ranges::find_if(state.steps, [&directory](const StepState& step) {
-    return step.path.find(directory) != std::string::npos;
-  });
-  return item == state.steps.end() ? nullptr : &*item;
-}
 
 /// Adds this session's location to the record, and decides which results follow.
 class ResultRelocation {
@@ -76,7 +63,7 @@ class ResultRelocation {
     for (const auto& [from, to] :
          {std::pair{last.run_folder, here_.run_folder}, {last.root, here_.root}}) {
       std::error_code absent;
-      const StepState* item = item_named_after(state_, from + "/");
+      const StepState* item = find_item_in_directory(state_, from);
       if (item == nullptr || from == to || std::filesystem::equivalent(from, to, absent)) {
         continue;
       }
@@ -103,7 +90,7 @@ class ResultRelocation {
 
   void follow_run_folder() {
     if (record_.run_folder != here_.run_folder &&
-        item_named_after(state_, record_.run_folder) == nullptr) {
+        find_item_in_directory(state_, record_.run_folder) == nullptr) {
       record_.moves.push_back({state_.last, {record_.run_folder, here_.run_folder}, {}});
       record_.run_folder = here_.run_folder;
     }
@@ -119,7 +106,7 @@ class ResultRelocation {
       note_old_text();
     } else if (options_.paths == "parameters") {
       notices_.push_back("these recorded results are unchanged (--paths parameters):" + listed);
-    } else if (const StepState* item = item_named_after(state_, record_.root);
+    } else if (const StepState* item = find_item_in_directory(state_, record_.root);
                item == nullptr && options_.paths == "new") {
       record_.moves.push_back({state_.last, {record_.root, here_.root}, record_.run_folder});
       notices_.push_back(fmt::format("these recorded paths now lead to {}:{}", here_.root, listed));
@@ -159,7 +146,7 @@ class ResultRelocation {
         record_.moves.back().change.to != here_.root) {
       return;
     }
-    if (const StepState* item = item_named_after(state_, here_.root)) {
+    if (const StepState* item = find_item_in_directory(state_, here_.root)) {
       throw Error(Code::target_changed,
                   fmt::format("--paths old: step \"{}\" has already used a path in {}", item->path,
                               here_.root),

@@ -5,6 +5,7 @@ runbook_test(test_cli
     test_advice.cc test_told.cc test_recipe_names.cc test_surroundings.cc test_language.cc test_explained.cc test_shown_code.cc
     test_advice_of_errors.cc test_advice_of_tools.cc test_advice_of_servers.cc
     test_installed.cc test_readme.cc test_mistyped_steps.cc test_path_parameters.cc test_gate_content.cc test_first_steps.cc test_directory_change.cc
+    test_path_items.cc
   LINK runbook_cli runbook_modules util dependency_boost dependency_sqlite dependency_luajit chainlink_stand_in)
 add_library(test_network_filesystem MODULE network_filesystem.cc)
 runbook_warnings(test_network_filesystem)
@@ -34,8 +35,8 @@ add_test(NAME "cli: plan" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/plan_test.mjs
 set_tests_properties("cli: debug log" "cli: operator mistakes" "cli: project state" "cli: plan"
   PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
 
-foreach(suite called_recipes left_files new_recipe nights notifications once_for portable_paths profiles report rolling
-    step_prompts store_selection unfinished_runs)
+foreach(suite called_recipes left_files moved_items new_recipe nights notifications once_for portable_paths profiles
+    report rolling step_prompts store_selection unfinished_runs)
   add_test(NAME "cli: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
   set_tests_properties("cli: ${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
 endforeach()
