@@ -5,6 +5,8 @@
 #include <iterator>
 #include <utility>
 
+#include <boost/algorithm/string/replace.hpp>
+
 namespace runbook {
 namespace {
 
@@ -52,6 +54,13 @@ LocationRecord first_location(const RunState& state, const std::string& run_fold
   record.run_folder = run_folder;
   record.locations.push_back({0, record.root, run_folder});
   return record;
+}
+
+/// Returns the change for text that process.quote has quoted.
+PrefixChange inside_quotes(PrefixChange change) {
+  boost::replace_all(change.from, "'", "'\\''");
+  boost::replace_all(change.to, "'", "'\\''");
+  return change;
 }
 
 }  // namespace
@@ -154,14 +163,20 @@ std::string RunLocations::local_path(const CallState& call, const std::string& p
 
 std::vector<Json> RunLocations::earlier_forms(const Json& value) const {
   std::vector<Json> forms;
+  const auto add_form = [&](const std::vector<PrefixChange>& changes) {
+    if (Json form = replace_directories(value, changes); form != value) {
+      forms.push_back(std::move(form));
+    }
+  };
   for (const Location& there : record_.locations) {
     const Location& here = record_.locations.back();
     // The first location's run directory is only assumed; with --state it has not moved.
     for (const std::string& run_folder : {there.run_folder, here.run_folder}) {
-      Json form =
-          replace_directories(value, {{here.root, there.root}, {here.run_folder, run_folder}});
-      if (form != value) {
-        forms.push_back(std::move(form));
+      const PrefixChange root{here.root, there.root};
+      const PrefixChange folder{here.run_folder, run_folder};
+      add_form({root, folder});
+      if ((here.root + there.root).find('\'') != std::string::npos) {
+        add_form({inside_quotes(root), inside_quotes(folder), root, folder});
       }
     }
   }
@@ -171,8 +186,9 @@ std::vector<Json> RunLocations::earlier_forms(const Json& value) const {
 Json RunLocations::present_form(Json value) const {
   std::vector<PrefixChange> changes;
   for (const Location& there : record_.locations) {
-    changes.push_back({there.root, record_.locations.back().root});
-    changes.push_back({there.run_folder, record_.locations.back().run_folder});
+    const PrefixChange root{there.root, record_.locations.back().root};
+    const PrefixChange folder{there.run_folder, record_.locations.back().run_folder};
+    changes.insert(changes.end(), {root, folder, inside_quotes(root), inside_quotes(folder)});
   }
   return replace_directories(std::move(value), changes);
 }

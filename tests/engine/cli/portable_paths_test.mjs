@@ -339,3 +339,13 @@ test('a temporary directory that is passed to a called recipe has not changed by
   await exits(project, 0, 'b', 'resume', '--paths', 'old', '--approve', 'go');
   assert.deepEqual(effects(project), ['made']);
 });
+
+for (const [from, to] of [['a', "bob's"], ["bob's", 'a']]) {
+  test(`a quoted path is recognized after a move from ${from} to ${to}`, async (t) => {
+    const project = projectWith(t, "step('work', function() did(process.quote(p.out)) need 'ready' end)", from);
+    await exits(project, 1, from, 'run', 'r.lua');
+    await project.sh(`mv "${from}" "${to}"; touch ready`);
+    await exits(project, 0, to, 'resume');
+    assert.equal(effects(project).length, 1);
+  });
+}
