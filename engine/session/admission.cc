@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <filesystem>
+#include <system_error>
 #include <utility>
 
 #include "engine/base/command_text.h"
@@ -34,6 +36,27 @@ std::vector<std::string> locks_of(const RunRow& run) {
 
 RunRow row_for_store(Store& store, const Project& project, const RunRow& run) {
   return store.shared() == nullptr ? run : with_portable_locks(project, run);
+}
+
+/// Returns changes that replace the project root in a lock with ".", also where the lock reaches
+/// the root through a symbolic link, as $PWD can.
+std::vector<PrefixChange> root_replacements(const Project& project, const std::string& lock) {
+  std::vector<PrefixChange> changes{{project.root.string(), "."}};
+  for (std::size_t at = lock.find('/'); at != std::string::npos; at = lock.find('/', at + 1)) {
+    std::filesystem::path directory;
+    std::error_code absent;
+    for (const std::filesystem::path& name : std::filesystem::path(lock.substr(at))) {
+      directory /= name;
+      if (!std::filesystem::is_directory(directory, absent)) {
+        break;
+      }
+      if (std::filesystem::equivalent(directory, project.root, absent)) {
+        changes.push_back({directory.string(), "."});
+        break;
+      }
+    }
+  }
+  return changes;
 }
 
 /// Returns the first lock of `other` that is also in `wanted`; empty if there is none.
@@ -176,7 +199,7 @@ std::optional<Rival> search_rival(Store& store, const Project& project, const Ad
 
 RunRow with_portable_locks(const Project& project, RunRow run) {
   for (const std::string& lock : locks_of(run)) {
-    auto portable = replace_directories(lock, {{project.root.string(), "."}}).get<std::string>();
+    auto portable = replace_directories(lock, root_replacements(project, lock)).get<std::string>();
     if (portable != lock && std::ranges::count(run.child_locks, portable) == 0) {
       run.child_locks.push_back(std::move(portable));
     }
