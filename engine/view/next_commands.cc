@@ -264,7 +264,7 @@ std::string why_interrupted(const RunState& state) {
   if (state.session_open) {
     return fmt::format(
         "the process that was executing the run (pid {} on {}) exited unexpectedly: it was killed, "
-        "or the machine shut down",
+        "it could not write to the store, or the machine shut down",
         state.session.pid, state.session.host);
   }
   const std::string message = message_of(state);
