@@ -100,7 +100,7 @@ RunRow run_to_resume(Context& context, const Project& project, Store& store) {
                   "to take over a colleague's unfinished run, pass its ID:\n" + commands);
     }
   }
-  RunRow newest = choose_run(store, "@last");
+  RunRow newest = choose_run_to_change(store, project, "@last");
   if (is_unfinished(newest)) {
     return newest;
   }

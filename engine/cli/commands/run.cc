@@ -129,7 +129,7 @@ int run_notifying(Context& context, Notifier& notifier) {
                                context.modules);
   notifier.set_recipe(options.recorded_recipe());
   options.beside_others = arguments.has("fresh");
-  reject_forgotten_database(context, project);
+  reject_forgotten_database(context, project, options.recipe);
   make_state_folder(project.state);
   const std::unique_ptr<Store> store = open_store(project, OpenMode::create);
   check_typed_steps(context, *store, options);

@@ -9,6 +9,7 @@
 #include <string>
 #include <system_error>
 #include <thread>
+#include <vector>
 
 #include "engine/base/error.h"
 #include "engine/base/file_lock.h"
@@ -16,6 +17,8 @@
 #include "engine/base/shown_text.h"
 #include "engine/cli/commands/prune_selection.h"
 #include "engine/cli/shared/state_folder.h"
+#include "engine/cli/shared/state_warnings.h"
+#include "engine/cli/shared/store_comparison.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/event.h"
 #include "engine/journal/load.h"
@@ -98,7 +101,25 @@ void make_run_portable(const Project& source, Clock& clock, const std::string& r
   }
 }
 
-void prepare_move(const Project& source, Clock& clock) {
+void reject_diverged_copy(const Project& source, Store& store, const Project& target) {
+  const std::vector<std::string> runs =
+      diverged_runs(store, *open_store(target, OpenMode::read_only));
+  if (runs.empty()) {
+    return;
+  }
+  refuse(
+      Code::store_not_movable,
+      fmt::format("another copy of this store has been moved, and two copies cannot be merged. The "
+                  "database lacks events of these local runs, so their work could be repeated: {}",
+                  fmt::join(runs, ", ")),
+      fmt::format("review each run:      runbook status {}\n"
+                  "review the state:     runbook state\n"
+                  "in the database:      cancel the runs, or mark the steps, that finished here\n"
+                  "then close this copy: {}",
+                  runs.front(), set_aside_command(source)));
+}
+
+void prepare_move(const Project& source, const Project& target, Clock& clock) {
   std::unique_ptr<Store> store;
   try {
     store = open_store(source, OpenMode::read_only);
@@ -108,6 +129,7 @@ void prepare_move(const Project& source, Clock& clock) {
     }
     return;  // an earlier attempt has prepared it
   }
+  reject_diverged_copy(source, *store, target);
   wait_for_reapers(source, *store);
   if (shares_state(source)) {
     check_other_state_folder(source, *store, clock);
@@ -148,12 +170,13 @@ int store_move(Context& context) {
   }
   const SharedStoreSettings& settings = *target.shared;
   try {
-    prepare_move(source, context.clock);
+    prepare_move(source, target, context.clock);
     report_move(context, move_store(source.state, settings, chain), source, settings);
   } catch (Error& error) {
     // The suggested commands are meant for the local store, which need not be the default.
     if (current.shared && error.code == Code::store_not_movable) {
-      error.hint = StateOption(source.state.string(), {"cancel", "state"}).put_into(error.hint);
+      error.hint = StateOption(source.state.string(), {"cancel", "resume", "state", "status"})
+                       .put_into(error.hint);
     } else if (error.code == Code::store_not_movable || error.code == Code::store_moved) {
       error.hint = state_option_for(context.arguments).put_into(error.hint);
     } else {

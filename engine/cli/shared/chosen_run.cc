@@ -120,6 +120,13 @@ bool is_of_path(const Project& project, const RunRow& row, const std::string& pa
                                                did_you_mean(text, recent_run_ids(store))));
 }
 
+/// While a shared store is empty, the latest run may still be in the local store.
+void reject_unmoved_latest_run(Store& store, const Project& project, const std::string& text) {
+  if (project.shared && (text.empty() || text == "@last") && !find_newest_run(store, {})) {
+    reject_unmoved_run(project, "");
+  }
+}
+
 }  // namespace
 
 RunRow choose_run(Store& store, const std::string& text) {
@@ -208,6 +215,7 @@ std::optional<RunRow> newest_run_of(Store& store, const Project& project, const 
 }
 
 RunRow choose_run_or_recipe(Store& store, const Project& project, const std::string& text) {
+  reject_unmoved_latest_run(store, project, text);
   if (!text.empty() && !names_a_run(store, text)) {
     if (std::optional<RunRow> row = newest_run_of(store, project, text)) {
       return *std::move(row);
@@ -218,6 +226,7 @@ RunRow choose_run_or_recipe(Store& store, const Project& project, const std::str
 }
 
 RunRow choose_run_to_change(Store& store, const Project& project, const std::string& text) {
+  reject_unmoved_latest_run(store, project, text);
   if (text.empty() || names_a_run(store, text)) {
     return choose_run(store, text.empty() ? "@last" : text);
   }

@@ -2,11 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <cstdint>
 #include <cstdlib>
 #include <filesystem>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,6 +13,7 @@
 #include "engine/base/log.h"
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/chosen_run.h"
+#include "engine/cli/shared/store_comparison.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/session/admission.h"
 #include "engine/session/run_search.h"
@@ -24,37 +22,6 @@
 
 namespace runbook {
 namespace {
-
-/// Returns the start of the chain hash after an event; nullopt if the run has no such event.
-std::optional<std::int64_t> chain_link_at(Store& store, const std::string& run, Sequence sequence) {
-  std::optional<std::int64_t> link;
-  store.read_events(run, sequence - 1, [&](const StoredEvent& event) {
-    if (event.sequence == sequence) {
-      link = event.link;
-    }
-  });
-  return link;
-}
-
-/// Returns whether the shared store has received every event of the local store.
-bool is_copy_of_moved_store(Store& local, Store& shared) {
-  const std::optional<RunRow> newest = find_newest_run(local, {});
-  if (!newest || !shared.find_run(newest->id)) {
-    return false;
-  }
-  std::map<std::string, Digest> moved_heads;
-  for (const RunRow& row : shared.select_runs({.after = {{newest->created + 1, 0}}})) {
-    moved_heads[row.id] = row.head_hash;
-  }
-  return std::ranges::all_of(local.list_runs(), [&](const RunRow& row) {
-    const auto moved = moved_heads.find(row.id);
-    if (moved == moved_heads.end()) {
-      return !is_unfinished(row) && shared.is_id_taken(row.id);  // pruned after the move
-    }
-    return moved->second == row.head_hash ||
-           chain_link_at(shared, row.id, row.head) == chain_link_at(local, row.id, row.head);
-  });
-}
 
 /// Describes the local data without which a new run of the recipe could repeat work. Returns an
 /// empty string if there is none.
@@ -111,6 +78,20 @@ void check_unmoved_store(Context& context, const Project& project, Store& shared
   context.err.write(fmt::format("warning: {}. To move the local runs: {}\n", problem, move));
 }
 
+void reject_recipe_of_shared_project(const Project& project, const std::filesystem::path& recipe) {
+  const Project home = find_project(recipe.parent_path(), "", "");
+  if (!home.shared) {
+    return;
+  }
+  refuse(Code::store_moved,
+         fmt::format("the recipe belongs to the project in {}, which uses a shared store. A run "
+                     "from this directory would use a local store, and could repeat work",
+                     home.root.string()),
+         fmt::format("start the recipe from its project: cd {}\n"
+                     "or, to use the local store anyway, add --state {}",
+                     shell_word(home.root.string()), shell_word(project.state.string())));
+}
+
 }  // namespace
 
 void warn_of_state_in_ci(Context& context, const Project& project, Store& store,
@@ -127,11 +108,16 @@ void warn_of_state_in_ci(Context& context, const Project& project, Store& store,
   }
 }
 
-void reject_forgotten_database(const Context& context, const Project& project) {
+void reject_forgotten_database(const Context& context, const Project& project,
+                               const std::filesystem::path& recipe) {
   const char* variable = std::getenv("RUNBOOK_STATE");
   const bool is_chosen = context.arguments.has("state") || (variable != nullptr && *variable != 0);
+  if (project.shared || is_chosen) {
+    return;
+  }
+  reject_recipe_of_shared_project(project, recipe);
   std::error_code absent;
-  if (project.shared || is_chosen || has_store(project.state) ||
+  if (has_store(project.state) ||
       std::filesystem::directory_iterator(project.state / "runs", absent) ==
           std::filesystem::directory_iterator()) {
     return;

@@ -1,6 +1,7 @@
 #pragma once
 // Guards against runs that a later command would not find, because it uses another store.
 
+#include <filesystem>
 #include <string>
 
 #include "engine/cli/shared/command.h"
@@ -14,8 +15,10 @@ void warn_of_state_in_ci(Context& context, const Project& project, Store& store,
                          const std::string& run);
 
 /// Throws Error(store_moved) if a run would create a local store by default in a checkout that has
-/// used a shared one, as on a branch from before runbook.yaml named the database.
-void reject_forgotten_database(const Context& context, const Project& project);
+/// used a shared one, as on a branch from before runbook.yaml named the database. Also throws if
+/// `recipe` lies in another project, and only that project uses a shared store.
+void reject_forgotten_database(const Context& context, const Project& project,
+                               const std::filesystem::path& recipe);
 
 /// Returns the shell command that takes an obsolete local store out of use, without deleting it.
 std::string set_aside_command(const Project& project);

@@ -140,6 +140,21 @@ BEGIN
       CASE WHEN c.is_finished THEN format('first cancel run %s in the database', c.there)
         ELSE format('cancel the local run first: runbook cancel %s', c.here) END);
   END IF;
+  -- A newer run of a recipe supersedes an unfinished one, whose work --continue would then repeat.
+  SELECT older.id, older.project = staging_id AS is_local INTO c FROM runbook.run older
+    WHERE older.project IN (staging_id, target_id) AND older.state NOT IN (6, 7, 8) AND older.head > 0
+      AND older.lock = '' AND older.once_for = ''
+      AND NOT EXISTS (SELECT FROM runbook.run r WHERE r.project = older.project AND r.state IN (6, 7, 8)
+        AND r.file_name = older.file_name AND r.recipe = older.recipe AND r.created > older.created)
+      AND EXISTS (SELECT FROM runbook.run r WHERE r.project IN (staging_id, target_id) AND r.project <> older.project
+        AND r.file_name = older.file_name AND r.recipe = older.recipe AND r.created >= older.created AND r.head > 0)
+    ORDER BY older.created DESC LIMIT 1;
+  IF FOUND THEN
+    PERFORM runbook.fail('5012',
+      format('run %s is unfinished, and a newer run of its recipe in the other store would supersede it', c.id),
+      CASE WHEN c.is_local THEN format('first finish it (runbook resume %s), or cancel it: runbook cancel %1$s', c.id)
+        ELSE format('first finish or cancel run %s in the database', c.id) END);
+  END IF;
 END $$;
 
 -- Makes the staged rows part of the project. `changes` has the open calls and nonces, which cannot

@@ -240,6 +240,8 @@ test('local runs that have not been moved are not repeated, and CI needs no warn
   assert.match(await expectExit(12, alice, 'run', 'hello.lua', '--once-for', 'monday'), /has not been moved/);
   const output = await expectExit(12, alice, 'run', 'gate.lua', '--continue');
   assert.match(await expectExit(10, alice, 'run', 'gate.lua', '--fresh'), /^warning: run \S+ of this recipe is unfinished/);
+  const conflict = await expectExit(50, alice, 'store', 'move');
+  await alice.sh(`${runbook} ${/cancel it: runbook (.*)$/m.exec(conflict)[1]}`);
   await alice.sh(`${runbook} ${/move the local runs: runbook (store move .*)$/m.exec(output)[1]}`);
   assert.doesNotMatch(await expectExit(10, alice, 'run', 'gate.lua', '--fresh'), /warning/);
 });
@@ -333,4 +335,15 @@ test('a forgotten database or a mistyped project does not silently start afresh'
   delete alice.env.RUNBOOK_STATE;
   const output = await expectExit(50, alice, 'run', 'hello.lua');
   await expectExit(0, alice, 'run', 'hello.lua', '--state', /RB5011.*has used a shared store[^]*--state (\S+)/.exec(output)[1]);
+});
+
+test('a lock that reaches the project through a symbolic link excludes a colleague', async (t) => {
+  const [alice, bob, links] = ['alice', 'bob', 'bob'].map((role) => db.checkout(t, role, { RUNBOOK_PROJECT: 'linked' }));
+  for (const checkout of [alice, bob]) {
+    checkout.write('load.lua', "recipe { lock = function(p) return 'db:' .. p.file end, params = { file = param.path {} } } gate 'go'");
+  }
+  await links.sh(`ln -s '${bob.root}' current`);
+  await expectExit(10, alice, 'run', 'load.lua', '-p', 'file=rows.csv');
+  await expectExit(12, bob, 'run', 'load.lua', '-p', `file=${links.path('current/rows.csv')}`);
+  await expectExit(10, bob, 'run', 'load.lua', '-p', `file=${links.path('current/other.csv')}`);
 });

@@ -140,6 +140,8 @@ test('a key is rotated by listing both, and a wrong key changes nothing', async 
   await exits(10, both.runbook('run', 'r.lua'));
   const afterwards = await newestRun(db, both);
   await exits(50, old.runbook('resume', afterwards), /RB5010[^]*lists only/);
+  await exits(10, withKey(`${STATE_KEY},${NEW_KEY}`).runbook('resume', afterwards));
+  await exits(10, both.runbook('resume', afterwards)); // each session encrypts the secrets with its first key
   await exits(0, old.runbook('approve', afterwards, 'go', '--comment', 'with the old key'));
   const rotated = withKey(NEW_KEY);
   await exits(0, rotated.runbook('resume', afterwards));

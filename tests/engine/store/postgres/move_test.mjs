@@ -258,3 +258,53 @@ test('the last release rejects a moved store', { skip: !fs.existsSync(released) 
   await project.exits(0, 'resume', '--approve', 'go');
   assert.deepEqual(project.lines('done'), ['x']);
 });
+
+test('a copy that is ahead of the moved store names the runs that the database lacks', async (t) => {
+  const [project, copy] = [localProject(t, 'diverged'), localProject(t, 'diverged')];
+  const unchanged = await put(project, 'a', '1');
+  project.write('wait.lua', "gate 'go'");
+  const continued = await project.run(10, 'wait.lua');
+  await project.sh(`cp -a .runbook wait.lua '${copy.root}'`);
+  await copy.exits(0, 'resume', '--approve', 'go');
+  const added = await put(copy, 'b', '1');
+  await move(project);
+  copy.env.RUNBOOK_STATE = db.url();
+  const output = await move(copy, 50);
+  assert.match(output, new RegExp(`RB5012.*could be repeated: ${added}, ${continued}`));
+  assert.ok(!output.includes(unchanged), output);
+  const review = /runbook (status .*)/.exec(output)[1].split(' ');
+  assert.match(await copy.exits(0, ...review), new RegExp(added));
+});
+
+for (const side of ['local', 'shared']) {
+  test(`a merge does not supersede an unfinished run of the ${side} store`, async (t) => {
+    const [local, shared] = [localProject(t, `hidden-${side}`), sharedProject(t, db, `hidden-${side}`, 'bob')];
+    const [older, newer] = side === 'local' ? [local, shared] : [shared, local];
+    for (const project of [older, newer]) project.write('wait.lua', "gate 'go'");
+    await older.run(10, 'wait.lua'); // superseded in its own store, so no conflict
+    await older.run(0, 'wait.lua', '--fresh', '--approve', 'go');
+    const run = await older.run(10, 'wait.lua');
+    await newer.run(0, 'wait.lua', '--approve', 'go');
+    assert.match(await move(local, 50), new RegExp(`run ${run} is unfinished, and a newer run`));
+    await older.exits(0, 'resume', run, '--approve', 'go');
+    await move(local);
+  });
+}
+
+test('status and resume suggest the move while the shared store is empty', async (t) => {
+  const project = localProject(t, 'forgotten');
+  project.write('wait.lua', "gate 'go'");
+  await project.run(10, 'wait.lua');
+  project.env.RUNBOOK_STATE = db.url();
+  for (const command of ['status', 'resume']) assert.match(await project.exits(2, command), /runbook store move/);
+});
+
+test('a recipe of a shared project does not start in a local store from outside the project', async (t) => {
+  const parent = localProject(t, 'outside');
+  parent.write('ops/runbook.yaml', `version: 1\nstate: ${db.url()}\nproject: outside\n`);
+  parent.write('ops/recipes/wait.lua', "gate 'go'");
+  const output = await parent.exits(50, 'run', 'ops/recipes/wait.lua');
+  assert.match(output, new RegExp(`RB5011[^]*cd ${parent.path('ops')}`));
+  assert.equal(parent.exists('.runbook'), false);
+  await parent.exits(10, 'run', 'ops/recipes/wait.lua', '--state', /--state (\S+)/.exec(output)[1]);
+});
