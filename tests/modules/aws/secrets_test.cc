@@ -10,8 +10,9 @@ namespace {
 
 /// Whether a log, the journal or the output contains the text.
 bool is_exposed(const AwsAccount& account, const Ran& ran, const std::string& text) {
-  const Ran found = run_program({"grep", "-rqF", "--exclude=secrets.json", text, ".runbook"},
+  const Ran found = run_program({"grep", "-rlF", "--exclude=secrets.json", text, ".runbook"},
                                 account.project.path());
+  UNSCOPED_INFO("files with the text: " << found.out);
   return found.exit == 0 || (ran.out + ran.err).find(text) != std::string::npos;
 }
 
@@ -20,7 +21,8 @@ bool is_exposed(const AwsAccount& account, const Ran& ran, const std::string& te
 TEST_CASE("Secret fields are masked in any response and keep their value", "[aws]") {
   const AwsAccount account;
   const std::string password = "hunter2 \"quoted\" %{x}\n" + std::string(5000, 'p');
-  const Json response = {{"Nested", {{{"SessionToken", "hunter2-token"}, {"SecretBinary", "s3c"}}}},
+  // The short secret has a tilde, so that it cannot occur in the random name of a directory.
+  const Json response = {{"Nested", {{{"SessionToken", "hunter2-token"}, {"SecretBinary", "s~c"}}}},
                          {"Parameters",
                           {{{"Type", "SecureString"}, {"Value", password}},
                            {{"Type", "String"}, {"Value", "plain-value"}}}}};
@@ -38,7 +40,7 @@ TEST_CASE("Secret fields are masked in any response and keep their value", "[aws
   CHECK(account.project.read("value") == password);
   CHECK(Json::parse(account.project.read("text")) == response);
   CHECK_FALSE(is_exposed(account, ran, "hunter2"));
-  CHECK_FALSE(is_exposed(account, ran, "s3c"));
+  CHECK_FALSE(is_exposed(account, ran, "s~c"));
   CHECK_THAT(ran.out, ContainsSubstring("plain-value"));
   if (!options.starts_with("keep")) {
     CHECK_THAT(run_runbook({"logs"}, account.project.path()).out, ContainsSubstring("plain-value"));
