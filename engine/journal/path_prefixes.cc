@@ -11,11 +11,7 @@ bool starts_with_directory(std::string_view text, std::string_view directory) {
   if (directory.size() < 2 || !text.starts_with(directory)) {
     return false;
   }
-  if (text.size() == directory.size()) {
-    return true;
-  }
-  const auto next = static_cast<unsigned char>(text[directory.size()]);
-  return std::isalnum(next) == 0 && next != '_' && next != '-';
+  return text.size() == directory.size() || !is_name_character(text[directory.size()]);
 }
 
 std::string with_directories_replaced(std::string_view text,
@@ -55,6 +51,10 @@ void visit_keys(Json& object, const std::function<void(std::string&)>& visit) {
 }
 
 }  // namespace
+
+bool is_name_character(char c) {
+  return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '-';
+}
 
 bool is_path_in(std::string_view text, std::string_view directory) {
   return directory.size() > 1 && text.starts_with(directory) &&

@@ -15,6 +15,9 @@ struct PrefixChange {
   std::string from, to;
 };
 
+/// Returns whether the character would extend a directory name, as in /app2 or /app-data.
+bool is_name_character(char c);
+
 /// Returns whether the whole text is the directory or a path below it. Always false for "/".
 bool is_path_in(std::string_view text, std::string_view directory);
 

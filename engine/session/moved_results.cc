@@ -90,7 +90,7 @@ class ResultRelocation {
 
   void follow_run_folder() {
     if (record_.run_folder != here_.run_folder &&
-        find_item_in_directory(state_, record_.run_folder) == nullptr) {
+        find_item_containing(state_, record_.run_folder) == nullptr) {
       record_.moves.push_back({state_.last, {record_.run_folder, here_.run_folder}, {}});
       record_.run_folder = here_.run_folder;
     }
@@ -106,7 +106,7 @@ class ResultRelocation {
       note_old_text();
     } else if (options_.paths == "parameters") {
       notices_.push_back("these recorded results are unchanged (--paths parameters):" + listed);
-    } else if (const StepState* item = find_item_in_directory(state_, record_.root);
+    } else if (const StepState* item = find_item_containing(state_, record_.root);
                item == nullptr && options_.paths == "new") {
       record_.moves.push_back({state_.last, {record_.root, here_.root}, record_.run_folder});
       notices_.push_back(fmt::format("these recorded paths now lead to {}:{}", here_.root, listed));
@@ -146,7 +146,7 @@ class ResultRelocation {
         record_.moves.back().change.to != here_.root) {
       return;
     }
-    if (const StepState* item = find_item_in_directory(state_, here_.root)) {
+    if (const StepState* item = find_item_containing(state_, here_.root)) {
       throw Error(Code::target_changed,
                   fmt::format("--paths old: step \"{}\" has already used a path in {}", item->path,
                               here_.root),

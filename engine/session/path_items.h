@@ -10,6 +10,9 @@
 
 namespace runbook {
 
+/// Returns an item whose key contains the path, with any prefix or suffix; null if there is none.
+const StepState* find_item_containing(const RunState& state, std::string_view path);
+
 /// Returns an item whose key contains the directory or a path below it; null if there is none.
 const StepState* find_item_in_directory(const RunState& state, std::string_view directory);
 

@@ -114,7 +114,7 @@ void reject_diverged_copy(const Project& source, Store& store, const Project& ta
                   fmt::join(runs, ", ")),
       fmt::format("review each run:      runbook status {}\n"
                   "review the state:     runbook state\n"
-                  "in the database:      cancel the runs, or mark the steps, that finished here\n"
+                  "in the database:      cancel these runs, or mark their finished steps as done\n"
                   "then close this copy: {}",
                   runs.front(), set_aside_command(source)));
 }

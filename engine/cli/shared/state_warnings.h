@@ -16,7 +16,7 @@ void warn_of_state_in_ci(Context& context, const Project& project, Store& store,
 
 /// Throws Error(store_moved) if a run would create a local store by default in a checkout that has
 /// used a shared one, as on a branch from before runbook.yaml named the database. Also throws if
-/// `recipe` lies in another project, and only that project uses a shared store.
+/// `recipe` is in another project, and only that project uses a shared store.
 void reject_forgotten_database(const Context& context, const Project& project,
                                const std::filesystem::path& recipe);
 

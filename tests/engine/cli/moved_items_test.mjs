@@ -46,3 +46,9 @@ test('an item in a sibling directory with a longer name does not stop the run', 
   const { code, output } = await runIn('new', 'resume');
   assert.deepEqual([code, project.lines('effects')], [10, ['paid']], output);
 });
+
+test('--paths new does not repeat an item that adds a suffix to a recorded project root', async (t) => {
+  const { project, runIn } = await movedRun(t, 'app', 'loop.lua', "step('root', function() return cwd end) .. '-1'");
+  const { code, output } = await runIn('new', 'resume', '--paths', 'new');
+  assert.deepEqual([code, project.lines('effects')], [12, ['paid']], output);
+});

@@ -19,3 +19,9 @@ TEST_CASE("an image or a group that is named like a top-level project is not a p
     CHECK_FALSE(is_path(key));
   }
 }
+
+TEST_CASE("a prefix may precede a path parameter that is a top-level project root", "[cli]") {
+  RunState state;
+  state.steps.add("deploy/" + key_segment("backup-/app"));
+  CHECK(find_item_named_by_path(state, "", "/app", {"/app/"}) != nullptr);
+}
