@@ -14,8 +14,9 @@ namespace {
 
 bool is_ours(const fs::path& path) {
   const std::string name = path.filename();
-  const bool hidden_folder = name.starts_with('.') && name != ".ci";
-  return !hidden_folder && !name.starts_with("build") && name != "node_modules";
+  const bool hidden_folder = name.starts_with('.') && name != ".ci" && name != ".github";
+  const bool is_build = name.starts_with("build") || fs::exists(path / "CMakeCache.txt");
+  return !hidden_folder && !is_build && name != "node_modules";
 }
 
 std::vector<File> read_all() {
