@@ -1,9 +1,9 @@
 #pragma once
-// How much of a long test there is time for: RUNBOOK_SHARE, in percent (tests/real/parts.sh).
+// Selects the cases of a long test: RUNBOOK_SHARE percent of them, chosen by RUNBOOK_SEED.
 
 #include <algorithm>
 #include <cstdlib>
-#include <random>
+#include <string>
 
 namespace runbook::test {
 
@@ -18,10 +18,15 @@ inline int stride() {
   return 100 / share();
 }
 
-/// From 1 to stride(): where to begin, so that each case has its turn.
+/// The source of a test's random choices: RUNBOOK_SEED, which the test scripts set. Default: 1.
+inline unsigned seed() {
+  const char* text = std::getenv("RUNBOOK_SEED");
+  return text == nullptr ? 1 : static_cast<unsigned>(std::stoul(text));
+}
+
+/// The first case to try, from 1 to stride(). Other seeds give the other cases their turn.
 inline int first_case() {
-  std::random_device random;
-  return 1 + static_cast<int>(random() % static_cast<unsigned>(stride()));
+  return 1 + static_cast<int>(seed() % static_cast<unsigned>(stride()));
 }
 
 }  // namespace runbook::test

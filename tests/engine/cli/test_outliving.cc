@@ -230,7 +230,7 @@ TEST_CASE("A set-uid command is ended before a resume acts, where /proc hides it
       "  setpriv --reuid 65534 --regid 65534 --clear-groups sh -c \". ./as-user.sh\" \"$0\"' "
       "\"$0\"\n");
   if (geteuid() != 0) {
-    WARN("not checked: it takes root to make a set-uid program");
+    WARN("SKIPPED: creating a set-user-ID program needs root");
     return;
   }
   const Ran ran = run_program({"/bin/sh", "-c", ". ./as-root.sh", RUNBOOK_BINARY}, folder.path());

@@ -142,7 +142,7 @@ TEST_CASE("The first process of a container leaves no zombies", "[cli][surroundi
   const Folder folder;
   const std::string container = "unshare --map-root-user --pid --fork --mount-proc ";
   if (shell_in(folder, container + "true").exit != 0) {
-    WARN("this machine makes no containers");
+    WARN("SKIPPED: running as PID 1 needs user and PID namespaces");
     return;
   }
   folder.write("r.lua", R"lua(

@@ -347,7 +347,7 @@ TEST_CASE_METHOD(ReaperFixture, "A group whose leader began after it was told is
     kill(stranger, SIGKILL);
     waitpid(stranger, nullptr, 0);
   } else {
-    WARN("not checked: a process id cannot be chosen here");
+    WARN("SKIPPED: reusing a process ID needs permission to choose one");
   }
   collect_children();
 }

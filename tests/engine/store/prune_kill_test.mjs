@@ -7,7 +7,7 @@ import { JOB, PruneProject } from './prune_project.mjs';
 
 const RUNS = Number(process.env.PRUNE_RUNS ?? 150);
 const KEEP = 5;
-let seed = Number(process.env.PRUNE_SEED ?? 1);
+let seed = Number(process.env.RUNBOOK_SEED ?? 1);
 const random = (limit) => 1 + ((seed = (seed * 48271) % 2147483647) % limit);
 
 // The first result lists the runs, and whether each has all its events; the others must never change.

@@ -345,7 +345,7 @@ class SmallDisk {
 TEST_CASE("A store is read on a disk without a free block, however it was closed", "[store]") {
   const SmallDisk disk;
   if (!disk.mounted()) {
-    WARN("needs the right to mount a tmpfs: not tried");
+    WARN("SKIPPED: reading a store on a full disk needs permission to mount a tmpfs");
     return;
   }
   const fs::path state = disk.path() / ".runbook";

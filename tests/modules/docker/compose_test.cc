@@ -303,7 +303,7 @@ TEST_CASE("A missing compose plug-in is reported as such", "[.docker]") {
   Environment environment = project.environment();
   environment["DOCKER_CONFIG"] = project.folder.path().string();
   if (run_program({"docker", "compose", "version"}, project.folder.path(), environment).exit == 0) {
-    WARN("this machine has a system-wide compose plug-in");
+    WARN("SKIPPED: this machine has a system-wide compose plug-in");
     return;
   }
   CHECK_THAT(project.run(up(""), environment).err,

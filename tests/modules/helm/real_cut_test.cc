@@ -2,12 +2,12 @@
 // is asked but where a hook has begun or somebody has gone on since. The second tier.
 #include <signal.h>
 
-#include <random>
 #include <stop_token>
 #include <thread>
 
 #include "tests/modules/helm/helm_project.h"
 #include "tests/support/catch.h"
+#include "tests/support/share.h"
 
 using namespace runbook;
 using namespace runbook::test;
@@ -18,9 +18,7 @@ constexpr int kKilled = 128 + SIGKILL;
 
 /// One of the two: through both it would take ten minutes.
 HelmVersion any_version() {
-  static const HelmVersion version =
-      std::random_device()() % 2 == 0 ? HelmVersion::four : HelmVersion::three;
-  return version;
+  return runbook::test::seed() % 2 == 0 ? HelmVersion::four : HelmVersion::three;
 }
 
 std::string upgrade_recipe(const std::string& values, const std::string& more = "") {

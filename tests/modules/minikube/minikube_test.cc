@@ -151,7 +151,7 @@ TEST_CASE("A folder is seen by the cluster until it is taken back", "[minikube]"
   const Machine machine;
   if (run_program({"unshare", "--map-root-user", "--mount", "true"}, machine.project.path()).exit !=
       0) {
-    WARN("this user may not make namespaces");
+    WARN("SKIPPED: a minikube mount needs user and mount namespaces");
     return;
   }
   machine.project.write("pages/index.html", "hello");

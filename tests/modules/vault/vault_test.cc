@@ -267,7 +267,7 @@ TEST_CASE("A Vault that is sealed is waited for, and says so", "[vault]") {
 
 TEST_CASE("A user of AWS logs in with the login of the environment", "[.aws]") {
   if (!is_real()) {
-    WARN("RUNBOOK_TEST_VAULT=real is needed: a stand-in checks no signature");
+    WARN("SKIPPED: checking an AWS signature needs RUNBOOK_TEST_VAULT=real");
     return;
   }
   const ServerProcess aws("moto_server.sh");

@@ -1,6 +1,7 @@
 // The recipes as somebody types them, on real chains, with the real Docker and Hardhat, and the programs that stand in
 // for CoopHive's. Needs root, and what `tests/real/setup.sh docker geth hardhat` installs.
 import { strict as assert } from 'node:assert';
+import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -9,6 +10,7 @@ import { eventually } from '../../fakes/coophive/programs.mjs';
 import { Machine, api } from './machine.mjs';
 
 const share = Number(process.env.RUNBOOK_SHARE ?? 100) / 100;
+const seed = process.env.RUNBOOK_SEED ?? '1';
 
 /// Where CoopHive's docker-compose.yaml expects it.
 const controller = '0x59b670e9fA9D0A427751Af201D676719a970857b';
@@ -133,7 +135,7 @@ test('the stack', async (t) => {
   await says('geth of this machine, after another chain', bootsGeth);
   await says('anvil; a script that hardhat would skip is run', deploysWhatWasSkipped);
   for (let kills = Math.ceil(12 * share); kills > 0; kills--) {
-    const count = Math.floor(Math.random() * (contracts + 6));
+    const count = createHash('sha256').update(`${seed} ${kills}`).digest().readUInt32BE() % (contracts + 6);
     await says(`a boot that is killed when it has sent ${count} transactions`, () => survives(machine, count));
   }
 });

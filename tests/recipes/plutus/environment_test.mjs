@@ -1,5 +1,5 @@
 // An environment on a real nomad, from the pull request to its last day. As root, in a network and with mounts of its own:
-// sh tests/real/run.sh plutus. PLUTUS_KILLS=12 kills the recipe so often, PLUTUS_SEED=7 always at the same places.
+// sh tests/real/run.sh plutus. PLUTUS_KILLS=12 kills the recipe so often, RUNBOOK_SEED=7 always at the same places.
 import { strict as assert } from 'node:assert';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { cache, here } from '../../fakes/bitte/site.mjs';
 import { Site } from './site.mjs';
 
 const kills = Number(process.env.PLUTUS_KILLS ?? 2);
-const seed = Number(process.env.PLUTUS_SEED ?? Math.floor(Math.random() * 1e6));
+const seed = Number(process.env.RUNBOOK_SEED ?? Math.floor(Math.random() * 1e6));
 const jobs = ['marlowe-playground', 'marlowe-run', 'marlowe-website', 'web-ghc-server'];
 
 /// Numbers below 1, always the same for a seed.
@@ -21,7 +21,7 @@ function numbers(state) {
 /// Kills a run again and again, and resumes it each time, until it has ended: { exit, out }.
 async function killed(site, run) {
   const next = numbers(seed);
-  console.log(`PLUTUS_KILLS=${kills} PLUTUS_SEED=${seed}`);
+  console.log(`PLUTUS_KILLS=${kills} RUNBOOK_SEED=${seed}`);
   let out = '';
   for (let left = kills; left > 0; left--) {
     const events = 1 + Math.floor(next() * 6); // each session comes further than the one before

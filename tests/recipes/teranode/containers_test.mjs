@@ -11,7 +11,7 @@ import { Host, image } from './host.mjs';
 import { top } from './machine.mjs';
 
 const share = Number(process.env.RUNBOOK_SHARE ?? 100) / 100;
-const seed = Number(process.env.SEED ?? Date.now() % 100000);
+const seed = Number(process.env.RUNBOOK_SEED ?? Date.now() % 100000);
 const few = '-p services=["blockchain","blockassembly","rpc"]';
 
 /// Kills what was started, so many seconds after so many lines. Returns whether a recipe was over.
@@ -147,14 +147,14 @@ test('Teranode in containers', async (t) => {
   const random = randomly(seed + 1);
   for (let kills = Math.ceil(12 * share); kills > 0; kills--) {
     const lines = 1 + random(18);
-    await says(`killed after ${lines} lines it goes on (SEED=${seed})`, () => survives(host, lines));
+    await says(`killed after ${lines} lines it goes on (RUNBOOK_SEED=${seed})`, () => survives(host, lines));
   }
   const any = () => ['peer', 'rpc', 'validation'][random(3)];
   const when = (lines) => ({ lines: 1 + random(lines), seconds: random(8) });
   const words = ({ lines, seconds }) => `${seconds} s after ${lines} lines`;
   for (let lessons = Math.ceil(6 * share); lessons > 0; lessons--) {
     const [lost, before, after] = [any(), when(28), when(20)];
-    const what = `killed ${words(before)}, and ${words(after)} of the answer, the training goes on (SEED=${seed})`;
+    const what = `killed ${words(before)}, and ${words(after)} of the answer, the training goes on (RUNBOOK_SEED=${seed})`;
     await says(what, () => teachesOn(host, lost, before, after));
   }
   await says('the training shows a block in the dashboard, and the effect of a setting', teaches);
@@ -162,7 +162,7 @@ test('Teranode in containers', async (t) => {
   await says('a node of a public network fetches its chain', joins);
   for (let kills = Math.ceil(12 * share); kills > 0; kills--) {
     const [lost, place] = [any(), when(20)];
-    const what = `killed ${words(place)}, three nodes that had lost ${lost} come up (SEED=${seed})`;
+    const what = `killed ${words(place)}, three nodes that had lost ${lost} come up (RUNBOOK_SEED=${seed})`;
     await says(what, () => agreeAgain(host, lost, place));
   }
   await says('of three nodes the first makes a block, the others have it, and all keep it', agree);

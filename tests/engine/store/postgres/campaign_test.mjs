@@ -1,6 +1,6 @@
 // Eight runs at a time make payments from one key and once calls, on several hosts, under random faults.
 //
-// CAMPAIGN_FAULTS: the number of faults (default: 100, scaled by RUNBOOK_SHARE). CAMPAIGN_SEED: selects the side
+// CAMPAIGN_FAULTS: the number of faults (default: 100, scaled by RUNBOOK_SHARE). RUNBOOK_SEED: selects the side
 // effects, faults and hosts (default: random). The timing of processes is not reproducible.
 // CAMPAIGN_LOG: a file that gets the output of every process.
 import assert from 'node:assert/strict';
@@ -17,7 +17,7 @@ import { ADDRESS, isolate, Site, startDatabase } from './hosts.mjs';
 isolate();
 
 const FAULTS = Number(process.env.CAMPAIGN_FAULTS ?? Math.max(20, Number(process.env.RUNBOOK_SHARE ?? 100)));
-const SEED = process.env.CAMPAIGN_SEED ?? String(randomInt(1e9));
+const SEED = process.env.RUNBOOK_SEED ?? String(randomInt(1e9));
 const PROCESSES = 8;
 const HOSTS = 6;
 const MOST_UNHEALTHY_HOSTS = 3;
@@ -213,7 +213,7 @@ class Campaign {
   }
 }
 
-test(`${FAULTS} faults, CAMPAIGN_SEED=${SEED}`, async (t) => {
+test(`${FAULTS} faults, RUNBOOK_SEED=${SEED}`, async (t) => {
   const campaign = new Campaign();
   await campaign.start(t);
   const { ledger, runs, desk } = campaign;

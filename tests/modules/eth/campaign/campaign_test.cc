@@ -1,4 +1,4 @@
-// Whether runbook may handle money. The long case plays rounds with new seeds for as long as
+// Whether runbook may handle money. The long case plays rounds from RUNBOOK_SEED for as long as
 // RUNBOOK_CAMPAIGN_SECONDS says (180), six at a time; RUNBOOK_CAMPAIGN_ROUNDS ends it after so
 // many, and RUNBOOK_CAMPAIGN_SEED repeats one round and prints its story.
 #include <fmt/format.h>
@@ -9,12 +9,12 @@
 #include <cstdlib>
 #include <iostream>
 #include <mutex>
-#include <random>
 #include <thread>
 
 #include "tests/modules/eth/campaign/node_answers.h"
 #include "tests/modules/eth/campaign/round.h"
 #include "tests/support/catch.h"
+#include "tests/support/share.h"
 
 using namespace runbook::campaign;
 
@@ -22,6 +22,7 @@ namespace {
 
 constexpr int kAtATime = 6;  // they wait for blocks most of the time
 constexpr std::uint64_t kSeeds = 1'000'000'000;
+constexpr std::uint64_t kRoundsPerSeed = 1000;  // so that adjacent seeds play different rounds
 
 std::uint64_t number_from(const char* variable, std::uint64_t fallback) {
   const char* text = std::getenv(variable);
@@ -113,7 +114,7 @@ class Rounds {
   const std::uint64_t most_ = number_from("RUNBOOK_CAMPAIGN_ROUNDS", kSeeds);
   std::atomic<std::uint64_t> begun_{0};
   std::mutex mutex_;
-  const std::uint64_t first_ = 1 + std::random_device()() % kSeeds;
+  const std::uint64_t first_ = 1 + runbook::test::seed() * kRoundsPerSeed;
   int rounds_ = 0, kills_ = 0, stops_ = 0, payments_ = 0;
   std::vector<std::uint64_t> failed_;  ///< seeds
   std::map<std::string, std::vector<std::uint64_t>> failures_;
