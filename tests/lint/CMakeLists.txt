@@ -1,2 +1,7 @@
-runbook_test(test_lint SOURCES tree.cc statements.cc arrows_test.cc pages_test.cc codes_test.cc tree_test.cc suite_test.cc names_test.cc structure_test.cc second_tier_test.cc LINK runbook_base)
+runbook_test(test_lint SOURCES tree.cc statements.cc arrows_test.cc pages_test.cc codes_test.cc tree_test.cc names_test.cc structure_test.cc LINK runbook_base)
 runbook_test(test_declarations SOURCES declarations_test.cc LINK runbook_modules runbook_cli dependency_luajit)
+
+foreach(suite suite scheduler)
+  add_test(NAME "test scripts: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
+  set_tests_properties("test scripts: ${suite}" PROPERTIES TIMEOUT 300)
+endforeach()

@@ -1,11 +1,11 @@
 // Runs clang-tidy on the given C++ files: node tests/real/clang_tidy.mjs BUILD STAMPS FILE…
 // Most of its time goes into library headers, so the files of one directory are checked as one translation unit.
 // A file that has passed leaves a stamp in STAMPS, and is skipped until the file or .clang-tidy changes.
-import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { cpus } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+
+import { onAllCores, passes } from './lint_jobs.mjs';
 
 const [build, stamps, ...files] = process.argv.slice(2);
 const commands = JSON.parse(readFileSync(join(build, 'compile_commands.json')));
@@ -27,25 +27,15 @@ const changed = files.filter((file) => !existsSync(stampOf(file)));
 
 async function check(directory) {
   const own = changed.filter((file) => dirname(file) === directory);
-  const unit = join(build, `tidy-${directory.replaceAll('/', '-')}.cc`);
+  // The static analyzer follows included sources only if the name of the unit contains "UnifiedSource".
+  const unit = join(build, `UnifiedSource-${directory.replaceAll('/', '-')}.cc`);
   writeFileSync(unit, own.map((file) => `#include "${resolve(file)}"  // NOLINT\n`).join(''));
   const options = ['--quiet', '--config-file=.clang-tidy', `--header-filter=/(${own.join('|')})$`];
-  const [error, output] = await new Promise((done) => {
-    execFile('clang-tidy-14', [...options, unit, '--', ...flagsOf(directory)], { maxBuffer: 1 << 26 }, (...result) => done(result));
-  });
-  if (error) {
-    console.log(output || error.message);
-    process.exitCode = 1;
-  } else {
+  if (await passes('clang-tidy-14', [...options, unit, '--', ...flagsOf(directory)])) {
     for (const file of own) writeFileSync(stampOf(file), '');
   }
 }
 
 console.log(`clang-tidy: ${changed.length} of ${files.length} files to check`);
 mkdirSync(stamps, { recursive: true });
-const queue = [...new Set(changed.map((file) => dirname(file)))];
-await Promise.all(
-  cpus().map(async () => {
-    while (queue.length > 0) await check(queue.shift());
-  }),
-);
+await onAllCores(new Set(changed.map((file) => dirname(file))), check);

@@ -1,33 +1,50 @@
 #!/bin/sh
-# Runs clang-tidy on new C++ files, and the type checks of lua-language-server on new Lua libraries.
-#   sh tests/real/linters.sh
-# A file is new unless lint-exempt.txt lists it. With RUNBOOK_LINT_BASE=COMMIT, only files that differ from that commit
-# are checked. clang_tidy.mjs also skips files that have not changed since they passed on this machine.
-# luacheck runs on all Lua files in tests/run.sh.
+# Runs the linters that tests/run.sh does not: sh tests/real/linters.sh
+# A file is new unless lint-exempt.txt lists it. The C++ checks are slow, so they cover only the change (change.sh).
 set -eu
 
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 cd "$top"
+. tests/real/change.sh
+
+# only_existing, only_new: filter a list of paths. grep exits with 1 if no line is left.
+only_existing() { while IFS= read -r file; do [ ! -f "$file" ] || printf '%s\n' "$file"; done; }
+only_new() { grep -vxF -f tests/real/lint-exempt.txt || [ $? = 1 ]; }
 
 # new_files PATHSPEC…
 new_files() {
-  if [ -n "${RUNBOOK_LINT_BASE:-}" ]; then
-    tracked=$(git diff --name-only --diff-filter=d "$RUNBOOK_LINT_BASE" -- "$@") || return
-  else
-    tracked=$(git ls-files -- "$@") || return
-  fi
-  untracked=$(git ls-files --others --exclude-standard -- "$@") || return
-  # grep exits with 1 if no file is left.
-  printf '%s\n' "$tracked" "$untracked" | grep -vxF -e '' -f tests/real/lint-exempt.txt || [ $? = 1 ]
+  all=$(git ls-files --cached --others --exclude-standard -- "$@") || return
+  printf '%s\n' "$all" | only_existing | only_new
+}
+
+# new_scripts EXTENSIONS INTERPRETERS: the new files whose name or first line matches these regular expressions.
+new_scripts() {
+  files=$(new_files) || return
+  # shellcheck disable=SC2016  # an awk program
+  printf '%s\n' "$files" | LC_ALL=C xargs -r -d '\n' awk -v name="[.]($1)\$" -v line="^#!.*[/ ]($2)( |\$)" \
+    'FNR == 1 && (FILENAME ~ name || $0 ~ line) { print FILENAME }'
+}
+
+check_shell() {
+  files=$(new_scripts sh 'sh|bash') || return
+  printf '%s' "$files" | xargs -r -d '\n' "$cache/bin/shellcheck" --external-sources
+}
+
+check_javascript() {
+  files=$(new_scripts 'js|cjs|mjs' node) || return
+  printf '%s' "$files" | NODE_PATH=$cache/eslint/node_modules xargs -r -d '\n' \
+    "$cache/eslint/node_modules/.bin/eslint" --config tests/real/eslint/config.cjs --max-warnings 0
 }
 
 check_cpp() {
-  files=$(new_files '*.cc' '*.h') || return
+  files=$(changed_files '*.cc' '*.h') || return
+  files=$(printf '%s\n' "$files" | only_existing)
   [ -n "$files" ] || return 0
-  cmake -S . -B build/clang -G Ninja -DCMAKE_CXX_COMPILER=clang++-14 -DCMAKE_C_COMPILER=clang-14 >/dev/null || return
-  # shellcheck disable=SC2046  # one word per file
-  node tests/real/clang_tidy.mjs build/clang "$cache/tidy" $files
+  cmake -S . -B build/separate -G Ninja -DRUNBOOK_WERROR=ON >/dev/null || return
+  # shellcheck disable=SC2046,SC2086  # one word per file
+  node tests/real/compile_alone.mjs build/separate $files &&
+    node tests/real/clang_tidy.mjs build/separate "$cache/tidy" $(printf '%s\n' "$files" | only_new)
 }
 
 # check_lua PATHSPEC…
@@ -44,7 +61,7 @@ check_lua() {
   # Its exit status also counts findings in old files, so the report decides.
   "$cache/bin/lua-language-server" --check "$workspace" --checklevel=Warning --check_format=json \
     --check_out_path="$report" --logpath="$workspace/build/log" >/dev/null || :
-  # shellcheck disable=SC2086  # one word per file
+  # shellcheck disable=SC2016,SC2086  # JavaScript; one word per file
   node -e '
     const [report, ...files] = process.argv.slice(1);
     for (const [uri, findings] of Object.entries(JSON.parse(require("fs").readFileSync(report)))) {
@@ -57,8 +74,16 @@ check_lua() {
 }
 
 status=0
-check_lua 'modules/*.lua' 'stdlib/*.lua' 'engine/*.lua' || status=1
+fail() {
+  printf '!! FAILED: %s\n' "$1"
+  status=1
+}
+
+check_shell || fail ShellCheck
+check_javascript || fail ESLint
+"$cache/bin/actionlint" -shellcheck "$cache/bin/shellcheck" || fail actionlint
+check_lua 'modules/*.lua' 'stdlib/*.lua' 'engine/*.lua' || fail 'Lua types'
 # One workspace for each project, because their libraries share names.
-for libraries in recipes/*/lib; do check_lua "$libraries/*.lua" || status=1; done
-check_cpp || status=1
+for libraries in recipes/*/lib; do check_lua "$libraries/*.lua" || fail "Lua types of $libraries"; done
+check_cpp || fail 'C++ checks'
 exit "$status"

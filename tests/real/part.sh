@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs one integration part for run.sh, as a process of its own so that it can be given a time limit:
-#   sh tests/real/part.sh NAME [again]
+#   RUNBOOK_SHARE=PERCENT sh tests/real/part.sh NAME
 set -u
 
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
@@ -9,7 +9,7 @@ cache=${RUNBOOK_REAL_CACHE:-${HOME:-}/.cache/runbook-real}
 . tests/support/suite.sh
 . tests/real/parts.sh
 
-"prove_$1" "${2:-}"
+"prove_$1"
 status=$?
-say_missed
+if [ -s "$scratch/report" ]; then print_report; fi
 exit "$status"

@@ -1,161 +1,177 @@
 #!/bin/sh
-# The second tier, slower than tests/run.sh: payments through bad luck, kills at random instants, real chains, a real
-# Kubernetes, the suite under sanitizers, fuzzing, benchmarks (parts.sh). What a change touches runs first and always;
-# the others take turns in the time that is left (plan.sh): RUNBOOK_SECOND_TIER_MINUTES (35).
-#   sh tests/real/run.sh [--plan | PART…]
-# --plan prints what would run. The last lines say what ran, what did not, and since when; the last of all is "N passed,
-# N failed, N skipped". A part has failed if it fails a second time too.
-# With RUNBOOK_SECOND_TIER_END (minutes from the start), a part is stopped at that time, or after three times its estimate
-# plus two minutes. A stopped part is reported with its output and counts as skipped, because timings never fail a run.
+# Runs the integration tests of parts.txt. docs/development.md describes the selection and the environment variables.
+#   sh tests/real/run.sh           the core, then the parts that the change touches, then others while there is time
+#   sh tests/real/run.sh --plan    prints that order
+#   sh tests/real/run.sh PART…     these parts in full; "core" stands for the parts of the core
 set -u
 
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cd "$top" || exit 1
-cache=${RUNBOOK_REAL_CACHE:-${HOME:-}/.cache/runbook-real}
-minutes=${RUNBOOK_SECOND_TIER_MINUTES:-35}
-passed=0
-failed=0
-skipped=0
 . tests/support/suite.sh
-. tests/real/parts.sh
 . tests/real/plan.sh
-here=$(commit_here)
 
-if [ "${1:-}" = --plan ]; then
-  show_plan "$minutes"
-  exit
-fi
+minutes=${RUNBOOK_TEST_MINUTES:-35}
+require_number RUNBOOK_TEST_MINUTES "$minutes"
+require_number RUNBOOK_PART_TIMEOUT "${RUNBOOK_PART_TIMEOUT:-0}"
+require_number RUNBOOK_SHARE "${RUNBOOK_SHARE:-100}"
 
-# Those that were named, as lines of a plan.
-chosen=$(for name in "$@"; do
-  { parts; named_parts; } | sed -n "s/^$name |[^|]*|[^|]*|  *\([a-z0-9_]*\).*/touched $name 0 100 \1/p" | grep . ||
-    printf 'there is no part %s; tests/real/parts.sh lists them\n' "$name" >&2
-done)
-if [ "$(printf '%s' "$chosen" | grep -c .)" != $# ]; then exit 2; fi
+# An optional part starts only if it should end within the budget. The overtime lets a hang reach its time limit twice.
+budget_end=$(($(date +%s) + minutes * 60))
+overtime_end=$((budget_end + 30 * 60))
 
-begun=$(date +%s)
-summary=$(mktemp)
-trap 'rm -f "$missed" "$missed".* "$summary"' EXIT
+announce() { printf '\n== %s (%s)\n' "$1" "$(date -u +%H:%M:%S)"; }
+is_optional() { [ "$reason_to_run" = touched ] || [ "$reason_to_run" = rotating ]; }
 
-note() { printf '\n== %s (%s)\n' "$1" "$(date -u +%H:%M:%S)"; }
-say() { printf '%-8s %-24s %s\n' "$@" >>"$summary"; }
-skip() {
-  printf '!! SKIPPED: %s: %s\n' "$1" "$2"
-  say 'not run' "$1" "$2; $(since "$1")"
-  skipped=$((skipped + 1))
+# end_group ID: gives the processes of a stopped part 20 seconds to clean up, and kills the rest. A deadlocked one ignores TERM.
+end_group() {
+  for _ in $(seq 100); do
+    kill -0 "-$1" 2>/dev/null || return 0
+    sleep 0.2
+  done
+  kill -KILL "-$1"
 }
 
-# time_limit SECONDS: how long a part with this estimate may run. Without RUNBOOK_SECOND_TIER_END it is 0, for no limit.
-time_limit() {
-  if [ -z "${RUNBOOK_SECOND_TIER_END:-}" ]; then
-    echo 0
-    return
+# run_limited SECONDS COMMAND…: shows the output and keeps it in $scratch/output. Sets outcome to passed, failed, hung,
+# unavailable (exit status 77) or unfinished (the overtime has ended).
+run_limited() {
+  limit=$1
+  shift
+  on_timeout=hung
+  left=$((overtime_end - $(date +%s)))
+  if is_optional && [ "$left" -lt "$limit" ]; then
+    limit=$((left > 1 ? left : 1))
+    on_timeout=unfinished
   fi
-  limit=$((3 * $1 + 120))
-  left=$((begun + RUNBOOK_SECOND_TIER_END * 60 - $(date +%s)))
-  [ "$left" -ge "$limit" ] || limit=$left
-  [ "$limit" -ge 1 ] || limit=1
-  echo "$limit"
-}
-
-# attempt NAME SECONDS [again]: runs a part once, and sets outcome to passed, failed or stopped. With a time limit the output
-# goes through a file, because a server that a stopped part leaves behind would keep a pipe open.
-attempt() {
-  limit=$(time_limit "$2")
-  deadline=$(($(date +%s) + limit))
-  if [ "$limit" = 0 ]; then
-    { sh tests/real/part.sh "$1" "${3:-}" 2>&1; printf '%s' "$?" >"$missed.status"; } | tee "$missed.output"
-    status=$(cat "$missed.status")
-  else
-    timeout --kill-after=20 "$limit" sh tests/real/part.sh "$1" "${3:-}" >"$missed.output" 2>&1 </dev/null &
-    # timeout has its own process group, which a signal to ours does not reach.
-    trap 'kill "$!"; exit 1' INT TERM
-    wait "$!"
-    status=$?
-    trap - INT TERM
-    cat "$missed.output"
-  fi
-  if [ "$status" = 0 ]; then
-    outcome=passed
-  elif [ "$limit" != 0 ] && [ "$(date +%s)" -ge "$deadline" ]; then
-    outcome=stopped
-  else
-    outcome=failed
-  fi
-}
-
-# run_part NAME PERCENT SECONDS
-run_part() {
-  name=$1
-  RUNBOOK_SHARE=$2
-  export RUNBOOK_SHARE
-  note "$name"
-  start=$(date +%s)
-  attempt "$name" "$3"
-  case $outcome in
-    passed) result=passed ;;
-    stopped)
-      note_missed "STOPPED AT ITS TIME LIMIT, RESULT UNKNOWN: $name" <"$missed.output"
-      skip "$name" "stopped after $(($(date +%s) - start)) s"
-      return
+  # The output goes to a new file: a server that a stopped part leaves behind would keep a pipe open, and keeps writing.
+  rm -f "$scratch/output"
+  : >"$scratch/output"
+  timeout --kill-after=20 "$limit" "$@" >>"$scratch/output" 2>&1 </dev/null 3<&- &
+  child=$!
+  tail -n +1 -s 0.05 -f --pid="$child" "$scratch/output" &
+  # timeout has its own process group, which a signal to ours does not reach.
+  trap 'kill "$child"; wait; end_group "$child"; exit 130' INT TERM HUP
+  wait "$child"
+  status=$?
+  wait
+  trap - INT TERM HUP
+  case $status in
+    0) outcome=passed ;;
+    77) outcome=unavailable ;;
+    124)
+      outcome=$on_timeout
+      end_group "$child"
       ;;
-    failed)
-      cp "$missed.output" "$missed.once"
-      note "$name, again and alone"
-      attempt "$name" "$3" again
-      if [ "$outcome" = passed ]; then
-        result=passed
-        note_missed "PASSED ONLY WHEN RUN AGAIN, ALONE: $name" <"$missed.once"
-      else
-        result=FAILED
-        note_missed "FAILED: $name" <"$missed.once"
-      fi
-      ;;
+    *) outcome=failed ;;
   esac
-  took=$(($(date +%s) - start))
-  before=$(since "$name")
-  if [ "$result" = passed ]; then
-    passed=$((passed + 1))
-    remember "$name" "$took"
-    say passed "$name" "$took s, $RUNBOOK_SHARE % of it"
+}
+
+attempt() {
+  run_limited "${RUNBOOK_PART_TIMEOUT:-$((3 * seconds + 120))}" env RUNBOOK_SHARE="$share" sh tests/real/part.sh "$name"
+}
+
+record_pass() {
+  passed=$((passed + 1))
+  record_skipped_cases "$scratch/output"
+  sed -n 's/^!! FLAKY: //p' "$scratch/output" >"$scratch/cases"
+  while IFS= read -r line; do record_flaky "$name: $line" </dev/null; done <"$scratch/cases"
+}
+
+# fail_part CAUSE FILE
+fail_part() {
+  result=FAILED
+  record_failure "$name: $1. To repeat it: RUNBOOK_SEED=$RUNBOOK_SEED RUNBOOK_SHARE=$share sh tests/real/run.sh $name" <"$2"
+}
+
+skip_part() {
+  result=skipped
+  record_skip "$name: $1"
+}
+
+retry_part() {
+  first=$outcome
+  cp "$scratch/output" "$scratch/first"
+  announce "$name $first; retrying with the same seed"
+  attempt
+  if [ "$outcome" = passed ]; then
+    result=flaky
+    record_pass
+    record_flaky "$name: $first, then passed" <"$scratch/first"
   else
-    failed=$((failed + 1))
-    say FAILED "$name" "$took s; $before"
+    fail_part "$first, then $outcome" "$scratch/first"
   fi
 }
 
-# begin STATE NAME SECONDS PERCENT TOOL: runs a part of the plan, or says why not. What a change touches is left out only
-# where it would be stopped before its end (RUNBOOK_SECOND_TIER_END: minutes from the beginning); it is the next to run.
-begin() {
-  if [ $(($(date +%s) - begun + $3)) -gt $((${RUNBOOK_SECOND_TIER_END:-1000000} * 60)) ]; then
-    skip "$2" 'it would be stopped before its end'
-  elif [ "$1" = late ] || { [ "$1" = due ] && [ $(($(date +%s) - begun + $3)) -gt $((minutes * 60)) ]; }; then
-    skip "$2" 'no time is left, and nothing it proves has changed'
-  elif [ "$5" != - ] && ! sh tests/real/setup.sh "$5"; then
-    skip "$2" "$5 is not to be had"
+install_tools() {
+  [ -n "$tools" ] || return 0
+  # shellcheck disable=SC2086  # one word per tool
+  run_limited $((3 * install_seconds + 600)) sh tests/real/setup.sh $tools
+  [ "$outcome" != passed ] || return 0
+  if is_optional; then
+    skip_part "cannot install its tools: $(tail -n 1 "$scratch/output")"
   else
-    run_part "$2" "$4" "$3"
+    fail_part 'cannot install its tools' "$scratch/output"
+  fi
+  return 1
+}
+
+# Sets result to passed, flaky, skipped or FAILED.
+run_part() {
+  announce "$name"
+  install_tools || return
+  attempt
+  if [ "$outcome" = passed ]; then
+    result=passed
+    record_pass
+  elif has_failed_check "$scratch/output"; then
+    fail_part 'a check failed' "$scratch/output"
+  elif [ "$outcome" = unavailable ] && [ "$reason_to_run" != core ]; then
+    skip_part "$(tail -n 1 "$scratch/output")"
+  elif [ "$outcome" = unfinished ]; then
+    skip_part 'stopped at the end of the overtime; its result is unknown'
+  else
+    retry_part
   fi
 }
 
-note 'normal build'
-if ! { sh examples/setup.sh build node && cmake -S . -B build -G Ninja -DRUNBOOK_UNITY=ON >/dev/null && cmake --build build; }; then
-  printf '!! FAILED: the build\n0 passed, 1 failed, 0 skipped\n'
-  exit 1
+build() { sh examples/setup.sh build node && sh tests/support/build.sh build; }
+
+case ${1:-} in
+  -h | --help)
+    sed -n '2,5s/^# //p' tests/real/run.sh
+    exit
+    ;;
+  --plan)
+    show_plan
+    exit
+    ;;
+  '') plan >"$scratch/plan" ;;
+  *) named_plan "$@" >"$scratch/plan" || exit 2 ;;
+esac
+
+announce build
+if ! build; then
+  record_failure 'the build' </dev/null
+  finish
 fi
 
-if [ $# -gt 0 ]; then
-  printf '%s\n' "$chosen" >"$missed.plan"
-else
-  show_plan "$minutes"
-  plan $((minutes * 60)) >"$missed.plan"
-fi
-while read -r state name seconds percent tool <&3; do
-  begin "$state" "$name" "$seconds" "$percent" "${tool:--}"
-done 3<"$missed.plan"
+postponed=
+: >"$scratch/summary"
+while read -r reason_to_run name seconds share tools <&3; do
+  start=$(date +%s)
+  install_seconds=0
+  if [ -n "$tools" ]; then
+    # shellcheck disable=SC2086  # one word per tool
+    install_seconds=$(sh tests/real/setup.sh --seconds $tools) || exit 2
+  fi
+  if is_optional && [ $((start + install_seconds + seconds)) -gt "$budget_end" ]; then
+    postponed="$postponed $name"
+    skipped=$((skipped + 1))
+    continue
+  fi
+  run_part
+  printf '%-8s %-26s %-9s %3s %% %5s s\n' "$result" "$name" "$reason_to_run" "$share" $(($(date +%s) - start)) >>"$scratch/summary"
+done 3<"$scratch/plan"
 
-say_missed
-printf '\n== what ran, and what did not\n'
-cat "$summary"
-printf '%s passed, %s failed, %s skipped\n' "$passed" "$failed" "$skipped"
-[ "$failed" = 0 ]
+cat "$scratch/summary" >>"$scratch/report"
+if [ -n "$postponed" ]; then printf 'skipped for lack of time:%s\n' "$postponed" | fold -s -w 120 >>"$scratch/report"; fi
+finish

@@ -13,18 +13,19 @@ top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
 all='age arm64 aws aws1 aws_provider browser cfssl clang compose consul crane cue cue016 debian docker docker_cli geth git hardhat helm helm3
-keystone_contracts kubernetes lua_language_server nginx nix nomad nomad16 containerd kubelet postgres provider pyinfra registry released sops ssh
+keystone_contracts kubernetes linters nginx nix nomad nomad16 containerd kubelet postgres provider pyinfra registry released sops ssh
 terraform terraform012 terraform15 terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
 lack() {
-  say "$1 is not to be had: $2"
+  say "cannot install $1: $2"
   exit 1
 }
 need() { command -v "$1" >/dev/null 2>&1 || lack "$2" "$1 is not installed"; }
 
 # shellcheck source-path=SCRIPTDIR
 . "$top/tests/real/conda.sh"
+. "$top/tests/real/released.sh"
 . "$top/tests/real/tool_sets.sh"
 
 have_clang() { command -v clang++-14 >/dev/null 2>&1 && command -v clang-tidy-14 >/dev/null 2>&1; }
@@ -73,22 +74,23 @@ fetch_kwok() {
   cat "$here"/* >"$there/complete"
 }
 
-have_hardhat() {
-  cmp -s "$top/tests/real/package.json" "$cache/hardhat/package.json" && [ -f "$cache/hardhat/complete" ]
+# have_npm_packages NAME MANIFEST, fetch_npm_packages NAME MANIFEST: the packages of a manifest in tests/real.
+have_npm_packages() { cmp -s "$top/tests/real/$2" "$cache/$1/package.json" && [ -f "$cache/$1/complete" ]; }
+fetch_npm_packages() {
+  there=$cache/$1
+  need npm "$1"
+  mkdir -p "$there"
+  rm -f "$there/complete"
+  cp "$top/tests/real/$2" "$there/package.json"
+  (cd "$there" && npm install --no-audit --no-fund --ignore-scripts --loglevel=error >&2) || lack "$1" 'npm install failed'
+  : >"$there/complete"
 }
 
-fetch_hardhat() {
-  here=$top/tests/real/package.json
-  there=$cache/hardhat
-  need npm Hardhat
-  mkdir -p "$there"
-  cp "$here" "$there/package.json"
-  if (cd "$there" && npm install --no-audit --no-fund --ignore-scripts --loglevel=error >&2); then
-    : >"$there/complete"
-  else
-    lack Hardhat 'npm install failed'
-  fi
-}
+have_hardhat() { have_npm_packages hardhat package.json; }
+fetch_hardhat() { fetch_npm_packages hardhat package.json; }
+
+have_eslint() { have_npm_packages eslint eslint/package.json; }
+fetch_eslint() { fetch_npm_packages eslint eslint/package.json; }
 
 # version_of PROGRAM: that of the first module which tools/PROGRAM.mod requires.
 version_of() { awk '/^(require|\t)[^()]* v/ { print $NF; exit }' "$top/tests/real/tools/$1.mod"; }
@@ -171,19 +173,9 @@ fetch_containerd() {
   : >"$cache/debian/containerd/complete"
 }
 
-# An empty Debian 12, for packages.sh to copy. Whatever stops debootstrap, what it mounted goes with it.
+# An empty Debian 12, for packages.sh to copy.
 have_debian() { [ -d "$cache/debian/12" ]; }
-fetch_debian() {
-  sh "$top/examples/setup.sh" real && need debootstrap debian
-  there=$cache/debian/12
-  archive=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Codename: bookworm' 'Label: Debian')
-  rm -rf "$there.begun"
-  mkdir -p "$cache/debian"
-  unshare --mount --propagation private \
-    debootstrap --variant=minbase bookworm "$there.begun" "$(printf '%s' "$archive" | head -n 1)" >&2 ||
-    lack debian 'debootstrap failed'
-  mv "$there.begun" "$there"
-}
+fetch_debian() { sh "$top/tests/real/debian_root.sh" create 12 "$cache/debian/12" || lack debian 'debootstrap failed'; }
 
 # busybox and tcsh are login shells for the tests.
 have_ssh() { [ -f "$cache/debian/ssh/complete" ] && [ -x "$cache/debian/ssh/bin/tcsh" ]; }
@@ -294,24 +286,6 @@ EOF
   chmod +x "$cache/bin/aarch64-linux-gnu-gcc"
 }
 
-# The last released version with its recipes, built from the repository's history. Unoptimised, because it builds sooner.
-released_commit=b798ade
-have_released() { [ "$(cat "$cache/released/complete" 2>/dev/null)" = "$released_commit" ]; }
-fetch_released() {
-  there=$cache/released
-  git -C "$top" cat-file -e "$released_commit^{commit}" 2>/dev/null || lack released "this clone lacks commit $released_commit"
-  rm -rf "$there"
-  mkdir -p "$there/source"
-  git -C "$top" archive "$released_commit" | tar -x -C "$there/source"
-  {
-    cmake -S "$there/source" -B "$there/build" -G Ninja -DRUNBOOK_UNITY=ON -DCMAKE_CXX_FLAGS_RELWITHDEBINFO='-O0 -DNDEBUG' &&
-      cmake --build "$there/build" --target runbook && strip -o "$there/runbook" "$there/build/runbook"
-  } >&2 || lack released 'the build failed'
-  mv "$there/source/recipes" "$there"
-  rm -r "$there/source" "$there/build"
-  printf '%s\n' "$released_commit" >"$there/complete"
-}
-
 # Chainlink's published contracts, compiled with the commands in crib's README. Its first block has a version in its first
 # line, and its second block is for 1.3.0 only.
 compile_commands() { # compile_commands NUMBER
@@ -335,7 +309,7 @@ fetch_keystone_contracts() {
 seconds_for() {
   case $1 in
     age | cfssl | cgroup_v1 | nginx | nix | registry | ssh) echo 5 ;;
-    containerd | docker | postgres) echo 20 ;;
+    containerd | docker | eslint | postgres) echo 20 ;;
     clang | cue | keystone_contracts | pyinfra) echo 40 ;;
     arm64 | browser | debian | hardhat) echo 60 ;;
     aws_provider | provider | terraform012_providers) echo 70 ;;

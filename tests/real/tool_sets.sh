@@ -1,6 +1,6 @@
-# Sourced by setup.sh: the names in parts.sh that stand for several tools.
+# Sourced by setup.sh: the names in parts.txt that stand for several tools.
 
-# A part of the integration tests names one tool, or one of these groups.
+# A part of the integration tests names tools, or these groups.
 members_of() {
   case $1 in
     accounts) echo aws aws1 docker ;;
@@ -19,7 +19,7 @@ members_of() {
     kubernetes) echo control_plane kwok ;;
     web_ui) echo browser control_plane nginx postgres ;;
     peers) echo hardhat postgres pyinfra ssh ;;
-    linters) echo clang lua_language_server ;;
+    linters) echo actionlint clang eslint lua_language_server shellcheck ;;
     nomad_cluster) echo cgroup_v1 docker nomad postgres terraform ;;
     packages) echo debian docker ;;
     pods) echo cgroup_v1 containerd control_plane kubelet postgres ;;

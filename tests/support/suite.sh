@@ -1,74 +1,130 @@
-# Sourced by run.sh and real/run.sh: the tests of one build folder, and what must be known of those that did not pass at
-# once. `missed` names the file that gathers it: a line with "!!" for each, and the end of its output below it.
+# shellcheck shell=sh
+# Sourced by tests/run.sh and tests/real/run.sh: the seed, the rule for retries, the report, and running CTest.
 
-missed=$(mktemp)
-trap 'rm -f "$missed" "$missed".*' EXIT
+passed=0
+failed=0
+skipped=0
+flaky=0
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
 
-# End of a report: after this line stands only what failed, and the last line.
-say_missed() {
-  [ -s "$missed" ] || return 0
-  printf '\n== what did not pass at once\n'
-  cat "$missed"
+# All random choices of the tests follow this seed, so a retry gets the same cases. The default depends on the commit.
+if [ -z "${RUNBOOK_SEED:-}" ]; then
+  RUNBOOK_SEED=$(git rev-parse HEAD 2>/dev/null | cksum | awk '{ print 1 + $1 % 999999 }')
+fi
+export RUNBOOK_SEED
+
+# require_number NAME VALUE: exits unless the value of this environment variable is a decimal integer.
+require_number() {
+  printf '%s\n' "$2" | grep -qxE '0|[1-9][0-9]{0,8}' && return
+  printf '%s must be an integer from 0 to 999999999, not "%s"\n' "$1" "$2" >&2
+  exit 2
+}
+require_number RUNBOOK_SEED "$RUNBOOK_SEED"
+
+# Prints the lines of stdin in an order that depends only on the seed.
+shuffle() {
+  while IFS= read -r item; do
+    printf '%.16s %s\n' "$(printf '%s' "$RUNBOOK_SEED $item" | sha256sum)" "$item"
+  done | LC_ALL=C sort | cut -d ' ' -f 2-
 }
 
-# note_missed SENTENCE: with the last 40 lines of stdin.
-note_missed() {
-  printf '!! %s\n' "$1" >>"$missed"
-  tail -n 40 | sed 's/^/    /' >>"$missed"
+# record_failure TITLE, record_flaky TITLE: count a test, and add it to the report with the last 40 lines of stdin.
+record_failure() {
+  failed=$((failed + 1))
+  add_to_report "FAILED: $1"
+}
+record_flaky() {
+  flaky=$((flaky + 1))
+  add_to_report "FLAKY: $1"
+}
+record_skip() {
+  skipped=$((skipped + 1))
+  add_to_report "SKIPPED: $1" </dev/null
+}
+add_to_report() {
+  printf '!! %s\n' "$1" >>"$scratch/report"
+  tail -n 40 | awk '{ print "    " $0 }' >>"$scratch/report"
 }
 
-# output_of TEST FILE: what it printed, from ctest's LastTest.log.
+# record_skipped_cases FILE: the cases that a test's output reports as skipped, except those that a filter left out.
+record_skipped_cases() {
+  sed -nE -e '/# SKIP test name does not match/d' -e 's/^(!!|#)? *SKIPPED: //p' \
+    -e 's/^ *ok [0-9]+ - (.* # SKIP.*)/\1/p' -e 's/^ *﹣ //p' "$1" >"$scratch/cases"
+  while IFS= read -r reason; do record_skip "$reason"; done <"$scratch/cases"
+}
+
+# has_failed_check FILE: whether a test's output shows a wrong result. Such a test is not retried: the result may be a
+# doubled or lost side effect, and the race that caused it may not occur again.
+has_failed_check() {
+  grep -qE -e ': FAILED:$' -e '^!! FAILED' -e 'AssertionError|ERR_ASSERTION|ENOENT: no such file' -e '^ *FAIL(ED)?[ :]' \
+    -e '(ERROR|WARNING|SUMMARY): ([A-Za-z]+Sanitizer|libFuzzer)' "$1"
+}
+
+print_report() {
+  printf '\n== report (RUNBOOK_SEED=%s)\n' "$RUNBOOK_SEED"
+  if [ -s "$scratch/report" ]; then cat "$scratch/report"; fi
+}
+
+# Prints the report and the totals, and exits.
+finish() {
+  print_report
+  printf '%s passed, %s failed, %s skipped' "$passed" "$failed" "$skipped"
+  if [ "$flaky" != 0 ]; then printf ', %s flaky' "$flaky"; fi
+  printf '\n'
+  [ "$failed" = 0 ]
+  exit
+}
+
+# output_of TEST FILE: the test's output, from CTest's LastTest.log.
 output_of() {
   TEST_NAME=$1 awk '
-    inside && $0 == "<end of output>" { inside = 0; if (mine) exit }
+    inside && sub(/<end of output>$/, "") { inside = 0; if (mine) { if ($0 != "") print; exit } }
     inside && mine { print }
     !inside && /^[0-9]+\/[0-9]+ Test: / { mine = substr($0, index($0, " Test: ") + 7) == ENVIRON["TEST_NAME"] }
     before == "Output:" && /^-+$/ { inside = 1 }
     { before = $0 }' "$2"
 }
 
-# Those that failed, a second time and one at a time: what then passes was failed by the load of the machine. More than
-# twenty are no matter of load.
-run_again() {
-  [ "$(wc -l <"$logs/LastTestsFailed.log")" -le 20 ] || return 0
-  printf '\n== what failed, again and alone\n'
-  # Where all pass ctest leaves the list as it was.
-  ctest --test-dir "$folder" --rerun-failed -j1 --output-on-failure && : >"$logs/LastTestsFailed.log"
-}
-
-note_failures() {
-  cp "$logs/LastTestsFailed.log" "$missed.first"
-  cp "$logs/LastTest.log" "$missed.log"
-  run_again
-  while IFS= read -r line; do
-    if grep -qxF -e "$line" "$logs/LastTestsFailed.log"; then
-      suite_failed=$((suite_failed + 1))
-      output_of "${line#*:}" "$missed.log" | note_missed "FAILED: ${line#*:}"
+# retry_failures OPTION…: runs each failed test of run_suite again, alone, if it may be retried. With more than five
+# failures the cause is not a passing disturbance, and retrying hangs would take too long.
+retry_failures() {
+  cp "$logs/LastTestsFailed.log" "$scratch/failures"
+  cp "$logs/LastTest.log" "$scratch/first.log"
+  while IFS= read -r line <&3; do
+    output_of "${line#*:}" "$scratch/first.log" >"$scratch/first"
+    printf '%s\n' "$line" >"$logs/LastTestsFailed.log"
+    if [ "$(wc -l <"$scratch/failures")" -le 5 ] && ! has_failed_check "$scratch/first" &&
+      ctest --test-dir "$folder" --output-on-failure --no-tests=error "$@" --rerun-failed; then
+      passed=$((passed + 1))
+      record_flaky "${line#*:}" <"$scratch/first"
     else
-      output_of "${line#*:}" "$missed.log" | note_missed "PASSED ONLY WHEN RUN AGAIN, ALONE: ${line#*:}"
+      record_failure "${line#*:}" <"$scratch/first"
     fi
-  done <"$missed.first"
+  done 3<"$scratch/failures"
+  cp "$scratch/failures" "$logs/LastTestsFailed.log"
 }
 
-# run_suite FOLDER OPTION…: ctest with these options. Sets suite_passed, suite_failed and suite_skipped; 0 if nothing
-# failed.
+# run_suite DIRECTORY OPTION…: runs CTest with these options, and adds its tests to the totals. Fails if one of them does.
 run_suite() {
   folder=$1
   shift
   logs=$folder/Testing/Temporary
-  suite_failed=0
+  failed_before=$failed
   rm -f "$folder/junit.xml" "$logs/LastTestsFailed.log" "$logs/LastTestsDisabled.log"
   ctest --test-dir "$folder" --output-on-failure --no-tests=error --output-junit junit.xml "$@"
   code=$?
-  total=$(sed -n '/<testsuite /,/>/s/.*[[:space:]]tests="\([0-9]*\)".*/\1/p' "$folder/junit.xml" 2>/dev/null | head -n 1)
-  suite_skipped=$(cat "$logs/LastTestsDisabled.log" 2>/dev/null | wc -l)
-  if [ -s "$logs/LastTestsFailed.log" ]; then
-    note_failures
-  elif [ "$code" != 0 ]; then
-    suite_failed=1
-    note_missed "FAILED: ctest ended with $code" </dev/null
+  if [ -f "$folder/junit.xml" ]; then
+    passed=$((passed + $(grep -c '<testcase .* status="run"' "$folder/junit.xml")))
+    record_skipped_cases "$logs/LastTest.log"
   fi
-  suite_passed=$((${total:-0} - suite_failed - suite_skipped))
-  [ "$suite_passed" -ge 0 ] || suite_passed=0
-  [ "$suite_failed" = 0 ]
+  if [ -s "$logs/LastTestsDisabled.log" ]; then
+    while IFS= read -r line; do record_skip "${line#*:}"; done <"$logs/LastTestsDisabled.log"
+  fi
+  if [ -s "$logs/LastTestsFailed.log" ]; then
+    retry_failures "$@"
+  elif [ "$code" != 0 ]; then
+    record_failure "ctest exited with $code" </dev/null
+  fi
+  [ "$failed" = "$failed_before" ]
 }
