@@ -84,7 +84,7 @@ crib.test('it configures anew when a field differs, and names it; a secret alone
   at.env.KEYSTONE_OCR_SEED = 'correct-horse-battery'
   crib.says(at:run(CONTRACTS), 'keeping the configuration from block')
   test.equal(at:configured(), 1)
-  at:edit('ocr_config.json', '"MaxRoundsPerEpoch": 10', '"MaxRoundsPerEpoch": 11')
+  at:edit('ocr_config.json', '"MaxRoundsPerEpoch": 25', '"MaxRoundsPerEpoch": 26')
   crib.says(at:run(CONTRACTS), 'differs in MaxRoundsPerEpoch')
   test.equal(at:configured(), 2)
   test.equal(at.files[ARTEFACT], artefact(at))
@@ -96,7 +96,7 @@ crib.test('what nodes would not work with is refused, and read again by a resume
   local run = at:run(CONTRACTS, {}, 2)
   crib.says(run, 'MaxFaultyOracles = 2 requires at least 7 nodes')
   at:edit('ocr_config.json', '"MaxFaultyOracles": 2', '"MaxFaultyOracles": 1')
-  local stage = '"DeltaStageMillis": 30000'
+  local stage = '"DeltaStageMillis": 45000'
   for wrong, sentence in pairs {
     ['"DeltaStageMillis": 1.5'] = 'DeltaStageMillis = 1.5 is not a valid integer',
     ['"DeltaStageMillis":'] = 'ocr_config.json is not valid JSON',
@@ -173,7 +173,7 @@ end)
 crib.test('it only configures where it is told to', function(at)
   crib.says(at:run(CONTRACTS, { only_set_config = true }, 2), 'there are no contracts to configure')
   at:run(CONTRACTS)
-  at:edit('ocr_config.json', '"MaxRoundsPerEpoch": 10', '"MaxRoundsPerEpoch": 11')
+  at:edit('ocr_config.json', '"MaxRoundsPerEpoch": 25', '"MaxRoundsPerEpoch": 26')
   at:set_balance(at.keys[2].EthAddress, 0)
   at:run(CONTRACTS, { only_set_config = true })
   test.equal(at:sent(), crib.FIRST_RUN + 1)
@@ -194,14 +194,14 @@ end
 crib.test('a configuration that the contract refuses is not sent, and its reason is told', function(at)
   at:run(CONTRACTS)
   take_ownership(at)
-  at:edit('ocr_config.json', '"MaxRoundsPerEpoch": 10', '"MaxRoundsPerEpoch": 11')
+  at:edit('ocr_config.json', '"MaxRoundsPerEpoch": 25', '"MaxRoundsPerEpoch": 26')
   crib.says(at:run(CONTRACTS, {}, 1), 'Only callable by owner')
   test.equal(at:sent(), crib.FIRST_RUN)
 end)
 
 crib.test('a configuration that is refused only when it is mined fails the run, with the reason', function(at)
   at:run(CONTRACTS)
-  at:edit('ocr_config.json', '"MaxRoundsPerEpoch": 10', '"MaxRoundsPerEpoch": 11')
+  at:edit('ocr_config.json', '"MaxRoundsPerEpoch": 25', '"MaxRoundsPerEpoch": 26')
   at.calls['eth.send'] = test.real(function() take_ownership(at) end)
   crib.says(at:run(CONTRACTS, {}, 1), 'Only callable by owner')
   test.equal({ at:sent(), (at:configured()) }, { crib.FIRST_RUN + 1, 1 })

@@ -19,8 +19,8 @@ test('the capabilities registry is told what others computed', function()
     trigger = { registration_refresh = '1500ms', registration_expiry = '0s', min_responses = 300 },
   } == '0x0a00120f0a0808011080cab5ee01120018ac02')
 
-  assert(capabilities.signer '0xA2402db8E549f094EA31e1C0EDd77623F4cA5b12'
-    == '0xa2402db8e549f094ea31e1c0edd77623f4ca5b12000000000000000000000000')
+  assert(capabilities.signer '0x4E7049207874e8c9fB7756231F322e0F5C602367'
+    == '0x4e7049207874e8c9fb7756231f322e0f5c602367000000000000000000000000')
   assert(capabilities.encryption_public_key(3) == '0x000003' .. ('0'):rep(58))
 end)
 

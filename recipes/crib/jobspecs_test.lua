@@ -3,32 +3,42 @@ local fs, test = require 'fs', require 'test'
 local crib = require 'for_tests'
 local jobspecs = require 'jobspecs'
 
-local contract = '0xB29934624cAe3765E33115A9530a13f5aEC7fa8A'
+local given = setup(function()
+  return crib.read 'rendering.json'
+end)
+local chain_id, contract = given.chain_id, given.contract
 
 local TEMPLATES = recipe_folder() .. '/templates/'
+
+--- Renders an oracle job, and checks that each value is in its field.
+--- @return string
+local function oracle_job(template, bootstrap_keys, keys, port)
+  local text = jobspecs.oracle {
+    template = template, chain_id = chain_id, contract = contract, keys = keys,
+    bootstrapper = jobspecs.bootstrapper {
+      peer_id = bootstrap_keys.P2PPeerID, host = given.bootstrap_host, port = port,
+    },
+  }
+  local job = require('toml').decode(text)
+  test.equal({ job.contractID, job.relayConfig.chainID }, { contract, tostring(chain_id) })
+  test.equal({ job.transmitterID, job.ocrKeyBundleID }, { keys.EthAddress, keys.OCR2BundleID })
+  test.equal(job.p2pv2Bootstrappers, { bootstrap_keys.P2PPeerID .. '@' .. given.bootstrap_host .. ':6690' })
+  return text
+end
 
 --- Compares those of June 2024.
 --- @param folder string of the templates
 --- @return string the job of the bootstrap node
 local function check_seed(folder)
   local templates = jobspecs.templates(folder)
-  local nodes, hosts = crib.read 'PublicKeys.json', {}
-  for host in crib.read('NodeList.txt'):gmatch 'https://(%S+) ' do
-    hosts[#hosts + 1] = host
-  end
-  local bootstrapper = jobspecs.bootstrapper { peer_id = nodes[1].P2PPeerID, host = hosts[1] }
-  local oracles = {}
+  local nodes = crib.read 'PublicKeys.json'
   for index = 2, 5 do
-    oracles[#oracles + 1] = ('Oracle %d:\nHost: %s\n%s\n\n'):format(index - 2, hosts[index], jobspecs.oracle {
-      template = templates.oracle, chain_id = 11155111, contract = contract, keys = nodes[index],
-      bootstrapper = bootstrapper,
-    })
+    crib.expect_text('seed_oracle_' .. index, oracle_job(templates.oracle, nodes[1], nodes[index]))
   end
-  local bootstrap = jobspecs.bootstrap { template = templates.bootstrap, chain_id = '11155111', contract = contract }
-  local printed = ('\n[TestGenSpecs - 1]\nBootstrap:\nHost: %s\n%s\n\nOracles:\n%s\n---\n'):format(
-    hosts[1], bootstrap, table.concat(oracles, '--------------------------------\n'))
-  local expected = crib.read '88_gen_jobspecs_test.snap'
-  assert(printed == expected, printed)
+  local bootstrap = jobspecs.bootstrap {
+    template = templates.bootstrap, chain_id = tostring(chain_id), contract = contract,
+  }
+  crib.expect_text('seed_bootstrap', bootstrap)
   local workflow = jobspecs.workflow {
     template = templates.workflow, owner = contract, feeds = { '0x01' }, write_target = 'write@1.0.0',
     address = contract,
@@ -53,20 +63,11 @@ test('job specs are the same whichever program saved their templates', function(
 end)
 
 test('job specs of the late era are those of the original tools', function()
-  local templates, node = jobspecs.templates(TEMPLATES .. 'late'), {}
+  local templates = jobspecs.templates(TEMPLATES .. 'late')
   local keys = crib.read 'node_sets.json'.Workflow.NodeKeys
-  for name, value in pairs(keys[2]) do
-    node[name] = value
-  end
-  node.EthAddress = node.P2PPeerID -- so the snapshot has it
-  local printed = ('\n[TestGenSpecs - 1]\n%s\n\n%s\n---\n'):format(
-    jobspecs.bootstrap { template = templates.bootstrap, chain_id = 1337, contract = contract },
-    jobspecs.oracle {
-      template = templates.oracle, chain_id = 1337, contract = contract, keys = node,
-      bootstrapper = jobspecs.bootstrapper { peer_id = keys[1].P2PPeerID, host = 'app-0-ks-wf-bt-node1', port = 6690 },
-    })
-  local expected = crib.read('02_provision_ocr3_capability_test.snap'):match '\n%[TestGenSpecs.*'
-  assert(printed == expected, printed)
+  crib.expect_text('late_bootstrap',
+    jobspecs.bootstrap { template = templates.bootstrap, chain_id = chain_id, contract = contract })
+  crib.expect_text('late_oracle', oracle_job(templates.oracle, keys[1], keys[2], 6690))
 end)
 
 test('job specs of October 2024 sign on several chains', function()

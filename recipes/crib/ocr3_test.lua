@@ -5,7 +5,7 @@ local ocr3 = require 'ocr3'
 local verifier = require 'verifier'
 
 local given = setup(function()
-  return { nodes = crib.read 'PublicKeys.json', config = crib.read('SampleConfig.json').OracleConfig }
+  return { nodes = crib.read 'PublicKeys.json', config = crib.read('ocr_config.json').OracleConfig }
 end)
 local nodes, config = given.nodes, given.config
 
@@ -103,13 +103,13 @@ test('what nodes would refuse is refused before it is on chain, by name', functi
   assert(#check({ TransmissionSchedule = 'auto' }, { era = 'late' }) == 0)
 
   -- Times: nodes of the seed want more room in a round than later ones.
-  refused('DeltaRoundMillis = 5000 must be less than DeltaProgressMillis = 5000', check, { DeltaRoundMillis = 5000 })
-  local tight = { MaxDurationQueryMillis = 3500 }
-  refused('MaxDurationQueryMillis + MaxDurationObservationMillis + DeltaGraceMillis = 5000 must be less than '
-    .. 'DeltaProgressMillis = 5000', check, tight)
+  refused('DeltaRoundMillis = 7000 must be less than DeltaProgressMillis = 7000', check, { DeltaRoundMillis = 7000 })
+  local tight = { MaxDurationQueryMillis = 5350 }
+  refused('MaxDurationQueryMillis + MaxDurationObservationMillis + DeltaGraceMillis = 7000 must be less than '
+    .. 'DeltaProgressMillis = 7000', check, tight)
   check(tight, { era = 'multichain' })
   check(tight, { multichain = true })
-  refused('DeltaGraceMillis = 5000 must be less than DeltaProgressMillis = 5000', check, { DeltaGraceMillis = 5000 },
+  refused('DeltaGraceMillis = 7000 must be less than DeltaProgressMillis = 7000', check, { DeltaGraceMillis = 7000 },
     { era = 'late' })
   for _, name in ipairs { 'DeltaResendMillis', 'DeltaInitialMillis', 'DeltaCertifiedCommitRequestMillis' } do
     refused(name .. ' = 99 must be at least 100', check, { [name] = 99 })
@@ -149,7 +149,7 @@ test('what nodes would refuse is refused before it is on chain, by name', functi
     local without = { nodes[1], nodes[2], with(nodes[3], { [field] = '' }), nodes[4] }
     refused(field .. ' of node 3', check, {}, { nodes = without })
   end
-  refused('DeltaRoundMillis = 9000 must be less than DeltaProgressMillis = 5000; MaxRoundsPerEpoch = 0', check,
+  refused('DeltaRoundMillis = 9000 must be less than DeltaProgressMillis = 7000; MaxRoundsPerEpoch = 0', check,
     { DeltaRoundMillis = 9000, MaxRoundsPerEpoch = 0 })
 
   local function with_second(changes)
@@ -215,7 +215,7 @@ test('a seed makes the same secrets again for the same contract, and they stay s
   local list = fs.temp() .. '/seed'
   fs.write(list, 'correct-horse-battery\nanother-horse-battery')
   local seeds = fs.rows { list, keep = { ['seed *'] = '/*/-' } }
-  local contract = '0xB29934624cAe3765E33115A9530a13f5aEC7fa8A'
+  local contract = '0x71101637b08264dB5102fCe89d9090b2233bb57C'
   local function calldata(seed, chain_id, address)
     local secrets = ocr3.secrets { seed = seed, chain_id = chain_id, contract = address }
     return set_config(secrets).calldata, secrets

@@ -4,24 +4,28 @@ local crib = require 'for_tests'
 local overrides = require 'overrides'
 
 test('overrides are those of the original tools', function()
-  local nodes = crib.read 'PublicKeys.json'
-  local seed = overrides.seed { nodes = nodes, forwarder = '0x1234567890abcdef', chain_id = 11155111 }
-  assert('\n[TestGenerateCribConfig - 1]\n' .. seed .. '\n---\n'
-    == crib.read '03_gen_crib_cluster_overrides_cmd_test.snap', seed)
+  local nodes, given = crib.read 'PublicKeys.json', crib.read 'rendering.json'
+  crib.expect_text('seed_overrides',
+    overrides.seed { nodes = nodes, forwarder = given.forwarder, chain_id = given.chain_id })
 
   local pre = overrides.late_pre { dons = { { prefix = 'ks-wf-', size = 5 }, { prefix = 'ks-str-trig-', size = 5 } } }
-  assert(pre == crib.read 'crib-preprovision.expected.yaml', pre)
+  crib.expect_text('preprovision', pre)
 
   local sets = crib.read 'node_sets.json'
   local post = overrides.late_post {
     dons = {
-      { prefix = sets.Workflow.Prefix, nodes = sets.Workflow.NodeKeys, accepts_workflows = true },
-      { prefix = sets.StreamsTrigger.Prefix, nodes = sets.StreamsTrigger.NodeKeys },
+      { prefix = 'ks-wf-', nodes = sets.Workflow.NodeKeys, accepts_workflows = true },
+      { prefix = 'ks-str-trig-', nodes = sets.StreamsTrigger.NodeKeys },
     },
-    registry = '0x0200000000000000000000000000000000000000', forwarder = '0x0100000000000000000000000000000000000000',
-    chain_id = '1337',
+    registry = given.registry, forwarder = given.forwarder, chain_id = tostring(given.chain_id),
   }
-  assert(post == crib.read 'crib-postprovision.expected.yaml', post)
+  local second = require('yaml').decode(post).helm.values.chainlink.nodes['0-ks-wf-node2']
+  local settings, keys = require('toml').decode(second.overridesToml), sets.Workflow.NodeKeys
+  test.equal(settings.EVM[1].Workflow, { FromAddress = keys[2].EthAddress, ForwarderAddress = given.forwarder })
+  test.equal(settings.Capabilities.ExternalRegistry.Address, given.registry)
+  test.equal(settings.Capabilities.Peering.V2.DefaultBootstrappers,
+    { keys[1].P2PPeerID .. '@app-0-ks-wf-bt-node1:6691' })
+  crib.expect_text('postprovision', post)
 
   local seven = overrides.seed {
     nodes = { nodes[1], nodes[2], nodes[3], nodes[4], nodes[5], nodes[2], nodes[3] },

@@ -22,7 +22,7 @@ crib.test('it says how a cluster is, and changes nothing', function(at)
   test.equal(found.balances[at.keys[5].EthAddress], '0.05 ether')
   assert(found.configuration:find 'is up to date'
     and found.reports:find '^reports in the last 1000 blocks: 2, accepted: 1')
-  at:edit('ocr_config.json', '"MaxRoundsPerEpoch": 10', '"MaxRoundsPerEpoch": 11')
+  at:edit('ocr_config.json', '"MaxRoundsPerEpoch": 25', '"MaxRoundsPerEpoch": 26')
   crib.says(at:run 'status', 'differs in MaxRoundsPerEpoch')
   test.equal({ at.stand_in.state(), at:sent() }, { before, sent })
 end)

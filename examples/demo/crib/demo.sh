@@ -12,7 +12,7 @@ started=$(helper "$here/lib/start.lua")
 chain_url=$(field url "$started")
 sender=$(field deployer "$started")
 node3_port=$(field node3_port "$started")
-cp "$here"/Mock*.bin "$here/ocr_config.json" .
+cp "$here"/Mock*.bin "$DEMO_ROOT/recipes/crib/templates/ocr_config.json" .
 printf 'chain_id: 31337\nnode_list: nodes.txt\n' >cluster.yaml
 KEYSTONE_ACCOUNT_KEY=$(cat "$DEMO_SCRATCH/helpers/deployer.key")
 export KEYSTONE_ACCOUNT_KEY KEYSTONE_ETH_HTTP_URL="$chain_url" DEVSPACE_NAMESPACE=crib-demo

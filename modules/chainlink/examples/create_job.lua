@@ -8,7 +8,7 @@ local job = step("create the bootstrap job", function()
 type = "bootstrap"
 schemaVersion = 1
 name = "Keystone boot"
-contractID = "0xB29934624cAe3765E33115A9530a13f5aEC7fa8A"
+contractID = "0x71101637b08264dB5102fCe89d9090b2233bb57C"
 relay = "evm"
 
 [relayConfig]

@@ -1,6 +1,7 @@
 -- For the tests of these recipes alone: their data, and a project whose recipes act on a chain of its own, which is
 -- real, and on nodes that the test answers for.
 
+local crypto = require 'crypto'
 local eth = require 'eth'
 local fs = require 'fs'
 local json = require 'json'
@@ -25,11 +26,17 @@ local CHAIN_ID = 31337
 -- When all of the chains begin, so that they are the same.
 local GENESIS = '1790000000'
 
---- What was recorded of other programs, or computed elsewhere.
---- @return any what the JSON says; of another file its text
+--- Reads a JSON file of the test data. For its source, see tests/recipes/crib/README.md.
+--- @return any
 function M.read(name)
-  local text = fs.read(DATA .. name)
-  return name:find '%.json$' and json.decode(text) or text
+  return json.decode(fs.read(DATA .. name))
+end
+
+--- Expects a text to have the checksum that rendering.json lists under this name.
+function M.expect_text(name, text)
+  if crypto.sha256(text) ~= M.read('rendering.json').sha256[name] then
+    error(('%s does not match its checksum in rendering.json:\n%s'):format(name, text), 2)
+  end
 end
 
 --- Expects an error that says this.
@@ -347,7 +354,7 @@ function M.test(name, work)
     local at = setmetatable({
       url = start(servers, { binary, '--port', '{port}', '--silent', '--timestamp', GENESIS }), servers = servers,
       calls = {}, recipes = '', left = {},
-      files = { ['ocr_config.json'] = fs.read 'examples/demo/crib/ocr_config.json' },
+      files = { ['ocr_config.json'] = fs.read(DATA .. 'ocr_config.json') },
     }, Project)
     at.env = { KEYSTONE_ACCOUNT_KEY = KEY, KEYSTONE_ETH_HTTP_URL = at.url, DEVSPACE_NAMESPACE = 'crib-test' }
     at:use_nodes(M.read 'PublicKeys.json')

@@ -316,7 +316,7 @@ TEST_CASE("the first line under Next helps whatever a Chainlink node has said", 
 type = "bootstrap"
 schemaVersion = 1
 name = "boot"
-contractID = "0xB29934624cAe3765E33115A9530a13f5aEC7fa8A"
+contractID = "0x71101637b08264dB5102fCe89d9090b2233bb57C"
 relay = "evm"
 
 [relayConfig]

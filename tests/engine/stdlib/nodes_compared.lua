@@ -7,7 +7,7 @@ local password = secret('node', { env = 'NODE_PASSWORD' })
 
 local function spec(name, contract)
   return ('type = "bootstrap"\nschemaVersion = 1\nname = "%s"\ncontractID = "%s"\nrelay = "evm"\n\n[relayConfig]\n'
-    .. 'chainID = "11155111"'):format(name, contract or '0xB29934624cAe3765E33115A9530a13f5aEC7fa8A')
+    .. 'chainID = "11155111"'):format(name, contract or '0x71101637b08264dB5102fCe89d9090b2233bb57C')
 end
 
 local oracle = 'type = "offchainreporting2"\nschemaVersion = 1\ncontractID = "0x1"\nrelay = "evm"\n'

@@ -42,7 +42,7 @@ struct NodeCalls : CallFixture {
 /// A bootstrap spec, which needs no key.
 inline std::string boot_spec(
     const std::string& name = "Keystone boot",
-    const std::string& contract = "0xB29934624cAe3765E33115A9530a13f5aEC7fa8A") {
+    const std::string& contract = "0x71101637b08264dB5102fCe89d9090b2233bb57C") {
   return "type = \"bootstrap\"\nschemaVersion = 1\nname = \"" + name + "\"\ncontractID = \"" +
          contract + "\"\nrelay = \"evm\"\n\n[relayConfig]\nchainID = \"11155111\"";
 }

@@ -9,16 +9,16 @@ using namespace runbook::test;
 namespace {
 
 const Json kEntry = {
-    {"EthAddress", "0x9639dCc7D0ca4468B5f684ef89F12F0B365c9F6d"},
-    {"P2PPeerID", "12D3KooWBCF1XT5Wi8FzfgNCqRL76Swv8TRU3TiD4QiJm8NMNX7N"},
-    {"OCR2BundleID", "29e8dd8c916eac1fc6df8ac6f449481f5db1cf3714e7cb629e16d7b499af5603"},
-    {"OCR2OnchainPublicKey", "049b55674e2485b9a6788c0796b74f2c33667670"},
-    {"OCR2OffchainPublicKey", "f4f13ca3053e0f44f869648857f0c0ebc20045f9b51d6a5712c867f5920def01"},
-    {"OCR2ConfigPublicKey", "17a60b694f7cfb0a02da3da5e79f87b071e518d1f4a27aeb181776969b766e1e"},
-    {"CSAPublicKey", "csa_2245bbbee39f75f22e12c345a0ac76bad1f3214b7020a47324a1634dee285761"},
+    {"EthAddress", "0x211252C2c8Badbd5aFFae0460964205ea7fada90"},
+    {"P2PPeerID", "12D3KooWQjkPb4LQ97WTvNgTXoWcZSXx8CJoN7d9JVEL7n8MTvcc"},
+    {"OCR2BundleID", "2467af456fe9f5e0d64382c77f8596fe66f59996f526dbf21b8d55e904b63a10"},
+    {"OCR2OnchainPublicKey", "fa9794a5c4fdaced006312ca002016d3a35c80e7"},
+    {"OCR2OffchainPublicKey", "8ade97d07a38a2770fbad6b6a5be649858227dbf92dd04d26809b3d2de5a9636"},
+    {"OCR2ConfigPublicKey", "9c602c5281c38efea698cc6a61c6bb9bd804532bd6b22dce35fb1fcb2437e079"},
+    {"CSAPublicKey", "csa_c55c33e97522b0927fef4af6e19e682242c78a4c8c8363dfeb79e86aeb1100f9"},
     {"AptosAccount", "69d79d1bc95e4b2c9fb1a2ab62b4ad2bb28e5c1d7df9fce1b2a5a9e7a8b5f9e0"},
-    {"AptosBundleID", "9bebfa953e7a7522746f72b4023308de36db626f3e0bcb9033407b8a183e8bfb"},
-    {"AptosOnchainPublicKey", "a6c3a1fd4eb43a3d6c4a2a1d9bbd4b4c8d0ab1a5b3e26c3ea1c0f8a7c1f2d3e4"}};
+    {"AptosBundleID", "eb5a4101d134496995875f865ce808564c6819a09d2cae0821644a7e30651650"},
+    {"AptosOnchainPublicKey", "9903f70bb6c4266c04b2c3c5b6904ca9f25d84a88df49670a96fa3919f257930"}};
 
 struct KeyedNode : NodeCalls {
   KeyedNode() : NodeCalls({{"keys", kEntry}, {"chain_ids", {"11155111", "1337"}}}) {}
@@ -95,7 +95,7 @@ TEST_CASE_METHOD(NodeCalls, "Jobs are listed from all pages", "[chainlink]") {
   const Json jobs = ask("jobs");
   CHECK(jobs.size() == 203);
   CHECK(jobs.at(202).at("name") == "job 202");
-  CHECK(jobs.at(0).at("contract_id") == "0xB29934624cAe3765E33115A9530a13f5aEC7fa8A");
+  CHECK(jobs.at(0).at("contract_id") == "0x71101637b08264dB5102fCe89d9090b2233bb57C");
   CHECK(jobs.at(0).at("type") == "bootstrap");
   CHECK_FALSE(jobs.at(0).contains("workflow_id"));
 }

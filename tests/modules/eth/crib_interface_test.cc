@@ -1,6 +1,7 @@
 // The contracts of tests/support/contracts that stand for those of a CRIB cluster have the
 // interface of the real ones.
 #include <algorithm>
+#include <set>
 
 #include "engine/base/file.h"
 #include "tests/modules/eth/contract_on_node.h"
@@ -13,7 +14,6 @@ namespace {
 
 struct Likeness {
   std::string ours;
-  std::string given;              ///< by what file of tests/support/contracts/abi
   std::vector<std::string> used;  ///< by recipes
   bool has_bytecode_file = true;
 };
@@ -21,21 +21,16 @@ struct Likeness {
 const std::vector<Likeness>& likenesses() {
   static const std::vector<Likeness> all = {
       {"OCR3Capability",
-       "ocr3_capability.2024-06-06_c93e83ab99",
        {"typeAndVersion", "owner", "setConfig", "latestConfigDetails", "ConfigSet"}},
       {"MultichainOCR3Capability",
-       "ocr3_capability.2024-10-31_acc3ca0050",
        {"typeAndVersion", "owner", "setConfig", "latestConfigDetails", "ConfigSet",
         "InvalidConfig"}},
       {"KeystoneForwarder",
-       "forwarder.2024-06-06_c93e83ab99",
        {"typeAndVersion", "owner", "setConfig", "FaultToleranceMustBePositive", "ExcessSigners",
         "InsufficientSigners", "DuplicateSigner"}},
       {"VersionedKeystoneForwarder",
-       "forwarder.2024-10-31_acc3ca0050",
        {"typeAndVersion", "owner", "setConfig", "ConfigSet", "isForwarder", "addForwarder"}},
       {"CapabilitiesRegistry",
-       "capabilities_registry.2024-10-31_acc3ca0050",
        {"addCapabilities", "addNodeOperators", "addNodes", "addDON", "getCapabilities",
         "getNodeOperators", "getNodes", "getDONs", "CapabilityConfigured", "NodeOperatorAdded",
         "NodeAdded", "ConfigSet"},
@@ -43,30 +38,38 @@ const std::vector<Likeness>& likenesses() {
   return all;
 }
 
-/// What a caller sees of parameters: not the compiler's own names of their types.
-Json seen_of(const Json& parameters) {
-  Json seen = Json::array();
+/// Formats ABI parameters as "(address indexed from, (uint8 f)[] configs)".
+std::string abi_parameter_list(const Json& parameters) {
+  std::string text;
   for (const Json& parameter : parameters) {
-    seen.push_back({{"name", parameter.at("name")},
-                    {"type", parameter.at("type")},
-                    {"indexed", parameter.value("indexed", false)},
-                    {"components", seen_of(parameter.value("components", Json::array()))}});
+    std::string type = parameter.at("type");
+    if (parameter.contains("components")) {
+      type.replace(0, std::string_view("tuple").size(), abi_parameter_list(parameter.at("components")));
+    }
+    const std::string name = parameter.at("name");
+    text += text.empty() ? type : ", " + type;
+    text += parameter.value("indexed", false) ? " indexed" : "";
+    text += name.empty() ? "" : " " + name;
   }
-  return seen;
+  return "(" + text + ")";
 }
 
-/// Its functions, events and errors; whether one is pure or only a view is nobody's concern.
-std::vector<Json> seen_entries(const Json& abi) {
-  std::vector<Json> entries;
+/// Formats the functions, events and errors of an ABI as sorted lines, without state mutability.
+std::string abi_signature_lines(const Json& abi) {
+  std::set<std::string> lines;
   for (const Json& entry : abi) {
     if (entry.at("type") != "constructor") {
-      entries.push_back({{"type", entry.at("type")},
-                         {"name", entry.at("name")},
-                         {"inputs", seen_of(entry.at("inputs"))},
-                         {"outputs", seen_of(entry.value("outputs", Json::array()))}});
+      const Json outputs = entry.value("outputs", Json::array());
+      lines.insert(entry.at("type").get<std::string>() + " " + entry.at("name").get<std::string>() +
+                   abi_parameter_list(entry.at("inputs")) +
+                   (outputs.empty() ? "" : " returns " + abi_parameter_list(outputs)));
     }
   }
-  return entries;
+  std::string text;
+  for (const std::string& line : lines) {
+    text += line + "\n";
+  }
+  return text;
 }
 
 Json json_of(const std::string& file) {
@@ -78,17 +81,12 @@ Json json_of(const std::string& file) {
 TEST_CASE("Our contracts have what recipes use of the real ones, and nothing that those have not",
           "[chain]") {
   for (const Likeness& likeness : likenesses()) {
-    const std::vector<Json> given = seen_entries(json_of("abi/" + likeness.given + ".abi.json"));
-    const std::vector<Json> ours =
-        seen_entries(json_of("artifacts/" + likeness.ours + ".json").at("abi"));
-    for (const Json& entry : ours) {
-      INFO(likeness.ours << " " << entry);
-      CHECK(std::ranges::count(given, entry) == 1);
-    }
+    const Json ours = json_of("artifacts/" + likeness.ours + ".json").at("abi");
+    INFO(likeness.ours);
+    CHECK(abi_signature_lines(ours) == read_file(contract_file("signatures/" + likeness.ours + ".txt")));
     for (const std::string& used : likeness.used) {
-      INFO(likeness.ours << " " << used);
-      CHECK(std::ranges::count_if(
-                ours, [&](const Json& entry) { return entry.at("name") == used; }) == 1);
+      INFO(used);
+      CHECK(std::count_if(ours.begin(), ours.end(), [&](const Json& entry) { return entry.value("name", "") == used; }) == 1);
     }
   }
 }

@@ -62,7 +62,7 @@ CribCluster::CribCluster(CribChain& chain, const std::vector<Json>& settings) : 
   fs::create_directory_symlink(source / "recipes", folder_.path() / "recipes");
   fs::create_directory_symlink(source / "tests/support/contracts/artifacts",
                                folder_.path() / "bytecode");
-  fs::copy_file(source / "examples/demo/crib/ocr_config.json", path() / "ocr_config.json");
+  fs::copy_file(source / "tests/recipes/crib/data/ocr_config.json", path() / "ocr_config.json");
   for (std::size_t index = 0; index < std::max(kNodes, settings.size()); ++index) {
     const Json more = index < settings.size() ? settings[index] : Json::object();
     settings_.push_back(settings_of(index, path(), more));
