@@ -85,7 +85,7 @@ test('an unknown branch fails, and nothing is written when nothing changes', asy
   const github = await beginGitHub(t);
   const folder = make(t, 'upstream.mjs');
   const { code, error } = await deploy(github, folder, 'feature-x', 'b'.repeat(40));
-  assert.deepEqual([code, error], [1, 'Ref feature-x does not correspond to any known env\n']);
+  assert.deepEqual([code, error], [1, 'no environment is mapped to feature-x\n']);
   for (let i = 0; i < 2; i++) assert.equal((await deploy(github, folder, 'main', 'b'.repeat(40))).code, 0);
   assert.deepEqual([github.count('GET contents'), github.count('PUT contents')], [2, 1]);
 });

@@ -9,24 +9,27 @@ let fqdn = "@domain@"
 
 Namespace: [Name=_]: {
 	vars: {
-		let flakePath = "github:input-output-hk/[-a-zA-Z0-9]+\\?rev=[0-9a-f]{40}#[-a-zA-Z0-9]"
-
 		namespace: Name
 		#revs: [string]: =~"^[0-9a-f]{40}$"
 		#variant: string@testnet@
 		#flakes: [string]: string
 		#flakes: {
 			if #variant == "plutus" {
-				webGhcServer:               =~flakePath | *"github:input-output-hk/plutus-apps?rev=\(#revs.plutus)#web-ghc-server-entrypoint"
-				"plutus-playground-server": =~flakePath | *"github:input-output-hk/plutus-apps?rev=\(#revs.plutus)#plutus-playground-server-entrypoint"
-				"plutus-playground-client": =~flakePath | *"github:input-output-hk/plutus-apps?rev=\(#revs.plutus)#plutus-playground-client-entrypoint"
+				let apps = "github:input-output-hk/plutus-apps?rev=\(#revs.plutus)"
+				webGhcServer: "\(apps)#web-ghc-server-entrypoint"
+				for side in ["client", "server"] {
+					"plutus-playground-\(side)": "\(apps)#plutus-playground-\(side)-entrypoint"
+				}
 			}
 			if #variant == "marlowe" {
-				webGhcServer:                =~flakePath | *"github:input-output-hk/marlowe-cardano?rev=\(#revs.marlowe)#web-ghc-server-entrypoint"
-				"marlowe-playground-server": =~flakePath | *"github:input-output-hk/marlowe-cardano?rev=\(#revs.marlowe)#marlowe-playground-server-entrypoint"
-				"marlowe-playground-client": =~flakePath | *"github:input-output-hk/marlowe-cardano?rev=\(#revs.marlowe)#marlowe-playground-client-entrypoint"
-				marloweRun:                  =~flakePath | *"github:input-output-hk/marlowe-cardano?rev=\(#revs.marlowe)#marlowe-run-entrypoint"
-				marloweWebsite:              =~flakePath | *"github:input-output-hk/marlowe-website?rev=\(#revs.marloweWebsite)#marlowe-website-entrypoint"
+				let cardano = "github:input-output-hk/marlowe-cardano?rev=\(#revs.marlowe)"
+				let website = "github:input-output-hk/marlowe-website?rev=\(#revs.marloweWebsite)"
+				webGhcServer:   "\(cardano)#web-ghc-server-entrypoint"
+				marloweRun:     "\(cardano)#marlowe-run-entrypoint"
+				marloweWebsite: "\(website)#marlowe-website-entrypoint"
+				for side in ["client", "server"] {
+					"marlowe-playground-\(side)": "\(cardano)#marlowe-playground-\(side)-entrypoint"
+				}
 			}
 		}
 	}

@@ -1,13 +1,13 @@
-default: secrets/nix-public-key-file
-.PHONY: default
+# Generates the signing key pair of the binary cache. Like a real cluster repository, it replaces the pair whenever
+# its directory is newer than the private key.
+keys := secrets
+private := $(keys)/nix-secret-key-file
+public := $(keys)/nix-public-key-file
 
-secrets:
-	mkdir -p secrets
+$(public): $(private)
 
-secrets/nix-public-key-file: secrets/nix-secret-key-file
+$(private): $(keys)
+	nix-store --generate-binary-cache-key "$(BITTE_CLUSTER)-0" $@ $(public)
 
-secrets/nix-secret-key-file: secrets
-	nix-store --generate-binary-cache-key "$$BITTE_CLUSTER-0" secrets/nix-secret-key-file secrets/nix-public-key-file
-
-encrypted/nix-public-key-file: secrets/nix-public-key-file
-	cp secrets/nix-public-key-file encrypted/nix-public-key-file
+$(keys):
+	mkdir $@

@@ -1,18 +1,10 @@
-name: "Deploy"
+# The recipes edit only the triggers. The tests run the script directly.
+name: Publish the revision
 on:
   push:
 @push@
 jobs:
-  deploy:
-    runs-on: ubuntu-latest
-    env:
-      GITHUB_TOKEN: ${{ secrets.PLUTUS_OPS_GITHUB_TOKEN }}
+  publish:
+    runs-on: self-hosted
     steps:
-      - name: Checkout
-        uses: actions/checkout@v2
-
-      - name: Inject slug/short variables
-        uses: rlespinasse/github-slug-action@v3.x
-
-      - name: Deploy to bitte
-        run: ./scripts/deploy-bitte
+      - run: scripts/deploy-bitte
