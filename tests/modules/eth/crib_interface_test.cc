@@ -44,7 +44,8 @@ std::string abi_parameter_list(const Json& parameters) {
   for (const Json& parameter : parameters) {
     std::string type = parameter.at("type");
     if (parameter.contains("components")) {
-      type.replace(0, std::string_view("tuple").size(), abi_parameter_list(parameter.at("components")));
+      type.replace(0, std::string_view("tuple").size(),
+                   abi_parameter_list(parameter.at("components")));
     }
     const std::string name = parameter.at("name");
     text += text.empty() ? type : ", " + type;
@@ -83,10 +84,12 @@ TEST_CASE("Our contracts have what recipes use of the real ones, and nothing tha
   for (const Likeness& likeness : likenesses()) {
     const Json ours = json_of("artifacts/" + likeness.ours + ".json").at("abi");
     INFO(likeness.ours);
-    CHECK(abi_signature_lines(ours) == read_file(contract_file("signatures/" + likeness.ours + ".txt")));
+    CHECK(abi_signature_lines(ours) ==
+          read_file(contract_file("signatures/" + likeness.ours + ".txt")));
     for (const std::string& used : likeness.used) {
       INFO(used);
-      CHECK(std::count_if(ours.begin(), ours.end(), [&](const Json& entry) { return entry.value("name", "") == used; }) == 1);
+      CHECK(std::count_if(ours.begin(), ours.end(),
+                          [&](const Json& entry) { return entry.value("name", "") == used; }) == 1);
     }
   }
 }
