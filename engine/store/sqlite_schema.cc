@@ -27,11 +27,11 @@
 #include "engine/store/sqlite_migration.h"
 #include "engine/store/sqlite_move_mark.h"
 #include "engine/store/sqlite_run_query.h"
+#include "engine/store/store_formats.h"
 
 namespace runbook {
 namespace {
 
-constexpr std::int64_t kFormat = 3;
 constexpr std::int64_t kApplication = 0x726e626b;  // "rnbk", tells file(1) and us whose it is
 
 constexpr const char* kSchema = R"sql(
@@ -74,19 +74,19 @@ std::int64_t number(Database& database, const char* sql) {
 SchemaState check_schema(Database& database) {
   const std::int64_t format = number(database, "PRAGMA user_version");
   const std::int64_t application = number(database, "PRAGMA application_id");
-  if (format == kFormat && application == kApplication) {
+  if (format == kSqliteFormat && application == kApplication) {
     return SchemaState::current;
   }
   if ((format == 1 || format == 2) && application == kApplication) {
     return format == 1 ? SchemaState::format_1 : SchemaState::format_2;
   }
-  if (format > kFormat && application == kApplication) {
+  if (format > kSqliteFormat && application == kApplication) {
     if (const std::optional<MoveMark> mark = read_move_mark(database)) {
       throw moved_store_error(database.path(), *mark);
     }
     throw Error(Code::store_too_new,
                 fmt::format("{} has format {}; this version of runbook reads formats up to {}",
-                            database.path(), format, kFormat));
+                            database.path(), format, kSqliteFormat));
   }
   if (format != 0 || application != 0 ||
       number(database, "SELECT count(*) FROM sqlite_schema") != 0) {

@@ -4,10 +4,11 @@
 #include <string>
 
 #include "engine/store/postgres/connection.h"
+#include "engine/store/store_formats.h"
 
 namespace runbook::postgres {
 
-inline constexpr int kSchemaFormat = 1;
+inline constexpr int kSchemaFormat = kPostgresFormat;
 
 /// Returns the statements that create the tables and functions, without grants. They are
 /// idempotent.

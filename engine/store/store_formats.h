@@ -1,0 +1,9 @@
+#pragma once
+// The store formats that this version writes. It also reads, or migrates, all earlier ones.
+
+namespace runbook {
+
+inline constexpr int kSqliteFormat = 3;
+inline constexpr int kPostgresFormat = 1;
+
+}  // namespace runbook
