@@ -1,17 +1,18 @@
 // Starts a run with the released version (`sh tests/real/setup.sh released`), kills it, upgrades the installation in place
-// and resumes the run. UPGRADE_SEED repeats a sample of kill points, and UPGRADE_KILLS sets the size of the sample.
+// and resumes the run. RUNBOOK_SEED repeats a sample of kill points, and UPGRADE_KILLS sets the size of the sample.
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { createHash, randomInt } from 'node:crypto';
 import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 
+import { isFormat2Release, releasedProgram, releasedRecipes } from '../support/released.mjs';
+
 const top = fileURLToPath(new URL('../..', import.meta.url));
-const released = join(process.env.RUNBOOK_REAL_CACHE ?? join(homedir(), '.cache/runbook-real'), 'released');
-const seed = process.env.UPGRADE_SEED ?? String(randomInt(1_000_000));
+const seed = process.env.RUNBOOK_SEED ?? String(randomInt(1, 1_000_000));
 
 /// Returns a seeded sample of the sequence numbers of `events`, at which to kill later runs. `name` varies the sample.
 export function killPoints(t, name, events, count = Number(process.env.UPGRADE_KILLS ?? 3)) {
@@ -20,7 +21,7 @@ export function killPoints(t, name, events, count = Number(process.env.UPGRADE_K
   const last = events.findLastIndex((event) => event.type === 'step.finished');
   const points = events.slice(first, last).map((event) => event.seq);
   const sample = points.sort((a, b) => rank(a).localeCompare(rank(b))).slice(0, count).sort((a, b) => a - b);
-  t.diagnostic(`${name}: UPGRADE_SEED=${seed}, kills at events ${sample.join(', ')} of ${events.length}`);
+  t.diagnostic(`${name}: RUNBOOK_SEED=${seed}, kills at events ${sample.join(', ')} of ${events.length}`);
   return sample;
 }
 
@@ -58,8 +59,8 @@ export class Installation {
   }
 
   installReleased() {
-    this.#install(join(released, 'runbook'), join(released, 'recipes'));
-    this.#projects.forEach(restoreReleasedFormat);
+    this.#install(releasedProgram, releasedRecipes);
+    if (isFormat2Release) this.#projects.forEach(restoreReleasedFormat);
   }
 
   installCurrent() {
@@ -111,7 +112,7 @@ export class Installation {
     if (status.state === 'ok') return before.events; // the run ended before the signal arrived
 
     const after = await this.runbook(['resume', status.run, ...resumeArgs], options);
-    const where = `run ${args[0]}, killed at event ${killAt}, UPGRADE_SEED=${seed}`;
+    const where = `run ${args[0]}, killed at event ${killAt}, RUNBOOK_SEED=${seed}`;
     assert.equal(after.exit, 0, `${where}: ${after.stderr}`);
     const finished = new Set(status.steps.filter((step) => step.state === 'ok').map((step) => step.path));
     assert.deepEqual(stepPaths(after.events).filter((path) => finished.has(path)), [], `${where}: finished steps ran again`);

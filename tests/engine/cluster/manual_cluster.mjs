@@ -21,6 +21,8 @@ export async function expectExit(command, code, ...patterns) {
 
 class Team {
   secrets = { 'state-key': STATE_KEY, token: TOKEN };
+  /** The runbook in the jobs' image. */
+  program = runbook;
 
   constructor(t, cluster, namespace) {
     Object.assign(this, { t, cluster, namespace, node: new Project(t) });
@@ -84,7 +86,7 @@ class Team {
       ...Object.fromEntries(env), PATH: '/usr/bin:/bin', HOME: this.node.root,
       RUNBOOK_JOB: jobName, RUNBOOK_WORKSPACE: this.node.path(claim ?? host),
     };
-    const started = this.node.start('unshare', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"', host, runbook, ...container.args);
+    const started = this.node.start('unshare', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"', host, this.program, ...container.args);
     this.node.defer(() => started.child.kill() && started.ended);
     return started;
   }

@@ -5,9 +5,9 @@ import * as fs from 'node:fs';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { Project, cache, runbook, waitUntil } from '../../conformance/project.mjs';
+import { releasedProgram } from '../../support/released.mjs';
 
 const PROGRAM = process.env.TERRAFORM_PROGRAM ?? 'terraform';
-const RELEASED = `${cache}/released/runbook`;
 const GATE = ['--approve', 'approve infrastructure'];
 const HEAD = `local infra = require('terraform').workspace { cwd = 'infra', create = true, program = '${PROGRAM}' }\n`;
 const SAVED = `${HEAD}local planned = step('plan', function() return infra:plan() end)
@@ -203,10 +203,10 @@ test('a state that the backend rejected is not left behind', async (t) => {
   site.made('first', 'second');
 });
 
-test('an apply of the released version is completed', { skip: !fs.existsSync(RELEASED) }, async (t) => {
+test('an apply of the released version is completed', { skip: !fs.existsSync(releasedProgram) }, async (t) => {
   const site = new Checkouts(t);
   site.options = [];
-  await site.interrupt(GATE, { program: RELEASED });
+  await site.interrupt(GATE, { program: releasedProgram });
   await site.exits('a', 0, 'resume');
   site.made('first', 'second');
 });

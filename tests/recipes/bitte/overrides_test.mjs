@@ -7,13 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { cache } from '../../fakes/bitte/site.mjs';
+import { isFormat2Release, releasedRecipes } from '../../support/released.mjs';
 import { top } from './cluster.mjs';
 
-const released = join(cache, 'released/recipes/bitte');
-const rejected = ['certificates', 'clusters', 'encrypted', 'repository', 'services', 'workspaces'].map(
-  (name) => `lib/${name}.lua`,
-);
+const released = join(releasedRecipes, 'bitte');
+const incompatible = isFormat2Release ? ['certificates', 'clusters', 'encrypted', 'repository', 'services', 'workspaces'] : [];
+const rejected = incompatible.map((name) => `lib/${name}.lua`);
 const ofPrepare = /^(prepare|lib\/(admins|built_image|delegation|images|key_policy|quotas))\.lua$/;
 
 /// The unit tests that run the given file from start to end: [test file, filter].

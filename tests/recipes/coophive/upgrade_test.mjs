@@ -5,6 +5,7 @@ import { cpSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } f
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { isFormat2Release, releasedRecipes } from '../../support/released.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { Machine, api, cache } from './machine.mjs';
 
@@ -22,7 +23,7 @@ function writeImages(site) {
     JSON.stringify({ services: { api: { image: 'box:1', stop_signal: 'SIGKILL', ports: ['127.0.0.1:80:80'], command } } }));
 }
 
-/// The installed Compose reports the version "dev", which the released runbook does not accept.
+/// The installed Compose reports the version "dev", which the release with format 2 does not accept.
 function numberCompose(config) {
   const plugin = join(config, 'cli-plugins/docker-compose');
   rmSync(plugin);
@@ -55,12 +56,13 @@ test('the local stack after an upgrade', async (t) => {
   }
 
   writeImages(join(machine.folder, 'site'));
-  numberCompose(machine.environment.DOCKER_CONFIG);
+  if (isFormat2Release) numberCompose(machine.environment.DOCKER_CONFIG);
   await run('coophive/install');
 
   await t.test('a project that the released version tried to boot without Docker', async () => {
     const noDocker = { ...options, env: { ...options.env, DOCKER_HOST: `unix://${machine.folder}/no-daemon` } };
-    for (const args of [['coophive/boot'], ANVIL]) {
+    // The release with format 2 needs Docker even for anvil.
+    for (const args of [['coophive/boot'], ...(isFormat2Release ? [ANVIL] : [])]) {
       assert.equal((await installation.runbook(['run', ...args], noDocker)).exit, 1);
       await installation.succeeds(['cancel', '@last'], noDocker);
     }
@@ -92,7 +94,7 @@ test('the local stack after an upgrade', async (t) => {
       assert.deepEqual(await services(), []);
     };
     const released = await resumes(['coophive/services'], { prepare, check: async () => assert.equal((await services()).length, 5) });
-    assert.deepEqual(stepPaths(await run('coophive/services')), [...stepPaths(released), 'build coophive'].sort());
+    assert.deepEqual(stepPaths(await run('coophive/services')), [...new Set([...stepPaths(released), 'build coophive'])].sort());
   });
 
   await t.test('run_job', async () => {
@@ -104,7 +106,7 @@ test('the local stack after an upgrade', async (t) => {
   });
 
   await t.test("a project's copies of released libraries and recipes are used, and work", async () => {
-    const released = join(cache, 'released/recipes/coophive');
+    const released = join(releasedRecipes, 'coophive');
     const own = join(project, 'recipes/coophive');
     const output = (recipe) => machine.ends(`${installation.program} run coophive/${recipe}`);
     installation.installCurrent();
@@ -113,9 +115,11 @@ test('the local stack after an upgrade', async (t) => {
     assert.match(await output('services'), /bacalhau runs already/);
     rmSync(own, { recursive: true });
     mkdirSync(own);
-    for (const file of readdirSync(released).filter((name) => name.endsWith('.lua'))) cpSync(join(released, file), join(own, file));
-    assert.doesNotMatch(await output('boot -p node=anvil'), /compile the contracts/);
-    assert.doesNotMatch(await output('services'), /build coophive/);
+    for (const file of readdirSync(released).filter((name) => name.endsWith('.lua'))) {
+      writeFileSync(join(own, file), `${readFileSync(join(released, file), 'utf8')}step('from the copy', function() end)\n`);
+    }
+    assert.match(await output('boot -p node=anvil'), /from the copy/);
+    assert.match(await output('services'), /from the copy/);
     assert.equal(await machine.sent(), 2 * 26);
     rmSync(join(project, 'recipes'), { recursive: true });
   });

@@ -4,9 +4,10 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
+import { releasedRecipes } from '../../support/released.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { startKubernetes } from './kubernetes.mjs';
-import { cache, parameters, Project, top } from './project.mjs';
+import { parameters, Project, top } from './project.mjs';
 
 const mock = (name) => join(top, `tests/support/contracts/artifacts/${name}.bin`);
 const JUNE = { ocr3_bytecode_file: mock('OCR3Capability'), forwarder_bytecode_file: mock('KeystoneForwarder') };
@@ -137,10 +138,12 @@ test("a project's copy of one released file is used", async (t) => {
   for (const file of files) {
     await Project.with({}, async (project) => {
       const copy = `recipes/crib/${file}`;
-      const source = readFileSync(join(cache, 'released', copy), 'utf8');
+      const source = readFileSync(join(releasedRecipes, 'crib', file), 'utf8');
       mkdirSync(dirname(join(project.cwd, copy)), { recursive: true });
       // A loaded stage could still be left uncalled, so its copy adds a step.
-      project.write(copy, source.replace(/^return function\(p\)$/m, "$& step('from the copy', function() end)"));
+      const withStep = `local stage = (function()\n${source}end)()
+        return function(p) step('from the copy', function() end) return stage(p) end`;
+      project.write(copy, stages.includes(file) ? withStep : source);
       const steps = [];
       for (const command of commands) steps.push(...stepPaths(await installation.succeeds(['run', ...command], project.options)));
       assert.equal(steps.includes('from the copy'), stages.includes(file), file);

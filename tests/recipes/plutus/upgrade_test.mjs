@@ -5,6 +5,7 @@ import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { isFormat2Release } from '../../support/released.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { Site } from './site.mjs';
 
@@ -85,7 +86,7 @@ test('update_revisions and autodeploy resume, and commit once', async (t) => {
   });
 });
 
-test('a released run that has read deploy.cue is not asked about shared revisions', async (t) => {
+test('a released run that has read deploy.cue is asked about shared revisions only if it recorded them', async (t) => {
   const site = await Site.begin(t, { projects: { 'marlowe-cardano': 'marlowe' }, told: built });
   site.push('plutus-ops', 'deploy.cue', (text) => text.replace('revisions["hernan"]', 'revisions["staging"]'));
   const { installation, options } = new Upgrades(t, site);
@@ -100,8 +101,9 @@ test('a released run that has read deploy.cue is not asked about shared revision
     assert.ok(stepPaths(stopped.events).includes(until), stopped.stderr);
     assert.doesNotMatch(site.show('plutus-ops', 'revisions/staging/marlowe.cue'), new RegExp(commit));
     installation.installCurrent();
+    if (!isFormat2Release) approvals.push('--approve', SHARED_GATE);
     const events = await installation.succeeds(['resume', '@last', ...approvals], options);
-    assert.ok(!stepPaths(events).includes(SHARED_GATE));
+    assert.equal(events.some((event) => event.step === SHARED_GATE), !isFormat2Release);
     assert.match(site.show('plutus-ops', 'revisions/staging/marlowe.cue'), new RegExp(commit));
   }
 });
@@ -157,8 +159,8 @@ test('a released copy of any one recipe or library works with the current other 
   for (const file of files) {
     cpSync(shipped, project, { recursive: true });
     cpSync(join(released, file), join(project, file));
-    // autodeploy's outputs are worded differently in the released version, so it is checked by its own test.
-    if (file === 'autodeploy.lua') cpSync(join(released, 'autodeploy_test.lua'), join(project, 'autodeploy_test.lua'));
+    // autodeploy's outputs are worded differently in the release with format 2, so it is checked by its own test.
+    if (isFormat2Release && file === 'autodeploy.lua') cpSync(join(released, 'autodeploy_test.lua'), join(project, 'autodeploy_test.lua'));
     const filter = file === 'redeploy_changed.lua' ? 'one job that fails' : 'through crashes';
     const { exit, events, stderr } = await installation.runbook(['test', '--filter', filter], { cwd: project });
     assert.equal(exit, 0, `${file}: ${stderr}${JSON.stringify(events)}`);

@@ -5,6 +5,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } fr
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
+import { isFormat2Release } from '../../support/released.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { Host } from './host.mjs';
 import { Kubernetes } from './kubernetes.mjs';
@@ -12,6 +13,9 @@ import { Machine } from './machine.mjs';
 
 const slowKills = Number(process.env.UPGRADE_KILLS ?? 1);
 const OVERRIDES = 'settings: { logLevel: DEBUG }\nservices: { validator: { settings: { own: 1 } } }\n';
+// The release with format 2 ignores the overrides file, and runs the archive services on every network.
+const readsOverrides = !isFormat2Release;
+const hasArchive = (network) => isFormat2Release || network === 'regtest';
 
 const optionsOf = (machine, more) => ({ cwd: machine.folder, env: machine.environment, ...more });
 const read = (machine, path) => readFileSync(join(machine.folder, path), 'utf8');
@@ -28,16 +32,16 @@ function localNode(t, network) {
 }
 
 for (const network of ['regtest', 'testnet']) {
-  test(`processes: a resumed run on ${network} keeps its services, and ignores the overrides file`, async (t) => {
+  test(`processes: a resumed run on ${network} keeps its services and settings`, async (t) => {
     const installation = new Installation(t);
     let points;
-    await t.test('processes: a node of the released version keeps its archive, and can be stopped', async (t) => {
+    await t.test('processes: a node of the released version keeps running, and can be stopped', async (t) => {
       const [machine, args] = localNode(t, network);
       const events = await installation.succeeds(['run', ...args], optionsOf(machine));
       points = killPoints(t, network, after(events, 'see that what it needs is there'));
       const pids = machine.processes('teranode.run -all=0');
       installation.installCurrent();
-      rmSync(join(machine.folder, 'teranode.yaml'));
+      if (!readsOverrides) rmSync(join(machine.folder, 'teranode.yaml'));
       await installation.succeeds(['run', 'teranode/status'], optionsOf(machine));
       await installation.succeeds(['run', ...args], optionsOf(machine));
       assert.deepEqual(machine.processes('teranode.run -all=0'), pids, 'the node was restarted');
@@ -50,9 +54,9 @@ for (const network of ['regtest', 'testnet']) {
         const [machine, args] = localNode(t, network);
         await installation.resumesAfterUpgrade(args, optionsOf(machine, { killAt }));
         assert.equal(machine.processes('teranode.run -all=0').length, 1);
-        assert.equal(machine.processes('-blockpersister=1 -utxopersister=1').length, 1);
-        assert.deepEqual(machine.processes('-validator=1'), []);
-        assert.doesNotMatch(read(machine, `teranode/${network}/settings.env`), /logLevel/);
+        assert.equal(machine.processes('-blockpersister=1 -utxopersister=1').length, hasArchive(network) ? 1 : 0);
+        assert.equal(machine.processes('-validator=1').length, readsOverrides ? 1 : 0);
+        assert.equal(read(machine, `teranode/${network}/settings.env`).includes('logLevel'), readsOverrides);
         if (network === 'regtest') assert.match(await machine.ends(machine.recipe('status')), /RUNNING, height 1\n/);
       });
     }
@@ -99,8 +103,8 @@ test('processes: a copy of a released file works, or the run names it', async (t
   const run = (...words) => installation.succeeds(['run', ...words], optionsOf(machine));
   await withCopy(machine, 'lib/folder.lua', async () => {
     const { exit, events } = await installation.runbook(['run', ...args], optionsOf(machine));
-    assert.equal(exit, 2);
-    assert.match(JSON.stringify(events), /copy of recipes\/teranode\/lib\/folder.lua does not support the overrides file/);
+    const isNamed = JSON.stringify(events).includes('copy of recipes/teranode/lib/folder.lua does not support the overrides file');
+    assert.deepEqual([exit, isNamed], readsOverrides ? [0, false] : [2, true]);
   });
   const withSetting = (text) => text.replace('ready_in_idle = true,', "settings = { mine = 'yes' },");
   const startsWithBoth = async () => {
@@ -122,10 +126,10 @@ test('processes: a copy of a released file works, or the run names it', async (t
 
 test('containers: copies of released files, and resumed runs', async (t) => {
   const host = await Host.begin(t);
-  // The released version needs a version number, and the compose build of these tests prints "dev".
+  // The release with format 2 needs a version number, and the compose build of these tests prints "dev".
   const docker = (await host.does(['sh', '-c', 'command -v docker'])).trim();
   const wrapper = `#!/bin/sh\ncase "$*" in 'compose version'*) echo 'Docker Compose version v5.5.1' ;; *) exec ${docker} "$@" ;; esac\n`;
-  writeFileSync(join(host.folder, 'docker'), wrapper, { mode: 0o755 });
+  if (isFormat2Release) writeFileSync(join(host.folder, 'docker'), wrapper, { mode: 0o755 });
   const installation = upgraded(t, host);
   const options = optionsOf(host, { wrap: ['nsenter', '--net', '--target', host.pid, `--wd=${host.folder}`] });
   const args = ['teranode/single_node', '-p', 'services=blockchain,blockassembly,rpc'];
@@ -142,7 +146,8 @@ test('containers: copies of released files, and resumed runs', async (t) => {
       rmSync(join(host.folder, 'teranode.yaml'), { force: true });
       assert.equal((await write()).exit, 0, file);
       writeFileSync(join(host.folder, 'teranode.yaml'), 'services: { rpc: { settings: { own: 1 } } }\n');
-      if (file !== 'single_node.lua') assert.match(JSON.stringify(await write()), /does not support the overrides file/, file);
+      if (readsOverrides) assert.equal((await write()).exit, 0, file);
+      else if (file !== 'single_node.lua') assert.match(JSON.stringify(await write()), /does not support the overrides file/, file);
     });
   }
   rmSync(join(host.folder, 'teranode.yaml'));
@@ -166,7 +171,8 @@ test('containers: copies of released files, and resumed runs', async (t) => {
       const height = await host.lose('rpc', node, port);
       await installation.resumesAfterUpgrade(words, { ...options, killAt, resumeArgs });
       assert.equal((await host.ask(node, port, 'getmininginfo')).blocks, height + blocks);
-      assert.doesNotMatch(read(host, `teranode/${place}/compose.yaml`), /-validator=1/);
+      const hasValidator = readsOverrides && words !== args; // `args` lists its services
+      assert.equal(read(host, `teranode/${place}/compose.yaml`).includes('-validator=1'), hasValidator);
       await host.hasEachOnce(place);
     }
   }
@@ -201,7 +207,7 @@ test('kubernetes: environment and the recipes that change it are resumed', async
   const environment = 'operator=operator image=teranode:v0.14.4 services=blockchain,asset,blockassembly,blockvalidation,peer,rpc';
   await resumes('environment', `${environment} miners=1`, `${environment} miners=2`, { from: 'see what is there' });
   assert.equal(Object.keys(deployments(cluster, 'miner2')).length, 6);
-  assert.doesNotMatch(JSON.stringify(cluster.list('configmaps', 'miner2')), /logLevel/);
+  assert.equal(JSON.stringify(cluster.list('configmaps', 'miner2')).includes('logLevel'), readsOverrides);
   assert.equal(JSON.parse(cluster.does('helm', ['history', 'teranode-operator', '-n', 'teranode-operator', '-o', 'json'])).length, 2);
 
   await resumes('upgrade', 'image=teranode:v0.15.0 miners=miner1', 'image=teranode:v0.15.0 miners=miner2');
@@ -224,7 +230,7 @@ test('kubernetes: environment and the recipes that change it are resumed', async
   assert.match(proxy(), /^registry\.k8s\.io/);
 });
 
-test('kubernetes: a resumed mainnet run keeps its archive', async (t) => {
+test('kubernetes: a resumed mainnet run keeps its services', async (t) => {
   const cluster = await kubernetes(t, 'first', 'second');
   Object.assign(cluster.environment, {
     BLOCKCHAIN_STORE: 'postgres://teranode:correct-horse@database.example.com:5432/teranode',
@@ -237,5 +243,5 @@ test('kubernetes: a resumed mainnet run keeps its archive', async (t) => {
   const [killAt] = killPoints(t, 'mainnet', after(events, 'see what is there'), 1);
   await installation.resumesAfterUpgrade(args('second'), optionsOf(cluster, { killAt }));
   assert.deepEqual(Object.keys(deployments(cluster, 'second')), Object.keys(deployments(cluster, 'first')));
-  assert.ok(deployments(cluster, 'second')['block-persister']);
+  assert.equal('block-persister' in deployments(cluster, 'second'), hasArchive('mainnet'));
 });

@@ -1,11 +1,11 @@
 // `runbook store move`: what travels, and when it refuses.
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
-import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { cache, runbook, waitUntil } from '../../../conformance/project.mjs';
+import { runbook, waitUntil } from '../../../conformance/project.mjs';
 import { fundAccount, rpc, start as startAnvil } from '../../../conformance/systems/eth.mjs';
 import { startPostgres } from '../../../support/postgres.mjs';
+import { isFormat2Release, releasedProgram } from '../../../support/released.mjs';
 import { JOB } from '../prune_project.mjs';
 import { SLOW, listRuns, localProject, sharedProject } from './administered_project.mjs';
 
@@ -246,14 +246,13 @@ test('the temporary files of a store in another directory follow their run', asy
   assert.equal(project.read('copy'), 'rows');
 });
 
-const released = join(cache, 'released/runbook');
-test('the last release rejects a moved store', { skip: !fs.existsSync(released) }, async (t) => {
+test('the last release rejects a moved store', { skip: !fs.existsSync(releasedProgram) }, async (t) => {
   const project = localProject(t, 'released');
   project.write('wait.lua', "step('once', function() require('process').run { 'sh', '-c', 'echo x >> done' } end)\ngate('go')");
-  const old = (...args) => project.start(released, ...args).ended;
+  const old = (...args) => project.start(releasedProgram, ...args).ended;
   assert.equal((await old('run', 'wait.lua')).code, 10);
   await move(project);
-  assert.match((await old('resume', '--approve', 'go')).output, /RB5003/);
+  assert.match((await old('resume', '--approve', 'go')).output, isFormat2Release ? /RB5003/ : /RB5011/);
   project.env.RUNBOOK_STATE = db.url();
   await project.exits(0, 'resume', '--approve', 'go');
   assert.deepEqual(project.lines('done'), ['x']);

@@ -1,0 +1,55 @@
+// Jobs and schedules when the submitter and the image have different versions, as docs/upgrading.md describes them.
+// Needs `sh tests/real/setup.sh control_plane postgres released`.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { runbook } from '../../conformance/project.mjs';
+import { isFormat2Release, releasedProgram } from '../../support/released.mjs';
+import { expectExit, startManualCluster } from './manual_cluster.mjs';
+
+const RUN = ['run', 'r.lua', '--on', 'prod'];
+const SCHEDULE = [...RUN, '--schedule', '30 2 * * *'];
+
+function tick(team, day) {
+  const [{ metadata, spec }] = JSON.parse(team.kubectl('get', 'cronjobs', '-o', 'json')).items;
+  return team.startPod(spec.jobTemplate.spec.template.spec, `${metadata.name}-${Date.UTC(2030, 0, day, 2, 30) / 60000}`);
+}
+
+test('a cluster during an upgrade', { skip: isFormat2Release && 'this release has no cluster jobs' }, async (t) => {
+  const cluster = await startManualCluster(t);
+
+  await t.test('a released run continues with the old image, and then with the new one', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout("effect 'a' gate 'first' effect 'b' gate 'second' effect 'c'");
+    const run = (await expectExit(alice.start(releasedProgram, ...RUN, '--detach'), 0)).stdout.trim();
+    team.program = releasedProgram;
+    await expectExit(team.job(run, 1)(), 0);
+    await expectExit(alice.runbook('resume', run, '--approve', 'first', '--detach'), 0);
+    await expectExit(team.job(run, 2)(), 0);
+    assert.deepEqual(team.effects(), ['a', 'b']);
+    await expectExit(alice.start(releasedProgram, 'resume', run, '--approve', 'second', '--detach'), 0);
+    team.program = runbook;
+    await expectExit(team.job(run, 3)(), 0);
+    assert.deepEqual([team.effects(), (await alice.status(run)).state], [['a', 'b', 'c'], 'ok']);
+  });
+
+  await t.test('a released schedule fires with either image, and a new one needs the new image', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout("effect 'a'");
+    await expectExit(alice.start(releasedProgram, ...SCHEDULE), 0);
+    await expectExit(tick(team, 1), 0);
+    team.program = releasedProgram;
+    await expectExit(tick(team, 1), 0, /Nothing to do/);
+    await expectExit(tick(team, 2), 0);
+
+    await expectExit(alice.runbook(...SCHEDULE), 0);
+    await expectExit(tick(team, 3), 1, /RB5003/);
+    assert.deepEqual(team.effects(), ['a', 'a']);
+    team.program = runbook;
+    await expectExit(tick(team, 4), 12);
+    const { run } = await alice.status('r.lua');
+    await expectExit(alice.runbook('resume', run, '--detach'), 0);
+    await expectExit(team.job(run, 2)(), 0);
+    assert.deepEqual(team.effects(), ['a', 'a', 'a']);
+  });
+});
