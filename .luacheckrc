@@ -37,5 +37,6 @@ files['tests/recipes'] = { std = 'recipe' }
 files['tests/engine/cluster'] = { std = 'recipe' }
 files['tests/engine/stdlib'] = { std = 'recipe' }
 files['tests/engine/store/postgres'] = { std = 'recipe' }
+files['tests/engine/store/released'] = { std = 'recipe' }
 files['tests/bench/chains'] = { std = 'recipe' }
 files['tests/bench/ssh'] = { std = 'recipe' }
