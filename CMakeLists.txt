@@ -12,7 +12,7 @@ set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
-option(RUNBOOK_WERROR "treat warnings in our own code as errors (packagers may turn it off)" ON)
+option(RUNBOOK_WERROR "treat warnings in our own code as errors (for development and CI)" OFF)
 option(RUNBOOK_UNITY "compile the files of a library together, with precompiled headers: faster from scratch" OFF)
 if(RUNBOOK_UNITY)
   set(CMAKE_UNITY_BUILD ON)
