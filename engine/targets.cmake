@@ -12,6 +12,8 @@ function(runbook_warnings target)
     # Once g++ 12 optimises, it mistakes the inlined frame allocator of Asio's coroutines for a mismatch, and
     # appending to a std::string for an overlapping copy.
     $<$<AND:$<CXX_COMPILER_ID:GNU>,$<NOT:$<CONFIG:Debug>>>:-Wno-mismatched-new-delete -Wno-restrict>
+    # g++ 13 and later assume that a returned reference points into any temporary argument, such as a lookup key.
+    $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_GREATER_EQUAL:$<CXX_COMPILER_VERSION>,13>>:-Wno-dangling-reference>
     $<$<CXX_COMPILER_ID:Clang>:-Wno-missing-field-initializers>)
   if(RUNBOOK_WERROR)
     target_compile_options(${target} PRIVATE -Werror)

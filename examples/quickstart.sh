@@ -6,7 +6,7 @@ top=$(CDPATH='' cd -- "$(dirname -- "$0")/.." && pwd)
 cd "$top"
 sh examples/setup.sh build node
 
-echo 'quickstart: building build/runbook (the first build takes several minutes)' >&2
+echo 'quickstart: building build/runbook (the first build takes 5 to 20 minutes)' >&2
 mkdir -p build
 cmake -S . -B build -G Ninja -DCMAKE_BUILD_TYPE=RelWithDebInfo -DRUNBOOK_UNITY=ON >build/configure.log 2>&1 || {
   cat build/configure.log >&2

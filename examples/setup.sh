@@ -27,10 +27,15 @@ missing_of() {
   done
 }
 
+# `apt-cache show` also succeeds for a package that other packages only mention.
+has_candidate() {
+  LC_ALL=C apt-cache -o APT::Cmd::Pattern-Only=true policy "$1" | grep -q '^ *Candidate: [0-9]'
+}
+
 # The first alternative that apt can install.
 choose() {
   for package in $(printf '%s' "$1" | tr '|' ' '); do
-    if apt-cache show "$package" >/dev/null 2>&1; then printf '%s\n' "$package"; return; fi
+    if has_candidate "$package"; then printf '%s\n' "$package"; return; fi
   done
   say "apt cannot find any of these packages: $1"
   return 1
@@ -48,7 +53,7 @@ as_root() {
 install_missing() {
   missing=$1
   if ! command -v apt-get >/dev/null 2>&1; then
-    say "apt-get is not available. Install the equivalents of these packages (see also vcpkg.json):"
+    say "apt-get is not available. Install the equivalents of these packages:"
     printf '%s\n' "$missing" >&2
     return
   fi

@@ -18,7 +18,7 @@ install(FILES ${CMAKE_SOURCE_DIR}/examples/demo/crib/LICENSE.chainlink DESTINATI
 
 # The manual, and the pages and examples that it links to, in the layout of the repository.
 file(GLOB manual RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS
-  ${CMAKE_SOURCE_DIR}/README.md ${CMAKE_SOURCE_DIR}/LICENSE ${CMAKE_SOURCE_DIR}/examples/*.md
+  ${CMAKE_SOURCE_DIR}/README.md ${CMAKE_SOURCE_DIR}/LICENSE ${CMAKE_SOURCE_DIR}/.github/*.md ${CMAKE_SOURCE_DIR}/examples/*.md
   ${CMAKE_SOURCE_DIR}/examples/*.lua ${CMAKE_SOURCE_DIR}/examples/parcel.sh ${CMAKE_SOURCE_DIR}/examples/lib/*.lua
   ${CMAKE_SOURCE_DIR}/examples/demo/*.md ${CMAKE_SOURCE_DIR}/examples/demo/*/*.md)
 file(GLOB_RECURSE pages RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS
@@ -33,7 +33,14 @@ install(FILES ${CMAKE_SOURCE_DIR}/LICENSE DESTINATION ${documents} RENAME copyri
 install(FILES Dockerfile DESTINATION ${documents})
 
 # What is linked into the program is copied with it, and so are its terms. Debian has them here.
-foreach(library boost1.81-dev cmark-gfm-dev crypto++-dev dtl-dev fmt-dev luajit-5.1-dev secp256k1-dev sqlite3-dev ssl-dev utf8proc-dev yaml-cpp-dev)
+file(STRINGS ${boost_INCLUDE}/boost/version.hpp boost_version REGEX "^#define BOOST_LIB_VERSION ")
+string(REGEX REPLACE ".*\"([0-9]+)_([0-9]+).*" "\\1.\\2" boost_version "${boost_version}")
+set(linked boost${boost_version}-dev cmark-gfm-dev crypto++-dev dtl-dev fmt-dev luajit-5.1-dev secp256k1-dev sqlite3-dev
+  ssl-dev utf8proc-dev yaml-cpp-dev)
+if(zstd_LIBRARY)
+  list(APPEND linked zstd-dev)
+endif()
+foreach(library IN LISTS linked)
   install(FILES /usr/share/doc/lib${library}/copyright DESTINATION ${documents}/linked RENAME ${library} OPTIONAL)
 endforeach()
 

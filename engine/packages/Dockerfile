@@ -1,4 +1,5 @@
-FROM debian:12
+ARG DEBIAN_RELEASE=12
+FROM debian:${DEBIAN_RELEASE}
 COPY runbook_*.deb /tmp/
 RUN apt-get update && apt-get install -y /tmp/runbook_*.deb ca-certificates libpq5 && rm -rf /tmp/*.deb /var/lib/apt/lists/*
 # Jobs on a cluster run as this user. ssh and libpq need it to have a name.

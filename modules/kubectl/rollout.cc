@@ -133,10 +133,10 @@ Task<Json> undo(Call& call) {
 Task<Outcome> probe_undo(Call& call) {
   const Json object = co_await object_now(call);
   const std::string print = template_print(at_path(object, "/spec/template"));
-  if (print == call.intent().at("to_print")) {
+  if (call.intent().at("to_print") == print) {
     co_return Outcome::done(undone(identity_of(object), call.intent()));
   }
-  if (object.is_null() || print == call.intent().at("from_print")) {
+  if (object.is_null() || call.intent().at("from_print") == print) {
     co_return Outcome::not_done();
   }
   co_return Outcome::cannot_tell(fmt::format(

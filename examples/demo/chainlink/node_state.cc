@@ -101,8 +101,8 @@ bool NodeState::is_known(const SeenRequest& request) {
     return found == request.headers.end() ? std::string() : found->second;
   };
   if (!header("x-api-key").empty()) {
-    return header("x-api-key") == settings_.at("api_key") &&
-           header("x-api-secret") == settings_.at("api_secret");
+    return settings_.at("api_key") == header("x-api-key") &&
+           settings_.at("api_secret") == header("x-api-secret");
   }
   const auto session = sessions_.find(part_after(header("cookie"), "clsession="));
   if (session == sessions_.end()) {

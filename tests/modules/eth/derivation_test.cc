@@ -39,7 +39,7 @@ TEST_CASE("Seeds give the keys of BIP-32's vectors", "[eth]") {
     const std::string seed = from_hex(each.at("seed").get<std::string>());
     const std::string path = each.at("path").get<std::string>();
     INFO(path);
-    CHECK(derive_key(seed, parse_derivation_path(path)).hex() == each.at("key"));
+    CHECK(each.at("key") == derive_key(seed, parse_derivation_path(path)).hex());
   }
 }
 
