@@ -74,13 +74,13 @@ TEST_CASE("Calls of Chainlink's contracts are encoded as its own tools do", "[et
         each.at("signers"),       each.at("transmitters"),          each.at("f"),
         each.at("onchainConfig"), each.at("offchainConfigVersion"), each.at("offchainConfig")};
     CHECK("0x" + to_hex(selector(entry) + abi_encode(entry.inputs, values, "setConfig")) ==
-          each.at("setConfigCalldata"));
+          each.at("setConfigCalldata").get<std::string>());
   }
   for (const auto& [id, hash] : vectors.at("hashedCapabilityIds").items()) {
     const std::size_t at = id.find('@');
     const std::string bytes =
         abi_encode(tuple("(string,string)"), {id.substr(0, at), id.substr(at + 1)}, "capability");
-    CHECK("0x" + to_hex(keccak256(bytes)) == hash);
+    CHECK("0x" + to_hex(keccak256(bytes)) == hash.get<std::string>());
   }
 }
 

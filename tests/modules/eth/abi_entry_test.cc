@@ -19,10 +19,11 @@ std::string canonical(const std::string& text) {
 TEST_CASE("Selectors and topics are the hashes of canonical signatures", "[eth]") {
   const Json vectors = read_vectors("chainlink_vectors.json");
   for (const auto& [signature, expected] : vectors.at("selectors").items()) {
-    CHECK("0x" + to_hex(selector(parse_signature(signature))) == expected);
+    CHECK("0x" + to_hex(selector(parse_signature(signature))) == expected.get<std::string>());
   }
   for (const auto& [signature, expected] : vectors.at("eventTopics").items()) {
-    CHECK("0x" + to_hex(signature_hash(parse_signature(signature, Kind::event))) == expected);
+    CHECK("0x" + to_hex(signature_hash(parse_signature(signature, Kind::event))) ==
+          expected.get<std::string>());
   }
 }
 

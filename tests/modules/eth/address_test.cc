@@ -67,7 +67,7 @@ TEST_CASE("A contract's address follows from sender and nonce", "[eth]") {
   const std::string from = parse_address(vectors.at("from").get<std::string>());
   for (const Json& each : vectors.at("createAddress")) {
     CHECK(checksum_address(create_address(from, each.at("nonce").get<std::uint64_t>())) ==
-          each.at("address"));
+          each.at("address").get<std::string>());
   }
 }
 

@@ -30,7 +30,8 @@ TEST_CASE("Mnemonics give the seeds of BIP-39's vectors", "[eth]") {
   const Json vectors = read_vectors("bip39_vectors.json");
   CHECK(vectors.size() == 24);
   for (const Json& each : vectors) {
-    CHECK(to_hex(mnemonic_seed(each.at(1).get<std::string>(), "TREZOR")) == each.at(2));
+    CHECK(to_hex(mnemonic_seed(each.at(1).get<std::string>(), "TREZOR")) ==
+          each.at(2).get<std::string>());
   }
 }
 

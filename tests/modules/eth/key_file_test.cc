@@ -69,7 +69,7 @@ TEST_CASE("A keystore opens with its password, whatever language it is in", "[et
   KeyFileTest other;
   const Json fresh = other.write("keystore_write", {{"password", kSpokenPassword}});
   CHECK(checksum_address(read_keystore(Json(read_file(other.path)), kSpokenPassword).address()) ==
-        fresh.at("address"));
+        fresh.at("address").get<std::string>());
 }
 
 TEST_CASE("A key is never written over anything", "[eth]") {
