@@ -1,5 +1,6 @@
 #include "tests/support/http_server.h"
 
+#include <fcntl.h>
 #include <fmt/core.h>
 
 #include <condition_variable>
@@ -186,11 +187,16 @@ void HttpServer::await_closed(std::size_t count) {
   }
 }
 
+// The socket stays bound until this process exits, so the kernel assigns the port to no other
+// socket. A server that sets SO_REUSEADDR can still listen on it.
 int closed_port() {
   asio::io_context context;
-  return tcp::acceptor(context, tcp::endpoint(asio::ip::address_v4::loopback(), 0))
-      .local_endpoint()
-      .port();
+  tcp::acceptor reserved(context, tcp::v4());
+  reserved.bind(tcp::endpoint(asio::ip::address_v4::loopback(), 0));
+  reserved.set_option(tcp::acceptor::reuse_address(true));
+  const int port = reserved.local_endpoint().port();
+  ::fcntl(reserved.release(), F_SETFD, FD_CLOEXEC);
+  return port;
 }
 
 }  // namespace runbook::test

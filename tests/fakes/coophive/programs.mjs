@@ -1,7 +1,6 @@
 // The stand-ins in a folder of the test's own. What a test starts ends with it.
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -18,14 +17,7 @@ export function anvil() {
   );
 }
 
-export function freePort() {
-  return new Promise((resolve) => {
-    const server = createServer().listen(0, '127.0.0.1', () => {
-      const { port } = server.address();
-      server.close(() => resolve(port));
-    });
-  });
-}
+export { freePort } from '../../support/ports.mjs';
 
 /// Asks twenty times a second, for ten minutes at most: a machine may be slow.
 export async function eventually(what, ask) {

@@ -1,12 +1,12 @@
 // Nodes of the stand-in, as tests start them: with ports and a folder of their own.
 import { spawn, spawnSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { connect, createServer } from 'node:net';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { eventually } from '../coophive/programs.mjs';
+import { eventually, freePort } from '../coophive/programs.mjs';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 
@@ -16,29 +16,12 @@ const ofNode = readFileSync(join(here, 'settings.conf'), 'utf8')
   .match(/^\w+_PORT(?= = )/gm)
   .filter((key) => !ofProcess.includes(key));
 
-const isFree = (port) =>
-  new Promise((resolve) => {
-    const server = createServer()
-      .on('error', () => resolve(false))
-      .listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-  });
-/// Connects: to ask isFree() would take the port from a server that is about to open it.
 const isOpen = (port) =>
   new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1', () => socket.destroy() && resolve(true)).on('error', () => resolve(false));
   });
-const given = new Set();
 
-/// A port of 127.0.0.1 below those that the kernel gives away by itself.
-export async function freePort() {
-  for (;;) {
-    const port = 10000 + Math.floor(Math.random() * 10000);
-    if (!given.has(port) && (await isFree(port))) {
-      given.add(port);
-      return port;
-    }
-  }
-}
+export { freePort };
 
 export const portsOfNode = async () => {
   const ports = {};
@@ -92,7 +75,14 @@ export class Node {
       const answer = await fetch(`http://127.0.0.1:${health}/health`).catch(() => undefined);
       return answer && (await answer.json()).status;
     };
-    one.isWell = () => eventually(`${services.join(' ') || 'the node'} is healthy`, async () => (await one.feels()) === '200');
+    one.isWell = async () => {
+      const name = services.join(' ') || 'the node';
+      await eventually(`${name} is healthy`, async () => one.exit !== undefined || (await one.feels()) === '200');
+      if (one.exit !== undefined) throw new Error(`${name} exited with ${one.exit}:\n${one.out}`);
+      // Some services report that they are healthy before they open their ports.
+      const report = await (await fetch(`http://127.0.0.1:${health}/health`)).json();
+      await eventually(`${name} has started`, () => one.out.match(/ started$/gm).length >= report.services.length);
+    };
     this.running.push(one);
     return one;
   }
@@ -148,7 +138,7 @@ export async function startDependencies(t) {
   t.after(async () => {
     for (const child of children) {
       child.kill();
-      await new Promise((resolve) => (child.exitCode === null ? child.on('close', resolve) : resolve()));
+      await new Promise((resolve) => (child.exitCode === null && child.signalCode === null ? child.on('close', resolve) : resolve()));
     }
     rmSync(folder, { recursive: true });
   });

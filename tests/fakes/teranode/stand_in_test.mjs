@@ -50,21 +50,26 @@ test('"Flag -NAME=1, compared letter by letter; -all=0 turns off the rest"; "No 
   assert.equal(await node.state(), 'IDLE');
   // In docker.m a flag is needed, except for rpc.
   const container = { SETTINGS_CONTEXT: 'docker.m', standin_here: 'localhost', blockchain_grpcAddress: 'localhost:1' };
-  const rpc = await node.start([], { ...container, standin_patience: 2 });
+  const rpc = await node.start([], container);
   await eventually('its health', () => rpc.feels());
   const { services: running } = await (await fetch(`http://127.0.0.1:${rpc.health}/health`)).json();
   assert.deepEqual(running.map(({ service }) => service), ['RPC']);
-  await rpc.ended;
-  assert.match(rpc.out, /no answer from localhost:1/);
+  const impatient = await node.start([], { ...container, standin_patience: 1 });
+  await impatient.ended;
+  assert.match(impatient.out, /no answer from localhost:1/);
 });
 
 test('JSON-RPC: "Wrong: 401", "More than rpc_max_clients (3) at once: 503", "generate -> null", "Cached 10 s"', async (t) => {
-  const node = await Node.begin(t, { standin_rpc_takes: 300, local_test_start_from_state: 'RUNNING' });
-  await (await node.start()).isWell();
+  const node = await Node.begin(t, { local_test_start_from_state: 'RUNNING' });
+  const slow = await node.start([], { standin_rpc_takes: 600_000 });
+  await slow.isWell();
   const ask = JSON.stringify({ method: 'getbestblockhash' });
   assert.equal((await node.post(ask, 'bitcoin:wrong')).status, 401);
-  const answers = await Promise.all([1, 2, 3, 4].map(() => node.post(ask)));
-  assert.deepEqual(answers.map(({ status }) => status).sort(), [200, 200, 200, 503]);
+  const answers = [1, 2, 3, 4].map(() => node.post(ask).then(({ status }) => status, () => 'held'));
+  await Promise.race(answers);
+  await slow.kill();
+  assert.deepEqual((await Promise.all(answers)).sort(), [503, 'held', 'held', 'held']);
+  await (await node.start()).isWell();
   assert.equal((await node.rpc('getblockchaininfo')).blocks, 0);
   assert.equal(await node.rpc('getblockhash', 0), '0f9188f13cb7b2c71f2a335e3a4fc328bf5beb436012afca590b1a11466e2206');
   assert.equal(await node.rpc('generate', 2), null);
@@ -130,7 +135,7 @@ async function miners(t, peers, settings = {}) {
 test('Blocks reach only the peers in the settings, and are "fetched by HTTP from the announcer"', async (t) => {
   const [one, two, three] = await miners(t, [[2], [], []]);
   await one.rpc('generate', 3);
-  await eventually('the blocks of miner 1', async () => (await two.height()) === 3);
+  await eventually('the blocks of miner 1', async () => (await two.height()) === 3 && (await two.state()) === 'RUNNING');
   await two.rpc('generate', 1);
   await eventually('the block of miner 2', async () => (await one.height()) === 4);
   assert.equal(await one.rpc('getbestblockhash'), await two.rpc('getbestblockhash'));
@@ -225,6 +230,7 @@ test('A public network brings blocks, and "the node goes to RUNNING by itself"; 
   await node.state();
   node.cli('setfsmstate', '--fsmstate', 'legacysyncing');
   await eventually('RUNNING', async () => (await node.state()) === 'RUNNING');
+  await one.isWell();
   assert.ok((await node.height()) >= 20);
   await assert.rejects(node.rpc('generate', 1));
   assert.equal((await node.rpc('getpeerinfo'))[0].currentheight, 20);
@@ -262,9 +268,9 @@ test('What the stand-in is told to do wrong', async (t) => {
   const pruner = await node.start(['pruner']);
   await (await node.start(['rpc'])).isWell();
   assert.equal(await (await node.start(['asset'])).ended, 2);
-  assert.equal(await pruner.feels(), '503');
+  assert.equal(await eventually('its health', pruner.feels), '503');
   node.set({ standin_never_healthy: '' });
-  assert.equal(await pruner.feels(), '200');
+  await pruner.isWell();
   await eventually('rpc', () => node.rpc('generate', 2).then(() => true));
   await assert.rejects(node.rpc('generate', 1), /told to stop at height 2/);
 });

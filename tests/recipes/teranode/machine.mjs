@@ -1,6 +1,6 @@
 // A folder in which somebody runs recipes of Teranode, with the stand-in for its program in `program`. What runs there
 // ends with the test.
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,15 +11,26 @@ import { install } from '../../fakes/teranode/node.mjs';
 
 export const top = fileURLToPath(new URL('../../..', import.meta.url));
 
+/// The ranges that contain the ports of a node, before the offset is added.
+const PORT_RANGES = [[8000, 8099], [8833, 8892], [9091, 9115], [9292, 9292], [9904, 9908]];
+
+/// Returns a port offset for three nodes that avoids all listening sockets, and the ports that the kernel assigns.
+function unusedOffset() {
+  const listening = execFileSync('ss', ['-Hltn'], { encoding: 'utf8' }).match(/(?<=:)\d+(?= )/g) ?? [];
+  const isUsed = (offset) => listening.some((port) => PORT_RANGES.some(([low, high]) => port - offset >= low && port - offset <= high));
+  const offsets = Array.from({ length: 580 }, (_, index) => 12000 + 10 * index);
+  const unused = offsets.filter((offset) => ![offset, offset + 2000, offset + 4000].some(isUsed));
+  return unused[process.pid % unused.length];
+}
+
 export class Machine {
   /// `values` stay with the program: its version, or faults.
   constructor(t, ...values) {
     this.folder = mkdtempSync(join(tmpdir(), 'teranode-'));
     install(join(this.folder, 'program'), ...values);
-    symlinkSync(join(top, 'build/runbook'), join(this.folder, 'runbook'));
+    symlinkSync(process.env.RUNBOOK_BINARY ?? join(top, 'build/runbook'), join(this.folder, 'runbook'));
     this.environment = { PATH: `${this.folder}:${process.env.PATH}`, HOME: this.folder };
-    // Three nodes take 20000 to 31999: below the ports that the kernel gives away by itself.
-    this.ports = 12000 + 10 * Math.floor(Math.random() * 580);
+    this.ports = unusedOffset();
     t.after(() => {
       for (const pid of this.processes()) process.kill(pid, 'SIGKILL');
       rmSync(this.folder, { recursive: true, maxRetries: 5 });
