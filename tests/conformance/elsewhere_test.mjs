@@ -41,7 +41,7 @@ class Checkouts extends Project {
 
   async interruptWhenHeld() {
     const session = this.startIn('a', 'run recipe.lua --no-input');
-    await waitUntil(() => this.exists('held') || session.hasEnded, 60);
+    await waitUntil(() => this.exists('held') || session.hasEnded);
     assert.ok(this.exists('held'), session.output);
     session.child.kill('SIGKILL');
     this.write('release', '');

@@ -163,12 +163,17 @@ TEST_CASE("of two resumes at once one wins, the other exits 20 and names the hol
   const Folder folder;
   const auto recipe = folder.write("nap.lua", R"(
 step('first', function() return 1 end)
-sleep('nap', '4s')
+wait_until('go', { every = '20ms', timeout = '5m' }, function()
+  return require('fs').exists 'go'
+end)
 )");
   const Ran killed = run_until(folder, recipe.string(), "after_commit", 5);
   REQUIRE(killed.exit == kKilled);
   const int first = test::start_runbook({"resume"}, folder.path(), store_environment(folder));
   const int second = test::start_runbook({"resume"}, folder.path(), store_environment(folder));
+  CHECK(test::eventually(
+      [&] { return folder.read("background.out").find("by pid") != std::string::npos; }));
+  folder.write("go", "");
   std::vector<int> exits{test::wait_for(first), test::wait_for(second)};
   std::ranges::sort(exits);
   CHECK(exits == std::vector<int>{0, 20});

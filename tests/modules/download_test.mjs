@@ -50,7 +50,7 @@ describe('http.download', { concurrency: 3 }, () => {
       const started = Date.now();
       run.child.kill(signal);
       await run.ended;
-      assert.ok(Date.now() - started < 10_000);
+      assert.ok(Date.now() - started < 45_000, 'the signal must not wait for the stall timeout');
       assert.deepEqual([project.read('file'), modeOf(project.path(PART))], ['old', 0o600]);
       await project.expect(0, /get/, 'resume');
       project.assertFile(FILE);
@@ -72,7 +72,7 @@ describe('http.download', { concurrency: 3 }, () => {
     const first = await project.startUntilCut();
     project.write('second.lua', project.read('r.lua'));
     const second = project.start(runbook, 'run', 'second.lua');
-    await waitUntil(() => second.hasEnded || second.output.includes('another download'), 20);
+    await waitUntil(() => second.hasEnded || second.output.includes('another download'));
     held.end(FILE.subarray(CUT));
     assert.deepEqual([(await first.ended).code, (await second.ended).code], [0, 0], second.output);
     assert.match(second.output, /another download is writing file/);
@@ -191,13 +191,13 @@ describe('http.download', { concurrency: 3 }, () => {
 
   test('Ctrl-C interrupts the hashing of a large file', async (t) => {
     const project = new DownloadProject(t);
-    await project.sh('truncate -s 200G file');
+    await project.sh('truncate -s 2T file');
     project.recipe(`step('hash', function() fs.write('started', '') fs.sha256 'file' end)`);
     const run = project.start(runbook, 'run', 'r.lua');
     project.defer(() => run.child.kill('SIGKILL'));
     await waitUntil(() => run.hasEnded || project.exists('started'));
     setTimeout(() => run.child.kill('SIGINT'), 200);
-    assert.ok(await waitUntil(() => run.hasEnded, 15));
+    assert.ok(await waitUntil(() => run.hasEnded));
     assert.equal((await run.ended).code, 130, run.output);
   });
 

@@ -63,12 +63,12 @@ TEST_CASE_METHOD(ProcessCalls, "A failed command says what, how and with which l
                  "[modules]") {
   // Two pipes that are written at the same moment have no order.
   const Error error =
-      error_of("run", argv({"sh", "-c", "seq 1 30 >&2; sleep 0.1; echo unimportant; exit 3"}));
+      error_of("run", argv({"sh", "-c", "seq 1 30 >&2; sleep 2; echo unimportant; exit 3"}));
   CHECK(error.code == Code::process_failed);
   CHECK(error.effect == EffectDone::none);
   CHECK_FALSE(error.transient);
   CHECK(error.detail.at("exit") == 3);
-  CHECK(error.detail.at("command") == "sh -c 'seq 1 30 >&2; sleep 0.1; echo unimportant; exit 3'");
+  CHECK(error.detail.at("command") == "sh -c 'seq 1 30 >&2; sleep 2; echo unimportant; exit 3'");
   const auto lines = error.detail.at("lines").get<std::vector<std::string>>();
   CHECK(lines.size() == 20);
   CHECK(std::ranges::count(lines, "30") == 1);
@@ -81,7 +81,7 @@ TEST_CASE_METHOD(ProcessCalls, "The last lines stand in the order in which they 
                  "[modules]") {
   // Each line waits until the one before it was read.
   const Error error = error_of("run", argv({"sh", "-c",
-                                            "echo FAILED; sleep 0.1; echo warning >&2; sleep 0.1; "
+                                            "echo FAILED; sleep 2; echo warning >&2; sleep 2; "
                                             "echo end; exit 1"}));
   CHECK(error.detail.at("lines") == Json{"FAILED", "warning", "end"});
 }
@@ -134,7 +134,7 @@ TEST_CASE_METHOD(ProcessCalls, "A timed out command may have done anything, unle
   CHECK_THAT(error.message, ContainsSubstring("50ms"));
   const Json saved =
       run("run", with(argv({"sh", "-c", "trap 'exit 0' INT; while :; do sleep 0.01; done"}),
-                      "timeout", "100ms"));
+                      "timeout", "2s"));
   CHECK(saved.at("code") == 0);
 }
 

@@ -179,7 +179,7 @@ TEST_CASE_METHOD(ServiceCalls, "Ready may be a port or an HTTP status", "[module
 TEST_CASE_METHOD(ServiceCalls, "A service that is not ready in time is stopped and shown",
                  "[modules]") {
   const Error error = start_error(
-      shell("echo starting; exec sleep 300", {{"ready", {{"log", "up"}, {"timeout", "200ms"}}}}));
+      shell("echo starting; exec sleep 300", {{"ready", {{"log", "up"}, {"timeout", "3s"}}}}));
   CHECK(error.code == Code::service_not_ready);
   CHECK(error.effect == EffectDone::none);
   CHECK(error.detail.at("lines") == Json{"starting"});

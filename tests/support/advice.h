@@ -26,6 +26,9 @@ local function check(file) process.run { 'test', '-e', file, reads = true } end
 
 inline const std::string kEdit = "sed -i '/-- wrong/d' r.lua";
 inline const std::string kReady = "touch ready";
+/// Also extends the timeout that the first session had to exceed, so that the resume has time.
+inline const std::string kReadyWithTime =
+    R"(touch ready; sed -i "s/timeout = '[0-9a-z]*'/timeout = '2m'/" r.lua)";
 
 /// An error that a step ends with, and what is done about it.
 struct Cause {

@@ -25,11 +25,11 @@ class TerminalProgram {
   void hang_up();
   /// Reads until `text` has appeared after what an earlier call found. False after `seconds`, or
   /// when the program's end of the terminal is closed.
-  bool shows(const std::string& text, int seconds = 20);
+  bool shows(const std::string& text, int seconds = 120);
   /// Everything shown so far.
   const std::string& screen() const { return screen_; }
   /// Reads on until it ends; its wait status as from waitpid, -1 after `seconds`.
-  int wait(int seconds = 20);
+  int wait(int seconds = 120);
   /// The terminal echoes what is typed (a program left it in its usual state).
   bool echoes() const;
 

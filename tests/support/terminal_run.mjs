@@ -23,7 +23,7 @@ export class TerminalRun {
 
   /** Waits for `text` after the previously expected text. Returns the screen between the two. */
   async expect(text) {
-    const found = await waitUntil(() => this.screen.includes(text, this.#seen), 30);
+    const found = await waitUntil(() => this.screen.includes(text, this.#seen));
     const screen = this.screen;
     assert.ok(found, `"${text}" did not appear:\n${screen.trimEnd()}`);
     const start = this.#seen;

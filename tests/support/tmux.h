@@ -17,7 +17,7 @@ class Tmux {
   /// its colours.
   std::string shown(bool escapes = false) const;
   /// Waits until `text` is to be seen; false after `seconds`.
-  bool shows(const std::string& text, int seconds = 20) const;
+  bool shows(const std::string& text, int seconds = 120) const;
   /// As tmux names keys: "a", "Enter", "C-c".
   void press(const std::string& keys) const;
   void resize(int columns, int rows) const;

@@ -11,7 +11,7 @@ step('prepare', function()
   process.run { 'sh', '-c', 'if [ -e broken ]; then echo private output >&2; exit 3; fi', idempotent = true }
 end)
 step('send', { ${options} }, function()
-  process.run { 'sh', '-c', 'while [ -e hang ]; do touch hanging; sleep 0.05; done; echo "$0" >> sent', p.day }
+  process.run { 'sh', '-c', 'while [ -e hang ]; do echo $$ >> hanging; sleep 0.05; done; echo "$0" >> sent', p.day }
 end)
 output { day = p.day }`;
 
@@ -54,7 +54,7 @@ export class NightlyProject extends Project {
     await this.sh('rm -f hanging; touch hang');
     const started = this.start(runbook, ...args);
     this.defer(() => started.child.kill('SIGKILL'));
-    assert.ok(await waitUntil(() => this.exists('hanging'), 30), started.output);
+    assert.ok(await waitUntil(() => this.read('hanging')), started.output);
     return started;
   }
 
@@ -63,9 +63,9 @@ export class NightlyProject extends Project {
     const started = await this.hang(...args);
     started.child.kill(signal);
     const ended = await started.ended;
-    const isGone = async () => (await this.sh('rm -f hanging; sleep 0.4'), !this.exists('hanging'));
-    assert.ok(await waitUntil(isGone, 30));
-    await this.sh('rm hang');
+    const isGone = async () => !(await this.sh('cat /proc/$(tail -n 1 hanging)/cmdline || true'));
+    assert.ok(await waitUntil(isGone));
+    await this.sh('rm hang hanging');
     return ended;
   }
 }

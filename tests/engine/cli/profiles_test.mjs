@@ -82,7 +82,7 @@ test('a killed run reuses its profile, and keeps its parameters after the file c
   const project = setUp(t);
   project.write('hold', '');
   const started = project.start(runbook, ...RUN);
-  assert.ok(await waitUntil(() => project.read('used') || started.hasEnded, 30));
+  assert.ok(await waitUntil(() => project.read('used') || started.hasEnded));
   started.child.kill('SIGKILL');
   await started.ended;
   await project.sh('rm hold');
@@ -152,13 +152,13 @@ step('use', function() require('process').sh { 'echo "$K" >> used', env = { K = 
 test('a source command does not outlive runbook', async (t) => {
   const project = setUp(t);
   project.env.TMPDIR = project.root;
-  project.install('store', 'echo $$ > pid; exec sleep 20');
+  project.install('store', 'echo $$ > pid; exec sleep 300');
   const started = project.start(runbook, ...RUN);
-  const pid = await waitUntil(() => project.read('pid').trim(), 30);
+  const pid = await waitUntil(() => project.read('pid').trim());
   assert.ok(pid, started.output);
   started.child.kill('SIGINT');
   await started.ended;
-  assert.ok(await waitUntil(async () => !(await project.sh(`cat /proc/${pid}/cmdline || true`)), 10));
+  assert.ok(await waitUntil(async () => !(await project.sh(`cat /proc/${pid}/cmdline || true`))));
 });
 
 test('a source that fails shows none of its output', async (t) => {

@@ -84,7 +84,7 @@ test('a running run, the same run after a kill, and after a mark and a rename', 
   project.write('slow.lua', `${first}\n${second}`);
   const running = project.start(runbook, 'run', 'slow.lua');
   project.defer(() => running.child.kill('SIGKILL'));
-  assert.ok(await waitUntil(async () => /Running for[^]*>[^<']*\bcopying</.test((await project.runbook('report')).stdout), 30));
+  assert.ok(await waitUntil(async () => /Running for[^]*>[^<']*\bcopying</.test((await project.runbook('report')).stdout)));
   running.child.kill('SIGKILL');
   await running.ended;
   const killed = await exits(project, 0, 'report');

@@ -129,17 +129,17 @@ describe('prompts', { concurrency: 3 }, () => {
   });
 
   test('time at a prompt does not count toward a timeout, but the time after it does', async (t) => {
-    const project = projectWith(t, `step('outer', { timeout = '2s' }, function()
-      step('inner', { timeout = '2s' }, function() process.run { 'note', 'one' } end)
+    const project = projectWith(t, `step('outer', { timeout = '5s' }, function()
+      step('inner', { timeout = '5s' }, function() process.run { 'note', 'one' } end)
       process.run { 'sleep', '60', reads = true }
     end)`);
     const run = step(project, 'run', 'r.lua');
     await run.answer(/next: outer/, 'y');
     await run.answer(/next: outer\/inner/, 'y');
     await run.expect('your choice:');
-    await sleep(2500);
+    await sleep(5500);
     run.press('y', 'Enter');
-    await run.expect('outer did not finish within 2.0s');
+    await run.expect('outer did not finish within 5.0s');
     assert.deepEqual(project.lines('effects'), ['one']);
   });
 

@@ -81,7 +81,7 @@ const std::vector<Mishap> kMishaps = {
      .after = kResume},
     {.name = "the recipe has rolled back what it waited for",
      .recipe = "step('switch', function() work 'new' end)\n"
-               "if not pcall(wait_until, 'b', { timeout = '50ms' }, function()\n"
+               "if not pcall(wait_until, 'b', { timeout = '2s' }, function()\n"
                "  return require('fs').exists 'ready' end) then\n"
                "  step('roll back', function() work 'old' end) fail 'no' end",
      .cause = kRun,
@@ -103,14 +103,14 @@ const std::vector<Mishap> kMishaps = {
      .ledger = "a\nb\n"},
     {.name = "the time is over",
      .recipe = "step('a', function() work 'a' end) step('b', function()\n"
-               "  process.run { 'sh', '-c', 'test -e ready || exec sleep 10', reads = true }\n"
+               "  process.run { 'sh', '-c', 'test -e ready || exec sleep 600', reads = true }\n"
                "  work 'b' end)",
-     .cause = kRun + " --timeout 500ms",
+     .cause = kRun + " --timeout 5s",
      .mend = "touch ready",
      .ledger = "a\nb\n"},
     {.name = "somebody has stopped it",
      .recipe = "step('a', function() work 'a' end) step('b', function()\n"
-               "  process.run { 'sh', '-c', 'touch begun; test -e ready || exec sleep 10', reads = "
+               "  process.run { 'sh', '-c', 'touch begun; test -e ready || exec sleep 600', reads = "
                "true }\n"
                "  work 'b' end)",
      .cause = kRun + " & until test -e begun; do sleep 0.02; done; kill -TERM $!; wait $!",

@@ -24,12 +24,12 @@ const std::vector<Cause> kCauses = {
     {"RB0611", "process.run { './tool' }", "printf '#!/bin/sh\\n' > tool; chmod +x tool"},
     {"RB0612", "process.run { 'test', '-e', 'ready' }", kReady},
     {"RB0613", "process.sh { 'test -e ready || sleep 60', timeout = '200ms', reads = true }",
-     kReady},
+     kReadyWithTime},
     {"RB0614", "process.sh { 'test -e ready || kill -9 $$', reads = true }", kReady},
     {"RB0615", "process.run { 'true', cwd = 'there' }", "mkdir there"},
     {"RB0616", "process.run { 'true', secret('S', { file = 'secret' }) }", kEdit,
      "echo a-long-secret > secret"},
-    {"RB0702", "http.get { 'URL/silence', timeout = '200ms' }", kReady},
+    {"RB0702", "http.get { 'URL/silence', timeout = '200ms' }", kReadyWithTime},
     {"RB0704", "http.get 'URL/conflict'", kReady},
     {"RB0705", "http.get { 'URL/long', max_bytes = 100 }", kReady},
     {"RB0706", "http.get 'URL/closed'", kReady},
@@ -51,7 +51,7 @@ const std::vector<Cause> kCauses = {
     {"RB0901",
      "require('service').start { 'sh', '-c', 'echo up; exec sleep 600', name = 's',\n"
      "  ready = { log = 'down', timeout = '200ms' } }",
-     "sed -i s/down/up/ r.lua"},
+     "sed -i 's/down/up/; s/200ms/2m/' r.lua"},
     {"RB0903",
      "require('service').start { 'sh', '-c', 'test -e ready || exit 3; echo up; exec sleep 600',\n"
      "  name = 's', ready = { log = 'up' } }",
@@ -84,9 +84,9 @@ const std::vector<Cause> kCauses = {
     {"RB1205",
      "step('slow', { timeout = '200ms' }, function()\n"
      "  process.sh { 'test -e ready || sleep 60', reads = true } end)",
-     kReady},
+     kReadyWithTime},
     {"RB1206", "wait_until('w', { timeout = '100ms' }, function() return fs.exists 'ready' end)",
-     kReady},
+     kReadyWithTime},
     {"RB1213", "finally(function() end)"},
     {"RB1214", "wait_until('w', function() work 'x' end)"},
     {"RB1216", "env 'NOT_SET_ANYWHERE'"},
@@ -159,8 +159,8 @@ output { deployed = p.tag .. ' ' .. p.size }
 TEST_CASE("what is said of an expired question and of a missing undo function is typed",
           "[cli][advice]") {
   const auto [recipe, cause, last] = GENERATE(table<std::string, std::string, std::string>(
-      {{"gate('on', { expires = '300ms' })",
-        "runbook run r.lua; sleep 0.4; runbook approve @last on", " --approve on"},
+      {{"gate('on', { expires = '3s' })",
+        "runbook run r.lua; sleep 3.1; runbook approve @last on", " --approve on"},
        {"step('a', function() require('process').run { 'true', reads = true }\n"
         "  step('b', { undo = function() end }, function() end) end)\n"
         "step('c', { undo = function() end }, function() end)",

@@ -312,7 +312,7 @@ TEST_CASE("the first line under Next helps whatever a Chainlink node has said", 
   node.fault(cause.fault);
   const std::string advice = advice_after(
       {cause.code, R"(require('chainlink').create_job { url = 'URL', email = 'admin@chain.link',
-  password = secret('node', { file = 'password' }), timeout = '1s', toml = [[
+  password = secret('node', { file = 'password' }), timeout = '3s', toml = [[
 type = "bootstrap"
 schemaVersion = 1
 name = "boot"

@@ -26,7 +26,7 @@ echo '{"apiVersion":"v1","kind":"Job","metadata":{"name":"x"},
 )";
 const std::string kGet = "require('kubectl').get { 'pod/web', context = 'c', namespace = 'n' }";
 const std::string kWait =
-    "require('kubectl').wait { 'job/x', condition = 'Complete', timeout = '300ms',\n"
+    "require('kubectl').wait { 'job/x', condition = 'Complete', timeout = '3s',\n"
     "  context = 'c', namespace = 'n' }";
 
 Cause kubectl_says(const std::string& code, const std::string& words,

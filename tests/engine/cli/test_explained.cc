@@ -97,7 +97,7 @@ std::string example_of(std::string_view word) {
 const std::string kServiceRuns =
     "local service = require 'service'\n"
     "step('start', function()\n"
-    "  service.start { 'sh', '-c', 'echo listening; exec sleep 1', name = 'node',\n"
+    "  service.start { 'sh', '-c', 'echo listening; exec sleep 4', name = 'node',\n"
     "    ready = { log = 'listening' } }\n"
     "end)\n"
     "finally(function() service.stop 'node' end)\n";

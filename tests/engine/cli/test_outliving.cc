@@ -66,15 +66,16 @@ TEST_CASE("A resume waits for a command whose engine and reaper were killed", "[
   folder.write(
       "pay.lua",
       "step('pay', function()\n"
-      "  require('process').run { 'sh', '-c', 'echo $$ > begun; trap \"\" INT TERM; sleep 1; "
+      "  require('process').run { 'sh', '-c', 'echo $$ > begun; trap \"\" INT TERM; "
+      "until grep -q \"waiting: stopping\" background.out || [ ! -e begun ]; do sleep 0.02; done; "
       "echo paid >> ledger' }\n"
       "end)\n");
   const int engine = start_runbook({"run", "pay.lua"}, folder.path());
   REQUIRE(has(folder, "begun", "\n"));
   kill_engine(folder, engine, true);
-  const Ran resumed = run_runbook({"resume", "@last", "--no-input"}, folder.path());
-  CHECK(resumed.exit == 11);
-  CHECK(resumed.err.find("waiting: stopping processes of the previous session: pids " +
+  CHECK(wait_for(start_runbook({"resume", "@last", "--no-input"}, folder.path())) == 11);
+  const std::string output = folder.read("background.out");
+  CHECK(output.find("waiting: stopping processes of the previous session: pids " +
                          folder.read("begun").substr(0, folder.read("begun").size() - 1)) !=
         std::string::npos);
   CHECK(folder.read("ledger") == "paid\n");  // whoever decides now can see it
@@ -215,7 +216,7 @@ TEST_CASE("A set-uid command is ended before a resume acts, where /proc hides it
   folder.write(
       "beat.lua",
       "step('work', function()\n"
-      "  require('process').run { './beat', '-e', 'for (1..10) { open F, \">>\", \"beats\"; "
+      "  require('process').run { './beat', '-e', 'for (1..(-s \"beats\" ? 10 : 1200)) { open F, \">>\", \"beats\"; "
       "syswrite F, \"$$\\n\"; close F; select undef, undef, undef, .1 }', idempotent = true }\n"
       "end)\n");
   folder.write("as-user.sh",
@@ -224,11 +225,12 @@ TEST_CASE("A set-uid command is ended before a resume acts, where /proc hides it
   folder.write(
       "as-root.sh",
       "set -e; install -o 65533 -m 4755 \"$(command -v perl)\" beat\n"
+      "cp \"$0\" runbook; PATH=/usr/bin:/bin\n"  // the user may be unable to read the build tree
       "mkdir .runbook; chown -R 65534 .runbook; chmod 777 .; touch beats; chmod 666 beats\n"
       "unshare --pid --fork --mount-proc sh -c '\n"
       "  mount -o remount,hidepid=2 /proc\n"
       "  setpriv --reuid 65534 --regid 65534 --clear-groups sh -c \". ./as-user.sh\" \"$0\"' "
-      "\"$0\"\n");
+      "./runbook\n");
   if (geteuid() != 0) {
     WARN("SKIPPED: creating a set-user-ID program needs root");
     return;

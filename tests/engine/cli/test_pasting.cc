@@ -70,7 +70,7 @@ TEST_CASE("What a waiting run suggests can be pasted", "[cli][pasting]") {
 
 TEST_CASE("What a run of unknown outcome suggests can be pasted", "[cli][pasting]") {
   // mark call-done, mark not-done, mark done, resume --rerun
-  CHECK(exits_of_suggested("step('-pay', { timeout = '200ms' }, function()\n"
+  CHECK(exits_of_suggested("step('-pay', { timeout = '2s' }, function()\n"
                            "  require('process').run { 'sleep', '30' }\n"
                            "end)",
                            4) == std::vector<int>{0, 0, 0, 11});

@@ -77,7 +77,7 @@ TEST_CASE("Sleeps end in the order of their durations", "[loop]") {
   SystemClock clock;
   Loop loop(clock);
   std::vector<std::string> notes;
-  loop.spawn(sleep_then_note(loop, 20ms, nullptr, notes, "long"));
+  loop.spawn(sleep_then_note(loop, 1s, nullptr, notes, "long"));
   loop.spawn(sleep_then_note(loop, 1ms, nullptr, notes, "short"));
   loop.run();
   CHECK(notes == std::vector<std::string>{"short", "long"});

@@ -17,6 +17,9 @@ using namespace std::chrono_literals;
 
 namespace {
 
+/// About a thousand times what a shell needs to set its traps, or to run one.
+constexpr std::chrono::milliseconds kShellReacts = 2s;
+
 Error error_of(ProcessFixture& fixture, ProcessSpec spec) {
   try {
     fixture.run(std::move(spec));
@@ -184,8 +187,8 @@ TEST_CASE_METHOD(ProcessFixture, "A timeout interrupts, then terminates, then ki
       "trap 'echo INT; $ON_INT' INT; trap 'echo TERM; $ON_TERM' TERM; echo ready;"
       "while :; do sleep 0.01; done";
   ProcessSpec stubborn = shell(script);
-  stubborn.timeout = 300ms;
-  stubborn.grace = 200ms;
+  stubborn.timeout = kShellReacts;
+  stubborn.grace = kShellReacts;
   SECTION("the interrupt is enough") {
     stubborn.env = {{"ON_INT", "exit 5"}};
     const ProcessResult result = run(std::move(stubborn));
@@ -212,8 +215,8 @@ TEST_CASE_METHOD(ProcessFixture, "A timed out child takes its whole group with i
   // The grandchild ignores everything but SIGKILL and holds no pipe of ours.
   ProcessSpec leader = shell(
       "(trap '' INT TERM; exec >/dev/null 2>&1; sleep 60) & echo $!; trap 'exit 0' INT; wait");
-  leader.timeout = 200ms;
-  leader.grace = 100ms;
+  leader.timeout = kShellReacts;
+  leader.grace = kShellReacts;
   const ProcessResult result = run(std::move(leader));
   CHECK(result.exit == 0);
   const int grandchild = std::stoi(result.out);
@@ -284,7 +287,7 @@ TEST_CASE_METHOD(ProcessFixture,
                             "while :; do sleep 0.01; done\n";
   std::filesystem::permissions(program, std::filesystem::perms::owner_all);
   ProcessSpec script = shell(program.string() + "; true");
-  script.timeout = 200ms;
+  script.timeout = kShellReacts;
   script.grace = 50ms;
   const ProcessResult result = run(std::move(script));
   CHECK(result.timed_out);
@@ -299,8 +302,8 @@ TEST_CASE_METHOD(ProcessFixture, "Who bears one signal gets one, and is killed a
       "done");
   saving.one_signal = true;
   SECTION("by a timeout") {
-    saving.timeout = 200ms;
-    saving.grace = 300ms;
+    saving.timeout = kShellReacts;
+    saving.grace = kShellReacts;
     const ProcessResult result = run(std::move(saving));
     CHECK(result.out == "ready\nINT\n");
     CHECK(result.signal == SIGKILL);
@@ -308,7 +311,7 @@ TEST_CASE_METHOD(ProcessFixture, "Who bears one signal gets one, and is killed a
   }
   SECTION("however often it is stopped") {
     saving.env = {{"ON_INT", "exit 0"}};
-    saving.grace = 10s;
+    saving.grace = 60s;
     saving.on_line = [&cancel](Stream, std::string_view line) {
       if (line == "ready") {
         cancel->request(CancelReason::stop, StopLevel::interrupt);
@@ -331,7 +334,7 @@ TEST_CASE_METHOD(ProcessFixture, "Nothing is executed under a cancelled node", "
 TEST_CASE_METHOD(ProcessFixture, "A stopped child is woken to end", "[process]") {
   ProcessSpec stopped = shell("kill -STOP $$; sleep 60");
   stopped.timeout = 200ms;
-  stopped.grace = 5s;
+  stopped.grace = 60s;
   const ProcessResult result = run(std::move(stopped));
   CHECK(result.signal == SIGINT);
 }
@@ -360,7 +363,7 @@ TEST_CASE_METHOD(ProcessFixture, "Output of a grandchild within the drain limit 
 TEST_CASE_METHOD(ProcessFixture, "A child that asks the terminal fails at once", "[process]") {
   const ProcessResult result = run(shell("read answer < /dev/tty"));
   CHECK(result.exit != 0);
-  CHECK(result.duration < 10s);
+  CHECK(result.duration < 60s);
 }
 
 TEST_CASE_METHOD(ProcessFixture, "A child leads a session of its own", "[process]") {

@@ -108,7 +108,7 @@ struct ReaperFixture : ProcessFixture {
   }
 
   static bool appears(const std::filesystem::path& file, const std::string& text) {
-    for (int tries = 0; tries < 2'000; ++tries) {
+    for (int tries = 0; tries < 12'000; ++tries) {
       if (std::filesystem::exists(file) && read_file(file).find(text) != std::string::npos) {
         return true;
       }

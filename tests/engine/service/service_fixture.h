@@ -49,11 +49,11 @@ struct ServiceFixture {
     loop.run();
   }
 
-  /// Until `condition` holds; throws after 20 s.
+  /// Until `condition` holds; throws after two minutes.
   template <typename Condition>
   static void await(Condition condition) {
     for (int i = 0; !condition(); ++i) {
-      if (i == 2'000) {
+      if (i == 12'000) {
         throw std::runtime_error("waited in vain");
       }
       usleep(10'000);

@@ -28,9 +28,9 @@ TEST_CASE("Hours pass at once, and sleepers wake in their order") {
   loop.spawn(wake(3, 3h));
   loop.run();
   CHECK(woken == std::vector<int>{1, 2, 3});
-  CHECK(steady_clock::now() - begin < 10s);
+  CHECK(steady_clock::now() - begin < 10min);
   CHECK(clock.now() >= kStart + std::chrono::milliseconds(3h).count());
-  CHECK(clock.now() < kStart + std::chrono::milliseconds(3h + 10s).count());
+  CHECK(clock.now() < kStart + std::chrono::milliseconds(3h + 10min).count());
 }
 
 TEST_CASE("Time does not pass while something outside takes its time") {

@@ -86,7 +86,7 @@ end)`);
   await project.start('sh', '-c', `echo $$ > pid; exec ${runbook} run r.lua`).ended;
   const command = `stty cols 100 rows 24; echo $$ > pid; exec ${runbook} resume @last`;
   const terminal = project.start('script', '-qfc', command, '/dev/null');
-  const isShown = await waitUntil(() => terminal.output.includes('40/50 · 1 failed'), 60);
+  const isShown = await waitUntil(() => terminal.output.includes('40/50 · 1 failed'));
   await project.sh('kill $(cat pid)');
   await terminal.ended;
   assert.ok(isShown, terminal.output);

@@ -8,6 +8,7 @@
 
 #include "engine/base/file.h"
 #include "tests/support/catch.h"
+#include "tests/support/program.h"
 #include "tests/support/temporary_folder.h"
 #include "tests/support/tmux.h"
 
@@ -23,7 +24,7 @@ class Played {
         terminal("exec \"" SCREEN_PROGRAM "\" " + scene + " " + look + " \"" + ready_ + "\"",
                  columns, rows) {
     for (int tries = 0; !std::filesystem::exists(ready_); ++tries) {
-      REQUIRE(tries < 2000);
+      REQUIRE(tries < 12'000);
       std::this_thread::sleep_for(std::chrono::milliseconds(10));
     }
   }
@@ -61,12 +62,17 @@ void check_scene(const std::string& scene) {
     const std::filesystem::path file =
         std::filesystem::path(TEST_FOLDER) / "screens" / (name + ".txt");
     const Played played(scene, look.name, look.columns, look.rows);
-    const std::string shown = settled(played.terminal, std::string(look.name) == "color");
+    const bool escapes = std::string(look.name) == "color";
     if (std::getenv("UPDATE_SCREENS") != nullptr) {
-      write_file_atomically(file, shown);
+      write_file_atomically(file, settled(played.terminal, escapes));
     }
+    std::string shown;
+    test::eventually([&] {
+      shown = played.terminal.shown(escapes);
+      return shown == read_file(file);
+    });
     INFO(name);
-    CHECK(shown == read_file(file));
+    REQUIRE(shown == read_file(file));
   }
 }
 

@@ -64,7 +64,7 @@ export class Client {
   /** Waits until the run's page matches, and returns its HTML. */
   async shows(run, pattern) {
     let page;
-    assert.ok(await waitUntil(async () => pattern.test((page = await this.get('page', { run })).html), 60), `${pattern}\n${page.body}`);
+    assert.ok(await waitUntil(async () => pattern.test((page = await this.get('page', { run })).html)), `${pattern}\n${page.body}`);
     return page.html;
   }
 }

@@ -138,7 +138,7 @@ TEST_CASE_METHOD(Jobs, "An externalJobID that is taken says whose it is", "[chai
 TEST_CASE_METHOD(Jobs, "A job that exists all the same after an error is that job", "[chainlink]") {
   const std::string kind = GENERATE("fail_after", "drop_after", "hang_after");
   node.fault({{"kind", kind}, {"method", "POST"}, {"path", "/v2/jobs"}});
-  const Json made = act("create_job", {{"toml", boot_spec()}, {"request_timeout", "500ms"}});
+  const Json made = act("create_job", {{"toml", boot_spec()}, {"request_timeout", "3s"}});
   INFO(kind);
   CHECK(made.at("id") == "1");
   CHECK(node.count("jobs_created") == 1);

@@ -135,7 +135,7 @@ TEST_CASE_METHOD(NodeCalls, "A node that takes no more requests is given the tim
 TEST_CASE_METHOD(NodeCalls, "A node that takes no more requests for longer than the call may last",
                  "[chainlink]") {
   node.fault({{"kind", "limit"}, {"path", "/v2/keys"}, {"times", -1}, {"retry_after", "20"}});
-  const Error error = error_of("p2p_keys", with({{"timeout", "2s"}}));
+  const Error error = error_of("p2p_keys", with({{"timeout", "15s"}}));
   CHECK(error.code == Code::chainlink_rate_limited);
   CHECK(error.transient);
   CHECK(error.effect == EffectDone::none);

@@ -170,12 +170,12 @@ TEST_CASE("A range for which a node takes too long is asked for in halves", "[et
     const std::uint64_t first = node_number(params.at(0).at("fromBlock"));
     const std::uint64_t last = node_number(params.at(0).at("toBlock"));
     if (last - first >= 8) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(900));
+      std::this_thread::sleep_for(std::chrono::milliseconds(3500));
     }
     return {{"result", Json::array({log_in(first)})}};
   });
   const Json logs =
-      node.call("logs", {{"from_block", 0}, {"to_block", 15}, {"request_timeout", "500ms"}});
+      node.call("logs", {{"from_block", 0}, {"to_block", 15}, {"request_timeout", "3s"}});
   CHECK(logs.size() == 2);
   std::vector<std::string> ends;
   for (const Json& params : node.asked("eth_getLogs")) {

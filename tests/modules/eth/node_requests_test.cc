@@ -99,7 +99,7 @@ TEST_CASE("Patience ends whatever a node answers, with its own words", "[eth]") 
   const char* message = GENERATE("daily request count exceeded", "internal error");
   const CannedNode node = node_that_says(refusal(-32005, message));
   const Error error = expect_error(Code::jsonrpc_error, [&] {
-    balance(node, {{"patience", "300ms"}});
+    balance(node, {{"patience", "2s"}});
   });
   CHECK(error.message == std::string("eth_getBalance: ") + message);
   CHECK(error.transient);

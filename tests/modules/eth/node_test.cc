@@ -13,7 +13,7 @@ namespace {
 Json ask(const std::string& url, std::string method) {
   Client client;
   JsonRpcEndpoint endpoint{.url = url};
-  endpoint.timeout = std::chrono::milliseconds(300);
+  endpoint.timeout = std::chrono::seconds(3);
   JsonRpcClient rpc(client.http);
   return client.run(rpc.call(endpoint, {std::move(method)}, client.cancel));
 }

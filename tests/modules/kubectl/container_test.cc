@@ -64,9 +64,9 @@ TEST_CASE("kubectl.logs that follows tells how it ended, and what never came", "
   CHECK_THAT(ended.message,
              ContainsSubstring("no line contained \"listening\" before the containers"));
   calls.kubectl.before("follow", "echo starting; exec sleep 600");
-  options["timeout"] = "200ms";
+  options["timeout"] = "2s";
   const Error late = calls.error_of("logs", options);
-  CHECK_THAT(late.message, ContainsSubstring("within 200ms"));
+  CHECK_THAT(late.message, ContainsSubstring("within 2"));
   CHECK(late.detail.at("lines") == Json{"starting"});
   options.erase("until_line");
   CHECK(calls.run("logs", options).at("ended") == "timeout");

@@ -151,7 +151,7 @@ TEST_CASE("What is not ready in time goes on, and a resume waits on", "[nomad][c
 
 TEST_CASE("Tasks that did not end in time are waited for by the resume", "[nomad]") {
   const NomadProject project(
-      "step('act', function() return cluster:stop_job { 'web', timeout = '1s' } end)");
+      "step('act', function() return cluster:stop_job { 'web', timeout = '3s' } end)");
   project.cluster.register_job(web_job(1));
   project.cluster.hold(true);
   CHECK_THAT(project.type({"run", "r.lua"}).err, ContainsSubstring("RB3610"));

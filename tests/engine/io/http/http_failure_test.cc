@@ -93,12 +93,12 @@ TEST_CASE("No answer in time: the outcome is unknown", "[http]") {
   HttpServer server([](const SeenRequest&) { return Reply{}; });
   Client client;
   HttpRequest request = post(server.url());
-  request.timeout = 500ms;
+  request.timeout = 2s;
   const Error error = client.failure(request);
   CHECK(error.code == Code::http_timed_out);
   CHECK(error.effect == EffectDone::unknown);
   CHECK(error.transient);
-  CHECK_THAT(error.message, ContainsSubstring("no complete response within 500ms"));
+  CHECK_THAT(error.message, ContainsSubstring("no complete response within 2"));
 }
 
 TEST_CASE("The server closes before it answers: the outcome is unknown", "[http]") {
