@@ -1,3 +1,4 @@
+#include "engine/io/simulated_clock.h"
 #include "engine/io/loop.h"
 
 #include <algorithm>
@@ -48,10 +49,11 @@ class Listed {
 
 struct Loop::Impl {
   explicit Impl(Clock& the_clock)
-      : clock(the_clock), passing(dynamic_cast<PassingClock*>(&the_clock)) {}
+      : clock(the_clock), passing(dynamic_cast<PassingClock*>(&the_clock)), simulated(dynamic_cast<SimulatedClock*>(&the_clock)) {}
 
   Clock& clock;
   PassingClock* passing;  // null but in tested runs
+  SimulatedClock* simulated;  // null except in unit tests
   std::list<Sleeper*> sleepers;
   // Only the thread in run() executes handlers; the pool and the journal thread post.
   asio::io_context context{1};
@@ -64,6 +66,20 @@ struct Loop::Impl {
     if (failure) {
       std::rethrow_exception(std::exchange(failure, nullptr));
     }
+  }
+
+  // Runs a handler that is ready, or else ends the next sleep. False if there is no simulated sleep.
+  bool simulate_time() {
+    if (simulated == nullptr || sleepers.empty()) {
+      return false;
+    }
+    if (context.poll_one() == 0) {
+      Sleeper& next = **std::ranges::min_element(sleepers, {}, &Sleeper::due);
+      const auto left = std::chrono::ceil<std::chrono::milliseconds>(next.due - clock.steady());
+      simulated->advance(std::max(left, {}));
+      next.timer.cancel();
+    }
+    return true;
   }
 
   // Goes on to when the first sleeper is due, if nothing else happens. True if something did.
@@ -128,7 +144,7 @@ void Loop::run() {
     if (impl_->context.stopped()) {
       impl_->context.restart();
     }
-    const bool ran = impl_->pass_time() || impl_->context.run_one() != 0;
+    const bool ran = impl_->simulate_time() || impl_->pass_time() || impl_->context.run_one() != 0;
     impl_->rethrow();
     if (!ran) {
       return;
@@ -150,6 +166,9 @@ Task<void> Loop::sleep(std::chrono::milliseconds duration, CancelPtr cancel) {
     throw Cancelled(cancel->reason());
   }
   Sleeper sleeper{asio::steady_timer(impl_->context, duration), impl_->clock.steady() + duration};
+  if (impl_->simulated != nullptr) {
+    sleeper.timer.expires_at(asio::steady_timer::time_point::max());
+  }
   const Listed listed(impl_->sleepers, &sleeper);
   Cancel::Registration registration;
   if (cancel) {
@@ -168,6 +187,11 @@ Task<void> Loop::sleep(std::chrono::milliseconds duration, CancelPtr cancel) {
 }
 
 Task<void> Loop::blocking(std::function<void()> work) {
+  if (impl_->simulated != nullptr) {
+    co_await sleep({}, nullptr);  // other coroutines run first, as they would with the pool
+    work();
+    co_return;
+  }
   if (!impl_->pool) {
     impl_->pool.emplace(kPoolThreads);
   }

@@ -37,6 +37,7 @@ Recipe nasty_recipe(const std::string& name) {
     recipe.answers = {"roll out/us/size.size=7", "roll out/us/size.token=correct-horse"};
   }
   recipe.moves = moves_everywhere() && !needs_own_files(recipe);
+  recipe.starts_processes = name == "services";
   // Unlike a failure, an unknown outcome lets the later items of a loop start.
   recipe.assumes_host_gone = name == "handled_each";
   return recipe;
@@ -64,6 +65,7 @@ std::vector<Recipe> examples() {
     Recipe& recipe = recipes.emplace_back();
     recipe.name = name;
     recipe.file = std::filesystem::path(SOURCE_FOLDER) / "examples" / (recipe.name + ".lua");
+    recipe.starts_processes = true;
     recipe.is_steady = recipe.name != "06_service" && recipe.name != "08_finally_and_state" &&
                        recipe.name != "09_gate";
   }

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <stdexcept>
 
+#include "engine/io/simulated_clock.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/journal/load.h"
 #include "engine/operator/steering.h"
@@ -26,6 +27,13 @@ std::string fitting(const Json& field) {
          : type == "integer" ? "7"
          : type == "secret"  ? "correct-horse"
                              : "org-7";
+}
+
+std::unique_ptr<Clock> clock_for(const Recipe& recipe) {
+  if (recipe.starts_processes || TestDatabase::is_available()) {
+    return std::make_unique<SystemClock>();
+  }
+  return std::make_unique<SimulatedClock>();
 }
 
 }  // namespace
@@ -51,7 +59,7 @@ class Rehearsal::Observer final : public RunObserver {
 };
 
 Rehearsal::Rehearsal(const Recipe& recipe, const Reference* reference, Disk disk)
-    : recipe_(recipe), reference_(reference), world_(power_) {
+    : recipe_(recipe), reference_(reference), world_(power_), clock_(clock_for(recipe)) {
   if (disk == Disk::sqlite) {
     disk_.emplace();
     power_.tie([this] { return disk_->is_dead(); });
@@ -113,7 +121,7 @@ RunReport Rehearsal::drive_on(const Cut& cut) {
   }
   if (own) {
     own.reset();
-    discard_checkout(root(), clock_);
+    discard_checkout(root(), *clock_);
   }
   power_.restore();
   return report;
@@ -165,7 +173,7 @@ RunReport Rehearsal::drive_with(Store& store, const Cut& cut) {
   }
   Observer observer(*this);
   static const std::vector<Module> kModules = modules_of_tests();
-  return drive(clock_, store, kModules, std::move(options), observer, hooks_of(cut, power_),
+  return drive(*clock_, store, kModules, std::move(options), observer, hooks_of(cut, power_),
                Journal::Writer::on_loop);
 }
 
@@ -217,7 +225,7 @@ bool Rehearsal::settle() {
 void Rehearsal::answer_questions() {
   const RunState now = state();
   for (const auto& [step, question] : now.questions) {
-    if (!question.is_open(clock_.now())) {
+    if (!question.is_open(clock_->now())) {
       continue;
     }
     Instruction said;
@@ -235,7 +243,7 @@ void Rehearsal::answer_questions() {
     }
     Redactor redactor;
     SecretVault vault(run_, redactor);
-    const SteeringResult steered = steer(now, said, clock_.now(), false, vault);
+    const SteeringResult steered = steer(now, said, *clock_->now(), false, vault);
     record(steered.events, steered.secrets);
     history_.push_back("operator: " + steered.sentence);
   }
@@ -253,7 +261,7 @@ void Rehearsal::record(const std::vector<Event>& events,
     kept.insert(secrets.begin(), secrets.end());
     write_secret_file(file, kept);
   }
-  append_directly(*store_, run_, clock_, events);
+  append_directly(*store_, run_, *clock_, events);
   state_.reset();
 }
 

@@ -26,6 +26,7 @@ struct Recipe {
   std::vector<std::string> approve, answers;  ///< flags that answer its questions
   std::string ledger;                         ///< a file whose lines are effects of child processes
   bool is_steady = true;                      ///< results and attachments are the same in every run
+  bool starts_processes = false;  ///< and therefore needs the real clock
   bool moves = false;                         ///< every session has a fresh working directory
   bool assumes_host_gone = false;  ///< the operator passes --host-gone without being asked
 };
@@ -95,7 +96,7 @@ class Rehearsal {
   std::optional<ForgetfulVfs> disk_;  ///< with Disk::sqlite
   std::optional<TestDatabase> database_;
   std::unique_ptr<Store> store_;  ///< if changes_hosts(): that of the operator's own checkout
-  SystemClock clock_;
+  std::unique_ptr<Clock> clock_;
   std::string run_;
   std::optional<RunState> state_;  ///< cached by state()
   std::vector<std::string> rerun_;

@@ -6,6 +6,7 @@
 #include <boost/asio/async_result.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "engine/io/simulated_clock.h"
 #include "engine/io/loop.h"
 #include "tests/support/catch.h"
 
@@ -81,6 +82,22 @@ TEST_CASE("Sleeps end in the order of their durations", "[loop]") {
   loop.spawn(sleep_then_note(loop, 1ms, nullptr, notes, "short"));
   loop.run();
   CHECK(notes == std::vector<std::string>{"short", "long"});
+}
+
+TEST_CASE("On a simulated clock, only sleeping takes time", "[loop]") {
+  SimulatedClock clock;
+  Loop loop(clock);
+  const auto start = clock.steady();
+  std::vector<std::string> notes;
+  loop.spawn(sleep_then_note(loop, 24h, nullptr, notes, "long"));
+  loop.spawn(sleep_then_note(loop, 1ms, nullptr, notes, "short"));
+  loop.spawn(loop.blocking([&notes] {
+    std::this_thread::sleep_for(20ms);
+    notes.emplace_back("work");
+  }));
+  loop.run();
+  CHECK(notes == std::vector<std::string>{"work", "short", "long"});
+  CHECK(clock.steady() - start == 24h);
 }
 
 TEST_CASE("A sleep ends at once when its node is cancelled, before or meanwhile", "[loop]") {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/io/simulated_clock.h"
 #include "engine/lua/module.h"
 #include "engine/operator/reply.h"
 #include "engine/operator/steering.h"
@@ -48,7 +49,7 @@ class AskedRun {
   Folder folder;
   RunOptions options;  ///< for every session
   std::vector<Module> modules;
-  SystemClock clock;
+  SimulatedClock clock;
   std::unique_ptr<Store> store;
 
   /// What the person types, question after question; nullopt leaves it. Somebody is there as soon

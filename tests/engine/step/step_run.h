@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/io/simulated_clock.h"
 #include "engine/step/calls.h"
 #include "engine/step/examination.h"
 #include "engine/step/fan_out.h"
@@ -23,18 +24,6 @@ namespace runbook {
 /// Thrown by a body: the process dies here. What was durable stays.
 struct Crash : std::exception {
   const char* what() const noexcept override { return "crash"; }
-};
-
-/// The system's time, moved forward at will between sessions.
-class MovedClock final : public Clock {
- public:
-  Timestamp now() override { return system_.now() + moved_.count(); }
-  std::chrono::steady_clock::time_point steady() override { return system_.steady() + moved_; }
-  void advance(std::chrono::milliseconds by) { moved_ += by; }
-
- private:
-  SystemClock system_;
-  std::chrono::milliseconds moved_{0};
 };
 
 using CallProbe =
@@ -91,7 +80,7 @@ class StepRun {
   /// Somebody will come by: a session in which everything waits for people goes on.
   bool somebody_comes = false;
   std::vector<std::string> notices;
-  MovedClock clock;
+  SimulatedClock clock;
   /// The session that runs now, for bodies that stop it or look at it.
   Session* current = nullptr;
 
