@@ -172,9 +172,7 @@ test('a payment settles by itself in a fresh checkout, also under a local step p
   assert.equal(await nonce(), 1);
 });
 
-const NEEDS_SSHD = { skip: !process.env.CONFORMANCE?.split(' ').includes('ssh') };
-
-test('an ssh command settles by itself in a fresh checkout, done or not begun', NEEDS_SSHD, async (t) => {
+async function settlesOverSsh(t) {
   for (const hasBegun of [true, false]) {
     const project = new Checkouts(t, '');
     await project.serveReal('ssh_server.sh');
@@ -193,4 +191,9 @@ test('an ssh command settles by itself in a fresh checkout, done or not begun', 
     await project.expect(0, 'b');
     assert.equal(project.effects(), 1);
   }
-});
+}
+
+// This case needs sshd, so it belongs to the integration tests.
+if (process.env.CONFORMANCE?.split(' ').includes('ssh')) {
+  test('an ssh command settles by itself in a fresh checkout, done or not begun', settlesOverSsh);
+}

@@ -62,7 +62,7 @@ async function finish(project, row, transcript) {
 
 /**
  * Runs the row's recipe, calls `interrupt` while the call is held, and finishes the run. `seconds` is the call's timeout.
- * Returns false, having checked nothing, if the timeout expired before the side effect happened.
+ * Returns false if the timeout did not expire while the call was held.
  */
 export async function checkInterruption(project, declaration, row, interrupt, seconds) {
   writeRecipe(project, declaration.primitive, row, seconds, false);
@@ -76,7 +76,10 @@ export async function checkInterruption(project, declaration, row, interrupt, se
   await interrupt(session, seconds);
   if (!project.exists('release')) release(project);
   const { code, output } = await session.ended;
-  if (seconds) assert.ok(code !== 0 || /settled|interrupted/.test(output), `the timeout did not end the call\n${output}`);
+  if (seconds && code === 0 && !/settled|interrupted/.test(output)) {
+    assert.equal(await row.count(), 1, output);
+    return false;
+  }
   const transcript = [`$ runbook run (exit ${code})\n${output}`];
 
   writeRecipe(project, declaration.primitive, row, seconds, true);

@@ -52,7 +52,7 @@ async function check(t, system, shared, primitive, name) {
     assert.ok(interrupt, `the row needs the fault "${name}"`);
     if (await checkInterruption(project, once.get(primitive), row, interrupt, seconds)) return;
   }
-  assert.fail('the call never reached its side effect');
+  assert.fail('no timeout ended the call while it was held');
 }
 
 // CONFORMANCE names the systems to test. By default, those that need nothing from tests/real/setup.sh.

@@ -54,7 +54,7 @@ export class Project {
     this.root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'rb-')));
     this.id = this.root.slice(this.root.lastIndexOf('/') + 1).toLowerCase();
     const PATH = `${this.path('bin')}:${env.PATH ?? process.env.PATH}`;
-    this.env = { HOME: this.root, LANG: 'C.UTF-8', RUNBOOK_REAL_CACHE: cache, ...env, PATH };
+    this.env = { HOME: this.root, LANG: 'C.UTF-8', GIT_CONFIG_NOSYSTEM: '1', RUNBOOK_REAL_CACHE: cache, ...env, PATH };
     t.after(async () => {
       for (const cleanup of this.#cleanups.reverse()) await cleanup();
       fs.rmSync(this.root, { recursive: true, maxRetries: 10 });

@@ -89,7 +89,7 @@ class Library {
     return type({"run", "r.lua"});
   }
   Environment environment() const {
-    return {{"PATH", (folder.path() / "bin").string() + ":/usr/bin:/bin"}};
+    return {{"PATH", (folder.path() / "bin").string() + ":" + std::getenv("PATH")}};
   }
 
   const Folder folder;

@@ -34,7 +34,8 @@ function row(call) {
     const trapped = await trapRequest(project, url, /eth_sendRawTransaction/);
     if (call.includes(':send')) await rpc(url, 'anvil_setCode', to, '0x00');
     return {
-      setup: `local to, chain = '${to}', eth.chain { url = '${trapped}', key = secret('key', { env = 'KEY' }) }`,
+      // The held request must not time out and be retried before the step is interrupted.
+      setup: `local to, chain = '${to}', eth.chain { url = '${trapped}', request_timeout = '10m', key = secret('key', { env = 'KEY' }) }`,
       call,
       count: await fundAccount(project, url),
     };

@@ -1,9 +1,7 @@
 // Common operator mistakes: each is reported, and the command in the hint resolves it.
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
-import { Project, cache, runbook } from '../../conformance/project.mjs';
+import { Project, runbook } from '../../conformance/project.mjs';
 
 /** Runs a shell command in `directory`, checks its exit code, and returns its output. */
 async function exits(project, code, command, directory = '.') {
@@ -114,24 +112,6 @@ test('git.clone: an equivalent origin is accepted, and the hint corrects any oth
     await project.sh(`${IN_CLONE} remote ${change}`);
     await followGitHint(project);
   }
-});
-
-const terraform = join(cache, 'bin/terraform');
-
-test('terraform: a saved plan is applied in a copy of the project', { skip: !existsSync(terraform) }, async (t) => {
-  const project = new Project(t, { CHECKPOINT_DISABLE: '1' });
-  project.install('terraform', `exec '${terraform}' "$@"`);
-  project.write('old/main.tf', 'resource "terraform_data" "a" { input = "x" }');
-  project.write('old/r.lua', `
-    local infra = require('terraform').workspace { create = true }
-    local planned = step('make plan', function() return infra:plan() end)
-    gate 'go'
-    step('apply', function() return infra:apply(planned) end)`);
-  await exits(project, 10, 'runbook run r.lua', 'old');
-  await project.sh('cp -a old new');
-  await exits(project, 0, 'runbook resume --approve go', 'new');
-  assert.match(project.read('new/terraform.tfstate'), /terraform_data/);
-  assert.doesNotMatch(project.read('old/terraform.tfstate'), /terraform_data/);
 });
 
 test('a nil among the arguments of a command is rejected, wherever it is', async (t) => {

@@ -20,7 +20,7 @@ std::string add_script(const Folder& folder, const std::string& name, const std:
 }
 
 Environment with_tools(const Folder& folder, Environment more = {}) {
-  more["PATH"] = (folder.path() / "bin").string() + ":/usr/bin:/bin";
+  more["PATH"] = (folder.path() / "bin").string() + ":" + std::getenv("PATH");
   return more;
 }
 

@@ -72,7 +72,7 @@ class Place {
     replace(example, "/run/app.sock", "app.sock");
     folder_.write("pasted.lua", example);
     return run_runbook({"run", "pasted.lua", "--no-input"}, folder_.path(),
-                       {{"PATH", (folder_.path() / "bin").string() + ":/usr/bin:/bin"},
+                       {{"PATH", (folder_.path() / "bin").string() + ":" + std::getenv("PATH")},
                         {"API_TOKEN", "hunter2hunter2"}});
   }
 

@@ -15,7 +15,7 @@ void add_tool(const Folder& folder, const std::string& name, const std::string& 
 }
 
 Environment path_of(const Folder& folder) {
-  return {{"PATH", (folder.path() / "bin").string() + ":/usr/bin:/bin"}};
+  return {{"PATH", (folder.path() / "bin").string() + ":" + std::getenv("PATH")}};
 }
 
 constexpr const char* kNeedy =

@@ -60,8 +60,10 @@ test('a large run is abridged, and any step can be found', async (t) => {
   assert.ok((await server.shows(run, /2999\/2999/)).length < 20_000);
   assert.match((await server.get('page', { run, filter: 'HOST-2345.' })).html, /patch\/host-2345[^]*1 matching step/);
   const { html } = await server.get('page', { run, step: 1500 });
-  assert.doesNotMatch(html, /host-200\./);
-  assert.match((await server.get('page', linkTo(html, 'Show more'))).html, /host-200\./);
+  // Concurrent items start in any order. The page lists the first ones, the selected one and the last one.
+  const countItems = (page) => page.match(/class="name">host-/g).length;
+  assert.equal(countItems(html), 22);
+  assert.equal(countItems((await server.get('page', linkTo(html, 'Show more'))).html), 222);
 });
 
 test('the windows of a random log add up to it, forwards and backwards', async (t) => {

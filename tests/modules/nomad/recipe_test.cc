@@ -209,7 +209,7 @@ TEST_CASE("What the API does not do with a job file needs the program, and that 
                        reads ? Json::parse(recorded("parse-file").request).value("JobHCL", "")
                              : "variable \"image\" {}\njob \"web\" {}\n");
   Environment environment = project.environment();
-  environment["PATH"] = "/usr/bin:/bin";
+  environment["PATH"] = project.folder.path().string();  // no nomad
   const Ran ran = run_runbook({"run", "r.lua"}, project.folder.path(), environment);
   INFO(ran.err);
   CHECK(ran.exit == 2);
