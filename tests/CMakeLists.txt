@@ -17,8 +17,12 @@ file(GLOB recipe_tests RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS
   ${CMAKE_SOURCE_DIR}/examples/*_test.lua ${CMAKE_SOURCE_DIR}/recipes/*/*_test.lua)
 # recipe_test(<what it is> <arguments of runbook test> …)
 function(recipe_test name)
-  add_test(NAME "recipes: ${name}" COMMAND runbook test ${ARGN} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties("recipes: ${name}" PROPERTIES TIMEOUT 600)  # all tests of a file
+  runbook_command_test("recipes: ${name}" runbook test ${ARGN} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+endfunction()
+# crash_test(<name> <crash points> <file> …): each case is killed at one point by default, and at more as a slow test.
+function(crash_test name cuts)
+  recipe_test("${name}" --crash --cuts 1 --filter "through crashes" ${ARGN})
+  runbook_slow_test("${name}" runbook test --crash --cuts ${cuts} --filter "through crashes" ${ARGN})
 endfunction()
 foreach(file ${recipe_tests})
   recipe_test(${file} ${file})
@@ -34,80 +38,76 @@ recipe_test("everyday operations through crashes" --crash --cuts 2 examples/26_r
 recipe_test("a tool of one's own through crashes" --crash --cuts 6 examples/25_own_tool_test.lua)
 recipe_test("releases, infrastructure, jobs and hosts through crashes" --crash --cuts 3
   examples/21_helm_test.lua examples/22_terraform_test.lua examples/23_nomad_test.lua examples/24_ssh_test.lua)
-recipe_test("the public deployment of CoopHive through crashes" --crash --cuts 4 --filter "through crashes"
+crash_test("the public deployment of CoopHive through crashes" 4
   recipes/coophive/production_test.lua)
-recipe_test("contracts and jobs of CRIB through crashes" --crash --cuts 3 --filter "through crashes"
+crash_test("contracts and jobs of CRIB through crashes" 3
   recipes/crib/01_deploy_contracts_test.lua recipes/crib/02_deploy_jobspecs_test.lua)
-recipe_test("a Quorum chain through crashes" --crash --cuts 3 --filter "through crashes" recipes/kaleido/cluster_test.lua)
-recipe_test("an AWS account for bitte through crashes" --crash --cuts 3 --filter "through crashes"
+crash_test("a Quorum chain through crashes" 3 recipes/kaleido/cluster_test.lua)
+crash_test("an AWS account for bitte through crashes" 3
   recipes/bitte/prepare_test.lua)
-recipe_test("a cluster of bitte through crashes" --crash --cuts 2 --filter "through crashes"
+crash_test("a cluster of bitte through crashes" 2
   recipes/bitte/bootstrap_test.lua recipes/bitte/troubleshoot_test.lua)
-recipe_test("two DONs of CRIB through crashes" --crash --cuts 2 --filter "through crashes"
+crash_test("two DONs of CRIB through crashes" 2
   recipes/crib/provision_test.lua)
-recipe_test("CoopHive's stack through crashes" --crash --cuts 3 --filter "through crashes"
+crash_test("CoopHive's stack through crashes" 3
   recipes/coophive/install_test.lua recipes/coophive/boot_test.lua recipes/coophive/services_test.lua
   recipes/coophive/run_job_test.lua recipes/coophive/clean_test.lua)
-recipe_test("environments of Plutus through crashes" --crash --cuts 3 --filter "through crashes"
+crash_test("environments of Plutus through crashes" 3
   recipes/plutus/adhoc_environment_test.lua recipes/plutus/autodeploy_test.lua recipes/plutus/deploy_job_test.lua
   recipes/plutus/remove_environment_test.lua recipes/plutus/update_revisions_test.lua recipes/bitte/jobs_test.lua)
-recipe_test("a release of Teranode through crashes" --crash --cuts 2 --filter "through crashes"
+crash_test("a release of Teranode through crashes" 2
   recipes/teranode/release_test.lua)
 
-recipe_test("Teranode's nodes through crashes" --crash --cuts 2 --filter "through crashes"
+crash_test("Teranode's nodes through crashes" 2
   recipes/teranode/binary_test.lua)
-recipe_test("Teranode on Kubernetes through crashes" --crash --cuts 2 --filter "through crashes"
+crash_test("Teranode on Kubernetes through crashes" 2
   recipes/teranode/environment_test.lua recipes/teranode/afterwards_test.lua recipes/teranode/infrastructure_test.lua
   recipes/teranode/mainnet_test.lua)
-recipe_test("Teranode in containers through crashes" --crash --cuts 2 --filter "through crashes"
+crash_test("Teranode in containers through crashes" 2
   recipes/teranode/single_node_test.lua recipes/teranode/three_nodes_test.lua recipes/teranode/onboard_test.lua)
 
 # Recipes with processes that stand for the real ones.
-add_test(NAME "recipes: thirty-three services of Teranode"
-  COMMAND node --test --test-name-pattern=thirty-three ${CMAKE_CURRENT_SOURCE_DIR}/recipes/teranode/binary_test.mjs)
-add_test(NAME "recipes: Teranode without containers"
-  COMMAND node --test "--test-name-pattern=^(a|the|what)" ${CMAKE_CURRENT_SOURCE_DIR}/recipes/teranode/binary_test.mjs)
+runbook_command_test("recipes: Teranode without containers" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/teranode/binary_test.mjs)
 
 # The rules that all modules keep. The systems that need real tools run in tests/real.
 foreach(suite once elsewhere secrets resumed_secrets limits replay)
-  add_test(NAME "conformance: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${suite}_test.mjs)
-  set_tests_properties("conformance: ${suite}" PROPERTIES TIMEOUT 600 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
+  runbook_command_test("conformance: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${suite}_test.mjs)
 endforeach()
 
 # Dry runs of the modules that need no real tool. The others are in tests/real.
 foreach(suite modules/local_plan modules/chainlink/plan modules/devspace/plan modules/eth/plan modules/git/plan
     modules/hardhat/plan modules/minikube/plan recipes/crib/plan_jobs engine/testing/plan)
-  add_test(NAME "plan: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
-  set_tests_properties("plan: ${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
+  runbook_command_test("plan: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 
 foreach(suite modules/download modules/download_ranges engine/cluster/kubernetes_manifest engine/store/prune
     engine/web/access engine/web/actions engine/web/pages)
-  add_test(NAME "${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
-  set_tests_properties("${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
+  runbook_command_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 
 # The manual.
 foreach(suite examples links reference)
-  add_test(NAME "docs: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/docs/${suite}_test.mjs)
-  set_tests_properties("docs: ${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
+  runbook_command_test("docs: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/docs/${suite}_test.mjs)
 endforeach()
 
 # `runbook demo`, from the checkout and from an installed tree.
 foreach(suite checkout installed)
-  add_test(NAME "demo: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/demo/${suite}_test.mjs)
-  set_tests_properties("demo: ${suite}" PROPERTIES TIMEOUT 600 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
+  runbook_command_test("demo: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/demo/${suite}_test.mjs)
 endforeach()
 
 # Stand-ins for services that cannot be had, each tested apart.
-add_test(NAME "stand-ins: bitte"
-  COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/units_test.mjs ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/checkouts_test.mjs)
-add_test(NAME "stand-ins: coophive" COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/coophive/services_test.mjs)
-add_test(NAME "stand-ins: github" COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/github_test.mjs)
-add_test(NAME "recipes: GitHub clients"
-  COMMAND ${CMAKE_COMMAND} -E env RUNBOOK=$<TARGET_FILE:runbook> node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/clients_test.mjs)
-add_test(NAME "stand-ins: hashicorp_cloud"
-  COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/hashicorp_cloud/hashicorp_cloud_test.mjs)
-add_test(NAME "stand-ins: minikube" COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/fakes/minikube/minikube_test.sh)
-add_test(NAME "stand-ins: quorum" COMMAND node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/quorum/quorum_test.mjs)
-add_test(NAME "stand-ins: systemctl" COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/modules/systemd/stand_in_test.sh)
+runbook_command_test("stand-ins: bitte"
+  node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/units_test.mjs ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/checkouts_test.mjs)
+runbook_command_test("stand-ins: coophive" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/coophive/services_test.mjs)
+runbook_command_test("stand-ins: github" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/github_test.mjs)
+runbook_command_test("recipes: GitHub clients"
+  ${CMAKE_COMMAND} -E env RUNBOOK=$<TARGET_FILE:runbook> node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/clients_test.mjs)
+runbook_command_test("stand-ins: hashicorp_cloud"
+  node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/hashicorp_cloud/hashicorp_cloud_test.mjs)
+runbook_command_test("stand-ins: minikube" bash ${CMAKE_CURRENT_SOURCE_DIR}/fakes/minikube/minikube_test.sh)
+runbook_command_test("stand-ins: quorum" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/quorum/quorum_test.mjs)
+runbook_command_test("stand-ins: systemctl" bash ${CMAKE_CURRENT_SOURCE_DIR}/modules/systemd/stand_in_test.sh)
+
+# The longest tests start first, so that none of them runs alone at the end.
+set_tests_properties("demo: checkout" "demo: installed" "recipes: Teranode without containers" "conformance: once"
+  "conformance: limits" "stand-ins: coophive" "stand-ins: github" PROPERTIES COST 1000)

@@ -1,4 +1,3 @@
-#include "engine/io/simulated_clock.h"
 #include "engine/io/loop.h"
 
 #include <algorithm>
@@ -16,6 +15,7 @@
 #include <boost/asio/thread_pool.hpp>
 
 #include "engine/io/passing_clock.h"
+#include "engine/io/simulated_clock.h"
 
 namespace runbook {
 
@@ -49,10 +49,12 @@ class Listed {
 
 struct Loop::Impl {
   explicit Impl(Clock& the_clock)
-      : clock(the_clock), passing(dynamic_cast<PassingClock*>(&the_clock)), simulated(dynamic_cast<SimulatedClock*>(&the_clock)) {}
+      : clock(the_clock),
+        passing(dynamic_cast<PassingClock*>(&the_clock)),
+        simulated(dynamic_cast<SimulatedClock*>(&the_clock)) {}
 
   Clock& clock;
-  PassingClock* passing;  // null but in tested runs
+  PassingClock* passing;      // null but in tested runs
   SimulatedClock* simulated;  // null except in unit tests
   std::list<Sleeper*> sleepers;
   // Only the thread in run() executes handlers; the pool and the journal thread post.
@@ -68,7 +70,8 @@ struct Loop::Impl {
     }
   }
 
-  // Runs a handler that is ready, or else ends the next sleep. False if there is no simulated sleep.
+  // Runs a handler that is ready, or else ends the next sleep. False if there is no simulated
+  // sleep.
   bool simulate_time() {
     if (simulated == nullptr || sleepers.empty()) {
       return false;

@@ -6,7 +6,8 @@ runbook_link_hot_first(crash_program)
 
 runbook_test(test_crash
   SOURCES power.cc world.cc lost_host.cc rehearsal.cc run_ending.cc recipes.cc matrix_test.cc ending_test.cc steered_test.cc store_failure_test.cc kill_test.cc killed_steering_test.cc outlived_test.cc
-  LINK runbook_runner runbook_modules store_testing)
+  LINK runbook_runner runbook_modules store_testing
+  SAMPLED "[#matrix_test]" "[#ending_test]" "[#steered_test]" "[#store_failure_test]" "killed at any event*")
 add_dependencies(test_crash crash_program runbook)
 target_compile_definitions(test_crash PRIVATE CRASH_PROGRAM="$<TARGET_FILE:crash_program>")
 # The matrix runs thousands of sessions in this process.

@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <stdexcept>
 
-#include "engine/io/simulated_clock.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/io/simulated_clock.h"
 #include "engine/journal/load.h"
 #include "engine/operator/steering.h"
 #include "engine/store/memory_store.h"

@@ -26,7 +26,7 @@ struct Recipe {
   std::vector<std::string> approve, answers;  ///< flags that answer its questions
   std::string ledger;                         ///< a file whose lines are effects of child processes
   bool is_steady = true;                      ///< results and attachments are the same in every run
-  bool starts_processes = false;  ///< and therefore needs the real clock
+  bool starts_processes = false;              ///< and therefore needs the real clock
   bool moves = false;                         ///< every session has a fresh working directory
   bool assumes_host_gone = false;  ///< the operator passes --host-gone without being asked
 };

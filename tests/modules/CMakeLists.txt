@@ -17,7 +17,8 @@ runbook_test(test_chains
   SOURCES eth/node_test.cc eth/kill_matrix_test.cc eth/flight_test.cc eth/busy_sender_test.cc eth/bad_luck_test.cc eth/shared_wallet_test.cc eth/ownership_test.cc eth/contracts_test.cc eth/crib_interface_test.cc eth/crib_config_test.cc eth/crib_registry_test.cc eth/geth_test.cc eth/hardhat_node_test.cc eth/handle_test.cc eth/odd_node_test.cc eth/pace_on_chain_test.cc eth/refusals_test.cc
           eth/contract_on_node.cc eth/fault_proxy.cc eth/chain_project.cc eth/rlp_item.cc
           eth/fork_test.cc eth/final_check_test.cc
-  LINK module_eth dependency_boost)
+  LINK module_eth dependency_boost
+  SAMPLED "Killed before or after any event*")
 add_dependencies(test_chains crash_program runbook)
 target_compile_definitions(test_chains PRIVATE CRASH_PROGRAM="$<TARGET_FILE:crash_program>")
 

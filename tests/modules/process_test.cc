@@ -132,9 +132,9 @@ TEST_CASE_METHOD(ProcessCalls, "A timed out command may have done anything, unle
   CHECK(error.effect == EffectDone::unknown);
   CHECK(error.transient);
   CHECK_THAT(error.message, ContainsSubstring("50ms"));
-  const Json saved =
-      run("run", with(argv({"sh", "-c", "trap 'exit 0' INT; while :; do sleep 0.01; done"}),
-                      "timeout", "2s"));
+  const Json saved = run(
+      "run",
+      with(argv({"sh", "-c", "trap 'exit 0' INT; while :; do sleep 0.01; done"}), "timeout", "2s"));
   CHECK(saved.at("code") == 0);
 }
 

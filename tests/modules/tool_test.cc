@@ -2,6 +2,7 @@
 
 #include "modules/tool.h"
 
+#include <ctime>
 #include <filesystem>
 
 #include "tests/modules/primitive.h"

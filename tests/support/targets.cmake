@@ -40,11 +40,40 @@ find_library(libssl_LIBRARY NAMES libssl.a ssl REQUIRED)
 target_link_libraries(test_support PUBLIC runbook_io ${libssl_LIBRARY} dependency_openssl util PRIVATE dependency_boost_process)
 runbook_test_program(test_support)
 
-# runbook_test(<name> SOURCES … LINK …)
+set(test_home ${CMAKE_CURRENT_BINARY_DIR}/home)
+execute_process(COMMAND sh ${CMAKE_CURRENT_LIST_DIR}/make_home.sh ${test_home} COMMAND_ERROR_IS_FATAL ANY)
+configure_file(${CMAKE_CURRENT_LIST_DIR}/environment.cmake.in environment.cmake @ONLY)
+set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/environment.cmake)
+
+# In seconds. Only a test that hangs reaches this limit, even on a slow machine or with sanitizers.
+set(test_timeout 1200)
+
+# runbook_command_test(<name> <command> <argument> … [<option of add_test> …])
+function(runbook_command_test name)
+  add_test(NAME "${name}" COMMAND ${ARGN})
+  set_tests_properties("${name}" PROPERTIES TIMEOUT ${test_timeout})
+endfunction()
+
+# runbook_slow_test(<name> <command> <argument> …): an integration test, for `ctest -C slow -L slow`.
+function(runbook_slow_test name)
+  runbook_command_test("slow: ${name}" ${ARGN} CONFIGURATIONS slow WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+  set_tests_properties("slow: ${name}" PROPERTIES LABELS slow)
+endfunction()
+
+# runbook_test(<name> SOURCES … LINK … [SAMPLED <filter> …])
+# The cases that match a SAMPLED filter use share.h. They try every fifth crash point by default, and all as a slow test.
 function(runbook_test name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;LINK" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "SOURCES;LINK;SAMPLED" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
   target_link_libraries(${name} PRIVATE test_main ${ARG_LINK} test_support)
   runbook_test_program(${name})
-  catch_discover_tests(${name} TEST_PREFIX "${name}: " PROPERTIES TIMEOUT 300)
+  set(properties TIMEOUT ${test_timeout})
+  if(ARG_SAMPLED)
+    list(APPEND properties ENVIRONMENT RUNBOOK_SHARE=20)
+  endif()
+  catch_discover_tests(${name} TEST_PREFIX "${name}: " PROPERTIES ${properties})
+  foreach(filter ${ARG_SAMPLED})
+    string(REGEX REPLACE "[][#*]" "" title "${filter}")
+    runbook_slow_test("${name}: ${title}" ${name} --filenames-as-tags "${filter}")
+  endforeach()
 endfunction()

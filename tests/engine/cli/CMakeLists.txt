@@ -28,15 +28,12 @@ runbook_test(test_recovery
   LINK runbook_io dependency_boost dependency_sqlite)
 add_dependencies(test_recovery runbook)
 
-add_test(NAME "cli: debug log" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/debug_log_test.mjs)
-add_test(NAME "cli: operator mistakes" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/operator_mistakes_test.mjs)
-add_test(NAME "cli: project state" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/project_state_test.mjs)
-add_test(NAME "cli: plan" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/plan_test.mjs)
-set_tests_properties("cli: debug log" "cli: operator mistakes" "cli: project state" "cli: plan"
-  PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
+runbook_command_test("cli: debug log" node ${CMAKE_CURRENT_SOURCE_DIR}/debug_log_test.mjs)
+runbook_command_test("cli: operator mistakes" node ${CMAKE_CURRENT_SOURCE_DIR}/operator_mistakes_test.mjs)
+runbook_command_test("cli: project state" node ${CMAKE_CURRENT_SOURCE_DIR}/project_state_test.mjs)
+runbook_command_test("cli: plan" node ${CMAKE_CURRENT_SOURCE_DIR}/plan_test.mjs)
 
 foreach(suite called_recipes left_files moved_items new_recipe nights notifications once_for portable_paths profiles
     report rolling step_prompts store_selection unfinished_runs)
-  add_test(NAME "cli: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
-  set_tests_properties("cli: ${suite}" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
+  runbook_command_test("cli: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()

@@ -109,10 +109,11 @@ const std::vector<Mishap> kMishaps = {
      .mend = "touch ready",
      .ledger = "a\nb\n"},
     {.name = "somebody has stopped it",
-     .recipe = "step('a', function() work 'a' end) step('b', function()\n"
-               "  process.run { 'sh', '-c', 'touch begun; test -e ready || exec sleep 600', reads = "
-               "true }\n"
-               "  work 'b' end)",
+     .recipe =
+         "step('a', function() work 'a' end) step('b', function()\n"
+         "  process.run { 'sh', '-c', 'touch begun; test -e ready || exec sleep 600', reads = "
+         "true }\n"
+         "  work 'b' end)",
      .cause = kRun + " & until test -e begun; do sleep 0.02; done; kill -TERM $!; wait $!",
      .mend = "touch ready",
      .ledger = "a\nb\n"},

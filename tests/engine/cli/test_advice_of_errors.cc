@@ -159,8 +159,8 @@ output { deployed = p.tag .. ' ' .. p.size }
 TEST_CASE("what is said of an expired question and of a missing undo function is typed",
           "[cli][advice]") {
   const auto [recipe, cause, last] = GENERATE(table<std::string, std::string, std::string>(
-      {{"gate('on', { expires = '3s' })",
-        "runbook run r.lua; sleep 3.1; runbook approve @last on", " --approve on"},
+      {{"gate('on', { expires = '3s' })", "runbook run r.lua; sleep 3.1; runbook approve @last on",
+        " --approve on"},
        {"step('a', function() require('process').run { 'true', reads = true }\n"
         "  step('b', { undo = function() end }, function() end) end)\n"
         "step('c', { undo = function() end }, function() end)",

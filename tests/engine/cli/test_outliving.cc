@@ -76,7 +76,7 @@ TEST_CASE("A resume waits for a command whose engine and reaper were killed", "[
   CHECK(wait_for(start_runbook({"resume", "@last", "--no-input"}, folder.path())) == 11);
   const std::string output = folder.read("background.out");
   CHECK(output.find("waiting: stopping processes of the previous session: pids " +
-                         folder.read("begun").substr(0, folder.read("begun").size() - 1)) !=
+                    folder.read("begun").substr(0, folder.read("begun").size() - 1)) !=
         std::string::npos);
   CHECK(folder.read("ledger") == "paid\n");  // whoever decides now can see it
 }
@@ -216,7 +216,8 @@ TEST_CASE("A set-uid command is ended before a resume acts, where /proc hides it
   folder.write(
       "beat.lua",
       "step('work', function()\n"
-      "  require('process').run { './beat', '-e', 'for (1..(-s \"beats\" ? 10 : 1200)) { open F, \">>\", \"beats\"; "
+      "  require('process').run { './beat', '-e', 'for (1..(-s \"beats\" ? 10 : 1200)) { open F, "
+      "\">>\", \"beats\"; "
       "syswrite F, \"$$\\n\"; close F; select undef, undef, undef, .1 }', idempotent = true }\n"
       "end)\n");
   folder.write("as-user.sh",

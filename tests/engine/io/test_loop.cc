@@ -6,8 +6,8 @@
 #include <boost/asio/async_result.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include "engine/io/simulated_clock.h"
 #include "engine/io/loop.h"
+#include "engine/io/simulated_clock.h"
 #include "tests/support/catch.h"
 
 using namespace runbook;

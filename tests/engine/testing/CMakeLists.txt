@@ -2,8 +2,8 @@ runbook_test(test_testing SOURCES answers_test.cc test_command_test.cc crash_tes
 add_dependencies(test_testing runbook)
 
 # All tests of recipes run as they stand (tests/CMakeLists.txt); these also with kills at a few places.
-add_test(NAME "examples: killed and resumed" COMMAND runbook test --crash --cuts 3 examples/all_test.lua
+runbook_command_test("examples: killed and resumed" runbook test --crash --cuts 3 examples/all_test.lua
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 # Everywhere, also while it stops its chain.
-add_test(NAME "examples: accounts filled up, killed anywhere" COMMAND runbook test --crash --cuts all --filter 19_top_up examples/all_test.lua
+runbook_command_test("examples: accounts filled up, killed anywhere" runbook test --crash --cuts all --filter 19_top_up examples/all_test.lua
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})

@@ -9,5 +9,4 @@ runbook_test_program(screen_program)
 add_dependencies(test_view screen_program)
 target_compile_definitions(test_view PRIVATE SCREEN_PROGRAM="$<TARGET_FILE:screen_program>")
 
-add_test(NAME "view: loop output" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/loop_output_test.mjs)
-set_tests_properties("view: loop output" PROPERTIES TIMEOUT 300 ENVIRONMENT "RUNBOOK_BINARY=$<TARGET_FILE:runbook>")
+runbook_command_test("view: loop output" node ${CMAKE_CURRENT_SOURCE_DIR}/loop_output_test.mjs)

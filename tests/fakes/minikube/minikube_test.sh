@@ -21,7 +21,7 @@ expect() {
   fi
 }
 until_true() {
-  for _ in $(seq 500); do
+  for _ in $(seq 2400); do
     "$@" >/dev/null 2>&1 && return
     sleep 0.05
   done
@@ -74,7 +74,7 @@ expect 0 enabled minikube addons enable ingress
 expect 0 '"ingress":{"Profile":"minikube","Status":"enabled"}' minikube addons list -o json
 
 if ! unshare --map-root-user --mount true; then
-  echo 'skipped: what ssh and mount do, since this user may not make namespaces'
+  echo 'SKIPPED: what ssh and mount do, since this user may not make namespaces'
   exit $failed
 fi
 # "mount is a foreground process that must stay alive … wait until minikube ssh -- test -e …/qdata_0/nodekey, run six

@@ -12,5 +12,5 @@ runbook_compile(teranode cold)
 add_custom_command(TARGET teranode POST_BUILD
   COMMAND ${CMAKE_COMMAND} -E create_symlink teranode.run $<TARGET_FILE_DIR:teranode>/teranode-cli)
 
-add_test(NAME "stand-ins: teranode"
-  COMMAND ${CMAKE_COMMAND} -E env TERANODE_PROGRAM=$<TARGET_FILE:teranode> node --test ${CMAKE_CURRENT_SOURCE_DIR}/stand_in_test.mjs)
+runbook_command_test("stand-ins: teranode"
+  node --test ${CMAKE_CURRENT_SOURCE_DIR}/stand_in_test.mjs)

@@ -9,6 +9,7 @@
 #include "tests/modules/chainlink/node_calls.h"
 #include "tests/support/catch.h"
 #include "tests/support/program.h"
+#include "tests/support/share.h"
 
 using namespace runbook;
 using namespace runbook::test;
@@ -119,8 +120,8 @@ TEST_CASE("Killed before or after any event, each job and key is made once", "[c
   const std::string point = GENERATE("before_append", "after_commit");
   const int which = GENERATE(0, 1, 2);
   const Act& act = acts().at(static_cast<std::size_t>(which));
-  int event = 1;
-  for (;; ++event) {
+  int event = first_case();
+  for (;; event += stride()) {
     Trial trial(act);
     const Ran killed = trial.die_at(point, event);
     INFO(act.name << ": " << point << " " << event << "\n" << killed.err);

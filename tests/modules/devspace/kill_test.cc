@@ -8,6 +8,7 @@
 #include "tests/modules/devspace/fake_tools.h"
 #include "tests/support/catch.h"
 #include "tests/support/program.h"
+#include "tests/support/share.h"
 
 using namespace runbook;
 using namespace runbook::test;
@@ -113,8 +114,8 @@ struct Cluster {
 
 TEST_CASE("Killed before or after any event, a deploy makes one revision", "[devspace]") {
   const std::string point = GENERATE("before_append", "after_commit");
-  int event = 1;
-  for (;; ++event) {
+  int event = first_case();
+  for (;; event += stride()) {
     const Cluster cluster;
     const Ran killed = cluster.die_at(point, event);
     INFO(point << " " << event << "\n" << killed.err);

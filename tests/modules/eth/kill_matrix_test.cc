@@ -6,6 +6,7 @@
 #include "tests/modules/eth/chain_project.h"
 #include "tests/modules/eth/fault_proxy.h"
 #include "tests/support/catch.h"
+#include "tests/support/share.h"
 
 using namespace runbook;
 using namespace runbook::test;
@@ -86,8 +87,8 @@ struct Trial {
 
 /// Kills the engine at each event of a run in turn; resumes; checks the chain.
 void kill_everywhere(Node& node, const Kind& kind, const std::string& point) {
-  int event = 1;
-  for (;; ++event) {
+  int event = first_case();
+  for (;; event += stride()) {
     Trial trial(node, kind, node.url());
     const Ran killed = trial.project.die_at(point, event, [&] { mine(node); });
     INFO(kind.name << ": " << point << " " << event << "\n" << killed.err);

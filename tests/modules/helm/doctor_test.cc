@@ -36,8 +36,9 @@ TEST_CASE("doctor asks helm about the cluster that the recipe names", "[helm]") 
       folder.write("bin/helm",
                    "#!/bin/sh\ncase $1 in version) echo v4.2.4;; *) echo \"$@\";; esac\n"),
       std::filesystem::perms::owner_all);
-  const Ran ran = run_runbook({"doctor", "r.lua", "-p", "place=west"}, folder.path(),
-                              {{"PATH", (folder.path() / "bin").string() + ":" + std::getenv("PATH")}});
+  const Ran ran =
+      run_runbook({"doctor", "r.lua", "-p", "place=west"}, folder.path(),
+                  {{"PATH", (folder.path() / "bin").string() + ":" + std::getenv("PATH")}});
   INFO(ran.out << ran.err);
   CHECK(ran.exit == 0);
   CHECK_THAT(ran.out,
