@@ -73,6 +73,7 @@ prove_everyday_kills() {
   build/runbook test --crash --cuts all examples/2[6-9]_*_test.lua examples/30_nightly_test.lua &&
     build/runbook test --plan tests/recipes/children/*_test.lua
 }
+prove_crash_points() { run_suite build -j4 -C slow -L slow; }
 prove_random_kills() { program crash/test_crash '[.random]'; }
 prove_terraform() {
   offline build/tests/engine/cli/test_outliving '[.terraform]' &&

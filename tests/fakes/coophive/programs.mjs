@@ -1,6 +1,6 @@
 // The stand-ins in a folder of the test's own. What a test starts ends with it.
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -53,7 +53,9 @@ export class Programs {
   }
 
   tell(program, its) {
-    writeFileSync(join(this.folder, `${program}.json`), JSON.stringify(its));
+    const file = join(this.folder, `${program}.json`);
+    writeFileSync(`${file}.new`, JSON.stringify(its));
+    renameSync(`${file}.new`, file); // a running program may be reading it
   }
 
   read(name) {

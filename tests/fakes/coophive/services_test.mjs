@@ -13,7 +13,7 @@ async function begin(t, told = {}) {
     coophive: { chain: false, ...told.coophive },
     bacalhau: { port: bacalhau, ...told.bacalhau },
     saas: told.saas ?? {},
-  });
+  }, { SSL_CERT_FILE: '/nonexistent' }); // loading the CA bundle would slow down every start
   const solver = keysOf('solver', { SERVER_URL: url, SERVER_PORT: port });
   return { programs, api: `http://127.0.0.1:${port}/api/v1`, port, bacalhau, solver };
 }
@@ -32,6 +32,7 @@ async function beginJobs(t, told) {
     'bacalhau serve --node-type compute,requester --peer none --private-internal-ipfs=false ' +
       '--job-selection-accept-networked',
   );
+  await eventually('bacalhau', () => fetch(`http://127.0.0.1:${all.bacalhau}/`));
   all.provider = await all.programs.until(
     'add resource offer=',
     'coophive resource-provider',
@@ -59,10 +60,10 @@ test(
 );
 
 test('"The HTTP listener starts only after that line"; "LOG_LEVEL must be ≤ info"', async (t) => {
-  const { programs, solver, api } = await begin(t, { coophive: { solver: { listens_after: 3 } } });
+  const { programs, solver, api } = await begin(t, { coophive: { solver: { listens_after: 600 } } });
   await programs.until('solver registered', 'coophive solver', solver);
   assert.equal(await isUp(`${api}/deals`), false);
-  await eventually('the api', () => isUp(`${api}/deals`));
+  programs.tell('coophive', { chain: false, solver: { listens_after: 0.1 } });
   const port = await freePort();
   const quiet = programs.start('coophive solver', { ...solver, SERVER_PORT: port, LOG_LEVEL: 'warn' });
   await eventually('the second api', () => isUp(`http://localhost:${port}/api/v1/deals`));
@@ -162,9 +163,11 @@ test('"Job submitted … Deal agreed … Results submitted … Results accepted 
 });
 
 test('"A job that is ordered while another one runs hangs for ever, and blocks the provider"', async (t) => {
-  const { programs, api } = await beginJobs(t, { bacalhau: { takes: 1 } });
+  const { programs, api, bacalhau } = await beginJobs(t, { bacalhau: { holds_jobs: true } });
   const first = await programs.until('Deal agreed', cow, keysOf('job_creator'));
   const second = programs.start(cow, keysOf('solver'));
+  await eventually('the second order', async () => (await json(`${api}/job_offers`)).length === 2);
+  programs.tell('bacalhau', { port: bacalhau });
   assert.equal(await first.ended, 0);
   const isAgreed = ({ transactions: its }) => its.resource_provider.agree && its.job_creator.agree;
   await eventually('both agreements', async () => (await json(`${api}/deals`)).filter(isAgreed).length === 2);
@@ -201,7 +204,7 @@ test(
 );
 
 test('"A solver that restarts during a job forgets the deal: it refuses the result and run hangs"', async (t) => {
-  const { programs, solver, provider, api } = await beginJobs(t, { bacalhau: { takes: 2 } });
+  const { programs, solver, provider, api, bacalhau } = await beginJobs(t, { bacalhau: { holds_jobs: true } });
   const job = await programs.until('Deal agreed', cow, keysOf('job_creator'));
   await eventually('the job', () => /run job/.test(provider.out));
   const [{ job_creator }] = await json(`${api}/job_offers`);
@@ -209,6 +212,8 @@ test('"A solver that restarts during a job forgets the deal: it refuses the resu
   assert.equal(await ordered(), 1);
   await programs.kill(programs.running[0]);
   programs.start('coophive solver', solver);
+  await eventually('the new solver', () => job.out.includes('Reconnecting') && isUp(`${api}/deals`));
+  programs.tell('bacalhau', { port: bacalhau });
   await eventually('the refusal', () => /error posting result/.test(provider.out));
   assert.equal(job.exit, undefined);
   assert.match(job.out, /Read error: .+\nReconnecting in 2 seconds\.\.\.\n/);

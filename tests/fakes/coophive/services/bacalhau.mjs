@@ -49,6 +49,7 @@ async function answer(request, response) {
     const { takes = 0, job_fails: fails = false } = told();
     const [id, job] = [randomUUID(), JSON.parse(body)];
     await seconds(takes);
+    while (told().holds_jobs) await seconds(0.05);
     const files = fails ? {} : filesOf(job.Spec.Docker);
     jobs.set(id, { files, described: describe(id, job, files, !fails) });
     response.end(id);
