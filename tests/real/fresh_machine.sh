@@ -82,7 +82,7 @@ run_command() {
   log=$root.$1.log
   printf '\n== Debian %s, as %s: %s\n' "$release" "$user" "$command"
   rm -f "$root.pipe"
-  mkfifo "$root.pipe"
+  mkfifo -m 622 "$root.pipe"  # an ordinary user must be able to open /dev/stderr
   tee "$log" <"$root.pipe" &
   read_cpu_time
   cpu_before=$cpu_seconds
