@@ -44,7 +44,7 @@ TEST_CASE("Encodings read back", "[crypto]") {
 TEST_CASE("Random bytes have the size and encoding asked for", "[crypto]") {
   const std::string hex = crypto_call("random", Json::object());
   CHECK(hex.size() == 64);
-  CHECK(hex != crypto_call("random", Json::object()));
+  CHECK(hex != crypto_call("random", Json::object()).get<std::string>());
   CHECK(crypto_call("random", {{"bytes", 3}, {"encoding", "base64"}}).get<std::string>().size() ==
         4);
   expect_error(Code::option_invalid, [] { crypto_call("random", {{"bytes", 0}}); });

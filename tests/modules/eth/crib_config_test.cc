@@ -49,7 +49,7 @@ TEST_CASE("The digest of a configuration on the chain is the one that others com
     const Json arguments =
         list(each.at("signers"), each.at("transmitters"), each.at("f"), each.at("onchainConfig"),
              each.at("offchainConfigVersion"), each.at("offchainConfig"));
-    CHECK(contract.data("setConfig", arguments) == each.at("setConfigCalldata"));
+    CHECK(contract.data("setConfig", arguments) == each.at("setConfigCalldata").get<std::string>());
     const Json receipt = contract.send("setConfig", arguments);
     CHECK(receipt.at("logs").size() == 1);
     CHECK(contract.read("latestConfigDetails") ==
