@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Sourced by plan.sh and linters.sh: the files of the change under test.
 
-# Prints RUNBOOK_BASE, or by default the newest commit that is six hours older than HEAD. Prints nothing if this clone
+# Prints RUNBOOK_BASE, or by default the newest commit that is four hours older than HEAD. Prints nothing if this clone
 # does not have that commit.
 base_commit() {
   if [ -n "${RUNBOOK_BASE:-}" ]; then
@@ -9,7 +9,7 @@ base_commit() {
     printf 'RUNBOOK_BASE: this clone has no commit %s; using the default\n' "$RUNBOOK_BASE" >&2
   fi
   head_time=$(git log -1 --format=%ct 2>/dev/null) || return 0
-  git rev-list -1 --first-parent --min-age=$((head_time - 6 * 3600)) HEAD
+  git rev-list -1 --first-parent --min-age=$((head_time - 4 * 3600)) HEAD
 }
 base=$(base_commit)
 
