@@ -243,7 +243,7 @@ void Rehearsal::answer_questions() {
     }
     Redactor redactor;
     SecretVault vault(run_, redactor);
-    const SteeringResult steered = steer(now, said, *clock_->now(), false, vault);
+    const SteeringResult steered = steer(now, said, clock_->now(), false, vault);
     record(steered.events, steered.secrets);
     history_.push_back("operator: " + steered.sentence);
   }
