@@ -74,6 +74,7 @@ prove_everyday_kills() {
     build/runbook test --plan tests/recipes/children/*_test.lua
 }
 prove_crash_points() { run_suite build -j4 -C slow -L slow; }
+prove_latency() { program engine/cli/test_cli '[.latency]'; }
 prove_random_kills() { program crash/test_crash '[.random]'; }
 prove_terraform() {
   offline build/tests/engine/cli/test_outliving '[.terraform]' &&

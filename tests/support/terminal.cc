@@ -41,6 +41,9 @@ TerminalProgram::TerminalProgram(std::vector<std::string> argv,
     throw std::runtime_error("no pseudo-terminal");
   }
   if (pid_ == 0) {
+    for (const int number : {SIGHUP, SIGINT, SIGQUIT}) {
+      signal(number, SIG_DFL);  // nohup and background jobs ignore them
+    }
     for (const auto& [name, value] : env) {
       setenv(name.c_str(), value.c_str(), 1);
     }

@@ -26,13 +26,6 @@ output { region = a.region }
 
 using Milliseconds = std::chrono::duration<double, std::milli>;
 
-// Sanitizers slow a start of the program down by more than what is measured.
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr Milliseconds kSoon(2500);
-#else
-constexpr Milliseconds kSoon(250);
-#endif
-
 /// Starts r.lua and waits until so many steps of it wait; its pid.
 int start_waiting(const Folder& folder, std::size_t count) {
   const int driver = start_runbook({"run", "r.lua"}, folder.path());
@@ -162,7 +155,9 @@ TEST_CASE("With --until a run stops after a step, and resume goes on", "[asking]
   CHECK(run_runbook({"resume"}, folder.path()).exit == 0);
 }
 
-TEST_CASE("A driven run takes every answer and instruction within 250 ms", "[asking]") {
+namespace {
+
+void check_instructions_arrive(Milliseconds limit) {
   const Folder folder;
   folder.write("r.lua", R"(
 local names = { 'a', 'b', 'c', 'd', 'e' }
@@ -178,15 +173,15 @@ parallel('to', {
 })
 )");
   const int driver = start_waiting(folder, 25);
-  CHECK(median_of_five(folder, "approve", {}) < kSoon);
-  CHECK(median_of_five(folder, "deny", {}) < kSoon);
-  CHECK(median_of_five(folder, "answer", {"size=3"}) < kSoon);
-  CHECK(median_of_five(folder, "mark", {"done", "--reason", "by hand"}) < kSoon);
-  CHECK(median_of_five(folder, "skip", {"--reason", "enough"}) < kSoon);
+  CHECK(median_of_five(folder, "approve", {}) < limit);
+  CHECK(median_of_five(folder, "deny", {}) < limit);
+  CHECK(median_of_five(folder, "answer", {"size=3"}) < limit);
+  CHECK(median_of_five(folder, "mark", {"done", "--reason", "by hand"}) < limit);
+  CHECK(median_of_five(folder, "skip", {"--reason", "enough"}) < limit);
   CHECK(wait_for(driver) == 0);
 }
 
-TEST_CASE("A driven run is cancelled within 250 ms", "[asking]") {
+void check_cancel_arrives(Milliseconds limit) {
   std::vector<Milliseconds> times;
   for (int i = 0; i < 5; ++i) {
     const Folder folder;
@@ -195,5 +190,17 @@ TEST_CASE("A driven run is cancelled within 250 ms", "[asking]") {
     times.push_back(time_of(folder, {"cancel", "@last", "--reason", "wrong cluster"}));
     CHECK(wait_for(driver) == 143);
   }
-  CHECK(median(times) < kSoon);
+  CHECK(median(times) < limit);
+}
+
+}  // namespace
+
+TEST_CASE("A driven run takes every answer and instruction, and a cancel", "[asking]") {
+  check_instructions_arrive(std::chrono::minutes(1));
+  check_cancel_arrives(std::chrono::minutes(1));
+}
+
+TEST_CASE("On an idle machine, a driven run responds within 250 ms", "[.latency]") {
+  check_instructions_arrive(Milliseconds(250));
+  check_cancel_arrives(Milliseconds(250));
 }

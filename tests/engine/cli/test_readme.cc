@@ -130,6 +130,10 @@ TEST_CASE("Shell commands of a README work in the order in which they are writte
     if (snippet.place.starts_with("recipes/")) {
       continue;  // the recipes' own tests run them, with what they need
     }
+    if (snippet.place.starts_with("tests/recipes/crib/") ||
+        snippet.place.starts_with("tests/engine/store/released/")) {
+      continue;  // these commands download tools and regenerate test data
+    }
     std::string script;
     for (const std::string& command : commands_of(snippet)) {
       if (kNotRun.contains(command)) {
