@@ -54,7 +54,8 @@ TEST_CASE_METHOD(KeyedNode, "Keys are given bare, and raw as the node writes the
   CHECK(p2p.at("peer_id") == kEntry.at("P2PPeerID"));
   CHECK(p2p.at("raw").at("peer_id") == "p2p_" + kEntry.at("P2PPeerID").get<std::string>());
   const Json csa = ask("csa_keys").at(0);
-  CHECK("csa_" + csa.at("public_key").get<std::string>() == kEntry.at("CSAPublicKey"));
+  CHECK("csa_" + csa.at("public_key").get<std::string>() ==
+        kEntry.at("CSAPublicKey").get<std::string>());
   CHECK(csa.at("raw").at("public_key") == kEntry.at("CSAPublicKey"));
   CHECK(ask("aptos_keys").at(0).at("account") == kEntry.at("AptosAccount"));
   const Json bundles = ask("ocr2_keys");
