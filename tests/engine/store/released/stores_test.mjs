@@ -21,8 +21,11 @@ const { store_formats: formats } = JSON.parse(execFileSync(runbook, ['version', 
 function stableFields(value, released) {
   if (Array.isArray(value)) return value.map((item, index) => stableFields(item, released?.[index]));
   if (!(value instanceof Object && released instanceof Object)) return value;
-  const varies = (key) => ['message', 'hint', 'text'].includes(key) || (key === 'ms' && released.state === 'waiting');
-  return Object.fromEntries(Object.keys(released).map((key) => [key, varies(key) ? typeof value[key] : stableFields(value[key], released[key])]));
+  return Object.fromEntries(Object.keys(released).map((key) => {
+    const varies = ['message', 'hint', 'text'].includes(key) || (key === 'ms' && released.state === 'waiting');
+    if (!varies) return [key, stableFields(value[key], released[key])];
+    return [key, released[key] === null ? key in value : typeof value[key]]; // a missing message may have been added
+  }));
 }
 
 async function checkContents(project, printed) {
