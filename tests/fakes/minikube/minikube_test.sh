@@ -93,7 +93,8 @@ expect 0 key minikube ssh -- cat /data/qdata_0/nodekey
 
 # "Alternative without 9p: tar … | minikube ssh … sudo tar -C /data -xf -, or minikube cp"
 mkdir tmp/qdata_1 && head -c 100000 /dev/urandom >tmp/qdata_1/nodekey
-tar -C tmp -cf - qdata_1 | minikube ssh -- sudo tar -C /data -xf - || failed=1
+# The fake machine has only the user root.
+tar --owner 0 --group 0 -C tmp -cf - qdata_1 | minikube ssh -- sudo tar -C /data -xf - || failed=1
 expect 0 "$(sha256sum <tmp/qdata_1/nodekey | cut -d ' ' -f 1)" minikube ssh -- sha256sum /data/qdata_1/nodekey
 expect 0 '' minikube cp tmp/qdata_0/nodekey /data/qdata_2/nodekey
 expect 0 key minikube ssh 'cat /data/qdata_2/nodekey'
