@@ -17,12 +17,12 @@ const SECRETS = /generated-password|given-token/;
 const stores = fs.readdirSync(STORES);
 const { store_formats: formats } = JSON.parse(execFileSync(runbook, ['version', '--output', 'json']));
 
-/** Returns the fields of `value` that `released` has too. Of messages and of the duration of a wait, only the type remains. */
+/** Returns the fields of `value` that `released` has too. Of messages, hints and the duration of a wait, only the type remains. */
 function stableFields(value, released) {
   if (Array.isArray(value)) return value.map((item, index) => stableFields(item, released?.[index]));
   if (!(value instanceof Object && released instanceof Object)) return value;
   return Object.fromEntries(Object.keys(released).map((key) => {
-    const varies = ['message', 'hint', 'text'].includes(key) || (key === 'ms' && released.state === 'waiting');
+    const varies = ['message', 'hint', 'next', 'text'].includes(key) || (key === 'ms' && released.state === 'waiting');
     if (!varies) return [key, stableFields(value[key], released[key])];
     return [key, released[key] === null ? key in value : typeof value[key]]; // a missing message may have been added
   }));
