@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { killAll } from '../../support/processes.mjs';
 
 export const top = resolve(dirname(fileURLToPath(import.meta.url)), '../../..');
 export const built = process.env.RUNBOOK_BINARY ?? join(top, 'build/runbook');
@@ -26,7 +27,7 @@ export class Machine {
     for (const name of ['home', 'tmp dir', 'work']) fs.mkdirSync(this.path(name));
     this.env = { PATH: process.env.PATH, HOME: this.path('home'), TMPDIR: this.path('tmp dir') };
     t.after(() => {
-      for (const pid of this.processes()) process.kill(pid, 'SIGKILL');
+      killAll(() => this.processes());
       fs.rmSync(this.root, { recursive: true, force: true });
     });
   }

@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 
 import { eventually } from '../../fakes/coophive/programs.mjs';
 import { install } from '../../fakes/teranode/node.mjs';
+import { killAll } from '../../support/processes.mjs';
 
 export const top = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -32,7 +33,7 @@ export class Machine {
     this.environment = { PATH: `${this.folder}:${process.env.PATH}`, HOME: this.folder };
     this.ports = unusedOffset();
     t.after(() => {
-      for (const pid of this.processes()) process.kill(pid, 'SIGKILL');
+      killAll(() => this.processes());
       rmSync(this.folder, { recursive: true, maxRetries: 5 });
     });
   }
