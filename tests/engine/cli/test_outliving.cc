@@ -166,9 +166,10 @@ TEST_CASE("A resume that is typed in what the command left running does not end 
   folder.write(
       "agent.lua",
       "step('terminal', function()\n"
-      "  require('process').sh { [[setsid sh -c 'until test -e ready; do sleep 0.1; done\n"
+      "  require('process').sh { [[if test -e ready; then exit 0; fi\n"
+      "    setsid sh -c 'until test -e ready; do sleep 0.1; done\n"
       "    \"$0\" resume @last > said 2>&1; echo $? > exit' \"$RUNBOOK\" > /dev/null 2>&1 &\n"
-      "    test -e ready]], idempotent = true, env = { RUNBOOK = env 'RUNBOOK' } }\n"
+      "    exit 1]], idempotent = true, env = { RUNBOOK = env 'RUNBOOK' } }\n"
       "end)\n");
   CHECK(run_runbook({"run", "agent.lua"}, folder.path(), {{"RUNBOOK", RUNBOOK_BINARY}}).exit == 1);
   folder.write("ready", "");
