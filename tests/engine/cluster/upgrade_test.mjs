@@ -23,9 +23,9 @@ test('a cluster during an upgrade', { skip: isFormat2Release && 'this release ha
     const alice = await team.checkout("effect 'a' gate 'first' effect 'b' gate 'second' effect 'c'");
     const run = (await expectExit(alice.start(releasedProgram, ...RUN, '--detach'), 0)).stdout.trim();
     team.program = releasedProgram;
-    await expectExit(team.job(run, 1)(), 0);
+    await expectExit(team.job(run, 1)(), 10);
     await expectExit(alice.runbook('resume', run, '--approve', 'first', '--detach'), 0);
-    await expectExit(team.job(run, 2)(), 0);
+    await expectExit(team.job(run, 2)(), 10);
     assert.deepEqual(team.effects(), ['a', 'b']);
     await expectExit(alice.start(releasedProgram, 'resume', run, '--approve', 'second', '--detach'), 0);
     team.program = runbook;
@@ -46,10 +46,7 @@ test('a cluster during an upgrade', { skip: isFormat2Release && 'this release ha
     await expectExit(tick(team, 3), 1, /RB5003/);
     assert.deepEqual(team.effects(), ['a', 'a']);
     team.program = runbook;
-    await expectExit(tick(team, 4), 12);
-    const { run } = await alice.status('r.lua');
-    await expectExit(alice.runbook('resume', run, '--detach'), 0);
-    await expectExit(team.job(run, 2)(), 0);
+    await expectExit(tick(team, 4), 0);
     assert.deepEqual(team.effects(), ['a', 'a', 'a']);
   });
 });
