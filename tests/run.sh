@@ -22,7 +22,8 @@ step() {
 step 'set up' sh examples/setup.sh build node hardhat || finish
 step 'build' sh tests/support/build.sh "$build" || finish
 printf '\n== tests\n'
-run_suite "$build" -j4 "$@"
+# Many tests mostly wait, so more of them run at once than there are cores.
+run_suite "$build" -j6 "$@"
 step 'luacheck' luacheck -q --no-color engine/check stdlib modules recipes examples tests && passed=$((passed + 1))
 if sh examples/setup.sh format; then
   step 'clang-format' find engine modules stdlib tests examples/demo/chainlink \( -name '*.cc' -o -name '*.h' \) \
