@@ -4,6 +4,8 @@
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
+#include <set>
+#include <sstream>
 #include <thread>
 
 #include "engine/base/file.h"
@@ -50,6 +52,48 @@ std::string settled(const Tmux& terminal, bool escapes) {
   }
 }
 
+/// Applies the parameters of an SGR escape sequence, such as "0;1", to the active attributes.
+void apply_attributes(const std::string& parameters, std::set<int>& active) {
+  std::istringstream stream(parameters);
+  for (std::string parameter; std::getline(stream, parameter, ';');) {
+    const int code = std::stoi(parameter);
+    const bool is_color = code >= 30;
+    std::erase_if(active,
+                  [&](int old) { return code == 0 || (is_color && old / 10 == code / 10); });
+    if (code != 0 && code != 39 && code != 49) {
+      active.insert(code);
+    }
+  }
+}
+
+/// Versions of tmux encode the same screen differently. Lists the attributes wherever they change.
+std::string normalized(const std::string& screen) {
+  std::istringstream stream(screen);
+  std::string text;
+  std::set<int> active;
+  std::set<int> listed;
+  for (char next = 0; stream.get(next);) {
+    if (next == '\x1b') {
+      std::string parameters;
+      std::getline(stream.ignore(), parameters, 'm');
+      apply_attributes(parameters, active);
+      continue;
+    }
+    if (next == '\n') {
+      text.erase(text.find_last_not_of(' ') + 1);
+    } else if (next != ' ' && active != listed) {
+      text += '<';
+      for (const int code : active) {
+        text += std::to_string(code) + ';';
+      }
+      text += '>';
+      listed = active;
+    }
+    text += next;
+  }
+  return text;
+}
+
 void check_scene(const std::string& scene) {
   struct Look {
     const char* name;
@@ -68,11 +112,11 @@ void check_scene(const std::string& scene) {
     }
     std::string shown;
     test::eventually([&] {
-      shown = played.terminal.shown(escapes);
-      return shown == read_file(file);
+      shown = normalized(played.terminal.shown(escapes));
+      return shown == normalized(read_file(file));
     });
     INFO(name);
-    REQUIRE(shown == read_file(file));
+    REQUIRE(shown == normalized(read_file(file)));
   }
 }
 
