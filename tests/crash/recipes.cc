@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "engine/io/simulated_clock.h"
+
 namespace runbook {
 namespace {
 
@@ -78,6 +80,21 @@ std::vector<Recipe> examples() {
     recipe.moves = moves_everywhere() && !needs_own_files(recipe);
   }
   return selected(std::move(recipes));
+}
+
+std::string sample_answer(const Json& field) {
+  const std::string type = field.at("type");
+  return type == "enum"      ? field.at("values").front().get<std::string>()
+         : type == "integer" ? "7"
+         : type == "secret"  ? "correct-horse"
+                             : "org-7";
+}
+
+std::unique_ptr<Clock> clock_for(const Recipe& recipe) {
+  if (recipe.starts_processes || TestDatabase::is_available()) {
+    return std::make_unique<SystemClock>();
+  }
+  return std::make_unique<SimulatedClock>();
 }
 
 }  // namespace runbook

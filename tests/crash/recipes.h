@@ -15,5 +15,9 @@ std::vector<Recipe> examples();
 Recipe nasty_recipe(const std::string& name);
 /// Returns whether the recipe writes project files, so that a resume elsewhere is rejected.
 bool needs_own_files(const Recipe& recipe);
+/// Returns a valid answer for a field of a recipe's question.
+std::string sample_answer(const Json& field);
+/// Returns a simulated clock, unless the run has to wait for real processes or a database.
+std::unique_ptr<Clock> clock_for(const Recipe& recipe);
 
 }  // namespace runbook

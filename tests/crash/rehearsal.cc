@@ -6,35 +6,19 @@
 #include <stdexcept>
 
 #include "engine/base/secrets/secret.h"
-#include "engine/io/simulated_clock.h"
 #include "engine/journal/load.h"
 #include "engine/operator/steering.h"
 #include "engine/store/memory_store.h"
 #include "engine/store/sqlite_store.h"
 #include "modules/modules.h"
 #include "tests/crash/lost_host.h"
+#include "tests/crash/recipes.h"
 #include "tests/engine/store/faulty_store.h"
 
 namespace runbook {
 namespace {
 
 constexpr int kMostSessions = 15;
-
-/// What an operator types into a field.
-std::string fitting(const Json& field) {
-  const std::string type = field.at("type");
-  return type == "enum"      ? field.at("values").front().get<std::string>()
-         : type == "integer" ? "7"
-         : type == "secret"  ? "correct-horse"
-                             : "org-7";
-}
-
-std::unique_ptr<Clock> clock_for(const Recipe& recipe) {
-  if (recipe.starts_processes || TestDatabase::is_available()) {
-    return std::make_unique<SystemClock>();
-  }
-  return std::make_unique<SimulatedClock>();
-}
 
 }  // namespace
 
@@ -238,7 +222,7 @@ void Rehearsal::answer_questions() {
     } else if (!question.asked.fields.is_null()) {
       said.kind = Instruction::Kind::answer;
       for (const auto& [field, declared] : question.asked.fields.items()) {
-        said.answers[field] = fitting(declared);
+        said.answers[field] = sample_answer(declared);
       }
     }
     Redactor redactor;
