@@ -103,19 +103,18 @@ const std::vector<Mishap> kMishaps = {
      .ledger = "a\nb\n"},
     {.name = "the time is over",
      .recipe = "step('a', function() work 'a' end) step('b', function()\n"
-               "  process.run { 'sh', '-c', 'test -e ready || exec sleep 600', reads = true }\n"
+               "  process.run { 'sh', '-c', '! mkdir begun || exec sleep 600', reads = true }\n"
                "  work 'b' end)",
      .cause = kRun + " --timeout 5s",
-     .mend = "touch ready",
+     .mend = "mkdir -p begun",
      .ledger = "a\nb\n"},
     {.name = "somebody has stopped it",
-     .recipe =
-         "step('a', function() work 'a' end) step('b', function()\n"
-         "  process.run { 'sh', '-c', 'touch begun; test -e ready || exec sleep 600', reads = "
-         "true }\n"
-         "  work 'b' end)",
+     .recipe = "step('a', function() work 'a' end) step('b', function()\n"
+               "  process.run { 'sh', '-c', '! mkdir begun || exec sleep 600', reads = "
+               "true }\n"
+               "  work 'b' end)",
      .cause = kRun + " & until test -e begun; do sleep 0.02; done; kill -TERM $!; wait $!",
-     .mend = "touch ready",
+     .mend = "true",
      .ledger = "a\nb\n"},
     {.name = "the target is another one",
      .recipe = "target('cluster', function()\n"
