@@ -2,6 +2,5 @@ runbook_test(test_lint SOURCES tree.cc statements.cc arrows_test.cc pages_test.c
 runbook_test(test_declarations SOURCES declarations_test.cc LINK runbook_modules runbook_cli dependency_luajit)
 
 foreach(suite suite scheduler)
-  add_test(NAME "test scripts: ${suite}" COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
-  set_tests_properties("test scripts: ${suite}" PROPERTIES TIMEOUT 300)
+  runbook_command_test("test scripts: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()

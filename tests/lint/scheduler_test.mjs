@@ -128,8 +128,9 @@ test('skipped parts, and skipped or flaky cases inside a part, are counted', asy
 
 test('an unknown part or an invalid setting is rejected before anything runs', async (t) => {
   const shell = await repository(t);
-  for (const command of ['sh tests/real/run.sh git gti', 'RUNBOOK_SEED=x sh tests/real/run.sh', 'RUNBOOK_TEST_MINUTES=5m sh tests/real/run.sh']) {
-    const { code, stdout } = await shell(command);
+  const typo = 'sed -i s/400/400s/ tests/real/parts.txt;';
+  for (const prefix of ['set git gti;', 'set -- --plan git;', 'RUNBOOK_SEED=x', 'RUNBOOK_TEST_MINUTES=5m', 'RUNBOOK_SHARE=0', typo]) {
+    const { code, stdout } = await shell(`${prefix} sh tests/real/run.sh "$@"`);
     assert.deepEqual({ code, stdout }, { code: 2, stdout: '' });
   }
 });
@@ -141,6 +142,14 @@ test('CI adds up both runs, and fails if one fails or ends without a result', as
   assertEnding(await ci('record_failure a; finish'), 1, '6 passed, 1 failed, 0 skipped');
   assertEnding(await ci('exit 0'), 1, '4 passed, 1 failed, 0 skipped');
   assertEnding(await shell('echo false >tests/support/build.sh').then(() => ci('finish')), 1, '2 passed, 1 failed, 0 skipped');
+});
+
+test('an interrupted CI run stops its part', async (t) => {
+  const shell = await repository(t, { store: 'echo $$ >part; echo begun; until grep -q begun log; do sleep 0.1; done; kill -TERM "-$CI_GROUP"; sleep 6000' });
+  const { stdout } = await shell(`echo '. tests/support/suite.sh; finish' >tests/run.sh
+    setsid --wait sh -c 'CI_GROUP=$$ exec bash .ci/run' >log || echo "exit $?"
+    while grep -qs 'State:.[RSD]' "/proc/$(cat part)/status"; do sleep 0.1; done`);
+  assert.equal(stdout, 'exit 130\n');
 });
 
 test('each real part has a command and existing paths, and each command has a part', () => {

@@ -113,10 +113,7 @@ prove_ssh() {
 }
 
 # alone COMMAND…: with processes and a network of its own, where only this machine answers and the usual ports are free.
-alone() {
-  unshare --mount --net --pid --fork --mount-proc --kill-child sh -c '"$0" ip link set lo up && exec "$@"' \
-    "$cache/debian/docker/bin/busybox" "$@"
-}
+alone() { offline unshare --mount --pid --fork --mount-proc --kill-child "$@"; }
 prove_coophive_production() { alone node --test tests/recipes/coophive/production_test.mjs; }
 # apart FILE PATTERN…: tests in node, alone, and the real tools come first on PATH: all, or those that $names matches. If
 # there is no time for them, only those whose names match one of the patterns, chosen by the seed.

@@ -4,6 +4,11 @@
 
 . tests/real/change.sh
 
+# Prints the malformed lines of parts.txt, which would otherwise drop parts from a plan. Fails if there are none.
+malformed_rows() {
+  grep -HnvxE '|#.*|\[(core|lint|rotating|named)\]|[a-z][a-z0-9_]*( \| [1-9][0-9]*){2} \|[a-z0-9_ ]*\|[^|]*' tests/real/parts.txt
+}
+
 # rows SECTION: the rows of the sections of parts.txt that match this regular expression.
 rows() {
   awk -v section="^.($1).\$" '/^\[/ { inside = $0 ~ section } inside && /^[a-z]/' tests/real/parts.txt | sed 's/ *| */|/g'

@@ -11,9 +11,13 @@ cd "$top" || exit 1
 . tests/real/plan.sh
 
 minutes=${RUNBOOK_TEST_MINUTES:-35}
-require_number RUNBOOK_TEST_MINUTES "$minutes"
-require_number RUNBOOK_PART_TIMEOUT "${RUNBOOK_PART_TIMEOUT:-0}"
-require_number RUNBOOK_SHARE "${RUNBOOK_SHARE:-100}"
+require_number RUNBOOK_TEST_MINUTES "$minutes" 0 100000
+require_number RUNBOOK_PART_TIMEOUT "${RUNBOOK_PART_TIMEOUT:-0}" 0 1000000
+require_number RUNBOOK_SHARE "${RUNBOOK_SHARE:-100}" 1 100
+if malformed_rows >&2; then
+  echo 'These lines do not have the format that the file describes.' >&2
+  exit 2
+fi
 
 # An optional part starts only if it should end within the budget. The overtime lets a hang reach its time limit twice.
 budget_end=$(($(date +%s) + minutes * 60))
@@ -47,9 +51,9 @@ run_limited() {
   : >"$scratch/output"
   timeout --kill-after=20 "$limit" "$@" >>"$scratch/output" 2>&1 </dev/null 3<&- &
   child=$!
-  tail -n +1 -s 0.05 -f --pid="$child" "$scratch/output" &
   # timeout has its own process group, which a signal to ours does not reach.
   trap 'kill "$child"; wait; end_group "$child"; exit 130' INT TERM HUP
+  tail -n +1 -s 0.05 -f --pid="$child" "$scratch/output" &
   wait "$child"
   status=$?
   wait
@@ -96,6 +100,8 @@ retry_part() {
     result=flaky
     record_pass
     record_flaky "$name: $first, then passed" <"$scratch/first"
+  elif has_failed_check "$scratch/output"; then
+    fail_part "$first, then a check failed" "$scratch/output"
   else
     fail_part "$first, then $outcome" "$scratch/first"
   fi
@@ -135,7 +141,7 @@ run_part() {
 
 build() { sh examples/setup.sh build node && sh tests/support/build.sh build; }
 
-case ${1:-} in
+case $* in
   -h | --help)
     sed -n '2,5s/^# //p' tests/real/run.sh
     exit

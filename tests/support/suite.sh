@@ -14,13 +14,13 @@ if [ -z "${RUNBOOK_SEED:-}" ]; then
 fi
 export RUNBOOK_SEED
 
-# require_number NAME VALUE: exits unless the value of this environment variable is a decimal integer.
+# require_number NAME VALUE MINIMUM MAXIMUM: exits unless the value of this environment variable is such an integer.
 require_number() {
-  printf '%s\n' "$2" | grep -qxE '0|[1-9][0-9]{0,8}' && return
-  printf '%s must be an integer from 0 to 999999999, not "%s"\n' "$1" "$2" >&2
+  printf '%s\n' "$2" | grep -qxE '0|[1-9][0-9]{0,8}' && [ "$2" -ge "$3" ] && [ "$2" -le "$4" ] && return
+  printf '%s must be an integer from %s to %s, not "%s"\n' "$1" "$3" "$4" "$2" >&2
   exit 2
 }
-require_number RUNBOOK_SEED "$RUNBOOK_SEED"
+require_number RUNBOOK_SEED "$RUNBOOK_SEED" 1 999999999
 
 # Prints the lines of stdin in an order that depends only on the seed.
 shuffle() {
@@ -58,7 +58,7 @@ record_skipped_cases() {
 # doubled or lost side effect, and the race that caused it may not occur again.
 has_failed_check() {
   grep -qE -e ': FAILED:$' -e '^!! FAILED' -e 'AssertionError|ERR_ASSERTION|ENOENT: no such file' -e '^ *FAIL(ED)?[ :]' \
-    -e '(ERROR|WARNING|SUMMARY): ([A-Za-z]+Sanitizer|libFuzzer)' "$1"
+    -e '(ERROR|WARNING|SUMMARY): ([A-Za-z]+Sanitizer|libFuzzer)' -e ': runtime error: ' "$1"
 }
 
 print_report() {
