@@ -32,7 +32,10 @@ export class DownloadProject extends Project {
   async listen(handler) {
     const server = createServer((request, response) => handler(request, response, this.requests.push(request.headers) - 1));
     await once(server.listen(0, '127.0.0.1'), 'listening');
-    this.defer(() => server.close().closeAllConnections());
+    this.defer(() => {
+      server.close();
+      server.closeAllConnections();
+    });
     return `http://127.0.0.1:${server.address().port}`;
   }
 

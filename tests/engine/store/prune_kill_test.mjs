@@ -39,7 +39,7 @@ async function filled(t, count) {
   }
 
   async function assertPruned(when) {
-    assert.deepEqual(project.directories(), kept.toSorted(), when);
+    assert.deepEqual(project.directories(), [...kept].sort(), when);
     assert.ok(!project.storeContains('CONTENT-old') && !project.storeContains('"tag":"old"'), when);
     assert.equal(assertWhole(when), KEEP);
   }

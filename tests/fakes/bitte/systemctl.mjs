@@ -69,7 +69,7 @@ async function begin(units, { verb, names }) {
   if (unknown) return { exit: 5, err: `Failed to ${verb} ${unknown}: Unit ${unknown} not found.\n` };
   const all = [...units.all.values()].filter((its) => names.some((name) => units.find(name) === its));
   let err = '';
-  if (verb !== 'start') for (const its of all.toReversed()) units.stop(its);
+  if (verb !== 'start') for (const its of [...all].reverse()) units.stop(its);
   if (verb !== 'stop') for (const its of all) its.waits = its.state !== 'active';
   for (const its of verb === 'stop' ? [] : all) {
     if (its.state === 'active') continue;

@@ -346,7 +346,10 @@ export class Site extends Project {
     });
     server.keepAliveTimeout = 0;
     await once(server.listen(0, address), 'listening');
-    this.defer(() => server.close().closeAllConnections());
+    this.defer(() => {
+      server.close();
+      server.closeAllConnections();
+    });
     return `http://${address}:${server.address().port}`;
   }
 

@@ -45,7 +45,10 @@ async function startChains(t, count, hasInstanceId) {
     response.end(await (await fetch(chain.url, { method: 'POST', headers: { 'content-type': 'application/json' }, body })).text());
   });
   await new Promise((resolve) => gateway.listen(0, '127.0.0.1', resolve));
-  home.defer(() => gateway.close().closeAllConnections());
+  home.defer(() => {
+    gateway.close();
+    gateway.closeAllConnections();
+  });
 
   let receivers = 0;
   /** Returns a checkout on a host with this name, which reaches the chain with this index. */
