@@ -19,9 +19,8 @@ file(GLOB recipe_tests RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS
 function(recipe_test name)
   runbook_command_test("recipes: ${name}" runbook test ${ARGN} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 endfunction()
-# crash_test(<name> <crash points> <file> …): each case is killed at one point by default, and at more as a slow test.
+# crash_test(<name> <crash points> <file> …): a slow test. The default tests run the same cases without crashes.
 function(crash_test name cuts)
-  recipe_test("${name}" --crash --cuts 1 --filter "through crashes" ${ARGN})
   runbook_slow_test("${name}" runbook test --crash --cuts ${cuts} --filter "through crashes" ${ARGN})
 endfunction()
 foreach(file ${recipe_tests})
@@ -98,7 +97,6 @@ endforeach()
 # Stand-ins for services that cannot be had, each tested apart.
 runbook_command_test("stand-ins: bitte"
   node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/units_test.mjs ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/checkouts_test.mjs)
-runbook_command_test("stand-ins: coophive" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/coophive/services_test.mjs)
 runbook_command_test("stand-ins: github" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/github_test.mjs)
 runbook_command_test("recipes: GitHub clients"
   ${CMAKE_COMMAND} -E env RUNBOOK=$<TARGET_FILE:runbook> node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/clients_test.mjs)
@@ -110,4 +108,4 @@ runbook_command_test("stand-ins: systemctl" bash ${CMAKE_CURRENT_SOURCE_DIR}/mod
 
 # The longest tests start first, so that none of them runs alone at the end.
 set_tests_properties("demo: checkout" "demo: installed" "recipes: Teranode without containers" "conformance: once"
-  "conformance: limits" "stand-ins: coophive" "stand-ins: github" PROPERTIES COST 1000)
+  "conformance: limits" "stand-ins: github" PROPERTIES COST 1000)

@@ -90,7 +90,7 @@ prove_docker_current() {
     '[#interruption_test],logins override*,A missing compose*,What goes wrong with containers*'
 }
 prove_git() { PATH="$cache/conda/git/bin:$PATH" program modules/git/test_modules_git; }
-prove_coophive() { node --test tests/fakes/coophive/chain_test.mjs; }
+prove_coophive() { node --test tests/fakes/coophive/services_test.mjs && node --test tests/fakes/coophive/chain_test.mjs; }
 prove_kaleido() { node --test tests/recipes/kaleido/cluster_test.mjs; }
 prove_coophive_stack() { node --test tests/recipes/coophive/stack_test.mjs; }
 prove_coophive_daily_loop() { node --test tests/recipes/coophive/daily_loop_test.mjs; }

@@ -8,6 +8,7 @@
 #include "tests/modules/killing_tool.h"
 #include "tests/modules/watched_tool.h"
 #include "tests/support/catch.h"
+#include "tests/support/share.h"
 
 using namespace runbook;
 using namespace runbook::test;
@@ -64,6 +65,10 @@ TEST_CASE("What was cut off is made once, whenever that was", "[aws]") {
                std::tuple("shop:zone 'shop.example.com'", " create-hosted-zone ", "zones"),
                std::tuple("shop:copy_image('ami-1', { from = 'us-east-1', name = 'web' })",
                           " copy-image ", "images"));
+  static int combination = 0;
+  if ((++combination + first_case()) % stride() != 0) {
+    return;
+  }
   const AwsAccount account;
   const KillingTool tool(account.program(), moment, words, account.environment, "0.3");
   CHECK(account.run(call, tool.environment()).exit == 128 + SIGKILL);
