@@ -49,7 +49,10 @@ add_executable(runbook engine/main.cc)
 target_link_libraries(runbook PRIVATE runbook_cli runbook_modules)
 runbook_compile(runbook hot)
 runbook_link_hot_first(runbook)
-if(NOT RUNBOOK_SANITIZE)
+if(RUNBOOK_SANITIZE STREQUAL "thread")
+  target_sources(runbook PRIVATE tests/support/thread_sanitizer.cc)
+  target_link_options(runbook PRIVATE LINKER:--wrap=clone)
+elseif(NOT RUNBOOK_SANITIZE)
   # It starts sooner, and on machines that have an older one.
   target_link_options(runbook PRIVATE -static-libstdc++ -static-libgcc)
   # A start reads fewer pages. Packed relocations need binutils 2.38 and glibc 2.36.

@@ -16,8 +16,9 @@ configure_sanitized() { configure "$sanitized" -DRUNBOOK_FUZZ=ON -DRUNBOOK_SANIT
 # targets PATTERN: the targets of the sanitized build whose whole name matches.
 targets() { cmake --build "$sanitized" --target help | sed -n 's/: phony$//p' | grep -xE "$1"; }
 
-# These cases measure memory or time, which the sanitizers multiply.
-unsanitized='costs no more memory|A long reason'
+# These cases measure memory, or compute deliberately slow hashes, which take minutes with sanitizers.
+unsanitized='costs no more memory|A long reason|[Kk]eystore.* password|password opens a keystore|A key (is never written|that was made)'
+unsanitized="$unsanitized|eth: ?The examples of the pure"
 
 # sanitize PATTERN: runs a sample of the test programs test_PATTERN with AddressSanitizer and UndefinedBehaviorSanitizer.
 sanitize() {
@@ -30,9 +31,15 @@ sanitize() {
 }
 
 prove_sanitizers() { sanitize 'journal|step|store'; }
-prove_sanitizers_engine() { sanitize 'base|io|io_http|lua|recipe|service|view'; }
-prove_sanitizers_commands() { sanitize 'cli|cluster'; }
-prove_sanitizers_modules() { sanitize 'modules.*'; }
+prove_sanitizers_engine() { sanitize 'base|io|lua|recipe|service|view'; }
+prove_sanitizers_modules() { sanitize 'modules|modules_eth|modules_kubectl|modules_terraform'; }
+
+# Each start of the sanitized runbook is slow, so this takes only the files of test_cli that execute and recover runs.
+prove_sanitizers_commands() {
+  sanitize cluster && cmake --build "$sanitized" --target test_cli &&
+    "$sanitized/tests/engine/cli/test_cli" --filenames-as-tags \
+      '[#test_session],[#test_cut_off],[#test_mark],[#test_renamed],[#test_rewind],[#test_ending]'
+}
 
 # ThreadSanitizer on the code that starts threads: the journal's writer, the renewal of leases and the web server.
 prove_threads() {
