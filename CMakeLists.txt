@@ -51,7 +51,7 @@ runbook_compile(runbook hot)
 runbook_link_hot_first(runbook)
 if(RUNBOOK_SANITIZE STREQUAL "thread")
   target_sources(runbook PRIVATE tests/support/thread_sanitizer.cc)
-  target_link_options(runbook PRIVATE LINKER:--wrap=clone)
+  target_link_options(runbook PRIVATE LINKER:--wrap=clone,--wrap=pthread_mutex_clocklock)
 elseif(NOT RUNBOOK_SANITIZE)
   # It starts sooner, and on machines that have an older one.
   target_link_options(runbook PRIVATE -static-libstdc++ -static-libgcc)

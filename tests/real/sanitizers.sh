@@ -18,7 +18,7 @@ targets() { cmake --build "$sanitized" --target help | sed -n 's/: phony$//p' | 
 
 # These cases measure memory, or compute deliberately slow hashes, which take minutes with sanitizers.
 unsanitized='costs no more memory|A long reason|[Kk]eystore.* password|password opens a keystore|A key (is never written|that was made)'
-unsanitized="$unsanitized|eth: ?The examples of the pure"
+unsanitized="$unsanitized|eth: ?The examples of the pure|while a keystore is opened"
 
 # sanitize PATTERN: runs a sample of the test programs test_PATTERN with AddressSanitizer and UndefinedBehaviorSanitizer.
 sanitize() {
