@@ -47,7 +47,7 @@ int start_program(std::vector<std::string> argv, const std::filesystem::path& fo
                   const Environment& environment = {});
 /// Waits for it to end; the exit code, or 128 + signal.
 int wait_for(int pid);
-/// Waits until `holds()` is true; false after 30 s.
+/// Waits until `holds()` is true; false after two minutes.
 bool eventually(const std::function<bool()>& holds);
 
 }  // namespace runbook::test
