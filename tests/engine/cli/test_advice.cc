@@ -224,7 +224,8 @@ TEST_CASE("the first line under Next helps, and no effect happens twice", "[cli]
 
   for (const std::string& command : advice) {  // each in a project of its own
     const Folder other;
-    std::filesystem::copy(folder.path(), other.path(), std::filesystem::copy_options::recursive);
+    // The reaper may still truncate its record, which makes std::filesystem::copy fail.
+    REQUIRE(run_program({"cp", "-R", ".", other.path().string()}, folder.path()).exit == 0);
     const Ran typed = type(other.path(), filled(command, mishap.value));
     INFO(command << "\n" << typed.err);
     CHECK(std::set<int>{0, 1, 10, 11, 12, 143}.contains(typed.exit));
