@@ -339,6 +339,8 @@ TEST_CASE_METHOD(ReaperFixture, "A group whose leader began after it was told is
     const int number = free_pid();
     announce(reaper, number);
     wait_until_read(reaper.socket());
+    reaper.release(getpid());  // once this is read, the announcement has its timestamp
+    wait_until_read(reaper.socket());
     stranger = fork_as(number);
   }
   wait_for_previous();
