@@ -26,6 +26,7 @@
 #include "engine/step/item_names.h"
 #include "engine/step/options.h"
 #include "engine/step/relocated_calls.h"
+#include "engine/step/replay/conflict.h"
 #include "engine/step/scope.h"
 #include "engine/step/step_log.h"
 #include "engine/step/unwind.h"
@@ -46,7 +47,10 @@ struct SessionSettings {
   bool collect_undos = false;
   bool accept_new = false;                  ///< steps that look renamed are new ones
   std::chrono::milliseconds grace{30'000};  ///< for once calls in flight when a sibling fails
-  std::filesystem::path run_folder;  ///< step logs lie in it; empty: none are written (tests)
+  std::filesystem::path run_folder;   ///< step logs lie in it; empty: none are written (tests)
+  std::vector<std::string> reuse{};   ///< the steps named by --reuse
+  std::vector<std::string> repeat{};  ///< the steps named by --repeat
+  bool is_attended = false;  ///< an operator is asked about conflicts in steps without on_replay
 };
 
 /// What a resumed session has replayed so far, for the table that it shows before it acts.
@@ -123,6 +127,8 @@ struct Session {
   /// Returns the value that the run's profile has for a secret; nullopt if it has none. Throws
   /// Error(secret_source_failed).
   std::function<std::optional<std::string>(const std::string& name)> profile_secret;
+  /// Receives each conflict that was resolved with 'repeat' because on_replay is not set.
+  std::function<void(const ReplayConflict& conflict)> warn_of_conflict;
   /// Receives sentences for the operator. Never empty.
   std::function<void(const std::string& sentence)> notice = [](const std::string& /*sentence*/) {};
 
@@ -131,6 +137,7 @@ struct Session {
   SessionView view;
   FirstAction first_action;
   ReplayedSteps replayed;
+  std::vector<ReplayConflict> open_conflicts;   ///< each has stopped its step with a question
   std::map<std::string, StepUndo> undos;        ///< with collect_undos: by path
   std::unordered_set<std::string> above_undos;  ///< paths under which there are steps to undo
   std::optional<FormerCalls> former_calls;      ///< once a resumed session makes a call
