@@ -331,3 +331,20 @@ crib.test('what it does is done once, also through crashes', function(at)
   at:run(CONTRACTS)
   test.equal({ at:sent(), (at:configured()) }, { crib.FIRST_RUN, 1 })
 end)
+
+crib.test('a contract whose step also failed on resume is not deployed again by the next run', function(at)
+  at.calls['eth.code'] = '0x' -- an RPC node that lags behind
+  local run = at:run(CONTRACTS, {}, 1)
+  crib.says(at:resume(run, {}, 1), crib.created(0) .. ' has no code')
+  at.calls['eth.code'] = test.real
+  test.equal({ at:run(CONTRACTS).outputs.ocr3_contract, at:sent() }, { crib.created(0), crib.FIRST_RUN })
+end)
+
+crib.test('a contract is found at the address of an earlier attempt', function(at)
+  at.calls['eth.deploy'] = test.failure('RB0704', 'the RPC node rejected the request')
+  local run = at:run(CONTRACTS, {}, 1)
+  at:send(nil, '0x' .. fs.read(crib.BYTECODE .. '/OCR3Capability.bin'):match '(%x+)%s*$')
+  at:resume(run, {}, 1)
+  at.calls['eth.deploy'] = test.real
+  test.equal({ at:run(CONTRACTS).outputs.ocr3_contract, at:sent() }, { crib.created(0), crib.FIRST_RUN })
+end)

@@ -115,13 +115,15 @@ local function owner_of(place, kind, address)
 end
 
 --- A contract that a run was about to deploy, which was killed and never resumed: recorded now if it is there.
-local function settle(chain, place, kind, address)
-  local found = look_at(chain, address)
-  if not found or not is_kind(kind, found.type) or owner_of(place, kind, address) then
-    return nil
+local function settle(chain, place, kind, recorded)
+  for _, address in ipairs { recorded.address, unpack(recorded.earlier or {}) } do
+    local found = look_at(chain, address)
+    if found and is_kind(kind, found.type) and not owner_of(place, kind, address) then
+      log(('found the %s %s, which an interrupted run deployed'):format(KINDS[kind].name, address))
+      return state.put(place.prefix .. kind, found)
+    end
   end
-  log(('found the %s %s, which an interrupted run deployed'):format(KINDS[kind].name, address))
-  return state.put(place.prefix .. kind, found)
+  return nil
 end
 
 --- A contract of which only the file tells: taken over, if it is what the file says.
@@ -146,7 +148,7 @@ end
 function deployed.look_for(chain, place, kind, file)
   local recorded = state.get(place.prefix .. kind)
   if recorded and recorded.expected then
-    recorded = settle(chain, place, kind, recorded.address)
+    recorded = settle(chain, place, kind, recorded)
   end
   local named = file and file[kind]
   local owner = named and owner_of(place, kind, named)
@@ -299,18 +301,32 @@ function deployed.check_bytecode(p, kind)
   end
 end
 
+--- Records the address that the sender's next deployment gets. An earlier attempt may have deployed the contract and
+--- advanced the nonce, so the addresses that were recorded before remain candidates.
+--- @param chain eth.Chain
+--- @param key string the contract's key in the project state
+local function record_expected_address(chain, key)
+  local address = eth.create_address { from = chain.sender, nonce = chain:nonce(chain.sender, 'pending') }
+  local recorded = state.get(key) or {}
+  local earlier = recorded.earlier
+  if recorded.address and recorded.address ~= address then
+    earlier = { recorded.address, unpack(earlier or {}) }
+  end
+  state.put(key, { address = address, expected = true, earlier = earlier })
+end
+
 --- Deploys a contract and remembers it, for the body of a step: first where it will be, should this be the last that
 --- the run does.
 --- @param owner? string address that its constructor takes, if it takes one
 --- @return table { address, code_hash, type, block }
 function deployed.deploy(chain, place, kind, bytecode_file, owner)
-  local address = eth.create_address { from = chain.sender, nonce = chain:nonce(chain.sender, 'pending') }
-  state.put(place.prefix .. kind, { address = address, expected = true })
+  record_expected_address(chain, place.prefix .. kind)
   local created = chain:deploy {
     artifact = bytecode_file,
     abi = owner and { 'constructor(address)' } or nil,
     args = owner and { owner } or nil,
   }
+  state.put(place.prefix .. kind, { address = created.address, expected = true })
   local found = look_at(chain, created.address) or fail {
     ('%s has no code, although its transaction succeeded in block %s'):format(created.address, tostring(created.block)),
     hint = 'the RPC nodes that serve rpc_url are out of sync. Wait until they have caught up, then resume',
