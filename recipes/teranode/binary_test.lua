@@ -10,7 +10,9 @@ local function machine(told)
   local state = { started = {}, renewed = 0, alive = {}, machine = 'IDLE', height = 0 }
   local function command(call)
     local words = table.concat(call.argv, ' ')
-    if words:find 'kill' then
+    if call.argv[1]:find '/cli$' and not fs.exists(call.argv[1]) then
+      return test.failure('RB0611', 'program not found: ' .. call.argv[1])
+    elseif words:find 'kill' then
       state.renewed = state.renewed + 1
       return {}
     elseif words:find 'getfsmstate$' then
@@ -355,4 +357,11 @@ test("feedback does not take the program's directory for a secret", function()
   local run = test.run('feedback.lua', { after = test.run('binary.lua', given) })
   test.equal(run.status, 'ok')
   assert(fs.read(run.folder .. '/teranode-feedback.txt'):find '\nLD_LIBRARY_PATH=program\n')
+end)
+
+test('clean removes a node whose directory is partly removed', function()
+  local run = test.run('binary.lua', options(machine()))
+  fs.remove(run.folder .. '/teranode/regtest/cli')
+  run = test.run('clean.lua', { after = run, answers = { ['remove the nodes'] = true } })
+  test.equal({ run.status, fs.exists(run.folder .. '/teranode/regtest') }, { 'ok', false })
 end)

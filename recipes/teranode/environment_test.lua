@@ -101,3 +101,85 @@ test('a port change is rejected before anything is created', function()
   test.equal({ run.exit, run.error.message, played.objects()['namespace/miner1'] },
     { 2, "teranode.yaml: cannot change the http port of rpc: Teranode's operator uses fixed ports" })
 end)
+
+local OPERATOR = 'teranode-operator/teranode-operator'
+
+--- Returns a cluster with the operator and this many miners of one service, the run that created it and its parameters.
+local function installed(count, options)
+  local played, params = miners.cluster(options), { miners = count, services = { 'blockchain' } }
+  return played, test.run('environment.lua', { calls = played.calls, params = params }), params
+end
+
+--- Makes the next call with this name take effect, and then fail. `after` may change its result.
+local function fail_once(fake, name, after)
+  local original, has_failed = fake[name], false
+  fake[name] = function(call)
+    local result = original(call)
+    if has_failed then
+      return result
+    end
+    has_failed = true
+    if after then
+      after(result)
+    end
+    return test.failure('RB0612', name .. ' failed')
+  end
+end
+
+local function fail_next_upgrade(played)
+  fail_once(played.calls[2], 'helm.upgrade', function(release)
+    release.status = 'failed'
+  end)
+end
+
+test('a repair of the operator succeeds only when its rollout does', function()
+  local played, run, params = installed(1, { broken = { 'mirror.test/proxy:typo' } })
+  local labels = { app = 'operator' }
+  local containers = { { name = 'proxy', image = miners.DELETED_PROXY } }
+  played.calls[1]['kubectl.apply'] { context = 'test', namespace = 'teranode-operator', objects = { {
+    apiVersion = 'apps/v1', kind = 'Deployment', metadata = { name = 'operator' },
+    spec = {
+      selector = { matchLabels = labels },
+      template = { metadata = { labels = labels }, spec = { containers = containers } },
+    },
+  } } }
+  params.operator_proxy = 'mirror.test/proxy:typo'
+  run = test.run('environment.lua', { after = run, params = params })
+  test.equal(run.error.path, 'have the operator watch them')
+  run = run:resume()
+  test.equal(run.status, 'failed')
+  params.operator_proxy = 'mirror.test/proxy:v1'
+  test.equal(run:resume({ params = params }).status, 'ok')
+  local repaired = played.objects()['teranode-operator/deployment.apps/operator']
+  test.equal(repaired.spec.template.spec.containers[1].image, params.operator_proxy)
+end)
+
+test('a resume after a failed upgrade keeps the installed version of the operator', function()
+  local played, run, params = installed(1)
+  played.releases[OPERATOR].chart, params.miners = 'teranode-operator-0.9.0', 2
+  fail_next_upgrade(played)
+  run = test.run('environment.lua', { after = run, params = params })
+  test.equal(run.status, 'failed')
+  test.equal({ run:resume().status, played.releases[OPERATOR].chart }, { 'ok', 'teranode-operator-0.9.0' })
+end)
+
+test('remove_miner repeats a failed upgrade of the operator', function()
+  local played, run = installed(2)
+  fail_next_upgrade(played)
+  run = test.run('remove_miner.lua', {
+    after = run, params = { miner = 'miner2' }, answers = { ['remove miner2'] = true },
+  })
+  test.equal(run.status, 'failed')
+  test.equal({ run:resume().status, played.releases[OPERATOR].status }, { 'ok', 'deployed' })
+end)
+
+test('a resume still reports that new settings need a restart', function()
+  local played, run, params = installed(1)
+  fail_once(played.calls[1], 'kubectl.apply')
+  run = test.run('environment.lua', {
+    after = run, params = params, files = { ['teranode.yaml'] = 'settings: { logLevel: DEBUG }' },
+  })
+  test.equal(run.steps['write the settings/miner1'].state, 'failed')
+  local logged = table.concat(run:resume().log, '\n')
+  assert(logged:find('miner1 has new settings', 1, true), logged)
+end)

@@ -189,10 +189,13 @@ end
 --- @param name string 'configmap/teranode-config'
 --- @param write fun()
 function miner.write_settings(one, name, write)
-  local before = one.place:get(name)
+  local function resource_version()
+    local object = one.place:get(name)
+    return object and object.metadata.resourceVersion
+  end
+  local before = step('read the resource version', resource_version)
   write()
-  local after = one.place:get(name)
-  if before and before.metadata.resourceVersion ~= after.metadata.resourceVersion then
+  if before and before ~= resource_version() then
     local restart = hints.cluster_recipe(one.place, ('restart -p miner=%s -p service=blockchain'):format(one.name))
     log(('%s has new settings. To apply them, run: %s'):format(one.name, restart))
   end

@@ -71,18 +71,42 @@ local function installable_chart(releases, chart, version, proxy)
   return result
 end
 
---- Replaces the deleted image in an installed operator, whose pod could not start on a node that has not cached it.
-local function repair_installation(home, proxy)
+--- @param release? table the result of helm.status
+--- @return string? version the chart version, if the last installation or upgrade succeeded
+local function deployed_version(release)
+  return release and release.status == 'deployed' and release.chart:match '%-(%d[%w.+-]*)$' or nil
+end
+
+--- Finds the operator's containers that have the deleted image or its replacement.
+--- @param home kubectl.Cluster
+--- @param proxy string
+--- @return { object: string, name: string, image: string }[]
+local function find_proxies(home, proxy)
+  local found = {}
   for _, deployment in ipairs(home:list { 'deployments' }) do
     for _, container in ipairs(deployment.spec.template.spec.containers) do
-      if container.image == DELETED_PROXY and proxy ~= DELETED_PROXY then
+      if container.image == DELETED_PROXY or container.image == proxy then
         local object = 'deployment/' .. deployment.metadata.name
-        local containers = { { name = container.name, image = proxy } }
-        log(('replacing the deleted image %s with %s'):format(DELETED_PROXY, proxy))
-        home:patch { object, patch = { spec = { template = { spec = { containers = containers } } } } }
-        home:rollout_status { object }
+        found[#found + 1] = { object = object, name = container.name, image = container.image }
       end
     end
+  end
+  return found
+end
+
+--- Replaces the deleted image in an installed operator, whose pod could not start on a node that has not cached it.
+--- It also waits for a container that has the new image, because an earlier run may have failed in that rollout.
+--- @param home kubectl.Cluster
+--- @param proxies table[] the result of find_proxies
+--- @param proxy string
+local function repair_installation(home, proxies, proxy)
+  for _, container in ipairs(proxies) do
+    if container.image ~= proxy then
+      local containers = { { name = container.name, image = proxy } }
+      log(('replacing the image %s with %s'):format(container.image, proxy))
+      home:patch { container.object, patch = { spec = { template = { spec = { containers = containers } } } } }
+    end
+    home:rollout_status { container.object }
   end
 end
 
@@ -126,15 +150,24 @@ function operator.watch(home, releases, p, names)
   each('make the namespace', { miner.HOME, unpack(names) }, function(name)
     make_namespace(home, name)
   end)
+  -- A failed attempt of the next step changes the release's status or the containers' image.
+  local before = step('inspect the operator', function()
+    local there = releases:status(RELEASE)
+    return {
+      revision = there and there.revision, version = deployed_version(there),
+      proxies = find_proxies(home, p.operator_proxy),
+    }
+  end)
   step('have the operator watch them', { timeout = '20m' }, function()
     local there = releases:status(RELEASE)
     local wanted, seen = watched(home, there and there.values, names)
-    local version = there and there.status == 'deployed' and there.chart:match '%-(%d[%w.+-]*)$'
+    local version = deployed_version(there)
     if version and wanted == seen and (p.operator_version or version) == version then
-      repair_installation(home, p.operator_proxy)
+      local proxies = there.revision == before.revision and before.proxies or find_proxies(home, p.operator_proxy)
+      repair_installation(home, proxies, p.operator_proxy)
       return log 'the operator already watches these namespaces'
     end
-    version = p.operator_version or version or operator.VERSION
+    version = p.operator_version or version or before.version or operator.VERSION
     releases:upgrade {
       RELEASE, installable_chart(releases, p.operator, version, p.operator_proxy), version = version, crds = true,
       reuse_values = true, values = { deployment = { env = { watch_namespace = wanted } } },
@@ -156,7 +189,7 @@ function operator.forget(home, releases, chart, name, proxy)
   local wanted, seen = watched(home, there.values, {}, name)
   if wanted == '' then -- which would mean all namespaces
     releases:uninstall(RELEASE)
-  elseif wanted ~= seen then
+  elseif wanted ~= seen or there.status ~= 'deployed' then -- a failed upgrade has the new values too
     local version = there.chart:match '%-(%d[%w.+-]*)$'
     releases:upgrade {
       RELEASE, installable_chart(releases, chart, version, proxy or PROXY), version = version, reuse_values = true,
