@@ -87,9 +87,13 @@ local edit = step('edit the files', function()
 end)
 
 --- The jobs that nomad has in the namespace.
+local function list_jobs()
+  return cluster:run({ 'GET', '/v1/jobs', query = { namespace = p.environment } }).value
+end
+
 local function running()
   local names = {}
-  for _, job in ipairs(cluster:run({ 'GET', '/v1/jobs', query = { namespace = p.environment } }).value) do
+  for _, job in ipairs(list_jobs()) do
     names[#names + 1] = job.ID
   end
   return names
@@ -117,9 +121,11 @@ end
 local is_gone = step('delete the namespace', {
   timeout = '1h', retry = { attempts = 5, on = { 'RB3611' } },
 }, function()
-  for _, name in ipairs(running()) do
-    stop(name)
+  local restarted = {}
+  for _, job in ipairs(list_jobs()) do -- the index gives each registration of a job its own step
+    restarted[('%s at index %d'):format(job.ID, job.CreateIndex)] = job.ID
   end
+  each('stop', restarted, stop)
   return core.delete_namespace(cluster, p.environment)
 end)
 core.deploy(p, cluster, branch, not is_gone, 'delete the namespace ' .. p.environment)

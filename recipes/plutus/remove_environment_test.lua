@@ -40,15 +40,15 @@ test('jobs are stopped, then the files change, then the namespace goes, through 
   test.equal(order, { 'stop', 'push', 'delete' })
 end)
 
-test('a job that a workflow starts once more is stopped again, and the namespace goes', function()
-  local options, _, nomad = world { restarts = 'play' }
+test('jobs are stopped each time that a workflow starts them again, and the namespace is deleted', function()
+  local options, _, nomad = world { restarts = { 'play', 'play', 'web' } }
   local run = test.run('remove_environment.lua', options)
   test.equal({ run.status, nomad.state().spaces.pioneers }, { 'ok' })
   local stopped = 0
   for _, call in ipairs(run.calls) do
     stopped = stopped + (call.name == 'nomad.stop_job' and 1 or 0)
   end
-  test.equal(stopped, 2)
+  test.equal(stopped, 4)
 end)
 
 test('revisions that another environment uses stay', function()

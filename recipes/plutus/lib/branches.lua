@@ -42,7 +42,9 @@ end
 
 --- A git that was killed leaves its lock. Nobody else works in this tree, and what an earlier session ran has ended.
 local function unlock(branch)
-  fs.remove(run(branch, { 'rev-parse', '--path-format=absolute', '--git-path', 'index.lock', reads = true }).text)
+  for _, lock in ipairs { 'index.lock', 'HEAD.lock' } do
+    fs.remove(run(branch, { 'rev-parse', '--path-format=absolute', '--git-path', lock, reads = true }).text)
+  end
 end
 
 --- Takes the working trees of this run away, also those of attempts that were killed.
@@ -93,7 +95,8 @@ function branches.open(p, checkout, name, base)
     opened.from = run(opened, { 'merge-base', onto, begin, reads = true }).text
     opened.replaces = own ~= begin and own or nil
     local folder = fs.temp() .. '/' .. checkout:match '([^/]+)/*$'
-    run(opened, { 'worktree', 'add', '--quiet', '--detach', folder, begin, idempotent = true })
+    -- Two --force flags replace the registration of an earlier attempt's worktree, even a locked one.
+    run(opened, { 'worktree', 'add', '--quiet', '--force', '--force', '--detach', folder, begin, idempotent = true })
     opened.folder, opened.password = folder, nil
     return opened
   end)

@@ -78,18 +78,20 @@ function M.cue(github, errors)
 end
 
 --- Plays nomad.
---- @param options? { denied: boolean?, fails: string?, changed: boolean?, restarts: string? } the token may make no
---- namespace; in which one jobs fail; somebody else changes all jobs; the job that a workflow starts once more
+--- @param options? { denied: boolean?, fails: string?, changed: boolean?, restarts: string[]? } the token may make no
+--- namespace; in which one jobs fail; somebody else changes all jobs; the jobs that a workflow starts again, one
+--- before each request to delete the namespace
 function M.nomad(options)
   options = options or {}
   local spaces, running = { default = true, staging = true }, {}
+  local restarts, restart_count = options.restarts or {}, 0
   return {
     ['nomad.run'] = function(call)
       local space = call.path:match '^/v1/namespace/(.+)$'
       if call.path == '/v1/jobs' then
         local list = {}
         for id in pairs(running[call.query.namespace] or {}) do
-          list[#list + 1] = { ID = id }
+          list[#list + 1] = { ID = id, CreateIndex = 10 + restart_count }
         end
         return { value = list }
       elseif not space then
@@ -100,8 +102,9 @@ function M.nomad(options)
         return { value = list }
       elseif options.denied then
         return test.failure('RB3603', 'the token may not do that')
-      elseif call.method == 'DELETE' and options.restarts then
-        running[space][options.restarts], options.restarts = true, nil
+      elseif call.method == 'DELETE' and restart_count < #restarts then
+        restart_count = restart_count + 1
+        running[space][restarts[restart_count]] = true
       end
       if call.method == 'DELETE' and next(running[space] or {}) then
         return test.failure('RB3611', 'the namespace has jobs')

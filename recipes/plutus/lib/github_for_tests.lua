@@ -81,7 +81,7 @@ return function(repositories, options)
     elseif words[1] == 'merge-base' then
       return { text = branches[words[2]] == branches[words[3]] and words[3] or 'main' }
     elseif words[1] == 'worktree' and words[2] == 'add' or words[1] == 'checkout' then
-      local tree = words[1] == 'checkout' and folder or words[5]
+      local tree = words[1] == 'checkout' and folder or words[#words - 1]
       fs.remove(tree, { recursive = true })
       for path, text in pairs(branches[words[#words]]) do
         fs.write(tree .. '/' .. path, text, { parents = true })
