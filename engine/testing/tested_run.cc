@@ -13,8 +13,10 @@
 #include "engine/io/passing_clock.h"
 #include "engine/journal/journal.h"
 #include "engine/journal/load.h"
+#include "engine/journal/records/replay_warning.h"
 #include "engine/lua/calls/call_answers.h"
 #include "engine/lua/module.h"
+#include "engine/operator/settled_call.h"
 #include "engine/plan/plan_json.h"
 #include "engine/plan/planner.h"
 #include "engine/runner/runner.h"
@@ -91,6 +93,17 @@ class LinkedAnswers final : public CallAnswers {
     ask("ends", call, result, changed);
   }
 
+  /// Returns hooks that also note each durable event, by which the test identifies an open call.
+  JournalHooks noting_events(JournalHooks hooks) {
+    hooks.after_commit = [this, next = hooks.after_commit](Sequence event) {
+      last_event_ = event;
+      if (next) {
+        next(event);
+      }
+    };
+    return hooks;
+  }
+
  private:
   /// Returns whether the recipe claims that this real call only reads, and a crash test checks it.
   bool is_watched(const ToldCall& call) const {
@@ -102,12 +115,14 @@ class LinkedAnswers final : public CallAnswers {
            const Json& changed = nullptr) {
     Json message = testing::call_message(what, call);
     message.update({{"result", result}, {"changed_file", changed}, {"at", clock_.now()}});
+    message["event"] = last_event_;
     link_.say(message);
     return link_.hear();
   }
 
   Link& link_;
   PassingClock& clock_;
+  Sequence last_event_ = 0;
   std::set<std::string> answered_, real_;
   std::filesystem::path watched_;             ///< the run's folder; empty outside crash tests
   std::map<std::string, FileStamps> before_;  ///< by step, while its watched call runs
@@ -157,6 +172,8 @@ RunOptions options_of(const Json& told, Store& store) {
   options.beside_others = told.value("fresh", false);
   options.limit = told.value("limit", "");
   options.retry_failed = told.value("retry_failed", false);
+  options.reuse = told.value("reuse", std::vector<std::string>());
+  options.repeat = told.value("repeat", std::vector<std::string>());
   for (const auto& [name, value] : told.at("params").items()) {
     options.parameters.push_back(name + "=" + value.get<std::string>());
   }
@@ -177,6 +194,24 @@ RunOptions options_of(const Json& told, Store& store) {
         options.limit.empty() || options.limit == recorded_limit(read_run_state(store, begun->id));
   }
   return options;
+}
+
+/// Does what `runbook mark RUN STEP call-done` or `not-done` does, for the simulated operator.
+void mark_for_test(Store& store, const std::string& run, Clock& clock, const Json& mark) {
+  const std::unique_ptr<RunLock> lock = store.lock_run(run, "test");
+  const RunState state = read_run_state(store, run);
+  const StepState* step = state.find_step(mark.at("step").get<std::string>());
+  RB_CHECK(step != nullptr);
+  const Json& outcome = mark.at("outcome");
+  const CallVerdict verdict{.done = outcome.contains("done"),
+                            .result = outcome.value("done", Json()),
+                            .reason = "may_ask",
+                            .actor = "test"};
+  std::vector<Event> events(1);
+  events[0].step = step->path;
+  events[0].attempt = step->attempts;
+  events[0].payload = settle_call(state, run, *step, verdict).event;
+  append_directly(store, run, clock, events);
 }
 
 /// Hashes of what the run has left, by path.
@@ -207,6 +242,16 @@ Json ending(const RunReport& report, Store& store, const RunOptions& options, Cl
     }
     told["kept"] = Json(state.state_puts);
     told["events"] = state.last;
+    told["open_calls"] = Json::object();
+    for (const std::uint32_t index : state.open_calls) {
+      told["open_calls"].emplace(state.calls[index].step, state.calls[index].begun);
+    }
+    for (const ReplayWarning& warning : replay_warnings(state)) {
+      told["warnings"].push_back(Json{{"kind", warning.kind},
+                                      {"step", warning.step},
+                                      {"call", warning.call},
+                                      {"text", warning.text}});
+    }
   }
   return told;
 }
@@ -256,9 +301,13 @@ int tested_main(const std::vector<std::string>& arguments, const ModuleList& mod
     link.say(planned_ending({clock, *store, modules, options}));
     return 0;
   }
+  if (told.contains("mark")) {
+    mark_for_test(*store, options.run, clock, told.at("mark"));
+  }
   LinkedObserver observer(link);
   const RunReport report = drive(clock, *store, modules, options, observer,
-                                 deadly_hooks(told.value("cut", Json())), Journal::Writer::on_loop);
+                                 answers.noting_events(deadly_hooks(told.value("cut", Json()))),
+                                 Journal::Writer::on_loop);
   link.say(ending(report, *store, options, clock));
   return 0;
 }

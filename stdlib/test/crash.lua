@@ -1,6 +1,6 @@
 -- Does a recipe survive a crash? A test is run unharmed, then again for each place where its run can be killed. A run
 -- that was killed and resumed must end as one that nobody killed.
-local compare, suspects, may_ask, varying_files = ...
+local compare, suspects, may_ask, varying_files, operator, findings = ...
 local data = require 'data'
 
 local M = {}
@@ -84,6 +84,7 @@ end
 local function add_cuts(cuts, number, looked)
   local function add(cut)
     cut.run, cut.name = number, tostring(#cuts + 1)
+    cut.question = operator.key_of(operator.conflict_in(looked.error))
     cuts[#cuts + 1] = cut
   end
   for change = 1, looked.changes do
@@ -100,7 +101,7 @@ local function cut_text(cut)
     or ('killed %s journal event %d was written'):format(cut.point, cut.event)
 end
 
--- A step that was cut off may have another result: an apply made again says "unchanged".
+-- A step that was cut off may have another result: an apply made again says "unchanged". That is only a warning.
 local function without_cut_results(one, other)
   local same = {}
   for name, part in pairs(one.ending) do
@@ -115,15 +116,44 @@ local function without_cut_results(one, other)
   return same
 end
 
+local function question_text(reference, problem, cut)
+  local advice = 'Add a probe to the step, or list the step in may_ask if an operator should decide. Set '
+    .. 'idempotent = true only if the call is safe to repeat'
+  if problem.code == 'RB1227' or may_ask.covers(reference.run.may_ask, problem.path or '') then
+    advice = 'The simulated operator could not continue the run'
+  elseif operator.conflict_in(problem) then
+    advice = "Compute the call's arguments in an earlier step, or list the step in may_ask if an operator should decide"
+  end
+  local lines = may_ask.unmatched(reference.run.may_ask, reference.run.steps)
+  table.insert(lines, 1, ('%s: an operator must decide: %s\n  %s'):format(cut_text(cut), tostring(problem.message),
+    advice))
+  return table.concat(lines, '\n  ')
+end
+
+-- Returns a warning for each step whose result differs, by step.
+local function result_warnings(expected, found, ignored)
+  local warnings = {}
+  for name, step in pairs(expected.steps) do
+    local path, wanted, is = compare.find({ steps = { [name] = step } }, { steps = { [name] = found.steps[name] } },
+      ignored)
+    if path and found.steps[name] then
+      warnings[name] = ('%s: expected %s, found %s after the step was interrupted'):format(path, compare.shown(wanted),
+        compare.shown(is))
+    end
+  end
+  return warnings
+end
+
+-- Raises an error if the run ended differently from the baseline. Returns warnings, by step.
 local function check(reference, looked, cut, ignored)
   local found = looked.ending
-  if found.status == 'unknown' then
-    local problem = looked.error or {}
-    local lines = may_ask.unmatched(reference.run.may_ask, reference.run.steps)
-    table.insert(lines, 1, ('%s: an operator must decide: %s\n  Add a probe to the step, or list the step in may_ask '
-      .. 'if an operator should decide. Set idempotent = true only if the call is safe to repeat'):format(cut_text(cut),
-      tostring(problem.message)))
-    error(table.concat(lines, '\n  '), 0)
+  if looked.run.is_undecidable then
+    local step = looked.error.path
+    return { [step] = ('a crash point was not compared: a real call in step %q had not returned yet'):format(step) }
+  end
+  local is_expected = cut.question and cut.question == operator.key_of(operator.conflict_in(looked.error))
+  if found.status == 'unknown' and not is_expected then
+    error(question_text(reference, looked.error or {}, cut), 0)
   end
   if reference.summarise_files then
     found.files = reference.summarise_files(found.files)
@@ -134,6 +164,29 @@ local function check(reference, looked, cut, ignored)
     error(('%s: the resumed run gave a different result\n  %s: expected %s, found %s\n  %s'):format(cut_text(cut), path,
       compare.shown(wanted), compare.shown(is), suspects.why(reference.calls, looked.calls)), 0)
   end
+  return result_warnings(reference.ending, found, ignored)
+end
+
+-- Tests one crash point. If the run asks about a conflict and --repeat does not lead to the baseline's end, tests it
+-- again with --reuse. Returns the better outcome: { conflicts, answer, warnings } or { conflicts, problem }.
+local function try_cut(perform, fn, cut, reference, ignored)
+  local function answering(answer)
+    cut.answer = answer
+    local conflicts = {}
+    local ok, result = pcall(function()
+      local looked = try(perform, fn, 0, cut)[cut.run]
+      conflicts = looked.run.conflicts
+      return check(reference, looked, cut, ignored)
+    end)
+    return ok and { conflicts = conflicts, answer = answer, warnings = result }
+      or { conflicts = conflicts, problem = type(result) == 'table' and result.message or result }
+  end
+  local repeated = answering 'repeat'
+  if not cut.was_asked or repeated.warnings and next(repeated.warnings) == nil then
+    return repeated
+  end
+  local reused = answering 'reuse'
+  return reused.warnings and (repeated.problem or next(reused.warnings) == nil) and reused or repeated
 end
 
 local function names_of(paths)
@@ -239,8 +292,8 @@ end
 --- @param fn function the test
 --- @param settings table jobs, seed, cuts (a number, 'all' or nothing), cut, and ends: when all tests are over, if ever
 --- @param ends? number when the next test is to have its turn; one place is tried all the same
---- @return table { tried, cuts, left_out, ignored, notes }: left_out numbers the places where it was not killed;
---- { untried = true } if there was no time to kill it
+--- @return table { tried, cuts, left_out, ignored, notes, conflicts, findings }: left_out numbers the places where it
+--- was not killed; { untried = true } if there was no time to kill it
 function M.test(perform, fn, settings, ends)
   local function is_over(limit)
     return limit ~= nil and now() > limit
@@ -251,7 +304,9 @@ function M.test(perform, fn, settings, ends)
   local references = try(perform, fn, 0)
   local others = try(perform, fn, OTHER_TIME)
   local cuts, ignored, differs = {}, {}, {}
+  local found = findings.new()
   for number, reference in ipairs(references) do
+    found:add_conflicts(reference.run.conflicts)
     if not reference.run.has_next then
       summarise_varying_files(reference, others[number])
       ignored[number] = differing(reference, others[number])
@@ -269,17 +324,19 @@ function M.test(perform, fn, settings, ends)
       return
     end
     tried, was_tried[cut.name] = tried + 1, true
-    local ok, problem = pcall(function()
-      local looked = try(perform, fn, 0, cut)[cut.run]
-      check(references[cut.run], looked, cut, ignored[cut.run])
-    end)
-    if not ok then
-      local text = type(problem) == 'table' and problem.message or problem
-      wrong = wrong or ('%s\n  to reproduce: --cut %s'):format(text, cut.name)
+    local verdict = try_cut(perform, fn, cut, references[cut.run], ignored[cut.run])
+    found:add_conflicts(verdict.conflicts, cut, verdict.answer)
+    for path, text in pairs(verdict.warnings or {}) do
+      found:add_warning(path, text, cut)
+    end
+    if verdict.problem then
+      wrong = wrong or ('%s\n  to reproduce: --cut %s'):format(verdict.problem, cut.name)
     end
   end)
+  local conflicts, lines = found:report()
   if wrong then
-    error(wrong, 0)
+    table.insert(lines, 1, wrong)
+    error(table.concat(lines, '\n'), 0)
   end
   local left_out = data.array {}
   for number = 1, all do
@@ -287,7 +344,7 @@ function M.test(perform, fn, settings, ends)
   end
   return {
     tried = tried, cuts = all, left_out = left_out, ignored = names_of(differs), notes = notes_of(references, settings),
-    untried = tried == 0 and all > 0 or nil,
+    untried = tried == 0 and all > 0 or nil, conflicts = conflicts, findings = lines,
   }
 end
 

@@ -141,7 +141,8 @@ local function why_of_one(suspect)
   elseif suspect.wanted == 0 then
     return text .. ' was made, but the baseline run does not make this call'
   elseif suspect.made < suspect.wanted then
-    return text .. ' was not made. If the step has a probe, the probe wrongly reported "done"'
+    return text .. ' was not made. If the step has a probe, the probe wrongly reported "done". Otherwise the '
+      .. 'resumed step took another branch'
   elseif suspect.call.changed_file then
     return text .. (' was repeated because it has reads = true, but it changes %s. Remove reads = true')
       :format(suspect.call.changed_file)
@@ -151,9 +152,25 @@ local function why_of_one(suspect)
   elseif suspect.call.options.idempotent then
     return text .. ' was repeated because it has idempotent = true. If the call is not safe to repeat, remove that '
       .. 'option and add a probe that checks whether the call took effect'
+  elseif suspect.call.effect == 'idempotent' then
+    return text .. ' was repeated, because a resumed step runs again from its first line. Give the call its own step'
   end
   return text .. ' was repeated. If the step has a probe, the probe wrongly reported "not done". Otherwise add a '
     .. 'probe, or give the call an idempotency key'
+end
+
+-- Names idempotent = true only if one of the calls has it.
+local function advice_for(suspects)
+  for _, suspect in ipairs(suspects) do
+    if suspect.call.options.idempotent then
+      return 'A call that is not safe to repeat must not have idempotent = true, and its step needs an accurate probe'
+    end
+  end
+  if rank_of(suspects[1].call) == 1 then
+    return 'If the step has a probe, check that it is accurate. Otherwise give each of these calls its own step'
+  end
+  return 'A resumed step runs again from its first line. Make one change per step, and read old values in an '
+    .. 'earlier step'
 end
 
 --- @param expected table { of = the run that nobody killed, last = how many of its calls count }
@@ -175,8 +192,7 @@ function M.why(expected, found)
     lines[#lines + 1] = '  ' .. call_text(suspect)
       .. (suspect.is_unclear and '' or (': %d times instead of %d'):format(suspect.made, suspect.wanted))
   end
-  lines[#lines + 1] = 'A call that is not safe to repeat must not have idempotent = true, and its step needs an '
-    .. 'accurate probe'
+  lines[#lines + 1] = advice_for(suspects)
   return table.concat(lines, '\n  ')
 end
 

@@ -11,8 +11,10 @@ local answers = part('answers', failure)
 local compare = part 'compare'
 local recording = part 'recording'
 local may_ask = part 'may_ask'
-local tested_run = part('tested_run', raw, answers, failure, recording, may_ask)
-local crash = part('crash', compare, part('suspects', compare), may_ask, part 'varying_files')
+local operator = part('operator', may_ask)
+local tested_run = part('tested_run', raw, answers, failure, recording, may_ask, operator)
+local crash = part('crash', compare, part('suspects', compare), may_ask, part 'varying_files', operator,
+  part('findings', operator))
 local plan_calls = part('plan_calls', compare)
 local plan = part('plan', plan_calls, part('plan_check', compare, plan_calls))
 
@@ -52,6 +54,9 @@ function M.run(recipe, options)
   if (options or {}).retry_failed then
     error('a new run has no failed items; use run:resume { retry_failed = true }', 2)
   end
+  if options and (options.reuse or options['repeat']) then
+    error("a new run has no conflicts; pass reuse or ['repeat'] to run:resume", 2)
+  end
   count = count + 1
   local trial = crash.trial()
   if settings.crash and not trial then
@@ -80,6 +85,8 @@ end
 --- @field timeout? string|false stop each session after this duration, like --timeout
 --- @field limit? string select the items of loops that have the option `limit`, like --limit: 'web*,!web3'
 --- @field retry_failed? boolean for one `resume`: retry the items whose failure was tolerated, like --retry-failed
+--- @field reuse? string|string[] for one `resume`: steps whose conflicts get the earlier result, like --reuse
+--- @field repeat? string|string[] for one `resume`: steps whose conflicting calls are made again, like --repeat
 --- @field calls? table mocks, by call name: { ['process.run'] = { stdout = 'v1' } }
 --- @field params? table parameters of the recipe
 --- @field params_file? string|string[] parameter files, like -P; looked up in the run's directory, then next to the
@@ -100,6 +107,7 @@ end
 --- @field outputs table
 --- @field steps table by path: { state, result, error, attempts }
 --- @field calls table[] { name, step, options, result } of each external call, in order
+--- @field conflicts table[] { kind, step, call, text, asked } of each conflict that the run has warned or asked about
 --- @field log string[] lines that the recipe logged
 --- @field folder string the run's working directory
 --- @field resume fun(self: test.Run, options?: test.Options): test.Run continues the run, like runbook resume

@@ -1,8 +1,11 @@
 -- One run under test: its process is started, answered, killed where a crash test wants it, and started again.
-local raw, answers, failure, recording, may_ask = ...
+local raw, answers, failure, recording, may_ask, operator = ...
 local data, fs, json, process = require 'data', require 'fs', require 'json', require 'process'
 
 local M = {}
+
+--- How often the simulated operator answers after one crash, so that a run that keeps asking fails its test.
+local MOST_ANSWERS = 200
 
 local Run = {}
 Run.__index = Run
@@ -81,6 +84,23 @@ local function note(run, said, result, is_real)
   }
 end
 
+-- What became of a mocked call. A failure with a `result` is of a call that happened, and whose answer was lost.
+local function outcome_of(answer)
+  local problem = answer and answer.error
+  if not answer or problem and problem.result == nil then
+    return { not_done = true }
+  end
+  local result = problem and problem.result or answer.result
+  return { done = result == nil and data.null or result }
+end
+
+-- Keeps what the simulated operator knows of a once call. The newest entry comes first.
+local function note_outcome(run, said, outcome)
+  if run.trial and said.effect == 'once' and not said.is_body then
+    table.insert(run.once_calls, 1, { step = said.step, event = said.event, outcome = outcome })
+  end
+end
+
 -- What each thing that a run says is answered with; nil: nothing, since it was killed.
 local reply = {}
 M.reply = reply
@@ -91,6 +111,7 @@ function reply.call(run, said)
   local answer = failed and { error = failed, unknown = failed.unknown } or { result = result }
   note(run, said, result)
   run.answered[said.token] = answer
+  note_outcome(run, said, outcome_of(answer))
   return not dies(run, said) and answer or nil
 end
 
@@ -99,22 +120,16 @@ local function is_for_person(said)
   return not said.is_probed or said.name:find '^process%.' or said.name == 'kubectl.exec'
 end
 
--- A call was cut off: the truth, where its primitive would find it out. A failure with a `result` is of a call that
--- happened, and whose answer was lost.
+-- A call was cut off: the truth, where its primitive would find it out.
 function reply.settle(run, said)
   if is_for_person(said) and not may_ask.covers(run.may_ask, said.step) then
     return {}
   end
-  local answer = run.answered[said.token]
-  local problem = answer and answer.error
-  if not answer or problem and problem.result == nil then
-    return { not_done = true }
-  end
-  local result = problem and problem.result or answer.result
-  return { done = result == nil and data.null or result }
+  return outcome_of(run.answered[said.token])
 end
 
 function reply.begins(run, said)
+  note_outcome(run, said, nil)
   if not said.is_probe and not said.is_within then
     answers.prepare(run.answers, said.name, call_of(run, said))
     note(run, said, nil, true)
@@ -136,6 +151,7 @@ local function note_changed_file(run, said)
 end
 
 function reply.ends(run, said)
+  note_outcome(run, said, outcome_of(said))
   if said.changed_file then
     note_changed_file(run, said)
   end
@@ -161,8 +177,23 @@ local function answer_to(run, said)
   error(answer, 0)
 end
 
--- One session, to its end. Returns false if it was killed on the way.
-local function drive(run)
+-- Adds the conflicts that the run has warned about, and the one that its last session asked about.
+local function note_conflicts(run)
+  local function add(conflict, asked)
+    local key = operator.key_of(conflict)
+    if key and not run.has_conflict[key] then
+      run.has_conflict[key], conflict.asked = true, asked
+      run.conflicts[#run.conflicts + 1] = conflict
+    end
+  end
+  for _, conflict in ipairs(run.ended.warnings or {}) do
+    add(conflict, false)
+  end
+  add(operator.conflict_in(run.ended.error), true)
+end
+
+-- One session, to its end. Returns false if it was killed on the way. `decisions`: reuse, repeat and mark.
+local function drive(run, decisions)
   local options, project = run.options, run.project
   project.sessions, run.changes = project.sessions + 1, 0
   local cut = run.cut
@@ -177,6 +208,9 @@ local function drive(run)
   }
   if run.purpose == 'run' then
     told.limit, told.retry_failed = options.limit or nil, run.retries_failed
+  end
+  for name, decision in pairs(decisions) do
+    told[name] = decision
   end
   add_answers(told, options.answers)
   if run.plan_trial then
@@ -194,6 +228,7 @@ local function drive(run)
       run.id = said.run
     elseif said.kind == 'ended' then
       run.ended = said
+      note_conflicts(run)
       return true
     elseif said.kind == 'died' then
       if not run.cut then
@@ -227,16 +262,29 @@ local function tell(run)
   end
 end
 
-local function finish(run)
+local function answer_questions(run, cut)
+  run.retries_failed = nil
+  for _ = 1, MOST_ANSWERS do
+    local answer = operator.answer(run, cut)
+    if not answer then
+      return
+    end
+    drive(run, answer)
+  end
+end
+
+local function finish(run, decisions)
   run.missing = {}
   run.first_event = (run.ended and run.ended.events or 0) + 1
   run.cut = run.trial and run.trial:cut()
   local calls_before = #run.calls
-  if not drive(run) then
+  if not drive(run, decisions) then
+    local cut = run.cut
     run.cut = nil
     -- The retries are recorded before the first call. Asking for them again would retry an item that failed twice.
     run.retries_failed = run.retries_failed and #run.calls == calls_before
-    drive(run)
+    drive(run, decisions)
+    answer_questions(run, cut)
   end
   if run.plan_trial then
     run.plan_trial:end_session(run)
@@ -280,7 +328,7 @@ function M.new(place, options)
     before = before, position = project.runs, home = project.home, folder = project.home .. '/files',
     options = options, purpose = 'run', calls = {}, log = {}, answered = {},
     answers = answers.of(options.calls or {}, before and before.answers), may_ask = options.may_ask,
-    plan_trial = place.plan_trial,
+    plan_trial = place.plan_trial, once_calls = {}, conflicts = {}, has_conflict = {},
   }, Run)
 end
 
@@ -294,7 +342,7 @@ function Run.start(run)
   fs.make_directory(run.folder .. '/.runbook') -- as every project has it
   fs.make_directory(run.home .. '/state')
   put_files(run, run.options.files)
-  return finish(run)
+  return finish(run, {})
 end
 
 local function go_on(run, purpose, options)
@@ -305,7 +353,12 @@ local function go_on(run, purpose, options)
   run.purpose = purpose
   run.answers = answers.of(run.options.calls or {}, run.before and run.before.answers)
   put_files(run, (options or {}).files)
-  return finish(run)
+  local decisions = {}
+  for _, name in ipairs { 'reuse', 'repeat' } do -- they apply to one session
+    local steps = run.options[name]
+    decisions[name], run.options[name] = steps and data.array(type(steps) == 'table' and steps or { steps }), nil
+  end
+  return finish(run, decisions)
 end
 
 --- Goes on with it, as runbook resume does.

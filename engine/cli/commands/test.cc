@@ -124,6 +124,9 @@ class TestReporter {
       return "";
     }
     std::string text = result.contains("plans") ? plan_lines(result) : crash_lines(result);
+    for (const std::string& line : result.value("findings", std::vector<std::string>())) {
+      text += fmt::format("       {}\n", line);
+    }
     for (const std::string& note : result.value("notes", std::vector<std::string>())) {
       text += fmt::format("       note: {}\n", note);
     }
