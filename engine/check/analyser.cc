@@ -213,7 +213,9 @@ std::vector<Suspicion> Analyser::analyse(const ProgramText& program) {
   set_map(L_, "annotations", program.annotations);
   set_map(L_, "absent", program.absent);
   set_set(L_, "modules", program.modules);
-  set_set(L_, "acts", program.acts);
+  set_map(L_, "effects", program.effects.classes);
+  set_set(L_, "variable_effects", program.effects.variable);
+  set_set(L_, "reverts_nothing", program.effects.reverts_nothing);
   if (lua_pcall(L_, 1, 1, 0) != 0) {
     fail(L_);
   }
@@ -224,7 +226,8 @@ std::vector<Suspicion> Analyser::analyse(const ProgramText& program) {
     found.push_back({{text_field(L_, "file"), number_field(L_, "line"), number_field(L_, "column"),
                       parse_code(text_field(L_, "code")).value_or(Code::internal),
                       text_field(L_, "message"), text_field(L_, "suggestion")},
-                     text_field(L_, "word")});
+                     text_field(L_, "word"),
+                     text_field(L_, "advice")});
     lua_pop(L_, 1);
   }
   lua_pop(L_, 1);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "engine/check/checker.h"
+#include "engine/check/declared_effects.h"
 #include "engine/check/step_lookup.h"
 
 struct lua_State;
@@ -24,7 +25,7 @@ struct ProgramText {
   std::set<std::string> modules;              ///< what could be required
   std::map<std::string, std::string> absent;  ///< lua::absent_globals()
   std::string prose;                          ///< English in small letters, one space between words
-  std::set<std::string> acts;  ///< functions that look at the world or change it: "fs.read"
+  DeclaredEffects effects;
   /// Comments of libraries that declare what cannot be. For the caller: analyse() ignores them.
   std::vector<Mistake> undeclared;
   /// For find_step(): the path of each called recipe, by "FILE:NAME" of the call.
@@ -53,7 +54,8 @@ struct WrittenCall {
 /// A mistake, or a name that is one if no other file of the project has it.
 struct Suspicion {
   Mistake mistake;
-  std::string word;  ///< empty: it is certain
+  std::string word;    ///< empty: it is certain
+  std::string advice;  ///< not empty: it is only a warning
 };
 
 /// Finds mistakes in programs, one after the other.

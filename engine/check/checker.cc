@@ -208,7 +208,7 @@ struct Checker::Impl {
       return true;
     }
     program.annotations[name] += option_names(*module);
-    add_effects(name, *module, program);
+    program.effects.add(name, *module);
     return true;
   }
 
@@ -232,18 +232,10 @@ struct Checker::Impl {
     try {
       const Module module = lua::declared_module(name, text);
       program.annotations[name] = annotations(name, &module) + option_names(module);
-      add_effects(name, module, program);
+      program.effects.add(name, module);
     } catch (const Error& error) {
       const int line = error.detail.is_object() ? error.detail.value("line", 1) : 1;
       program.undeclared.push_back({path, line, 1, error.code, error.message, ""});
-    }
-  }
-
-  static void add_effects(const std::string& name, const Module& module, ProgramText& program) {
-    for (const Function& function : module.functions) {
-      if (function.effect != Effect::pure) {
-        program.acts.insert(fmt::format("{}.{}", name, function.name));
-      }
     }
   }
 
@@ -306,7 +298,9 @@ struct Checker::Impl {
     }
     std::vector<Mistake> mistakes = program.undeclared;
     for (Suspicion& suspicion : analyser.analyse(program)) {
-      if (suspicion.word.empty() || !neighbours.have(suspicion.word, files)) {
+      if (const Mistake& at = suspicion.mistake; !suspicion.advice.empty()) {
+        step_warnings.insert({at.file, at.line, at.column, at.message, suspicion.advice});
+      } else if (suspicion.word.empty() || !neighbours.have(suspicion.word, files)) {
         mistakes.push_back(std::move(suspicion.mistake));
       }
     }
@@ -326,6 +320,7 @@ struct Checker::Impl {
   std::map<std::string, std::string> annotated;
   std::function<std::optional<std::string>(const std::string& path)> source;
   std::set<std::string> warnings;
+  std::set<StepWarning> step_warnings;
   NeighbourWords neighbours;
   const std::string prose = known_prose();
   Analyser analyser;
@@ -370,6 +365,10 @@ Checker::~Checker() = default;
 
 const std::set<std::string>& Checker::warnings() const {
   return impl_->warnings;
+}
+
+const std::set<StepWarning>& Checker::step_warnings() const {
+  return impl_->step_warnings;
 }
 
 std::vector<Mistake> Checker::check(const std::filesystem::path& file) {

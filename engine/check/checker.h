@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "engine/base/error.h"
@@ -29,6 +30,20 @@ struct Mistake {
   std::string suggestion;  ///< what was meant, as it is to be written; may be empty
 };
 
+/// A step that runs correctly, but may end differently when it is resumed.
+struct StepWarning {
+  std::string file;
+  int line = 0;
+  int column = 0;
+  std::string message;
+  std::string advice;  ///< several lines that show how to change the step
+
+  /// Compares locations, so that a library that several recipes use is reported once.
+  bool operator<(const StepWarning& other) const {
+    return std::tie(file, line, column) < std::tie(other.file, other.line, other.column);
+  }
+};
+
 /// Finds mistakes in the recipes of a project, one after the other.
 class Checker {
  public:
@@ -48,6 +63,7 @@ class Checker {
   std::vector<Mistake> check(const std::filesystem::path& file);
   /// Returns warnings about the files checked so far. They are not mistakes: the recipes can run.
   const std::set<std::string>& warnings() const;
+  const std::set<StepWarning>& step_warnings() const;
 
  private:
   struct Impl;

@@ -107,4 +107,13 @@ function declared.options_of(vocabulary, type)
   return type.taken
 end
 
+--- "eth.send" of eth.send itself and of a handle's method.
+--- @param vocabulary Vocabulary
+--- @param type Type
+--- @return string?
+function declared.primitive(vocabulary, type)
+  local class = declared.options_of(vocabulary, type)
+  return class and class.name:match '^(.*)%.Options$' or type.name
+end
+
 return declared

@@ -19,6 +19,7 @@ local CHECKS = {
   require 'check.texts',
   require 'check.results',
   probes,
+  require 'check.replay.conflicts',
 }
 
 --- What was read for one recipe serves the next.
@@ -35,13 +36,16 @@ local files = {}
 --- @field parameters string annotations of the recipe's parameters
 --- @field modules table<string, true> what can be required
 --- @field absent table<string, string> names of Lua that recipes have not, and what there is instead
---- @field acts table<string, true> functions that look at the world or change it
+--- @field effects table<string, string> the effect class of each function that is not pure
+--- @field variable_effects table<string, true> functions whose class depends on their options
+--- @field reverts_nothing table<string, true>
 
 --- @class Finding
 --- @field file string
 --- @field line integer
 --- @field column integer
---- @field code string 'RB0206'
+--- @field code? string 'RB0206'; a warning has none
+--- @field advice? string of a warning: how to change the step
 --- @field message string
 --- @field suggestion? string
 --- @field word? string it is right after all if another file of the project has this word
@@ -55,6 +59,17 @@ function Program:report(file, tree, code, message, suggestion, word)
       suggestion = suggestion, word = word,
     }
   end
+end
+
+--- Adds a warning, which does not fail the check. Only the first one for a location is shown.
+--- @param file File
+--- @param tree table
+--- @param message string
+--- @param advice string
+function Program:warn(file, tree, message, advice)
+  self.findings[#self.findings + 1] = {
+    file = file.path, line = tree.line, column = file:column(tree), message = message, advice = advice,
+  }
 end
 
 --- A variable that does not exist; the nearest one that does.

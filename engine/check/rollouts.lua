@@ -40,6 +40,9 @@ local function check_options(program, file, tree)
     program:report(file, options.max_failures, 'RB0306', 'max_failures must be a number of items or a percentage '
       .. 'such as "10%"')
   end
+  if options.canary and options.canary.tag == 'True' and not options.batches then
+    program:report(file, options.canary, 'RB0306', 'canary requires the option batches')
+  end
   if not options.keep_going or options.keep_going.tag ~= 'True' then
     return
   end

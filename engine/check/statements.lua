@@ -36,7 +36,7 @@ local function set(walker, target, value, value_tree)
   if target.tag == 'Id' then
     local binding = walker:variable(target[1])
     if binding then
-      binding.literal = nil
+      target.binding, binding.literal = binding, nil
       shapes.join(binding.shape, value)
     else
       walker.program:report(walker.file, target, 'RB0303',

@@ -81,18 +81,12 @@ local function outside_of_steps(program)
   return outside
 end
 
---- "eth.send" of eth.send itself and of a handle's method.
-local function primitive(program, type)
-  local class = declared.options_of(program.vocabulary, type)
-  return class and class.name:match '^(.*)%.Options$' or type.name
-end
-
 local function check_effects(program)
   local outside = outside_of_steps(program)
   for _, call in ipairs(program.calls) do
     local type = outside[call.routine] and call.place ~= 'guarded' and declared.called(call)
-    local name = type and primitive(program, type)
-    if name and program.host.acts[name] then
+    local name = type and declared.primitive(program.vocabulary, type)
+    if name and program.host.effects[name] then
       program:report(call.file, call.tree, 'RB1203', ('%s is called outside a step'):format(name))
     end
   end

@@ -92,8 +92,30 @@ std::string mistake_line(const Mistake& mistake) {
                      code_text(mistake.code), one_line(sentence(mistake), 1000));
 }
 
-void print(Context& context, const std::vector<Mistake>& mistakes, std::size_t recipes) {
+/// Warnings go to stderr, except as annotations: scripts take any other output for an error.
+void print_step_warning(Context& context, OutputFormat format, const StepWarning& warning) {
+  if (format == OutputFormat::github) {
+    const std::string place = fmt::format("file={},line={},col={}", github_property(warning.file),
+                                          warning.line, warning.column);
+    context.out.write_command(
+        github_command("warning", place, warning.message + "\n" + warning.advice));
+    return;
+  }
+  std::string text = fmt::format("{}:{}:{}: warning: {}\n  ", plain_text(warning.file),
+                                 warning.line, warning.column, one_line(warning.message, 1000));
+  for (const char c : warning.advice) {
+    text += c;
+    text += c == '\n' ? "  " : "";
+  }
+  context.err.write(text + "\n");
+}
+
+void print(Context& context, const std::vector<Mistake>& mistakes,
+           const std::set<StepWarning>& warnings, std::size_t recipes) {
   const OutputFormat format = output_format(context.arguments, false);
+  for (const StepWarning& warning : warnings) {
+    print_step_warning(context, format, warning);
+  }
   if (format == OutputFormat::json) {
     OrderedJson list = OrderedJson::array();
     for (const Mistake& mistake : mistakes) {
@@ -110,9 +132,13 @@ void print(Context& context, const std::vector<Mistake>& mistakes, std::size_t r
     }
   }
   const std::string checked = fmt::format("{} recipe{}", recipes, recipes == 1 ? "" : "s");
-  context.err.write(mistakes.empty() ? fmt::format("{} checked: no problems found\n", checked)
-                                     : fmt::format("{} problem{} in {}\n", mistakes.size(),
-                                                   mistakes.size() == 1 ? "" : "s", checked));
+  const std::string warned = warnings.empty() ? ""
+                                              : fmt::format(" ({} warning{})", warnings.size(),
+                                                            warnings.size() == 1 ? "" : "s");
+  context.err.write(mistakes.empty()
+                        ? fmt::format("{} checked: no problems found{}\n", checked, warned)
+                        : fmt::format("{} problem{} in {}{}\n", mistakes.size(),
+                                      mistakes.size() == 1 ? "" : "s", checked, warned));
 }
 
 /// Appends the recipes that the given ones call. Returns the mistakes in the calls.
@@ -162,7 +188,7 @@ int check(Context& context) {
   for (const std::string& warning : recipe_checker.warnings()) {
     context.err.write(fmt::format("warning: {}\n", plain_text(warning)));
   }
-  print(context, mistakes, recipes.size());
+  print(context, mistakes, recipe_checker.step_warnings(), recipes.size());
   return mistakes.empty() ? 0 : code_info(Code::recipe_syntax).exit;
 }
 

@@ -2,6 +2,7 @@ runbook_test(test_check
   SOURCES mistakes_test.cc right_recipes_test.cc output_test.cc
   LINK runbook_io dependency_boost)
 add_dependencies(test_check runbook)
-runbook_command_test("check: misspellings of recipes are found"
-  luajit ${CMAKE_CURRENT_SOURCE_DIR}/misspellings.lua $<TARGET_FILE:runbook> 18 WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+runbook_extended_test("check: misspellings of recipes are found"
+  luajit ${CMAKE_CURRENT_SOURCE_DIR}/misspellings.lua $<TARGET_FILE:runbook> 18)
 runbook_command_test("check: called recipes" node ${CMAKE_CURRENT_SOURCE_DIR}/called_recipes_test.mjs)
+runbook_command_test("check: resumed steps" node ${CMAKE_CURRENT_SOURCE_DIR}/replay_test.mjs)

@@ -149,3 +149,8 @@ run_recipe('db/backup', { database = 'b', host = 'h' }, { name = 'second' })`,
   assert.match(output, /ok +second\/dump/);
   assert.doesNotMatch(output, /warning/);
 });
+
+test('a canary without batches is reported', async (t) => {
+  const project = projectWith(t, { 'a.lua': "each('a', { 1 }, { canary = true }, function() end)" });
+  assert.deepEqual(await problems(project, 'a.lua'), ['a.lua:1 RB0306 canary requires the option batches']);
+});

@@ -41,8 +41,10 @@ std::set<std::string> told_names() {
 
 TEST_CASE("Nothing is said of the recipes, examples and test recipes here", "[check]") {
   const Ran ran = run_runbook({"check", "recipes", "examples", "tests/crash/recipes"}, kSource);
+  CHECK_THAT(ran.err, !ContainsSubstring("warning"));
   CHECK(ran.out.empty());
   CHECK(ran.exit == 0);
+  CHECK_THAT("\n" + ran.err, !ContainsSubstring("\nrecipes/") && !ContainsSubstring("\nexamples/"));
   CHECK_THAT(ran.err, ContainsSubstring("no problems found"));
 }
 

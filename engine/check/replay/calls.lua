@@ -1,0 +1,235 @@
+-- What a call adds to a trace: a step, a call of a primitive, or the calls of a function.
+
+local declared = require 'check.declared'
+local shapes = require 'check.shapes'
+local values = require 'check.replay.values'
+local variables = require 'check.replay.variables'
+
+--- @class TracedStep
+--- @field title string 'step "deploy"'
+--- @field parent? TracedStep
+--- @field calls TracedCall[] in order, including those of nested steps
+--- @field is_decided? boolean on_replay is, or may be, 'reuse' or 'repeat'
+--- @field only_reads? boolean
+--- @field is_item? boolean of `each` or `parallel`
+--- @field result? TracedValue
+
+--- @class TracedCall
+--- @field name string 'fs.read'
+--- @field effect 'read'|'idempotent'|'once'|'other' other: it can end the attempt, and nothing more is known
+--- @field reverts_nothing? boolean
+--- @field step TracedStep
+--- @field file File
+--- @field tree table
+--- @field handle? string the text of the handle whose method it is
+--- @field positional TracedValue[]
+--- @field named table<string, TracedValue>
+--- @field from table<table, Dependence> the sources of its arguments
+--- @field conditions table<table, Dependence>
+--- @field earlier table<TracedCall, true>
+--- @field caught? table
+
+--- Calls are compared with each other, so only this many of a step are recorded.
+local MOST_CALLS = 300
+
+--- Primitives that only read or not, depending on a method in their arguments.
+local BY_METHOD = {
+  ['consul.run'] = true, ['http.request'] = true, ['jsonrpc.batch'] = true, ['jsonrpc.call'] = true,
+  ['nomad.run'] = true, ['vault.run'] = true,
+}
+
+local globals = {}
+
+--- @return TracedCall? nil if no step will be checked for it
+local function record(trace, call, name, effect, arguments)
+  local step = trace.step
+  if not step or step.is_decided and not step.parent or #step.calls >= MOST_CALLS then
+    return nil
+  end
+  local traced = {
+    name = name, effect = effect, step = step, file = call.file, tree = call.tree, earlier = trace.earlier,
+    conditions = trace.conditions, caught = trace.caught, from = values.derived(arguments).from,
+  }
+  traced.positional, traced.named = values.spread(arguments)
+  trace.earlier = values.union(trace.earlier, { [traced] = true })
+  while step and #step.calls < MOST_CALLS do
+    table.insert(step.calls, traced)
+    step = step.parent
+  end
+  return traced
+end
+
+--- @return Shape? shape of an option, if the argument may have it
+local function option_of(argument, name)
+  local shape = argument and shapes.root(argument)
+  return shape and shape.written and shape.written[name] and shapes.root(shape.fields[name]) or nil
+end
+
+local function effect_of(trace, call, name, arguments)
+  local effect = trace.program.host.effects[name]
+  if not trace.program.host.variable_effects[name] then
+    return effect
+  elseif trace.step and trace.step.only_reads then
+    return 'read'
+  end
+  local _, named = values.spread(arguments)
+  for _, option in ipairs { 'reads', 'idempotent' } do
+    if named[option] and named[option].text == 'true' then
+      return option == 'reads' and 'read' or option
+    end
+    for _, argument in ipairs(call.arguments) do
+      if option_of(argument, option) then
+        return 'other'
+      end
+    end
+  end
+  return BY_METHOD[name] and 'other' or effect
+end
+
+local function call_primitive(trace, call, name, arguments, is_method)
+  local handle = is_method and table.remove(arguments, 1)
+  local traced = record(trace, call, name, effect_of(trace, call, name, arguments), arguments)
+  if not traced then
+    return values.new()
+  end
+  traced.handle, traced.reverts_nothing = handle and handle.text or nil, trace.program.host.reverts_nothing[name]
+  return values.new(nil, { [traced] = 'truthy' })
+end
+
+--- @param trace Trace
+--- @param call table
+--- @param callee TracedValue
+--- @param arguments TracedValue[]
+--- @return TracedValue result
+local function trace_call(trace, call, callee, arguments)
+  local type = declared.called(call)
+  if not type then
+    return trace:enter(call.entered and #call.entered == 1 and call.entered[1] or callee.routine, arguments)
+  end
+  local name = declared.primitive(trace.program.vocabulary, type)
+  if globals[type.name] and arguments[1] then
+    return globals[type.name](trace, call, arguments, type.name) or values.new()
+  elseif trace.program.host.effects[name] then
+    return call_primitive(trace, call, name, arguments, type.is_method)
+  end
+  return values.derived(arguments)
+end
+
+--- @return Routine? body the last argument, if it can be only one function
+local function body_of(call, arguments)
+  local functions = shapes.keys(shapes.root(call.arguments[#arguments] or {}).functions)
+  return arguments[#arguments].routine or #functions == 1 and functions[1] or nil
+end
+
+local function is_decided(options, inherited)
+  local mode = option_of(options, 'on_replay')
+  if not mode then
+    return inherited
+  end
+  return table.concat(shapes.keys(mode.words)) ~= 'ask'
+end
+
+--- @param step table the fields of a TracedStep that depend on its kind
+--- @param options? Shape
+--- @param item? TracedValue
+local function trace_step(trace, step, options, body, item)
+  local parent, caught = trace.step, trace.caught
+  step.parent, step.calls = parent, {}
+  step.is_decided, step.only_reads = is_decided(options, (parent or trace).is_decided), option_of(options, 'reads')
+  table.insert(trace.steps, step)
+  trace.step, trace.caught = step, nil
+  trace:optionally(item and item.from or {}, function()
+    step.result = trace:enter(body, { item })
+  end)
+  trace.step, trace.caught, trace.earlier = parent, caught, parent and trace.earlier or {}
+end
+
+local function add_handler(trace, title, body)
+  table.insert(trace.handlers, function()
+    trace_step(trace, { title = title }, nil, body)
+  end)
+end
+
+local function title_of(name)
+  return ('step "%s"'):format((name.text:gsub('\1%d+\2[%w_.]*', '…')))
+end
+
+function globals.step(trace, call, arguments)
+  local title, undo = title_of(arguments[1]), arguments[2] and (arguments[2].fields or {}).undo
+  trace_step(trace, { title = title }, arguments[3] and call.arguments[2], body_of(call, arguments))
+  if undo then
+    add_handler(trace, 'the undo function of ' .. title, undo.routine)
+  end
+end
+globals.wait_until = globals.step
+
+function globals.each(trace, call, arguments)
+  trace_step(trace, { title = title_of(arguments[1]), is_item = true }, arguments[4] and call.arguments[3],
+    body_of(call, arguments), values.derived({ arguments[2] }, nil, 'item'))
+end
+
+function globals.parallel(trace, call, arguments)
+  local functions = arguments[2] and arguments[2].fields or {}
+  local keys = shapes.keys(functions)
+  table.sort(keys)
+  for _, key in ipairs(keys) do
+    local title = title_of(values.new(arguments[1].text .. '/' .. key))
+    trace_step(trace, { title = title, is_item = true }, call.arguments[3], functions[key].routine)
+  end
+end
+
+function globals.finally(trace, call, arguments)
+  add_handler(trace, 'a finally function', body_of(call, arguments))
+end
+
+function globals.group(trace, call, arguments)
+  return trace:enter(body_of(call, arguments), {})
+end
+globals.setup = globals.group
+
+function globals.recipe(trace, call)
+  trace.is_decided = is_decided(call.arguments[1], false)
+end
+
+function globals.run_recipe(trace, call, arguments, name)
+  record(trace, call, name, 'once', arguments)
+end
+
+function globals.gate(trace, call, arguments, name)
+  record(trace, call, name, 'other', arguments)
+end
+globals.ask, globals.manual, globals.sleep = globals.gate, globals.gate, globals.gate
+
+function globals.fail(trace, call, arguments, name)
+  record(trace, call, name, 'other', arguments)
+  trace.has_left = true
+end
+globals.error = globals.fail
+
+function globals.skip(trace)
+  trace.has_left = true
+end
+
+function globals.pcall(trace, call, arguments, name)
+  local inner, outer, caught, result = trace.guarded[call], trace.caught, {}, nil
+  if not inner then
+    return nil
+  end
+  trace.caught = caught
+  trace:optionally({}, function()
+    result = trace_call(trace, inner, arguments[1], { unpack(arguments, name == 'xpcall' and 3 or 2) })
+  end)
+  trace.caught = outer
+  return values.new(nil, values.union(result.from, { [caught] = 'truthy' }))
+end
+globals.xpcall = globals.pcall
+
+globals['table.functions.insert'] = function(trace, call, arguments)
+  variables.assign(trace, call.trees[1], arguments[#arguments], true)
+end
+
+globals['string.format'] = function(_, _, arguments)
+  return values.formatted(arguments)
+end
+
+return trace_call
