@@ -14,15 +14,15 @@
 #include <thread>
 #include <utility>
 
-#include <boost/algorithm/string/replace.hpp>
-
 #include "engine/base/error.h"
 #include "engine/base/hash.h"
 #include "engine/base/identity.h"
 #include "engine/base/shown_text.h"
+#include "engine/base/suggested_commands.h"
 #include "engine/cluster/file_selection.h"
 #include "engine/cluster/submit.h"
 #include "engine/journal/load.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/session/admission.h"
 #include "engine/store/unused_run_id.h"
 
@@ -31,7 +31,6 @@ namespace {
 
 /// Takes the place of a recipe's path, which always ends in ".lua".
 constexpr const char* kScheduleRecipe = "(schedule)";
-constexpr const char* kScheduleValue = "schedule";
 
 /// Finds the usual typos, also for --print. The cluster validates the fields themselves.
 void check_schedule_syntax(const std::string& platform, const std::string& cron,
@@ -85,7 +84,7 @@ void write_schedule_record(const ClusterContext& context, const std::string& id,
                          .host = host_name(),
                          .once_for = digest},
        event::SessionStarted{.pid = ::getpid(), .user = user_name(), .host = host_name()},
-       event::ValueRecorded{.function = kScheduleValue, .value = schedule},
+       records::kSchedule.event(schedule),
        event::OutputSet{.values = {{"recipe", schedule.at("recipe")},
                                    {"cluster", schedule.at("cluster")},
                                    {"schedule", schedule.at("cron")}}},
@@ -189,7 +188,7 @@ Json submit_schedule(const ClusterLauncher& launcher, const Json& job) {
   try {
     return launcher.call("submit", job);
   } catch (Error& error) {
-    boost::replace_all(error.hint, "runbook resume", "repeat the command");
+    error.hint = render_suggestions(error.hint, {.continuation = Continuation::repeat_command});
     if (error.code == Code::nomad_job_invalid) {
       error.hint = "check --schedule, and " + error.hint;
     }
@@ -208,7 +207,12 @@ Json read_schedule(Store& store, const std::string& id) {
                 "check that the cluster's state: names the project's database, and create the "
                 "schedule again");
   }
-  return read_run_state(store, id).values.at(value_key("", kScheduleValue, ""));
+  const RunState state = read_run_state(store, id);
+  const Json* schedule = records::kSchedule.find(state);
+  if (schedule == nullptr) {
+    throw Error(Code::journal_corrupt, fmt::format("the definition of schedule {} is missing", id));
+  }
+  return *schedule;
 }
 
 std::string scheduled_time(const std::string& schedule_name, const std::string& job) {

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/base/suggested_commands.h"
+
 namespace runbook {
 
 class StateOption {
@@ -16,15 +18,15 @@ class StateOption {
   StateOption(std::string_view folder, std::vector<std::string_view> commands);
 
   /// Returns a copy that also names `run` in commands that have no run, or @last.
-  StateOption for_run(std::string run) const;
+  StateOption for_run(std::string run, Continuation continuation = Continuation::resume) const;
+  /// Returns a copy for the errors of a dry run. `run` is empty unless a resume was planned.
+  StateOption for_plan(std::string recipe, std::string run) const;
 
   /// Returns `text` with the option in each command: "runbook resume --state FOLDER 7f3a".
-  std::string put_into(std::string_view text) const;
+  std::string put_into(std::string_view text) const { return render_suggestions(text, context_); }
 
  private:
-  std::string option_;  ///< " --state FOLDER"; empty: found without
-  std::vector<std::string_view> commands_;
-  std::string run_;  ///< may be empty
+  SuggestionContext context_;
 };
 
 }  // namespace runbook
