@@ -84,7 +84,8 @@ const Command& chosen_command(std::vector<std::string>& arguments) {
 /// Tells `state_option` as soon as it is known: also the error that is thrown needs it.
 int dispatch(std::vector<std::string> arguments, Clock& clock, TextStream& out, TextStream& err,
              const ModuleList& modules, StateOption& state_option) {
-  if (!arguments.empty() && arguments.front() == "__web") {
+  const bool is_from_web = !arguments.empty() && arguments.front() == "__web";
+  if (is_from_web) {
     arguments = web::receive_command();
   }
   const Arguments none;
@@ -103,10 +104,13 @@ int dispatch(std::vector<std::string> arguments, Clock& clock, TextStream& out, 
     return complete(bare, {arguments.begin() + 1, arguments.end()});
   }
   const Command& command = chosen_command(arguments);
-  const Parsed parsed = parse(command, arguments);
+  Parsed parsed = parse(command, arguments);
   if (!parsed.help.empty()) {
     out.write(parsed.help);
     return 0;
+  }
+  if (is_from_web) {
+    parsed.arguments.add(kFromWebArgument, "true");
   }
   if (takes_state(command) && command.name != "store") {  // its hints can refer to two stores
     state_option = state_option_for(parsed.arguments);

@@ -7,12 +7,15 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
+#include <type_traits>
+#include <variant>
 
 #include "engine/base/error.h"
 #include "engine/base/file.h"
 #include "engine/base/hash.h"
 #include "engine/base/version_range.h"
 #include "engine/journal/submission.h"
+#include "engine/session/session_options.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {
@@ -28,28 +31,26 @@ namespace {
 
 constexpr std::string_view kFlagsContext = "job flags";
 
-/// Calls `visit` with the name and the member of each option that JSON can hold directly.
-template <typename Visit>
-void visit_job_flags(const Visit& visit) {
-  visit("accept_changes", &RunOptions::accept_changes);
-  visit("accept_files", &RunOptions::accept_files);
-  visit("accept_new", &RunOptions::accept_new);
-  visit("answer", &RunOptions::answers);
-  visit("approve", &RunOptions::approve);
-  visit("cancel_on_failure", &RunOptions::cancel_on_failure);
-  visit("except", &RunOptions::except);
-  visit("fresh", &RunOptions::beside_others);
-  visit("host_gone", &RunOptions::host_gone);
-  visit("limit", &RunOptions::limit);
-  visit("may_change", &RunOptions::may_change);
-  visit("new", &RunOptions::as_new);
-  visit("own_parameters", &RunOptions::own_parameters);
-  visit("paths", &RunOptions::paths);
-  visit("reason", &RunOptions::reason);
-  visit("rerun", &RunOptions::rerun);
-  visit("retry_failed", &RunOptions::retry_failed);
-  visit("same", &RunOptions::as_same);
-  visit("until", &RunOptions::until);
+/// A duration is stored in milliseconds.
+template <typename Value>
+constexpr bool kIsDuration = std::is_convertible_v<std::chrono::milliseconds, Value>;
+
+template <typename Value>
+Json job_flag_json(const Value& value) {
+  if constexpr (kIsDuration<Value>) {
+    return std::optional<std::chrono::milliseconds>(value).value().count();
+  } else {
+    return value;
+  }
+}
+
+template <typename Value>
+void read_job_flag(const Json& json, Value& value) {
+  if constexpr (kIsDuration<Value>) {
+    value = std::chrono::milliseconds(json.get<std::int64_t>());
+  } else {
+    value = json.get<Value>();
+  }
 }
 
 [[noreturn]] void reject_newer_request(const std::string& difference) {
@@ -60,16 +61,14 @@ void visit_job_flags(const Visit& visit) {
       "set image: in runbook.yaml to an image with the submitter's version, then runbook resume");
 }
 
-void apply_flags(RunOptions& options, Json flags, const std::filesystem::path& scratch) {
-  visit_job_flags([&](const char* name, auto member) {
-    options.*member = flags.value(name, options.*member);
-    flags.erase(name);
-  });
-  for (const auto& [name, value] : flags.items()) {
-    if (name == "timeout_ms") {
-      options.timeout = std::chrono::milliseconds(value.get<std::int64_t>());
-    } else if (name == "grace_ms") {
-      options.grace = std::chrono::milliseconds(value.get<std::int64_t>());
+void apply_flags(RunOptions& options, const Json& flags, const std::filesystem::path& scratch) {
+  const auto table = session_option_table();
+  for (const auto& flag : flags.items()) {
+    const std::string& name = flag.key();
+    const Json& value = flag.value();
+    const auto option = std::ranges::find(table, std::string_view(name), &SessionOption::job_key);
+    if (option != table.end()) {
+      std::visit([&](auto member) { read_job_flag(value, options.*member); }, option->member);
     } else if (name == "parameters") {
       write_file_atomically(scratch / "parameters.json", dump_json(value));
       options.parameter_files.emplace_back(scratch / "parameters.json");
@@ -92,27 +91,26 @@ JobRequest JobRequest::from_json(const Json& request) {
           .volume = string_field(request, "volume"),
           .purpose = request.value("purpose", Purpose::run),
           .flags = string_field(request, "flags"),
-          .paths = request.value("paths", Json::object())};
+          .paths = request.value("paths", Json::object()),
+          .is_attended = request.value("attended", false)};
 }
 
 Json JobRequest::to_json() const {
-  return {{"version", version}, {"files", files}, {"workspace", workspace}, {"volume", volume},
-          {"purpose", purpose}, {"flags", flags}, {"paths", paths}};
+  return {{"version", version}, {"files", files},         {"workspace", workspace},
+          {"volume", volume},   {"purpose", purpose},     {"flags", flags},
+          {"paths", paths},     {"attended", is_attended}};
 }
 
 Json session_flags(const RunOptions& options, const Json& parameters) {
   const RunOptions defaults;
   Json flags = Json::object();
-  visit_job_flags([&](const char* name, auto member) {
-    if (options.*member != defaults.*member) {
-      flags[name] = options.*member;
-    }
-  });
-  if (options.timeout) {
-    flags["timeout_ms"] = options.timeout->count();
-  }
-  if (options.grace != defaults.grace) {
-    flags["grace_ms"] = options.grace.count();
+  for (const SessionOption& option : session_option_table()) {
+    const auto add = [&](auto member) {
+      if (!option.job_key.empty() && options.*member != defaults.*member) {
+        flags[std::string(option.job_key)] = job_flag_json(options.*member);
+      }
+    };
+    std::visit(add, option.member);
   }
   if (!parameters.empty()) {
     flags["parameters"] = parameters;
@@ -150,15 +148,19 @@ void apply_request(RunOptions& options, const RunState& state, const StateKeys& 
   options.submission = submission.number;
   options.workspace = request.workspace;
   options.purpose = request.purpose;
+  options.is_attended = request.is_attended;
   apply_flags(options, decrypt_flags(keys, request.flags), scratch);
   std::erase_if(options.rerun, [&submission](const std::string& step) {
     return std::ranges::find(submission.reruns, step) != submission.reruns.end();
   });
   if (submission.sessions > 0) {  // the operator confirmed these for the state at that time
-    options.retry_failed = options.accept_files = options.host_gone = false;
+    // Without its --reuse, an unattended job would repeat the call. It asks again instead.
+    options.is_attended = options.is_attended || !options.reuse.empty();
+    expire_session_options(options);
   }
   if (is_job_session(state.session)) {
-    options.accept_changes = true;  // between jobs, only --update changes the sources
+    // Between jobs, only --update changes the sources. An undo uses the stored copy by default.
+    options.accept_changes = options.accept_changes || options.purpose != Purpose::undo;
     if (options.paths.empty() && state.places.back().root != options.root) {
       options.paths = "new";  // a path in the previous job's directory is in the project
     }

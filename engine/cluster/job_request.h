@@ -20,6 +20,7 @@ struct JobRequest {
   Purpose purpose = Purpose::run;
   std::string flags;            ///< encrypt_flags(), because --answer can hold a secret
   Json paths = Json::object();  ///< Inputs::paths, for the run's first session
+  bool is_attended = false;     ///< not among the flags, which need the team key
 
   static std::string program_version();
   static JobRequest from_json(const Json& request);

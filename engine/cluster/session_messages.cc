@@ -36,6 +36,11 @@ void MessageWriter::notice(const std::string& sentence) {
   write({{"notice", sentence}});
 }
 
+void MessageWriter::warning(const std::string& text, const std::string& details) {
+  view_.warning(text, details);
+  write({{"notice", text}, {"is_warning", true}});  // without the details: logs are not encrypted
+}
+
 void MessageWriter::log(const std::string& step, const std::string& line) {
   view_.log(step, line);
   write({{"step", step}, {"log", line}});
@@ -84,6 +89,8 @@ void MessageReader::show_until(Sequence shown, RunObserver& view) {
       view.resume(message.at("resume").get<KeptSteps>());
     } else if (message.contains("log")) {
       view.log(string_field(message, "step"), string_field(message, "log"));
+    } else if (message.contains("is_warning")) {
+      view.warning(string_field(message, "notice"), "\n  The job's output has the details.");
     } else if (message.contains("notice")) {
       view.notice(string_field(message, "notice"));
     }

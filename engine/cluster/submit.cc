@@ -7,19 +7,19 @@
 #include <memory>
 #include <utility>
 
-#include <boost/algorithm/string/replace.hpp>
-
-#include "engine/base/command_text.h"
 #include "engine/base/hash.h"
 #include "engine/base/identity.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/shown_text.h"
+#include "engine/base/suggested_commands.h"
 #include "engine/cluster/file_selection.h"
 #include "engine/journal/load.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/submission.h"
 #include "engine/lua/calls/kept_fingerprints.h"
 #include "engine/session/admission.h"
 #include "engine/session/opened_run.h"
+#include "engine/session/repeated_command.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stale_view.h"
 
@@ -29,15 +29,13 @@ namespace {
 constexpr const char* kNotCreated = "job_not_created";  // in the detail of a submission's error
 
 event::ValueRecorded submission_event(const Submission& submission, bool continues) {
-  return {.function = kSubmission,
-          .key = {},
-          .value = {{"number", submission.number},
-                    {"cluster", submission.cluster},
-                    {"job", submission.job},
-                    {"place", submission.place},
-                    {"actor", actor_name()},
-                    {"request", submission.request},
-                    {"continues", continues}}};
+  return records::kSubmission.event({{"number", submission.number},
+                                     {"cluster", submission.cluster},
+                                     {"job", submission.job},
+                                     {"place", submission.place},
+                                     {"actor", actor_name()},
+                                     {"request", submission.request},
+                                     {"continues", continues}});
 }
 
 Submission new_submission(const ClusterLauncher& launcher, const std::string& run,
@@ -203,6 +201,7 @@ FollowedRun submit_again(const ClusterContext& context, const ClusterLauncher& l
   if (continues && flags.empty() && !request.flags.empty()) {
     context.print(fmt::format("The new job keeps the options of job {}.", previous->job));
   }
+  request.is_attended = options.is_attended;
   if (!continues) {
     request.purpose = options.purpose;
     request.flags = encrypt_flags(*context.store.shared(), flags);
@@ -274,8 +273,7 @@ void record_submitted_run(const ClusterContext& context, const RunDraft& draft,
 }
 
 void end_submission(const ClusterContext& context, const std::string& run, const Error& cause) {
-  append_run_events(context, run,
-                    {event::ValueRecorded{.function = kSubmissionEnd, .value = cause.to_json()}});
+  append_run_events(context, run, {records::kSubmissionEnd.event(cause.to_json())});
 }
 
 void append_run_events(const ClusterContext& context, const std::string& run,
@@ -289,11 +287,9 @@ void append_run_events(const ClusterContext& context, const std::string& run,
 }
 
 Error with_run_in_hint(Error error, const std::string& run, Purpose purpose) {
-  const bool names_run =
-      error.hint.find("resume " + run) != std::string::npos || error.detail.contains("run");
-  if (!names_run) {
-    boost::replace_all(error.hint, "runbook resume",
-                       command_text(purpose == Purpose::undo ? "undo" : "resume", {run}));
+  if (!error.detail.contains("run")) {  // otherwise the hint is about that run
+    error.hint =
+        render_suggestions(error.hint, {.continuation = continuation_of(purpose), .run = run});
   }
   return error;
 }

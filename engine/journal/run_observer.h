@@ -69,6 +69,11 @@ class RunObserver {
   virtual void event(const Event& /*event*/, const RunState& /*state*/) {}
   /// Receives a sentence for the operator.
   virtual void notice(const std::string& /*sentence*/) {}
+  /// Receives a warning that every output format shows. `details` are further lines, each after a
+  /// newline, which must not be stored. Passes both to notice() by default.
+  virtual void warning(const std::string& text, const std::string& details) {
+    notice(text + details);
+  }
   /// Receives a line that the recipe says with log() or print(). `step` is empty outside steps.
   virtual void log(const std::string& /*step*/, const std::string& /*line*/) {}
   /// Receives what a resumed session keeps, once, before it acts.

@@ -17,12 +17,14 @@ namespace {
 
 constexpr std::size_t kLongestField = 500;
 
-std::string_view event_words(const std::string& event) {
+std::string_view event_words(const Notification& notification) {
+  const std::string& event = notification.event;
   if (event == "waiting") {
     return "is waiting for an operator";
   }
   if (event == "unknown") {
-    return "has a call with an unknown outcome";
+    return notification.has_conflict ? "has stopped at a replay conflict"
+                                     : "has a call with an unknown outcome";
   }
   if (event == "timed_out") {
     return "timed out";
@@ -41,9 +43,8 @@ std::string summary_of(const Notification& notification) {
   if (!notification.once_for.empty()) {
     subject += fmt::format(" ({})", notification.once_for);
   }
-  return one_line(
-      fmt::format("{} on {} {}", subject, notification.host, event_words(notification.event)),
-      kLongestField);
+  return one_line(fmt::format("{} on {} {}", subject, notification.host, event_words(notification)),
+                  kLongestField);
 }
 
 OrderedJson text_or_null(const std::string& text) {
@@ -95,6 +96,9 @@ std::string notification_json(const Notification& notification) {
   json["cause"] = text_or_null(notification.cause);
   json["next"] = notification.next;
   json["url"] = text_or_null(notification.url);
+  if (!notification.warnings.empty()) {
+    json["warnings"] = notification.warnings;
+  }
   return document_line(json);
 }
 
@@ -114,6 +118,9 @@ std::string notification_slack(const Notification& notification) {
   add("Cause", notification.code.empty()
                    ? notification.cause
                    : fmt::format("{} ({})", notification.cause, notification.code));
+  for (const std::string& warning : notification.warnings) {
+    add("Warning", warning);
+  }
   add("Page", notification.url);
   add("Directory", notification.directory);
   for (std::size_t i = 0; i < notification.next.size(); ++i) {

@@ -23,6 +23,8 @@ struct Notification {
   std::string code, cause;
   std::string url;                ///< of the run's page
   std::vector<std::string> next;  ///< commands, the best first
+  std::vector<std::string> warnings{};
+  bool has_conflict = false;  ///< the run has stopped at a replay conflict
 };
 
 /// Returns the JSON document that webhooks and commands receive. Its fields are only ever added to.

@@ -8,6 +8,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/error.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/open_conflicts.h"
 
 namespace runbook {
 namespace {
@@ -70,6 +71,10 @@ SettledCall settle_call(const RunState& state, const std::string& run, const Ste
                               .reason = std::move(word.reason),
                               .actor = std::move(word.actor)},
             std::move(sentence)};
+  }
+  if (std::ranges::count(unanswered_conflicts(state), step.path, &OpenConflict::step) > 0) {
+    refuse_settling(step, "the step has a replay conflict; to list the answers: " +
+                              command_text("status", {run}));
   }
   if (word.done || !(step.marked || step.state == State::skipped)) {
     refuse_settling(

@@ -2,13 +2,19 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <utility>
+
 #include "engine/journal/open_call.h"
 #include "engine/lua/session_end.h"
 #include "engine/operator/pending_questions.h"
+#include "engine/operator/undoing.h"
 #include "engine/runner/resumption.h"
+#include "engine/session/conflict_report.h"
 #include "engine/session/directory_change.h"
 #include "engine/session/endings.h"
 #include "engine/session/loop_options.h"
+#include "engine/session/omitted_work.h"
 #include "engine/session/run_services.h"
 #include "engine/session/session_record.h"
 #include "engine/session/stops.h"
@@ -29,6 +35,15 @@ Task<void> plan_recipe(RunOptions& options, PreparedRun& run, const Stops& stops
   const RunState& state = parts.journal.state();
   try {
     record_start(parts, run.opened, options, run.inputs);
+    if (plan.is_undo) {
+      std::vector<Undo> undos = co_await plan_undo(run, options);
+      record_undo_options(run, options);
+      co_await undo_steps(parts, std::move(undos));
+      co_return;
+    }
+    if (std::string warning = kept_finally_warning(state, options.rerun); !warning.empty()) {
+      plan.notes.push_back(std::move(warning));
+    }
     record_reruns(parts, options.rerun);
     if (options.retry_failed) {
       record_retries(parts.journal);
@@ -42,7 +57,9 @@ Task<void> plan_recipe(RunOptions& options, PreparedRun& run, const Stops& stops
   } catch (const Error& error) {
     end_with_error(*options.dry_run, failed(error, state), plan);
   } catch (const SessionStop& stop) {
-    end_with_error(*options.dry_run, stopped(stop), plan);
+    RunReport report = stopped(stop);
+    complete_conflict_report(parts, options, report);
+    end_with_error(*options.dry_run, std::move(report), plan);
   } catch (const Cancelled&) {
     plan.failure = stops.ending();
   }
@@ -81,6 +98,10 @@ Task<void> plan_and_clean_up(RunOptions& options, PreparedRun& run, const Stops&
     }
   }
   plan.finally_count = run.globals.finally.size() + run.globals.child_finally.size();
+  const auto finished = std::ranges::count_if(state.steps, [](const StepState& step) {
+    return step.kind == Kind::finally && has_result(step.state);
+  });
+  plan.finally_count -= std::min(plan.finally_count, static_cast<std::size_t>(finished));
   options.dry_run->close();
   co_await clean_up(run.parts, stops);
   run.parts.loop.stop();
@@ -97,8 +118,9 @@ void note_directory_change(const RunContext& context, const RunOptions& options,
     try {
       (change.*check)();
     } catch (const Error& error) {
-      plan.notes.push_back(
-          fmt::format("A resume would stop with {}: {}", code_text(error.code), error.message));
+      plan.notes.push_back(fmt::format("{} would stop with {}: {}",
+                                       plan.is_undo ? "An undo" : "A resume", code_text(error.code),
+                                       error.message));
     }
   }
   plan.notes.insert(plan.notes.end(), change.notices.begin(), change.notices.end());

@@ -187,11 +187,12 @@ std::string plan_text(const Plan& plan, const Style& style, bool is_verbose) {
 std::string plan_markdown(const Plan& plan, bool is_verbose) {
   std::string body = plan_body(plan, Style(), is_verbose);
   if (plan.failure && plan.failure->error) {
-    body += error_lines(*plan.failure->error, StateOption());
+    body +=
+        error_lines(*plan.failure->error, StateOption().for_plan(plan.recipe, plan.resumed_run));
   }
   body.erase(body.find_last_not_of('\n') + 1);
-  const std::string run =
-      plan.resumed_run.empty() ? "" : ", resuming run " + markdown_code(plan.resumed_run);
+  const char* action = plan.is_undo ? ", undoing run " : ", resuming run ";
+  const std::string run = plan.resumed_run.empty() ? "" : action + markdown_code(plan.resumed_run);
   return fmt::format("### Plan for {}{}\n\n**{}**\n{}", markdown_code(plan.recipe), run,
                      summary_sentence(plan),
                      body.empty() ? "" : "\n" + markdown_block(body + '\n'));

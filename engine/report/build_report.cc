@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "engine/base/hash.h"
+#include "engine/journal/open_conflicts.h"
 #include "engine/report/report_steps.h"
 #include "engine/report/run_history.h"
 #include "engine/report/time_axis.h"
@@ -99,6 +100,10 @@ void add_result(ReportModel& report, const ReportSource& source, const RunFacts&
   }
   if (const std::string why = why_without_job(state, facts.now); !why.empty() && !source.driven) {
     report.cause = source.text.line(why);
+  }
+  if (phase == RunPhase::unknown && !unanswered_conflicts(state).empty()) {
+    report.headline =
+        "Stopped at a replay conflict after " + report_duration(history.time.from, end);
   }
   if (report.state == "submitted") {
     report.headline = "Submitted";
@@ -194,6 +199,9 @@ ReportModel report_overview(const ReportSource& source, const RunFacts& facts) {
   add_result(report, source, facts);
   add_report_errors(report, source);
   add_history(report, source);
+  for (const std::string& warning : warning_lines(state, kListEntries)) {
+    report.warnings.push_back(text.block(warning));
+  }
   report.outputs = value_fields(report, text, state.outputs, "outputs");
   report.targets = value_fields(report, text, state.targets, "targets");
   if (state.created.parameters.is_object()) {

@@ -76,6 +76,7 @@ std::string html_main(const ReportModel& report) {
   };
   const std::vector<Section> sections = {
       {"errors", "Errors", html_errors(report)},
+      {"warnings", "Warnings", html_paragraphs(report.warnings)},
       {"next", "Next steps", html_next(report)},
       {"outputs", "Outputs", html_fields(report.outputs)},
       {"decisions", "Decisions", html_decisions(report)},

@@ -171,6 +171,7 @@ std::string markdown_report(const ReportModel& report) {
   };
   add("Errors", fitting_entries(error_entries(report), room(20000)));
   add("Next steps", fitting_entries(next_entries(report), room(4000)));
+  add("Warnings", fitting_entries(fenced_entries(report.warnings), room(4000)));
   add("Outputs", fitting_entries(field_entries(report.outputs), room(9000)));
   add("Decisions", fitting_entries(decision_entries(report), room(9000)));
   add("Timeline", timeline_block(report, room(15000)));

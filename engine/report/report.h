@@ -58,6 +58,7 @@ struct ReportModel {
   ReportFields facts;
   ReportFields next;  ///< commands and their meanings
   std::vector<ReportError> errors;
+  std::vector<std::string> warnings;
   std::vector<ReportDecision> decisions;
   std::string first_time, last_time;  ///< the ends of the timeline
   std::vector<ReportBar> pauses;      ///< idle intervals, which are not drawn to scale

@@ -15,6 +15,7 @@
 
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/open_conflicts.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/view/excerpt.h"
 #include "engine/view/next_commands.h"
@@ -188,6 +189,12 @@ ReportError step_error_entry(const ReportSource& source, const StepState& step) 
   entry.step = step.index + 1;
   entry.path = source.text.line(step.path);
   entry.state = report_step_state(source, step);
+  for (const OpenConflict& conflict : unanswered_conflicts(source.state)) {
+    if (conflict.step == step.path) {
+      entry.message = source.text.block(conflict.text);
+      entry.hint = "to fix the recipe, " + conflict_prevention(conflict.kind);
+    }
+  }
   if (entry.message.empty()) {
     entry.message = "No outcome was recorded.";
   }

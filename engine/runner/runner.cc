@@ -5,10 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include <boost/algorithm/string/replace.hpp>
-
 #include "engine/base/command_text.h"
 #include "engine/base/shown_text.h"
+#include "engine/base/suggested_commands.h"
 #include "engine/journal/load.h"
 #include "engine/journal/undo_order.h"
 #include "engine/operator/cancelling.h"
@@ -29,12 +28,6 @@ struct PreviousSession {
   std::unique_ptr<RunLock> lock{};  ///< of the run
   int exit = 0;                     ///< exit code of a run that is cancelled
 };
-
-/// There is no run that could be resumed.
-void advise_new_start(Error& error) {
-  error.hint = error.hint.empty() ? code_info(error.code).hint : error.hint;
-  boost::algorithm::replace_first(error.hint, "then runbook resume", "then start it again");
-}
 
 /// Opens the run for its purpose. A recipe that is broken now keeps nobody from going on with a
 /// cancel: then `next` says so.
@@ -119,6 +112,9 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
   }
   if (options.purpose == Purpose::run && is_first) {
     tell_inputs(*run, context.reporter);
+    if (!run->opened.resumed && !(options.reuse.empty() && options.repeat.empty())) {
+      context.reporter.notice("--reuse and --repeat have no effect on a new run");
+    }
     if (!run->opened.file.header) {
       warn_of_ignored_parameters(options, context.reporter);
     }
@@ -159,7 +155,8 @@ SessionResult run_session(const RunContext& context, RunOptions options, Previou
   if (!result.has_begun) {
     result.report.phase = RunPhase::running;
     if (result.report.error && options.purpose == Purpose::run && options.run.empty()) {
-      advise_new_start(*result.report.error);
+      std::string& hint = result.report.error->hint;
+      hint = render_suggestions(hint, {.continuation = Continuation::start});
     }
   }
   return result;
@@ -172,16 +169,20 @@ RunReport drive(Clock& clock, Store& store, const ModuleList& modules, RunOption
   RunReporter reporter(observer);
   const RunContext context{clock, store, modules, reporter, hooks, writer};
   SessionResult session = run_session(context, options, {});
+  std::optional<Error> cause;  // of a cancel
+  int exit = 0;
   while (session.next != Next::nothing) {
-    const std::optional<Error> cause = session.report.error;
-    PreviousSession previous{.lock = std::move(session.lock)};
+    if (session.answered) {
+      options = std::move(*session.answered);
+    }
     options.run = session.report.run.empty() ? options.run : session.report.run;
     options.rerun = std::move(session.rerun);
     if (session.next == Next::cancel) {
       options.purpose = Purpose::cancel;
-      previous.exit = session.report.phase == RunPhase::failed ? session.report.exit : 143;
+      cause = session.report.error;
+      exit = session.report.phase == RunPhase::failed ? session.report.exit : 143;
     }
-    session = run_session(context, options, std::move(previous));
+    session = run_session(context, options, {.lock = std::move(session.lock), .exit = exit});
     if (session.report.phase == RunPhase::cancelled) {
       session.report.error = cause;
     }

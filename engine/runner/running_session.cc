@@ -9,16 +9,21 @@
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/session_end.h"
 #include "engine/operator/cancelling.h"
+#include "engine/operator/conflict_prompt.h"
 #include "engine/operator/prompts.h"
 #include "engine/operator/undoing.h"
 #include "engine/operator/unknown_outcome.h"
 #include "engine/runner/replaced_runs.h"
 #include "engine/runner/resumption.h"
+#include "engine/session/conflict_report.h"
 #include "engine/session/endings.h"
 #include "engine/session/loop_options.h"
+#include "engine/session/omitted_work.h"
 #include "engine/session/session_record.h"
+#include "engine/session/stored_recipe.h"
 #include "engine/session/takeover.h"
 #include "engine/step/examination.h"
+#include "engine/step/stored_trace.h"
 
 namespace runbook {
 namespace {
@@ -117,6 +122,9 @@ Task<void> RunningSession::do_purpose() {
   } catch (const Cancelled&) {
     report = dialog_->ending().value_or(stops_->ending());
   }
+  if (report.error) {
+    add_stored_line(*report.error, options_, run_->opened.recorded);
+  }
 }
 
 // --- to drive the recipe ------------------------------------------------------------------------
@@ -151,6 +159,13 @@ Task<void> RunningSession::run_recipe() {
     co_await look_before_done(*run_);
     co_await settle_calls(parts_.session, OpenCalls::before_finally);
     co_await run_final_checks(*run_);
+    const std::vector<std::string> dropped =
+        dropped_item_warnings(parts_.journal.state(), parts_.session.view);
+    for (const std::string& warning : dropped) {
+      co_await parts_.journal.durable();  // the steps are printed first
+      RunObserver& observer = context_.reporter.observer;
+      observer.warning(observer.redactor->redact(warning), {});
+    }
     check_items_done(parts_);
   } catch (const Error& error) {
     result_.report = failed(error, parts_.journal.state());
@@ -187,12 +202,13 @@ Task<std::vector<std::string>> RunningSession::replace_others() {
 // --- to cancel and to undo a run ----------------------------------------------------------------
 
 Task<void> RunningSession::cancel_run() {
+  const std::optional<Error> last_error = last_recipe_error(parts_.journal.state());
   begin();
   listen();
   record_cancel(parts_, options_.reason);
   co_await parts_.journal.durable();
   co_await wait_for_dead_session();
-  co_await replay_record();
+  co_await replay_for_cancel(*run_, last_error);
   if (!options_.force) {
     co_await wait_for_open_calls(parts_.session);
   }
@@ -204,33 +220,15 @@ Task<void> RunningSession::cancel_run() {
 
 // An undo that is refused leaves no trace: the run may be one that is done.
 Task<void> RunningSession::undo_run() {
-  co_await replay_record();
-  std::vector<Undo> undos =
-      plan_undo(parts_.session, parts_.run_id, options_.except, options_.rerun);
+  std::vector<Undo> undos = co_await plan_undo(*run_, options_);
   begin();
   listen();
-  record_reruns(parts_, options_.rerun);
-  record_exceptions(parts_, options_.except, options_.reason);
+  record_undo_options(*run_, options_);
   co_await wait_for_dead_session();
   co_await wait_for_open_calls(parts_.session);
   co_await undo_steps(parts_, std::move(undos));
   result_.report = {.phase = RunPhase::undone, .exit = 0, .error = std::nullopt};
   co_await run_endings(parts_, run_->globals, result_.report);
-}
-
-/// Leads the recipe as far as its record goes; then steps run again. An error is the recipe's own:
-/// what looks outside stops the session instead (Globals::look).
-Task<void> RunningSession::replay_record() {
-  if (!run_->opened.recorded.empty()) {  // else it died before anything was loaded
-    lua::Ref recipe = run_->loader.load_recipe();
-    try {
-      co_await parts_.scheduler.run(std::move(recipe), parts_.session.root, {}, {});
-    } catch (const RecordEnds&) {  // as it should
-    } catch (const Error&) {       // the recipe's
-    }
-  }
-  parts_.session.settings.replay_only = false;
-  parts_.session.settings.collect_undos = false;
 }
 
 // --- what all of them do ------------------------------------------------------------------------
@@ -292,12 +290,25 @@ void RunningSession::on_idle() {
   dialog_->stop(std::move(report), StopLevel::none);
 }
 
-/// Lets whoever sits at the terminal decide now about a step of unknown outcome.
+/// Lets whoever sits at the terminal decide now about a conflict or an unknown outcome.
 Task<void> RunningSession::decide() {
   const RunReport& report = result_.report;
   dialog_->end_recipe();
   if (report.phase == RunPhase::ok || report.phase == RunPhase::waiting) {
     questions_->report_unused_flags();
+  }
+  const std::vector<OpenConflict> conflicts =
+      complete_conflict_report(parts_, options_, result_.report);
+  if (result_.has_begun) {
+    save_conflict_details(parts_, context_.reporter, conflicts);
+  }
+  if (!conflicts.empty()) {
+    result_.answered = co_await decide_conflicts(*dialog_, options_, conflicts);
+    if (result_.answered) {
+      result_.next = SessionResult::Next::go_on;
+      result_.rerun = result_.answered->rerun;
+    }
+    co_return;
   }
   if (report.phase != RunPhase::unknown || options_.purpose != Purpose::run || !report.error) {
     co_return;
@@ -321,6 +332,7 @@ Task<void> RunningSession::end() {
   }
   co_await parts_.host.of_session<lua::FileRecorder>().refresh(parts_.session, parts_.host);
   co_await tell_new_results();
+  co_await remove_unneeded_traces(parts_.session);
   record_end(parts_, report);
   co_await parts_.journal.durable();
   co_await inbox_->clear_up();

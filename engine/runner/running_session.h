@@ -26,6 +26,8 @@ struct SessionResult {
   Next next = Next::nothing;
   std::vector<std::string> rerun;  ///< --rerun of the next session
   std::unique_ptr<RunLock> lock;   ///< of the run, for the next session
+  std::optional<RunOptions>
+      answered{};  ///< its options, if a conflict was answered at the terminal
 };
 
 class RunningSession {
@@ -50,7 +52,6 @@ class RunningSession {
   Task<void> undo_run();
   void begin();
   void listen();
-  Task<void> replay_record();
   Task<void> wait_for_dead_session();
   Task<std::vector<std::string>> replace_others();
   Task<void> end();

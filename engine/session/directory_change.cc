@@ -12,6 +12,7 @@
 #include "engine/base/identity.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/left_files.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/working_directories.h"
 #include "engine/lua/calls/file_state.h"
 #include "engine/session/reachable_sources.h"
@@ -23,8 +24,8 @@ namespace {
 
 constexpr std::size_t kMostFilesListed = 20;
 
-std::string later_sources_key() {
-  return value_key("", kLaterSources, "");
+records::StringMap later_sources(const RunState& state) {
+  return records::kLaterSources.find(state).value_or(records::StringMap());
 }
 
 bool is_other_directory(const RunOptions& options, const RunState& state) {
@@ -73,21 +74,20 @@ std::string writers_text(const std::vector<std::string>& steps) {
 std::map<std::string, std::string> source_differences(
     const RunState& state, const std::map<std::string, std::string>& here) {
   std::map<std::string, std::string> differences;
-  const auto record = state.values.find(later_sources_key());
-  const Json later = record == state.values.end() ? Json::object() : record->second;
+  const records::StringMap later = later_sources(state);
   // Released versions recorded only loaded sources, and a crash before the first step may have
   // interrupted the recording.
   const bool knows_all = !state.directories.back().empty() && has_started_a_step(state);
   for (const auto& [name, hash] : here) {
-    const auto loaded = state.values.find(value_key("", "source", name));
-    const Json expected = later.value(name, loaded == state.values.end() ? Json() : loaded->second);
-    if (expected.is_null() ? knows_all : expected != hash) {
-      differences[name] = expected.is_null() ? "is new" : "has changed";
+    const auto expected =
+        later.contains(name) ? later.at(name) : records::kSource.find(state, name);
+    if (expected ? *expected != hash : knows_all) {
+      differences[name] = expected ? "has changed" : "is new";
     }
   }
-  for (const auto& entry : later.items()) {
-    if (!here.contains(entry.key())) {
-      differences[entry.key()] = "is missing or no longer used";
+  for (const auto& entry : later) {
+    if (!here.contains(entry.first)) {
+      differences[entry.first] = "is missing or no longer used";
     }
   }
   return differences;
@@ -108,7 +108,7 @@ DirectoryChange::DirectoryChange(const ModuleList& modules, const RunOptions& op
 }
 
 void DirectoryChange::check_sources() {
-  const bool has_loaded = state_.values.contains(value_key("", "source", state_.created.recipe));
+  const bool has_loaded = records::kSource.exists(state_, state_.created.recipe);
   if (!has_moved_ || !sources_ || (!has_loaded && !has_started_a_step(state_))) {
     return;
   }
@@ -132,9 +132,7 @@ void DirectoryChange::check_sources() {
                           run_.opened.id, origin_, file_list(lines, "\n  ")),
               fmt::format("check out the version that the run used there, then: {}\n"
                           "or run this version, under the approvals already given: {}",
-                          command(options_.accept_files ? "--accept-files" : ""),
-                          command(options_.accept_files ? "--accept-files --accept-changes"
-                                                        : "--accept-changes")),
+                          command({}), command("--accept-changes")),
               Json{{"sources", names}, {"origin", origin_}});
 }
 
@@ -153,7 +151,7 @@ void DirectoryChange::check_files() {
   std::vector<std::string> lines;
   std::vector<std::string> partial;
   for (const auto& [file, writers] : left) {
-    const Json* recorded = find_file_state(state_, file);
+    const Json* recorded = records::kFileState.find(state_, file);
     if (recorded == nullptr) {
       continue;
     }
@@ -188,28 +186,24 @@ void DirectoryChange::record() {
   Journal& journal = run_.parts.journal;
   const bool is_unverified = !differing_.empty() && !options_.accept_files;
   if (is_unverified != are_files_unverified(state_)) {
-    journal.append(event::ValueRecorded{
-        .function = std::string(kFilesUnverified), .key = {}, .value = is_unverified});
+    journal.append(records::kFilesUnverified.event(is_unverified));
   }
   if (!is_unverified) {
     for (const auto& [file, here] : differing_) {
-      journal.append(
-          event::ValueRecorded{.function = std::string(kFileState), .key = file, .value = here});
+      journal.append(records::kFileState.event(here, file));
     }
   }
   if (!sources_) {
     return;
   }
-  Json later = Json::object();
+  records::StringMap later;
   for (const auto& [name, hash] : *sources_) {
     if (!run_.opened.file.sources.contains(name)) {  // those are loaded and recorded at once
       later[name] = hash;
     }
   }
-  const auto known = state_.values.find(later_sources_key());
-  if (known == state_.values.end() ? !later.empty() : known->second != later) {
-    journal.append(event::ValueRecorded{
-        .function = std::string(kLaterSources), .key = {}, .value = std::move(later)});
+  if (later != later_sources(state_)) {
+    journal.append(records::kLaterSources.event(later));
   }
 }
 

@@ -5,6 +5,7 @@
 #include "engine/journal/submission.h"
 #include "engine/lua/source.h"
 #include "engine/recipe/profile.h"
+#include "engine/session/conflict_report.h"
 #include "engine/session/moved_results.h"
 #include "engine/session/store_secrets.h"
 #include "engine/step/dry_run.h"
@@ -39,6 +40,10 @@ SessionSettings settings_of(const RunOptions& options, const std::filesystem::pa
   settings.accept_new = options.accept_new;
   settings.grace = options.grace;
   settings.run_folder = run_folder;
+  if (resumed) {
+    settings.reuse = options.reuse;
+    settings.repeat = options.repeat;
+  }
   return settings;
 }
 
@@ -72,6 +77,9 @@ void connect(EngineParts& parts, RunReporter& reporter) {
     reporter.output(step, line);
   };
   session.notice = [&reporter](const std::string& sentence) { reporter.notice(sentence); };
+  session.warn_of_conflict = [&reporter](const ReplayConflict& conflict) {
+    print_conflict_warning(reporter, conflict);
+  };
   session.probe_call = [&parts](const CallState& call, CancelPtr cancel) {
     return parts.adapter.probe(call, std::move(cancel));
   };
@@ -133,6 +141,13 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
   for (const std::string& notice : found.notices) {
     context.reporter.notice(notice);
   }
+  // An unattended resume must not decide a question that an operator has left open.
+  session.settings.trace_folder = options.state_folder / "runs" / run_id;
+  session.settings.root = host.root;
+  session.settings.is_attended =
+      options.is_attended || context.reporter.observer.can_ask() ||
+      (string_field(journal.state().error, "code") == code_text(Code::replay_conflict) &&
+       !unanswered_conflicts(journal.state()).empty());
   host.answers = options.call_answers;
   host.shared_store = journal.shared_store();
   if (host.shared_store != nullptr) {

@@ -2,42 +2,83 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
+#include <optional>
+#include <utility>
+#include <variant>
 #include <vector>
 
 #include "engine/base/command_text.h"
 #include "engine/base/shown_text.h"
+#include "engine/session/session_options.h"
 
 namespace runbook {
+namespace {
+
+/// Appends an option as it is typed.
+struct FlagWriter {
+  std::vector<std::string>& words;
+  std::string_view flag;
+
+  void write(bool /*is_set*/) const { words.emplace_back(flag); }
+  void write(const std::string& value) const {
+    words.push_back(fmt::format("{} {}", flag, shell_word(value)));
+  }
+  void write(const std::vector<std::string>& values) const {
+    for (const std::string& value : values) {
+      write(value);
+    }
+  }
+  /// Unlike format_duration(), this does not round.
+  void write(std::optional<std::chrono::milliseconds> duration) const {
+    const auto count = duration.value_or(std::chrono::milliseconds()).count();
+    for (const auto& [size, unit] :
+         {std::pair{3'600'000, "h"}, {60'000, "m"}, {1000, "s"}, {1, "ms"}}) {
+      if (count % size == 0) {
+        write(fmt::format("{}{}", count / size, unit));
+        return;
+      }
+    }
+  }
+};
+
+/// If `added` starts with an option that takes at most one value, it replaces that option.
+std::string suggested_flags(const RunOptions& options, SessionOption::Suggested least,
+                            const std::string& added) {
+  const RunOptions defaults;
+  std::vector<std::string> words;
+  for (const SessionOption& option : session_option_table()) {
+    const bool is_replaced = added.starts_with(option.flag) &&
+                             !std::holds_alternative<SessionOption::List>(option.member);
+    const auto write = [&](auto member) {
+      if (options.*member != defaults.*member) {
+        FlagWriter{words, option.flag}.write(options.*member);
+      }
+    };
+    if (option.suggested >= least && !is_replaced) {
+      std::visit(write, option.member);
+    }
+  }
+  if (!added.empty()) {
+    words.push_back(added);
+  }
+  return fmt::format("{}", fmt::join(words, " "));
+}
+
+}  // namespace
 
 std::string repeated_command(const RunOptions& options, const std::string& run,
                              const std::string& flags) {
-  std::vector<std::string> all;
-  for (const std::string& step : options.rerun) {
-    all.push_back("--rerun " + shell_word(step));
-  }
-  for (const std::string& step : options.except) {
-    all.push_back("--except " + shell_word(step));
-  }
-  if (!options.until.empty()) {
-    all.push_back("--until " + shell_word(options.until));
-  }
-  if (options.confirm_steps) {
-    all.emplace_back("--step");
-  }
-  if (options.retry_failed) {
-    all.emplace_back("--retry-failed");
-  }
-  if (!options.paths.empty() && !flags.starts_with("--paths")) {
-    all.push_back("--paths " + options.paths);
-  }
-  if (options.accept_changes) {
-    all.emplace_back("--accept-changes");
-  }
-  if (!flags.empty()) {
-    all.push_back(flags);
-  }
   return command_text(options.purpose == Purpose::undo ? "undo" : "resume", {run},
-                      fmt::format("{}", fmt::join(all, " ")));
+                      suggested_flags(options, SessionOption::Suggested::if_rejected, flags));
+}
+
+std::string remaining_flags(const RunOptions& options) {
+  return suggested_flags(options, SessionOption::Suggested::always, {});
+}
+
+Continuation continuation_of(Purpose purpose) {
+  return purpose == Purpose::undo ? Continuation::undo : Continuation::resume;
 }
 
 }  // namespace runbook

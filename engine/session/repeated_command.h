@@ -3,13 +3,18 @@
 
 #include <string>
 
+#include "engine/base/suggested_commands.h"
 #include "engine/session/run_options.h"
 
 namespace runbook {
 
 /// Returns the resume or undo command that repeats the session with additional flags. The command
-/// keeps the options that select or limit the work, such as --rerun and --until.
+/// keeps the options of the session, except for -p and --answer, whose values may be secret.
 std::string repeated_command(const RunOptions& options, const std::string& run,
                              const std::string& flags);
+/// Returns the flags that still apply after a session has started and stopped, such as --approve.
+std::string remaining_flags(const RunOptions& options);
+
+Continuation continuation_of(Purpose purpose);
 
 }  // namespace runbook

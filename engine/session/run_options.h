@@ -57,7 +57,11 @@ struct RunOptions {
   bool cancel_on_failure = false;            ///< a session that fails ends the run for good
   std::string reason;                        ///< of a cancel or an undo
   std::vector<std::string> except;           ///< undo: steps that are left as they are
+  bool include_failed = false;               ///< undo: also the steps that did not finish
   bool force = false;                        ///< cancel: executes nothing of the run
+
+  std::vector<std::string> reuse{}, repeat{};  ///< --reuse STEP, --repeat STEP
+  bool is_attended = false;  ///< stop at a replay conflict, although the session cannot prompt
 
   bool accept_files = false;    ///< --accept-files (directory_change.h)
   bool accept_changes = false;  ///< --accept-changes

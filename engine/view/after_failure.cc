@@ -101,23 +101,10 @@ NextStep first_after_failure(const RunState& state, const std::string& run,
   return way_on(state, run, failed);
 }
 
-/// The undo function of what ran in a finished step may not be found again: then nothing is undone.
-bool is_in_finished_step(const RunState& state, const StepState& step) {
-  for (std::string_view path = parent_path(step.path); !path.empty(); path = parent_path(path)) {
-    const StepState* around = state.find_step(path);
-    if (around != nullptr && has_result(around->state)) {
-      return true;
-    }
-  }
-  return false;
-}
-
 /// A failed run can also be taken back, as far as its steps say how.
 void add_undo(std::vector<NextStep>& steps, const RunState& state, const std::string& run) {
   const std::vector<const StepState*> done = steps_to_undo(state);
-  const bool is_sure = std::ranges::none_of(
-      done, [&](const StepState* step) { return is_in_finished_step(state, *step); });
-  if (!done.empty() && is_sure) {
+  if (!done.empty()) {
     steps.push_back(
         {command_text("undo", {run}),
          "rolls back " + (done.size() == 1
@@ -197,6 +184,11 @@ NextStep way_on(const RunState& state, const std::string& run, const StepState* 
                                             at};
 }
 
+NextStep forced_end(const std::string& run) {
+  return {command_text("cancel", {run}, "--force"),
+          "cancels the run without running anything else"};
+}
+
 std::vector<NextStep> steps_for_failed(const StepState& step, const std::string& run) {
   return {{command_text("mark", {run, step.path, "done"}, kReason),
            "if you completed the step manually"},
@@ -213,6 +205,16 @@ std::vector<NextStep> steps_after_failure(const RunState& state, const std::stri
     }
   }
   std::vector<NextStep> steps = {first_after_failure(state, run, failed)};
+  if (failed != nullptr && Error::from_json(state.error).detail.contains("replayed")) {
+    steps.front().meaning = "continues after you fix the recipe";
+    steps.insert(steps.begin(),
+                 {continue_command(state, run, "--rerun " + shell_word(failed->path)),
+                  "starts the step over, and repeats all its side effects"});
+  }
+  if (undo_has_begun(state) && !state.cancel) {
+    steps.push_back({command_text("undo", {run}, "--accept-changes"),
+                     "continues with a corrected recipe instead of its stored copy"});
+  }
   if (failed != nullptr) {
     const std::vector<NextStep> more = steps_for_failed(*failed, run);
     steps.insert(steps.end(), more.begin(), more.end());

@@ -18,6 +18,8 @@ const StepState* failed_step(const RunState& state);
 
 /// Returns the command that goes on with what the last session was for. `failed` may be null.
 NextStep way_on(const RunState& state, const std::string& run, const StepState* failed);
+/// Returns the command that cancels the run without its finally steps.
+NextStep forced_end(const std::string& run);
 /// Returns the commands by which a person says that a failed step was done by hand, or is to be
 /// left out.
 std::vector<NextStep> steps_for_failed(const StepState& step, const std::string& run);

@@ -29,9 +29,10 @@ Longest longest_of(const std::vector<NextStep>& steps) {
 
 }  // namespace
 
-void Card::head(Code code, Color color) {
+void Card::head(Code code, Color color, std::string_view sentence) {
   const std::string number = code_text(code);
-  const std::string title = number + "  " + std::string(code_info(code).sentence);
+  const std::string title =
+      number + "  " + std::string(sentence.empty() ? code_info(code).sentence : sentence);
   const std::vector<std::string> lines = wrapped(title, room_beside(2));
   const std::string_view corner = style_.unicode ? "╷ " : ". ";
   text_ += "\n";

@@ -19,8 +19,9 @@ class Card {
   Card(const Style& style, const StateOption& state_option)
       : style_(style), state_option_(state_option) {}
 
-  /// Begins the card: "RB0612  a command ended with an error".
-  void head(Code code, Color color);
+  /// Begins the card: "RB0612  a command ended with an error". `sentence` replaces that of the
+  /// code.
+  void head(Code code, Color color, std::string_view sentence = {});
   /// Adds a name, and beside it prose, which is wrapped.
   void block(std::string_view name, std::string_view text);
   /// Adds the same for what has to be copied or recognised: on one line, of 2000 bytes at most.

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include "engine/base/shown_text.h"
+#include "engine/view/conflict_card.h"
 #include "engine/view/decision_cards.h"
 #include "engine/view/failure_card.h"
+#include "engine/view/undo_remainder.h"
 
 namespace runbook {
 
@@ -14,14 +16,16 @@ std::string reason_of(const event::CancelRequested& cancel) {
   return cancel.reason.empty() ? "" : ": " + one_line(cancel.reason);
 }
 
-std::string remaining_text(const RunState& state) {
+/// Returns a sentence with a leading space, or nothing. `has_omissions`: the caller reports other
+/// work that is left.
+std::string remaining_text(const RunState& state, bool has_omissions) {
   if (state.open_calls.empty()) {
-    return "Nothing is left to do.";
+    return has_omissions ? "" : " Nothing is left to do.";
   }
   const CallState& first = state.calls[state.open_calls.front()];
   const std::size_t others = state.open_calls.size() - 1;
   return fmt::format(
-      "Check {} in {}{}: it may have taken effect or still be in progress.", first.primitive,
+      " Check {} in {}{}: it may have taken effect or still be in progress.", first.primitive,
       first.step,
       others == 0 ? "" : fmt::format(" (and {} more, listed by runbook status)", others));
 }
@@ -37,13 +41,15 @@ std::string output_lines(const RunState& state) {
 }
 
 void EndingPrinter::event(const Event& event, const RunState& state) {
-  if (std::holds_alternative<event::SessionStarted>(event.payload) && !state.cancel) {
+  if (std::holds_alternative<event::SessionStarted>(event.payload) &&
+      (!state.cancel || is_question_)) {
     failure_.clear();  // of a session before: "run again" at the terminal begins another
   }
   const auto* ended = std::get_if<event::SessionEnded>(&event.payload);
   if (ended == nullptr) {
     return;
   }
+  is_question_ = ended->state == RunPhase::unknown;
   if (ended->state == RunPhase::ok) {
     results_ = output_lines(state);
   }
@@ -51,14 +57,18 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
     failure_ = card(event, state, *ended);
   } else if (ended->state == RunPhase::cancelled && state.cancel) {
     // After the card of a failure that was to cancel it (--cancel-on-failure), if that was why.
-    const std::string sentence =
-        fmt::format("Cancelled permanently by {}{}. {}", state.cancel->actor,
-                    reason_of(*state.cancel), remaining_text(state));
+    const bool is_forced = state.session.options.contains("force");
+    const std::string sentence = fmt::format(
+        "Cancelled permanently by {}{}.{}{}", state.cancel->actor, reason_of(*state.cancel),
+        is_forced ? " --force skipped any remaining finally handlers." : "",
+        remaining_text(state, is_forced));
     for (const std::string& line : wrapped(sentence, style().width)) {
       failure_ += line + "\n";
     }
   } else if (ended->state == RunPhase::undone) {
-    failure_ = fmt::format("Undone. {}\n", remaining_text(state));
+    const std::string remainder = undo_remainder_text(state, run_, false);
+    failure_ = fmt::format("Undone.{}\n{}", remaining_text(state, !remainder.empty()),
+                           output_.state_option.put_into(remainder));
   }
 }
 
@@ -67,6 +77,13 @@ std::string EndingPrinter::card(const Event& event, const RunState& state,
   const Error error = Error::from_json(ended.error);
   const CardFacts facts{
       state, run_, error, ended.state, output_.log_file, event.time, output_.state_option};
+  if (std::vector<OpenConflict> conflicts = conflicts_in_error(error);
+      ended.state == RunPhase::unknown && !conflicts.empty()) {
+    if (output_.add_details) {
+      output_.add_details(run_, conflicts);
+    }
+    return conflict_card(facts, conflicts, style());
+  }
   switch (ended.state) {
     case RunPhase::unknown:
       return unknown_card(facts, style());

@@ -34,6 +34,7 @@ class EndingPrinter {
 
   ViewOutput output_;
   std::string run_, results_, failure_;
+  bool is_question_ = false;  ///< failure_ is obsolete if another session follows
 };
 
 }  // namespace runbook

@@ -138,6 +138,37 @@ void add_tolerated_failures(Card& card, const RunState& state, const Error& why)
   card.block("note", text);
 }
 
+/// Warns about what another attempt of the failed step would do.
+void add_resume_notes(Card& card, const Error& error) {
+  constexpr std::size_t kNamedCalls = 8;
+  const Json& detail = error.detail;
+  if (detail.contains("replayed")) {
+    card.block("note",
+               "this attempt used only recorded results, so a resume fails in the same way. To get "
+               "new results, add --rerun " +
+                   shell_word(error.path));
+  }
+  if (detail.contains("script")) {
+    card.block("note",
+               "a resume runs this script again from its first line, including the commands that "
+               "succeeded");
+  }
+  if (!detail.contains("repeats") || !detail["repeats"].is_array() || detail["repeats"].empty()) {
+    return;
+  }
+  const Json& calls = detail["repeats"];
+  card.block("note",
+             "a resume would repeat these finished changes, which may revert the step's later "
+             "work. To skip them and keep the earlier results of the step's reads, add --reuse " +
+                 shell_word(error.path));
+  for (std::size_t i = 0; i < std::min(calls.size(), kNamedCalls); ++i) {
+    card.exact("", value_text(calls[i]));
+  }
+  if (calls.size() > kNamedCalls) {
+    card.block("", fmt::format("and {} more", calls.size() - kNamedCalls));
+  }
+}
+
 }  // namespace
 
 std::string site_of(const Json& detail, const StepState* step) {
@@ -170,7 +201,12 @@ void add_step(Card& card, const CardFacts& facts, const StepState* step) {
     card.exact("step", fmt::format("{}    attempt {}", step->path, step->attempts));
   }
   if (const std::string site = site_of(facts.error.detail, step); !site.empty()) {
-    card.exact("at", place(site, facts.state.created.root));
+    const std::string stored(string_field(facts.error.detail, "stored_line"));
+    card.exact("at", stored.empty() ? place(site, facts.state.created.root)
+                                    : site + "    " + one_line(stored, 120));
+    if (!stored.empty()) {
+      card.block("note", "this line is from the stored copy of the file, which has changed since");
+    }
   }
 }
 
@@ -209,6 +245,9 @@ std::string failure_card(const CardFacts& facts, const Style& style) {
   add_other_failures(card, facts.state, error);
   add_tolerated_failures(card, facts.state, error);
   add_open_calls(card, facts.state, {});
+  if (step != nullptr && !is_ended_next(facts.state, error.to_json())) {
+    add_resume_notes(card, error);
+  }
   if (!log.empty()) {
     card.exact("log", log);
   }

@@ -1,5 +1,6 @@
 #include "engine/view/jsonl.h"
 
+#include "engine/base/shown_text.h"
 #include "engine/journal/event_line.h"
 #include "engine/view/ending.h"
 #include "engine/view/prompt_line.h"
@@ -20,6 +21,9 @@ class JsonLinesView final : public View {
                    .dump(-1, ' ', false, OrderedJson::error_handler_t::replace) +
                "\n");
     ending_.event(event, state);
+  }
+  void warning(const std::string& text, const std::string& details) override {
+    err_.write(plain_text(text + details) + "\n");
   }
   void prompt(const ShownPrompt* prompt) override { asked_.show(err_, prompt); }
   void end(const RunReport& ending) override { ending_.print_failure(ending); }

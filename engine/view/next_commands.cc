@@ -14,6 +14,7 @@
 #include "engine/store/driver_text.h"
 #include "engine/view/after_failure.h"
 #include "engine/view/answered_question.h"
+#include "engine/view/conflict_card.h"
 #include "engine/view/job_status.h"
 #include "engine/view/loop_commands.h"
 #include "engine/view/wording.h"
@@ -100,12 +101,6 @@ bool is_still_done(const RunState& state, std::string_view path) {
   const bool undoes = undo_has_begun(state) && !state.cancel;
   return (!state.cancel && !undoes) || is_under(path, "finally") ||
          (undoes && is_under(path, "undo"));
-}
-
-/// Whatever is in the way of its end.
-NextStep forced_end(const std::string& run) {
-  return {command_text("cancel", {run}, "--force"),
-          "cancels the run without running anything else"};
 }
 
 std::vector<NextStep> steps_for_unknown(const RunState& state, const std::string& run) {
@@ -297,7 +292,8 @@ std::vector<NextStep> next_steps(const RunState& state, const std::string& run, 
     return {};
   }
   if (phase == RunPhase::unknown) {
-    return steps_for_unknown(state, run);
+    const std::vector<NextStep> answers = steps_for_conflicts(state, run);
+    return answers.empty() ? steps_for_unknown(state, run) : answers;
   }
   if (const std::string flags = options_for(state, Code::secret_changed, "secrets", "--may-change");
       !flags.empty()) {

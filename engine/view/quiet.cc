@@ -1,5 +1,6 @@
 #include "engine/view/quiet.h"
 
+#include "engine/base/shown_text.h"
 #include "engine/view/ending.h"
 #include "engine/view/prompt_line.h"
 
@@ -13,6 +14,9 @@ class QuietView final : public View {
       : View(output.can_ask), err_(output.err), ending_(std::move(output)) {}
   void begun(const std::string& run) override { ending_.begun(run); }
   void event(const Event& event, const RunState& state) override { ending_.event(event, state); }
+  void warning(const std::string& text, const std::string& details) override {
+    err_.write(plain_text(text + details) + "\n");
+  }
   void prompt(const ShownPrompt* prompt) override { asked_.show(err_, prompt); }
   void end(const RunReport& ending) override {
     ending_.print_results();

@@ -2,6 +2,8 @@
 
 #include "engine/base/shown_text.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/open_conflicts.h"
+#include "engine/journal/records/replay_warning.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/view/next_commands.h"
@@ -135,6 +137,18 @@ OrderedJson status_json(const RunState& state, const RunFacts& facts) {
   json["tolerated"] = OrderedJson::array();
   for (const StepState* item : tolerated_items(state)) {
     json["tolerated"].push_back(item->path);
+  }
+  for (const OpenConflict& conflict : unanswered_conflicts(state)) {
+    json["conflicts"].push_back({{"step", conflict.step},
+                                 {"kind", conflict.kind},
+                                 {"text", conflict.text},
+                                 {"can_reuse", conflict.can_reuse}});
+  }
+  for (const ReplayWarning& warning : replay_warnings(state)) {
+    json["warnings"].push_back({{"step", warning.step},
+                                {"kind", warning.kind},
+                                {"call", warning.call},
+                                {"text", warning.text}});
   }
   for (const SilentHost& host : facts.silent_hosts) {
     json["silent_hosts"].push_back(

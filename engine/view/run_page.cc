@@ -11,6 +11,7 @@
 #include "engine/base/path.h"
 #include "engine/base/value_outline.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/records/replay_warning.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/view/answered_question.h"
@@ -252,6 +253,20 @@ std::vector<NextStep> suggested_steps(const RunState& state, const RunFacts& fac
   return next_steps(state, facts.row.id, phase_now(state, facts.driver != 0), facts.now);
 }
 
+std::vector<std::string> warning_lines(const RunState& state, std::size_t limit) {
+  const std::vector<ReplayWarning> warnings = replay_warnings(state);
+  std::vector<std::string> lines;
+  for (const ReplayWarning& warning : warnings) {
+    if (lines.size() == limit) {
+      lines.push_back(fmt::format("and {} more", warnings.size() - limit));
+      break;
+    }
+    lines.push_back(
+        fmt::format("{}: {} (repeated, because on_replay is not set)", warning.step, warning.text));
+  }
+  return lines;
+}
+
 std::string step_outline(const RunState& state) {
   return step_lines(state, RunFacts());
 }
@@ -263,6 +278,11 @@ std::string status_page(const RunState& state, const RunFacts& facts) {
   page += head_lines(state, facts, phase);
   add_section(page, "Steps", step_lines(state, facts));
   add_open_questions(page, state);
+  std::string warnings;
+  for (const std::string& line : warning_lines(state)) {
+    warnings += "  " + line + "\n";
+  }
+  add_section(page, "Warnings", warnings);
   add_section(page, "Open calls (no outcome recorded)", open_call_lines(state, facts.now));
   std::string services;
   for (const ServiceLine& service : facts.services) {

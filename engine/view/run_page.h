@@ -50,4 +50,8 @@ std::vector<NextStep> suggested_steps(const RunState& state, const RunFacts& fac
 std::string step_outline(const RunState& state);
 /// Returns the page.
 std::string status_page(const RunState& state, const RunFacts& facts);
+/// Returns a line for each replay conflict that did not stop the run. Those after the first `limit`
+/// are only counted.
+std::vector<std::string> warning_lines(const RunState& state, std::size_t limit = 20);
+
 }  // namespace runbook

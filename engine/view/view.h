@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/base/clock.h"
+#include "engine/journal/open_conflicts.h"
 #include "engine/journal/run_observer.h"
 #include "engine/view/state_option.h"
 #include "engine/view/style.h"
@@ -30,6 +31,8 @@ struct ViewOutput {
   std::string summary_file = {};  ///< GitHub's, of the step that runs this; empty: there is none
   Clock* clock = nullptr;         ///< for lines that are no event; null: they have no time
   bool can_ask = false;           ///< somebody sits at the terminal
+  /// Adds the details to the conflicts of a run. If empty, none are shown.
+  std::function<void(const std::string& run, std::vector<OpenConflict>&)> add_details = {};
 };
 
 /// A question at the terminal as it looks now.

@@ -32,6 +32,8 @@ local fs, process = require 'fs', require 'process'
 local p = recipe {
   summary = 'Write a report of the free disk space',
   params = { directory = param.string { default = '.', help = 'a directory on the disk to measure' } },
+  -- Ask before a resumed step reverts or misreads its own work. See `runbook explain on_replay`.
+  on_replay = 'ask',
 }
 
 -- The result of a step is recorded. A resumed run reuses it and does not run the step again.

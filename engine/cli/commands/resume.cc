@@ -178,8 +178,6 @@ int resume_notifying(Context& context, Notifier& notifier) {
   check_dry_run_options(context.arguments);
   const Project project = existing_project(context.arguments);
   RunOptions options = session_options(context.arguments, project);
-  options.as_new = context.arguments.all("new");
-  options.as_same = context.arguments.all("same");
   const bool is_dry_run = context.arguments.has("dry-run");
   const std::unique_ptr<Store> store =
       open_store(project, is_dry_run ? OpenMode::read_only : OpenMode::read_write);

@@ -128,7 +128,6 @@ int run_notifying(Context& context, Notifier& notifier) {
   options.recipe = find_recipe(project, std::filesystem::current_path(), arguments.text("recipe"),
                                context.modules);
   notifier.set_recipe(options.recorded_recipe());
-  options.beside_others = arguments.has("fresh");
   reject_forgotten_database(context, project, options.recipe);
   make_state_folder(project.state);
   const std::unique_ptr<Store> store = open_store(project, OpenMode::create);

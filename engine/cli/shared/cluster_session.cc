@@ -91,7 +91,10 @@ ClusterContext cluster_context(const Context& context, const Project& project, S
 
 SessionPlacement::SessionPlacement(Context& context, const Project& project, Store& store,
                                    const RunOptions& options)
-    : context_(context), project_(project), store_(store) {
+    : context_(context),
+      project_(project),
+      store_(store),
+      is_undo_(options.purpose == Purpose::undo) {
   const Arguments& arguments = context.arguments;
   if (store.shared() != nullptr && !options.run.empty() && !options.force) {
     const RunState state = read_run_state(store, options.run);
@@ -117,15 +120,16 @@ SessionPlacement::SessionPlacement(Context& context, const Project& project, Sto
 RunReport SessionPlacement::submit(RunOptions options, RunObserver& view) {
   const Arguments& arguments = context_.arguments;
   const ClusterContext cluster = cluster_context(context_, project_, store_);
+  const bool updates_files = arguments.has("update") || (is_undo_ && options.accept_changes);
   if (is_cancel_recorded_) {
     options.reason.clear();  // without flags, the submission needs no team key
   }
   try {
     const ClusterLauncher launcher = is_chosen_ ? ClusterLauncher(cluster, cluster_)
                                                 : ClusterLauncher(cluster, previous_.value());
-    const FollowedRun followed =
-        options.run.empty() ? submit_new_run(cluster, launcher, options)
-                            : submit_or_attach(cluster, launcher, options, arguments.has("update"));
+    const FollowedRun followed = options.run.empty()
+                                     ? submit_new_run(cluster, launcher, options)
+                                     : submit_or_attach(cluster, launcher, options, updates_files);
     if (options.run.empty()) {
       delete_unneeded_volumes(cluster, cluster_);
     }
@@ -165,7 +169,8 @@ void SessionPlacement::finish(const RunReport& report) {
   }
   if (is_remote_ && report.phase == RunPhase::failed) {
     cluster.print("The job uses the recorded files. After an edit:  " +
-                  command_text("resume", {report.run}, "--update"));
+                  (is_undo_ ? command_text("undo", {report.run}, "--accept-changes")
+                            : command_text("resume", {report.run}, "--update")));
   }
   if (is_for_good(report.phase)) {
     delete_unneeded_volumes(cluster, cluster_);
@@ -209,6 +214,7 @@ void continue_on_cluster(const Context& context, const Project& project, Store& 
   }
   try {
     RunOptions options;
+    options.is_attended = context.arguments.has(kFromWebArgument);
     go_on_with(options, project, store, row);
     if (undo_has_begun(state) && !state.cancel) {
       options.purpose = Purpose::undo;

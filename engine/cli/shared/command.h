@@ -49,6 +49,9 @@ class Arguments {
   std::map<std::string, std::vector<std::string>, std::less<>> values_;
 };
 
+/// An argument that cannot be typed. It is set for a command that the web UI has started.
+inline constexpr const char* kFromWebArgument = "from web";
+
 struct Context {
   const Arguments& arguments;
   Clock& clock;

@@ -28,12 +28,6 @@ bool is_output(const Arguments& arguments, std::string_view format) {
 
 /// Returns the error, with the step that has it and the last lines that its command printed.
 std::string plan_failure_text(Error error, const StateOption& state_option) {
-  if (error.hint.empty()) {
-    error.hint = code_info(error.code).hint;
-  }
-  if (error.hint.find("resume") != std::string::npos) {  // there is no run to resume
-    error.hint = "correct the cause, then plan again";
-  }
   if (!error.path.empty()) {
     error.message = fmt::format("step \"{}\": {}", error.path, error.message);
   }
@@ -57,7 +51,8 @@ void print_plan(Context& context, const Plan& plan) {
     context.out.write(plan_text(plan, screen_style(arguments, format), arguments.has("verbose")));
   }
   if (plan.failure && plan.failure->error) {
-    context.err.write(plan_failure_text(*plan.failure->error, context.state_option));
+    context.err.write(plan_failure_text(
+        *plan.failure->error, context.state_option.for_plan(plan.recipe, plan.resumed_run)));
   }
 }
 
@@ -105,7 +100,6 @@ int plan_new_run(Context& context) {
   RunOptions options = session_options(arguments, project);
   options.recipe = find_recipe(project, std::filesystem::current_path(), arguments.text("recipe"),
                                context.modules);
-  options.beside_others = arguments.has("fresh");
   const std::unique_ptr<Store> store =
       has_store(project) ? open_store(project, OpenMode::read_only) : make_memory_store();
   if (const std::optional<RunRow> own = existing_run_for(context, *store, options)) {

@@ -22,10 +22,12 @@
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/damaged_run.h"
+#include "engine/journal/open_conflicts.h"
 #include "engine/notify/delivery.h"
 #include "engine/step/item_limit.h"
 #include "engine/store/memory_store.h"
 #include "engine/view/next_commands.h"
+#include "engine/view/run_page.h"
 
 namespace runbook {
 namespace {
@@ -67,6 +69,7 @@ std::string blocking_run(const Error& error, const std::string& own) {
     case Code::lock_held:
     case Code::once_for_ended:
     case Code::outcome_unknown:
+    case Code::replay_conflict:
     case Code::input_needed:
       return std::string(string_field(error.detail, "run"));
     default:
@@ -194,6 +197,10 @@ void Notifier::add_run(Notification& notification, Store& store, const std::stri
   }
   const RunPhase phase = phase_now(*state, is_driven);
   notification.state = phase_name(phase);
+  notification.has_conflict = !unanswered_conflicts(*state).empty();
+  for (const std::string& warning : warning_lines(*state)) {
+    notification.warnings.push_back(masked(warning));
+  }
   if (notification.recipe.empty()) {
     notification.recipe = row->recipe;
   }

@@ -18,6 +18,7 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/load.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/open_conflicts.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/unattended.h"
 #include "engine/operator/cancelling.h"
@@ -47,8 +48,16 @@ bool ends_by_failure(const RunState& state) {
   return options.is_object() && options.value("cancel_on_failure", false);
 }
 
-/// Throws Error(outcome_unknown | input_needed) if a person has to know of the run before it ends.
+/// Throws Error if a person has to know of the run before it ends.
 void refuse_to_end(const RunState& state, const std::string& run) {
+  if (const auto conflicts = unanswered_conflicts(state); !conflicts.empty()) {
+    throw Error(Code::replay_conflict,
+                fmt::format("run {} needs a decision about step \"{}\": {}", run,
+                            conflicts.front().step, conflicts.front().text),
+                fmt::format("to list the answers, run: {}\nto cancel the run instead: {}",
+                            command_text("status", {run}), command_text("cancel", {run})),
+                Json{{"run", run}});
+  }
   const RunPhase phase = phase_now(state, false);
   const auto open = std::ranges::find_if(state.open_calls, [&state](std::uint32_t index) {
     const CallState& call = state.calls[index];
@@ -185,7 +194,8 @@ int RunStart::conclude(const RunReport& report) {
 /// the new one can start; else the exit code.
 std::optional<int> RunStart::finish(const RunRow& row) {
   const RunState state = read_run_state(store_, row.id);
-  if (is_cancelled(state) || (ends_by_failure(state) && !is_submitted(state))) {
+  const bool has_failed = !is_submitted(state) && unanswered_conflicts(state).empty();
+  if (is_cancelled(state) || (ends_by_failure(state) && has_failed)) {
     return cancel(row, "it was interrupted");
   }
   RunOptions options = options_of(row);
@@ -279,7 +289,10 @@ std::optional<RunRow> RunStart::run_to_end(const RunReport& report) {
 std::optional<int> RunStart::cancel(const RunRow& row, const std::string& why) {
   RunOptions options = options_of(row);
   notifier_.report_crash(store_, row.id);
-  refuse_to_end(read_run_state(store_, row.id), row.id);
+  const RunState state = read_run_state(store_, row.id);
+  if (!is_cancelled(state) || unanswered_conflicts(state).empty()) {  // a finally step asks again
+    refuse_to_end(state, row.id);
+  }
   context_.err.write(fmt::format("Cancelling run {} of {}: {}.\n", row.id, row.recipe, why));
   options.purpose = Purpose::cancel;
   options.own_parameters = true;

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <variant>
 
 #include "engine/base/duration.h"
 #include "engine/base/error.h"
 #include "engine/base/installed.h"
+#include "engine/base/path.h"
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/cluster_session.h"
@@ -14,7 +16,12 @@
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cli/shared/typed_steps.h"
+#include "engine/journal/load.h"
+#include "engine/journal/open_conflicts.h"
+#include "engine/journal/rewind.h"
 #include "engine/runner/runner.h"
+#include "engine/session/repeated_command.h"
+#include "engine/session/session_options.h"
 #include "engine/testing/served_mocks.h"
 #include "engine/view/github.h"
 #include "engine/view/github_command.h"
@@ -27,23 +34,58 @@ namespace runbook {
 
 namespace {
 
-// What a person would be asked for, given beforehand; and where they want to be asked.
-void read_answers(const Arguments& arguments, RunOptions& options) {
-  options.approve = arguments.all("approve");
-  options.answers = arguments.all("answer");
+/// Reads a typed option into its member of RunOptions.
+struct OptionReader {
+  const Arguments& arguments;
+  std::string_view name;
+
+  void read(bool& value) const { value = arguments.has(name); }
+  void read(std::string& value) const { value = arguments.text(name); }
+  void read(std::vector<std::string>& values) const { values = arguments.all(name); }
+  template <typename Duration>
+  void read(Duration& value) const {
+    value = parse_duration(arguments.text(name));
+  }
+};
+
+void read_option_table(const Arguments& arguments, RunOptions& options) {
+  for (const SessionOption& option : session_option_table()) {
+    if (!option.flag.empty() && arguments.has(option.flag.substr(2))) {
+      const OptionReader reader{arguments, option.flag.substr(2)};
+      std::visit([&](auto member) { reader.read(options.*member); }, option.member);
+    }
+  }
+}
+
+void check_given_answers(const Arguments& arguments, const RunOptions& options) {
   for (const std::string& answer : options.answers) {
     const std::size_t dot = answer.find('.');
     if (dot == 0 || dot == std::string::npos || answer.find('=', dot) == std::string::npos) {
       throw Error(Code::usage, "--answer must have the form STEP.FIELD=VALUE");
     }
   }
-  options.confirm_steps = arguments.has("step");
   if (options.confirm_steps && !can_ask(arguments)) {
     throw Error(Code::usage, "--step prompts before each step, but input is not interactive",
                 "remove --step, or run the command in a terminal");
   }
-  if (arguments.has("until")) {
-    options.until = arguments.text("until");
+  for (const std::string& step : options.reuse) {
+    if (std::ranges::count(options.repeat, step) > 0) {
+      throw Error(Code::usage,
+                  fmt::format("--reuse and --repeat both name the step {}", shell_word(step)),
+                  "pass only one of them for each step");
+    }
+  }
+}
+
+/// Throws Error(step_not_found) unless each name is a step of the run, or contains one.
+void require_run_steps(Store& store, const std::string& run,
+                       const std::vector<std::string>& names) {
+  const RunState state = names.empty() ? RunState() : read_run_state(store, run);
+  for (const std::string& name : names) {
+    const auto is_named = [&name](const StepState& step) { return is_under(step.path, name); };
+    if (name.empty() || std::ranges::none_of(state.steps, is_named)) {
+      refuse_step(state, name);
+    }
   }
 }
 
@@ -84,41 +126,17 @@ std::vector<CommandParameter> session_parameters(std::vector<CommandParameter> o
        "steps of the job also mask the secret. Do not redirect stderr when you use this option",
        optional},
       {"--no-input", "", "never prompt; if input is needed, fail and show the flag to pass",
-       optional},
-      {"--approve", "STEP", "approve this gate when it is reached", many},
-      {"--answer", "STEP.FIELD=VALUE", "answer one field of an `ask` or `manual` step", many},
-      {"--step", "", "prompt before each step and each call with a side effect", optional},
-      {"--until", "STEP", "stop after this step; the run can be resumed", optional},
-      kAllowUnknownStepParameter,
-      {"--paths", "WHERE",
-       "if the project has moved, choose whether recorded paths refer to the old or the new "
-       "location, or whether only path parameters follow",
-       optional, "old new parameters"},
-      {"--timeout", "DURATION",
-       "stop the session after this duration (exit 124); the run can be resumed", optional},
-      {"--grace", "DURATION",
-       "how long to let running non-idempotent calls finish after a parallel step fails", optional},
-      {"--cancel-on-failure", "",
-       "if the run fails, cancel it permanently and run its finally steps", optional},
-      {"--rerun", "STEP", "run this step again and repeat all its side effects, including payments",
-       many},
-      {"--limit", "PATTERN",
-       "in loops with the option limit, run only the items that match, such as 'web*,!web3'", many},
-      {"--retry-failed", "", "retry the items whose failure a loop has tolerated (max_failures)",
-       optional},
-      {"--accept-new", "", "treat steps that appear to be renamed as new steps", optional},
-      {"--host-gone", "",
-       "in a shared store: confirm that the host that lost its lease runs no command of this run",
-       optional},
-      {"--accept-files", "",
-       "in another working directory, continue although files that earlier steps left are "
-       "different",
-       optional},
-      {"--accept-changes", "",
-       "in another working directory, continue although the recipe or its libraries are different",
        optional}};
   own.insert(own.end(), shared);
-  own.push_back(kMocksParameter);
+  for (const SessionOption& option : session_option_table()) {
+    const bool is_list = std::holds_alternative<SessionOption::List>(option.member) ||
+                         option.flag == "--limit";  // its values are joined
+    if (!option.help.empty()) {
+      own.push_back(
+          {option.flag, option.value, option.help, is_list ? many : optional, option.choices});
+    }
+  }
+  own.insert(own.end(), {kAllowUnknownStepParameter, kMocksParameter});
   return own;
 }
 
@@ -135,19 +153,23 @@ std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> ow
   own = with_session_parameters(
       std::move(own), {"-p,--param", "-P,--params-file", "--profile", "--state", "-o,--output",
                        "--color", "--no-input", "--timeout", "--paths", "--add-mask", "--mocks",
-                       "--accept-files", "--host-gone"});
+                       "--accept-files", "--host-gone", "--reuse", "--repeat"});
   own.insert(own.end(), {kMayChangeParameter, kOnParameter, kHereParameter, kDetachParameter});
   return own;
 }
 
 std::vector<CommandParameter> run_parameters(std::vector<CommandParameter> own) {
   own = session_parameters(std::move(own));
+  own.insert(own.end(), {kOnParameter, kDetachParameter});
+  return with_dry_run_parameters(std::move(own));
+}
+
+std::vector<CommandParameter> with_dry_run_parameters(std::vector<CommandParameter> own) {
   CommandParameter& output = *std::ranges::find(own, "-o,--output", &CommandParameter::name);
   output.help =
       "output format: auto, tree, plain, github, json (one event per line) or quiet; in a dry run "
       "also markdown";
   output.choices = "auto tree plain github json quiet markdown";
-  own.insert(own.end(), {kOnParameter, kDetachParameter});
   own.push_back({"--dry-run", "", "list the changes without making them, like `runbook plan`"});
   return with_plan_parameters(std::move(own));
 }
@@ -158,15 +180,13 @@ RunOptions session_options(const Arguments& arguments, const Project& project) {
   options.root = project.root;
   options.parameters = arguments.all("param");
   options.directory = std::filesystem::current_path();
-  if (arguments.has("paths")) {
-    options.paths = arguments.text("paths");
-  }
+  options.is_attended = arguments.has(kFromWebArgument);
+  read_option_table(arguments, options);
   for (const std::string& file : arguments.all("params-file")) {
     const std::filesystem::path here = std::filesystem::current_path();
     options.parameter_files.emplace_back(file == "-" ? std::filesystem::path(file)
                                                      : here / find_named_file(here, file));
   }
-  options.rerun = arguments.all("rerun");
   options.limit = fmt::format("{}", fmt::join(arguments.all("limit"), ","));
   if (arguments.has("limit") && options.limit.find_first_not_of(", ") == std::string::npos) {
     throw Error(Code::usage, "--limit is empty",
@@ -188,24 +208,13 @@ RunOptions session_options(const Arguments& arguments, const Project& project) {
           "remove the space, which would make the value differ from that of an earlier run");
     }
   }
-  options.retry_failed = arguments.has("retry-failed");
-  options.accept_new = arguments.has("accept-new");
-  options.accept_files = arguments.has("accept-files");
-  options.host_gone = arguments.has("host-gone");
-  options.accept_changes = arguments.has("accept-changes");
-  options.may_change = arguments.all("may-change");
-  options.cancel_on_failure = arguments.has("cancel-on-failure");
-  read_answers(arguments, options);
-  if (arguments.has("timeout")) {
-    options.timeout = parse_duration(arguments.text("timeout"));
-  }
-  if (arguments.has("grace")) {
-    options.grace = parse_duration(arguments.text("grace"));
-  }
+  check_given_answers(arguments, options);
   return options;
 }
 
 void go_on_with(RunOptions& options, const Project& project, Store& store, const RunRow& run) {
+  require_run_steps(store, run.id, options.reuse);
+  require_run_steps(store, run.id, options.repeat);
   RunPlace place = place_of(project, store, run);
   options.run = run.id;
   options.once_for = run.once_for;
@@ -227,12 +236,17 @@ RunReport report_session(Context& context, const Project& project, Notifier& not
     mocks = testing::connect_to_mocks(project.state);
     options.call_answers = mocks.get();
   }
-  const StateOption state_option = context.state_option.for_run(options.run);
+  const StateOption state_option =
+      context.state_option.for_run(options.run, continuation_of(options.purpose));
   const OutputFormat format = output_format(context.arguments, true);
-  const std::unique_ptr<View> view =
-      make_view(format, {context.out, context.err, log_files(project),
-                         screen_style(context.arguments, format), state_option,
-                         github_summary_file(), &context.clock, can_ask(context.arguments)});
+  const auto add_details = [&](const std::string& run, std::vector<OpenConflict>& conflicts) {
+    load_conflict_details(conflicts, run_folder(project, run),
+                          placement.is_remote() ? store.shared() : nullptr);
+  };
+  const std::unique_ptr<View> view = make_view(
+      format, {context.out, context.err, log_files(project),
+               screen_style(context.arguments, format), state_option, github_summary_file(),
+               &context.clock, can_ask(context.arguments), add_details});
   context.out.redact_with(view->redactor, format == OutputFormat::json
                                               ? TextStream::Reader::program
                                               : TextStream::Reader::person);

@@ -22,6 +22,8 @@ std::vector<CommandParameter> run_parameters(std::vector<CommandParameter> own);
 /// Returns session_parameters() for cancel and undo, which only end a run: fewer of these, and
 /// --may-change.
 std::vector<CommandParameter> ending_parameters(std::vector<CommandParameter> own);
+/// Adds --dry-run and its options. REQUIRES: `own` has --output.
+std::vector<CommandParameter> with_dry_run_parameters(std::vector<CommandParameter> own);
 /// A parameter of commands that go on with a run: resume, cancel and undo.
 inline constexpr CommandParameter kMayChangeParameter{
     "--may-change", "NAME",
@@ -35,7 +37,7 @@ inline constexpr CommandParameter kMocksParameter{
 /// sets that. Throws Error(usage | duration_invalid).
 RunOptions session_options(const Arguments& arguments, const Project& project);
 /// Makes the session go on with this run, in the folder and with the recipe that it began with.
-/// Fails as place_of() does.
+/// Fails as place_of() does. Throws Error(step_not_found) for a mistyped --reuse or --repeat.
 void go_on_with(RunOptions& options, const Project& project, Store& store, const RunRow& run);
 /// Drives the session, here or on its cluster, shows it as --output says, and returns how it ended:
 /// with an error, too, which is not thrown. If `hides` returns true for that, the end is not shown.

@@ -8,6 +8,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/journal/open_conflicts.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/undo_order.h"
 #include "engine/operator/permitted_actors.h"
@@ -183,6 +184,21 @@ class RunActionReader {
     }
   }
 
+  void add_conflict_answers() {
+    for (const OpenConflict& conflict : unanswered_conflicts(run_.state)) {
+      const std::string field =
+          "c." + std::to_string(run_.state.find_step(conflict.step)->index + 1);
+      if (!form_.has(field)) {
+        continue;
+      }
+      if (std::ranges::count(conflict_answers(conflict), form_.text(field),
+                             &ConflictAnswer::flag) == 0) {
+        reject(400, "the conflict has no such answer");
+      }
+      command().add_option(form_.text(field), conflict.step, run_.text.line(conflict.step));
+    }
+  }
+
   void read_resume_form() {
     const ResumeNeeds needs = resume_needs(site_, store_, run_);
     if (needs.sources != form_.text("sources")) {
@@ -202,6 +218,7 @@ class RunActionReader {
       command().add_flag("--detach");
     }
     add_checkbox(command(), form_, "retry-failed");
+    add_conflict_answers();
     add_session(command(), needs);
   }
 

@@ -9,6 +9,7 @@
 #include "engine/journal/tolerated_items.h"
 #include "engine/operator/typed_answer.h"
 #include "engine/web/actions/action.h"
+#include "engine/web/pages/conflict_forms.h"
 #include "engine/web/pages/form_fields.h"
 #include "engine/web/pages/resume_preview.h"
 #include "engine/web/pages/rich_text.h"
@@ -133,13 +134,14 @@ DialogParts repair_dialog(const RunView& run, const StepState& step, const std::
   return {verb + " " + step.path, body, submit_button(action, verb, "primary")};
 }
 
-DialogParts resume_dialog(const Site& site, Store& store, const RunView& run) {
+DialogParts resume_dialog(const Site& site, Store& store, const RunView& run, const Fields& query) {
   if (run.driven) {
     throw Error(Code::run_changed, "the run has already been resumed", "nothing was changed");
   }
   const ResumeNeeds needs = resume_needs(site, store, run);
   Html body = html("{}{}{}", {resume_preview(run), warning_notices(run, needs),
                               hidden_field("sources", needs.sources)});
+  body += conflict_fields(site, store, run, query);
   if (const std::size_t count = tolerated_items(run.state).size(); count > 0) {
     body += checkbox_field("retry-failed",
                            "Also retry the " + report_count(count, "tolerated failure"));
@@ -177,7 +179,8 @@ Html action_form(const Site& site, Store& store, const RunView& run, const User&
   } else if (action == "skip" || action == "mark") {
     dialog = repair_dialog(run, run.step(query.number("step")), action);
   } else {
-    dialog = action == "cancel" ? cancel_dialog(site, store, run) : resume_dialog(site, store, run);
+    dialog = action == "cancel" ? cancel_dialog(site, store, run)
+                                : resume_dialog(site, store, run, query);
   }
   return html(
       R"(<form data-action="{}"><h2 id="dialog-title" tabindex="-1" autofocus>{}</h2>{}{}{}{}{}</form>)",

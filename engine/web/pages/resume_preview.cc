@@ -9,6 +9,7 @@
 #include "engine/base/path.h"
 #include "engine/journal/next_action.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/open_conflicts.h"
 
 namespace runbook::web {
 
@@ -48,6 +49,9 @@ Html unfinished_row(const RunView& run, const StepState& step) {
   if (const auto open = run.state.open_calls_of(step.path); !open.empty()) {
     return preview_row("unknown", "check", path,
                        "First checks whether " + open.front()->primitive + " took effect.");
+  }
+  if (std::ranges::count(unanswered_conflicts(run.state), step.path, &OpenConflict::step) > 0) {
+    return preview_row("unknown", "decide", path, "Continues with your answer, or asks again.");
   }
   if (std::holds_alternative<Refuse>(action_on_resume(run.state, step))) {
     return preview_row("unknown", "stop", path, "Its outcome is unknown. Mark the step first.");

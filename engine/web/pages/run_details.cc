@@ -14,6 +14,7 @@
 #include "engine/view/wording.h"
 #include "engine/web/actions/action.h"
 #include "engine/web/pages/action_forms.h"
+#include "engine/web/pages/conflict_forms.h"
 #include "engine/web/pages/step_panel.h"
 #include "engine/web/pages/step_rows.h"
 
@@ -31,6 +32,10 @@ Html alert_box(const std::string& state, const Html& title, const Html& body) {
               {state, state_icon(state), title, body});
 }
 
+bool can_be_resumed(const RunView& run) {
+  return !run.driven && (!undo_has_begun(run.state) || run.state.cancel);
+}
+
 Html run_buttons(const RunView& run, const User& user) {
   if (!user.may_operate) {
     return {};
@@ -43,7 +48,7 @@ Html run_buttons(const RunView& run, const User& user) {
                         {"profile", profile.is_string() ? profile.get<std::string>() : ""}})});
   }
   Html buttons = action_button(run, nullptr, "cancel", "Cancel run", "danger");
-  if (!run.driven && (!undo_has_begun(run.state) || run.state.cancel)) {
+  if (can_be_resumed(run)) {
     const bool is_next = run.report.state == "failed" || run.report.state == "interrupted";
     buttons += action_button(run, nullptr, "resume", "Resume", is_next ? "primary" : "");
   }
@@ -81,6 +86,16 @@ std::string_view last_lines_of(std::string_view text) {
   return text;
 }
 
+Html decision_buttons(const RunView& run, const User& user, const StepState& step) {
+  for (const OpenConflict& conflict : unanswered_conflicts(run.state)) {
+    if (conflict.step == step.path) {
+      return user.may_operate && can_be_resumed(run) ? conflict_buttons(run, step, conflict)
+                                                     : Html();
+    }
+  }
+  return step.state == State::unknown ? repair_buttons(run, user, step) : Html();
+}
+
 Html error_alert(const RunView& run, const User& user, const ReportError& error) {
   Html title = error.path.empty() ? "The run" : error.path;
   Html body = html(R"(<p class="message">{}</p>)", {error.message});
@@ -93,8 +108,7 @@ Html error_alert(const RunView& run, const User& user, const ReportError& error)
     title =
         html(R"(<a href="?run={}&amp;step={}" data-reveal>{}</a>)", {run.id, error.step, title});
     body += open_calls_html(run, step);
-    body += html_if(R"(<div class="buttons">{}</div>)",
-                    step.state == State::unknown ? repair_buttons(run, user, step) : Html());
+    body += html_if(R"(<div class="buttons">{}</div>)", decision_buttons(run, user, step));
   }
   return alert_box(error.state,
                    html(R"({} <span class="muted">{} {}</span>)", {title, error.state, error.code}),
@@ -204,6 +218,7 @@ Html attention(const Site& site, Store& store, const RunView& run, const User& u
     notices = html(R"(<p class="notice">The run is ready to be resumed.</p>)");
   }
   notices += alerts;
+  notices += box("Warnings", Html::trusted(html_paragraphs(run.report.warnings)));
   if (run.state.finished) {
     notices += box("Outputs", Html::trusted(html_fields(run.report.outputs)));
   }

@@ -31,9 +31,10 @@ add_dependencies(test_recovery runbook)
 runbook_command_test("cli: debug log" node ${CMAKE_CURRENT_SOURCE_DIR}/debug_log_test.mjs)
 runbook_command_test("cli: operator mistakes" node ${CMAKE_CURRENT_SOURCE_DIR}/operator_mistakes_test.mjs)
 runbook_command_test("cli: project state" node ${CMAKE_CURRENT_SOURCE_DIR}/project_state_test.mjs)
+runbook_extended_test("cli: portable_paths" node ${CMAKE_CURRENT_SOURCE_DIR}/portable_paths_test.mjs)
 runbook_command_test("cli: plan" node ${CMAKE_CURRENT_SOURCE_DIR}/plan_test.mjs)
 
-foreach(suite called_recipes left_files moved_items new_recipe nights notifications once_for portable_paths profiles
-    report rolling step_prompts store_selection unfinished_runs)
+foreach(suite called_recipes conflict_answers left_files moved_items new_recipe nights notifications once_for profiles
+    report rollback rolling stopped_loops step_prompts store_selection suggested_commands unfinished_runs)
   runbook_command_test("cli: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()

@@ -25,6 +25,28 @@ describe('submissions', () => {
   const waitFor = (team, file) => `wait_until('release', { every = '50ms' }, function() return fs.exists '${team.node.path(file)}' end)`;
   const engineOf = ({ child }) => Number(fs.readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, 'utf8').split(' ')[0]);
 
+  test("a follower shows a job's replay conflict, and the next job gets the answer", async (t) => {
+    const team = cluster.team(t);
+    team.node.write('count', 'pristine');
+    const alice = await team.checkout(`step('s', { on_replay = 'ask' }, function()
+      local file = '${team.node.path('count')}'
+      local before = fs.read(file)
+      fs.write(file, 'drained')
+      require('process').run { 'test', '-e', file .. '.online' }
+      fs.write(file, before)
+    end)`);
+    const { run } = await follow(alice, 'run', 'r.lua', '--on', 'prod', '--detach');
+    await expectExit(team.job(run, 1)(), 1);
+    team.node.write('count.online', '');
+    const second = await follow(alice, 'resume', run, '--timeout', '5m');
+    await expectExit(team.job(run, 2)(), 11);
+    await expectExit(second, 11, /pristine[^]*drained/, /--timeout 5m --reuse s/);
+    assert.doesNotMatch(await cluster.db.dump(), /pristine/);
+    await expectExit(alice.runbook('resume', run, '--detach', '--reuse', 's'), 0);
+    await expectExit(team.job(run, 3)(), 0);
+    assert.equal(team.node.read('count'), 'pristine');
+  });
+
   test('a run takes its parameters from the submitter, and its secrets from the cluster', async (t) => {
     const team = cluster.team(t);
     const alice = await team.checkout(`

@@ -1,0 +1,93 @@
+#include "engine/operator/conflict_prompt.h"
+
+#include <algorithm>
+#include <array>
+#include <sstream>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "engine/base/shown_text.h"
+#include "engine/session/conflict_report.h"
+
+namespace runbook {
+namespace {
+
+struct ConflictKey {
+  std::string_view flag;
+  char key;
+  const char* word;
+  std::vector<std::string> RunOptions::*steps;
+};
+
+/// No answer has the key r: three of the words start with it, and a single key counts after a
+/// pause.
+constexpr std::array<ConflictKey, 4> kConflictKeys{
+    {{"--reuse", 'u', "re[u]se", &RunOptions::reuse},
+     {"--repeat", 'p', "re[p]eat", &RunOptions::repeat},
+     {"--new", 'w', "ne[w]", &RunOptions::as_new},
+     {"--rerun", 'o', "[o] rerun", &RunOptions::rerun}}};
+
+Prompt conflict_prompt(const OpenConflict& conflict) {
+  Prompt prompt;
+  prompt.step = conflict.step;
+  prompt.lines = {conflict.step + " conflicts with its earlier attempt"};
+  std::istringstream lines(plain_text(conflict.text + "\n" + conflict.details));
+  for (std::string line; std::getline(lines, line);) {
+    prompt.lines.push_back("  " + line);
+  }
+  prompt.lines.push_back("To fix the recipe, " + conflict_prevention(conflict.kind) + ".");
+  for (const ConflictAnswer& answer : conflict_answers(conflict)) {
+    const ConflictKey& key =
+        *std::ranges::find(kConflictKeys, std::string_view(answer.flag), &ConflictKey::flag);
+    prompt.choices.push_back({key.key, key.word, answer.meaning});
+  }
+  prompt.choices.push_back({'x', "[x] leave", "decide later; the state is saved"});
+  return prompt;
+}
+
+/// Adds the answer to `next`. Returns false if the question is left open.
+Task<bool> ask_about_conflict(OperatorDialog& dialog, const OpenConflict& conflict,
+                              RunOptions& next) {
+  const OperatorDialog::Turn turn(dialog, conflict.step, dialog.parts.session.root.cancel);
+  Prompt shown = conflict_prompt(conflict);
+  std::optional<std::string> typed;
+  try {
+    typed = co_await dialog.prompt(std::move(shown), turn.node());
+  } catch (const Cancelled&) {
+    co_return !dialog.parts.session.is_stopping();  // otherwise, marked or skipped elsewhere
+  }
+  for (const ConflictKey& key : kConflictKeys) {
+    if (typed == std::string(1, key.key)) {
+      (next.*key.steps).push_back(conflict.step);
+      co_return true;
+    }
+  }
+  co_return false;
+}
+
+}  // namespace
+
+Task<std::optional<RunOptions>> decide_conflicts(OperatorDialog& dialog, const RunOptions& options,
+                                                 const std::vector<OpenConflict>& conflicts) {
+  const Session& session = dialog.parts.session;
+  if (!dialog.reporter.observer.can_ask() || session.is_stopping()) {
+    co_return std::nullopt;
+  }
+  co_await dialog.parts.journal.durable();
+  RunOptions next = options_after_question(options, session.state());
+  bool has_answer = false;
+  for (const OpenConflict& conflict : conflicts) {
+    const bool is_answered = co_await ask_about_conflict(dialog, conflict, next);
+    if (!is_answered) {
+      break;
+    }
+    has_answer = true;
+  }
+  if (!has_answer || session.is_stopping()) {
+    co_return std::nullopt;
+  }
+  co_return next;
+}
+
+}  // namespace runbook

@@ -1,0 +1,17 @@
+#pragma once
+// Asks the operator at the terminal about the replay conflicts that have stopped a session.
+
+#include <optional>
+#include <vector>
+
+#include "engine/journal/open_conflicts.h"
+#include "engine/operator/operator_dialog.h"
+
+namespace runbook {
+
+/// Returns the options of the session that continues with the answers; nullopt if none was given.
+/// REQUIRES: dialog.end_recipe() was called.
+Task<std::optional<RunOptions>> decide_conflicts(OperatorDialog& dialog, const RunOptions& options,
+                                                 const std::vector<OpenConflict>& conflicts);
+
+}  // namespace runbook

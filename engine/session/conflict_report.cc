@@ -1,0 +1,151 @@
+#include "engine/session/conflict_report.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <sstream>
+#include <string>
+#include <system_error>
+
+#include "engine/base/command_text.h"
+#include "engine/base/file.h"
+#include "engine/base/path.h"
+#include "engine/base/shown_text.h"
+#include "engine/base/valid_text.h"
+#include "engine/session/repeated_command.h"
+#include "engine/session/session_options.h"
+#include "engine/store/shared_store.h"
+
+namespace runbook {
+namespace {
+
+std::string indented_details(const std::string& details) {
+  std::string text;
+  std::istringstream lines(details);
+  for (std::string line; std::getline(lines, line);) {
+    text += "\n  " + line;
+  }
+  return text;
+}
+
+/// Returns the names that cover an unfinished step which the session has not reached.
+std::vector<std::string> unused_answers(std::vector<std::string> names, const RunState& state) {
+  std::erase_if(names, [&state](const std::string& name) {
+    const StepState* named = state.find_step(name);
+    if (named != nullptr && named->session == state.sessions) {
+      return true;
+    }
+    return std::ranges::none_of(state.steps, [&](const StepState& step) {
+      return is_under(step.path, name) && !has_result(step.state) && step.session != state.sessions;
+    });
+  });
+  return names;
+}
+
+std::string conflict_hint(const OpenConflict& conflict, const std::string& command) {
+  std::string hint;
+  for (const ConflictAnswer& answer : conflict_answers(conflict)) {
+    hint += fmt::format("{}{} {} {}  # {}", hint.empty() ? "" : "\n", command, answer.flag,
+                        shell_word(conflict.step), answer.meaning);
+  }
+  return hint;
+}
+
+}  // namespace
+
+void print_conflict_warning(RunReporter& reporter, const ReplayConflict& conflict) {
+  const std::string text = fmt::format(
+      "warning: step \"{}\": {}\n  The call is repeated, because on_replay is not set.\n  To fix "
+      "the recipe, {}.",
+      conflict.step, conflict.text, conflict_prevention(conflict.kind));
+  const Redactor& redactor = *reporter.observer.redactor;
+  reporter.observer.warning(redactor.redact(text),
+                            indented_details(redactor.redact(conflict.details)));
+}
+
+std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
+                                                   const RunOptions& options, RunReport& report) {
+  if (report.phase != RunPhase::unknown || !report.error) {
+    return {};
+  }
+  Error& error = *report.error;
+  std::vector<OpenConflict> conflicts = conflicts_in_error(error);
+  if (conflicts.empty()) {
+    return conflicts;
+  }
+  for (const ReplayConflict& open : parts.session.open_conflicts) {
+    const std::string details = valid_text(parts.redactor.redact(open.details));
+    if (open.step == error.path) {
+      conflicts.front().details = details;
+      conflicts.front().can_reuse = open.can_reuse;
+      error.detail["can_reuse"] = open.can_reuse;
+    } else {
+      conflicts.push_back({open.step, open.kind, open.text, open.can_reuse, details});
+      error.detail["other_conflicts"].push_back({{"step", open.step},
+                                                 {"conflict", open.kind},
+                                                 {"call", open.call},
+                                                 {"text", open.text},
+                                                 {"can_reuse", open.can_reuse}});
+    }
+  }
+  if (options.dry_run != nullptr) {  // nothing is recorded, so every option is needed again
+    error.message += indented_details(conflicts.front().details);
+    error.hint = options.run.empty()
+                     ? conflict_prevention(conflicts.front().kind)
+                     : conflict_hint(conflicts.front(),
+                                     repeated_command(options, parts.run_id, "--dry-run"));
+    return conflicts;
+  }
+  const std::string flags = remaining_flags(options_after_question(options, parts.session.state()));
+  error.detail["flags"] = flags;
+  error.hint = conflict_hint(
+      conflicts.front(),
+      command_text(options.purpose == Purpose::undo ? "undo" : "resume", {parts.run_id}, flags));
+  return conflicts;
+}
+
+void save_conflict_details(EngineParts& parts, RunReporter& reporter,
+                           const std::vector<OpenConflict>& conflicts) {
+  const std::filesystem::path file = parts.run_folder / kConflictDetailsFile;
+  std::error_code failure;
+  std::filesystem::remove(file, failure);
+  if (failure) {
+    reporter.notice(fmt::format("warning: cannot remove {}: {}", file.string(), failure.message()));
+  }
+  if (conflicts.empty()) {
+    return;
+  }
+  Json details = Json::object();
+  for (const OpenConflict& conflict : conflicts) {
+    details[conflict.step] = conflict.details;
+  }
+  try {
+    require_state_key(parts.journal.shared_store(), "the description of a conflict");
+    make_private_directory(file.parent_path());
+    write_file_atomically(file, dump_json(details), 0600);
+  } catch (const Error& error) {
+    reporter.notice(error.message);
+    for (const OpenConflict& conflict : conflicts) {
+      reporter.observer.warning(
+          parts.redactor.redact(fmt::format("conflict in step \"{}\"", conflict.step)),
+          indented_details(conflict.details));
+    }
+  }
+}
+
+RunOptions options_after_question(const RunOptions& options, const RunState& state) {
+  RunOptions next = options;
+  expire_session_options(next);
+  next.rerun.clear();
+  next.except.clear();
+  next.reuse = unused_answers(options.reuse, state);
+  next.repeat = unused_answers(options.repeat, state);
+  std::erase_if(next.as_new, [&state](const std::string& name) {
+    const StepState* step = state.find_step(name);
+    return step != nullptr && step->session == state.sessions;
+  });
+  return next;
+}
+
+}  // namespace runbook

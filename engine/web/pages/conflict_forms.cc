@@ -1,0 +1,53 @@
+#include "engine/web/pages/conflict_forms.h"
+
+#include <cctype>
+#include <string>
+#include <vector>
+
+namespace runbook::web {
+namespace {
+
+/// Returns "Reuse" for --reuse.
+std::string conflict_answer_label(const ConflictAnswer& answer) {
+  std::string label = answer.flag.substr(2);
+  label.front() = static_cast<char>(std::toupper(label.front()));
+  return label;
+}
+
+}  // namespace
+
+Html conflict_buttons(const RunView& run, const StepState& step, const OpenConflict& conflict) {
+  Html buttons;
+  for (const ConflictAnswer& answer : conflict_answers(conflict)) {
+    const std::string form = page_link({}, {{"run", run.id},
+                                            {"action", "resume"},
+                                            {"c." + std::to_string(step.index + 1), answer.flag}});
+    buttons += html(R"(<button type="button" data-form="{}">{}…</button>)",
+                    {form, conflict_answer_label(answer)});
+  }
+  return buttons;
+}
+
+Html conflict_fields(const Site& site, Store& store, const RunView& run, const Fields& query) {
+  std::vector<OpenConflict> conflicts = unanswered_conflicts(run.state);
+  load_conflict_details(conflicts, site.project.state / "runs" / run.id, store.shared());
+  Html fields;
+  for (const OpenConflict& conflict : conflicts) {
+    const std::string name = "c." + std::to_string(run.state.find_step(conflict.step)->index + 1);
+    Html choices;
+    for (const ConflictAnswer& answer : conflict_answers(conflict)) {
+      choices += html(
+          R"(<label class="choice"><input type="radio" name="{}" value="{}" {}><span><b>{}</b> {}.</span></label>)",
+          {name, answer.flag, query.text(name) == answer.flag ? "checked" : "",
+           conflict_answer_label(answer), answer.meaning});
+    }
+    fields += html(
+        R"(<fieldset><legend>Conflict in {}</legend><p>{}</p>{}{}<p class="muted">To fix the recipe, {}.</p></fieldset>)",
+        {run.text.line(conflict.step), run.text.block(conflict.text),
+         html_if("<pre>{}</pre>", run.text.block(conflict.details)), choices,
+         conflict_prevention(conflict.kind)});
+  }
+  return fields;
+}
+
+}  // namespace runbook::web

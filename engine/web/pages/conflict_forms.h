@@ -1,0 +1,15 @@
+#pragma once
+// The controls that answer replay conflicts. The answers are fields of the resume form.
+
+#include "engine/journal/open_conflicts.h"
+#include "engine/web/model/live_run.h"
+#include "engine/web/pages/html.h"
+
+namespace runbook::web {
+
+/// Returns a button for each answer, which opens the resume form with that answer selected.
+Html conflict_buttons(const RunView& run, const StepState& step, const OpenConflict& conflict);
+/// Returns the details and the answers of the open conflicts. Only operators may see them.
+Html conflict_fields(const Site& site, Store& store, const RunView& run, const Fields& query);
+
+}  // namespace runbook::web

@@ -1,0 +1,38 @@
+// The commands in hints: they fit the session, and keep its options and the recipe's advice.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Project, runbook } from '../../conformance/project.mjs';
+
+test("a plan keeps a recipe's advice, and suggests no resume", async (t) => {
+  const project = new Project(t);
+  const unchanged = ['run kubectl rollout resume, or wait', 'it is paused and resumed', 'then runbook resume 7f3a'];
+  const hints = [
+    ['connect to the VPN (wg-quick up ops), then resume', 'connect to the VPN (wg-quick up ops), then plan again'],
+    ['log in; then runbook resume. See the wiki', 'log in; then plan again. See the wiki'],
+    ['runbook resume -p zone=ZONE', 'runbook plan --state other r.lua -p zone=ZONE'],
+    ...unchanged.map((hint) => [hint, hint.replace('runbook resume', '$& --state other')]),
+  ];
+  project.write('r.lua', `step('s', function() fail { 'no', hint = [[${hints.map(([hint]) => hint).join('\n')}]] } end)`);
+  const { output } = await project.runbook('plan', 'r.lua', '--state', 'other');
+  for (const [, shown] of hints) assert.ok(output.includes(` ${shown}\n`), `${shown}\n${output}`);
+});
+
+test('the hint of a failed undo function continues the undo', async (t) => {
+  const project = new Project(t);
+  project.write('r.lua', `step('s', { undo = function() fail { 'no', hint = 'log in, then runbook resume' } end }, function() end)`);
+  await project.runbook('run', 'r.lua');
+  assert.match((await project.runbook('undo', '@last', '--yes')).output, /log in, then runbook undo \w+-/);
+});
+
+test('a rejected session suggests its own options, except for values that may be secret', async (t) => {
+  const project = new Project(t);
+  project.write('a/r.lua', `recipe { params = { key = param.string { default = '', may_change = true } } } gate 'go'`);
+  await project.sh(`(cd a; '${runbook}' run r.lua || test $? = 10); cp -a a b; rm -r a; echo "log 'edited'" >> b/r.lua`);
+  const flags = '--approve go --timeout 5m --grace 61001ms --cancel-on-failure';
+  const output = await project.sh(`cd b; '${runbook}' resume ${flags} -p key=private --answer form.pin=private 2>&1 || true`);
+  assert.match(output, /RB1226/);
+  assert.doesNotMatch(output, /private/);
+  const suggested = /already given: runbook (.*)/.exec(output)[1];
+  assert.match(suggested, new RegExp(`^resume \\S+ ${flags} --accept-changes$`));
+  assert.match(await project.sh(`cd b; '${runbook}' ${suggested} 2>&1`), /ok exit=0/);
+});
