@@ -12,3 +12,10 @@ add_dependencies(test_crash crash_program runbook)
 target_compile_definitions(test_crash PRIVATE CRASH_PROGRAM="$<TARGET_FILE:crash_program>")
 # The matrix runs thousands of sessions in this process.
 runbook_link_hot_first(test_crash)
+
+foreach(suite differential privacy unattended)
+  runbook_command_test("replay: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/replay/${suite}_test.mjs)
+endforeach()
+foreach(suite answers conflicts corrections)
+  runbook_sampled_test("replay: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/replay/${suite}_test.mjs)
+endforeach()

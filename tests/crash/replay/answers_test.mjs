@@ -1,0 +1,286 @@
+// How on_replay and the operator decide a conflict, and what questions, warnings and errors say.
+import assert from 'node:assert/strict';
+
+import { sampledTest as test } from '../../support/share.mjs';
+import { TerminalRun } from '../../support/terminal_run.mjs';
+import { asks, assertFiles, create, exits, failAndRepair, reuseAll } from './session.mjs';
+
+const files = { a: 'alpha', b: 'beta' };
+const append = (file) => `fs.write('${file}', fs.read '${file}' .. '+')`;
+const ONE_READ = `${append('a')} verify()`;
+const TWO_READS = `${append('a')} ${append('b')} verify()`;
+const TWO_CHANGES = `idempotent 'echo x >>first' idempotent 'echo x >>second' once 'true' verify()`;
+
+async function failed(t, situation, onReplay) {
+  const project = create(t, { files, ...situation }, onReplay);
+  await failAndRepair(project, situation);
+  return project;
+}
+
+const DECIDED = {
+  'the header': ['reuse', { body: ONE_READ }, 'alpha+'],
+  'the header, for repeating': ['repeat', { body: ONE_READ }, 'alpha++'],
+  'a step, before the header': ['ask', { options: `on_replay = 'reuse'`, body: ONE_READ }, 'alpha+'],
+  'an enclosing step': [
+    'ask', { options: `on_replay = 'reuse'`, body: `group('g', function() step('inner', function() ${ONE_READ} end) end)` }, 'alpha+',
+  ],
+  'a nested step, before the enclosing one': [
+    'ask', { options: `on_replay = 'reuse'`, body: `step('inner', { on_replay = 'repeat' }, function() ${ONE_READ} end)` }, 'alpha++',
+  ],
+  'each': ['ask', { recipe: `each('e', { 'x' }, { on_replay = 'reuse' }, function() step('inner', function() ${ONE_READ} end) end)` }, 'alpha+'],
+  'parallel': ['ask', { recipe: `parallel('p', { x = function() ${ONE_READ} end }, { on_replay = 'reuse' })` }, 'alpha+'],
+};
+
+for (const [name, [onReplay, situation, a]] of Object.entries(DECIDED)) {
+  test(`on_replay decides without a warning in ${name}`, async (t) => {
+    const project = await failed(t, situation, onReplay);
+    assert.deepEqual((await exits(project, 0, 'resume')).warnings, []);
+    assertFiles(project, { a });
+  });
+}
+
+test('the option of a step does not apply to the next step', async (t) => {
+  const recipe = `step('before', { on_replay = 'repeat' }, function() end) step('s', function() ${ONE_READ} end)`;
+  await asks(await failed(t, { recipe }, 'ask'), 'changed_read');
+});
+
+test('a question shows the call, both results, the finished calls and the answers, and stays until it is answered', async (t) => {
+  const project = await failed(t, { body: `local old = fs.read 'a'\nfs.write('a', fs.read 'b')\nverify() return old` }, 'ask');
+  const { report, error } = await asks(project, 'changed_read');
+  assert.equal(error.code, 'RB1227');
+  for (const part of [/fs\.read at a\.lua:\d+/, /alpha/, /beta/, /\d\d:\d\d:\d\d/, /fs\.write/, /--reuse s/, /--repeat s/, /--rerun s/]) {
+    assert.match(report, part);
+  }
+  await asks(project, 'changed_read');
+});
+
+test('an answer covers one read, and outlasts the next question', async (t) => {
+  const project = await failed(t, { body: TWO_READS }, 'ask');
+  await asks(project, 'changed_read');
+  await asks(project, 'changed_read', 'resume --reuse s');
+  await exits(project, 0, 'resume --repeat s');
+  assertFiles(project, { a: 'alpha+', b: 'beta++' });
+});
+
+for (const [answer, calls] of [['reuse', 'x'], ['repeat', 'x x']]) {
+  test(`--${answer} covers all repeated changes of the step`, async (t) => {
+    const project = await failed(t, { body: TWO_CHANGES }, 'ask');
+    await asks(project, 'repeated_change');
+    await exits(project, 0, `resume --${answer} s`);
+    assertFiles(project, { first: calls, second: calls });
+  });
+}
+
+test('the answer about a repeated change does not cover a read', async (t) => {
+  const project = await failed(t, { body: `idempotent 'true' once 'true' ${ONE_READ}` }, 'ask');
+  await asks(project, 'repeated_change');
+  await asks(project, 'changed_read', 'resume --reuse s');
+});
+
+for (const onReplay of ['ask', undefined]) {
+  test(`an answer given in advance covers all conflicts of the step (on_replay: ${onReplay})`, async (t) => {
+    const project = await failed(t, { body: `${append('a')} ${append('b')} ${TWO_CHANGES}` }, onReplay);
+    assert.deepEqual((await exits(project, 0, 'resume --reuse s')).warnings, []);
+    assertFiles(project, { a: 'alpha+', b: 'beta+', first: 'x', second: 'x' });
+  });
+}
+
+test('an answer does not cover another step', async (t) => {
+  const recipe = `each('e', { 'a', 'b' }, { keep_going = true }, function(f) fs.write(f, fs.read(f) .. '+') verify() end)`;
+  const project = await failed(t, { recipe }, 'ask');
+  assert.equal((await asks(project, 'changed_read', 'resume --reuse e/a')).error.path, 'e/b');
+});
+
+test('an answer ends when the step fails', async (t) => {
+  const project = await failed(t, { body: `${ONE_READ} verify 'later'` }, 'ask');
+  await exits(project, 1, 'resume --reuse s');
+  await asks(project, 'changed_read');
+});
+
+test('an answer ends at a gate, and a question keeps the approval', async (t) => {
+  const project = await failed(t, { body: `${ONE_READ} gate 'go'` }, 'ask');
+  await exits(project, 10, 'resume --reuse s');
+  await asks(project, 'changed_read', 'resume --approve s/go');
+  await exits(project, 0, 'resume --reuse s');
+  assertFiles(project, { a: 'alpha+' });
+});
+
+test('an answer outlasts a kill', async (t) => {
+  const project = await failed(t, { body: `${ONE_READ} query 'if mkdir killed; then kill -9 $PPID; fi'` }, 'ask');
+  await asks(project, 'changed_read');
+  await exits(project, null, 'resume --reuse s');
+  await exits(project, 0, 'resume');
+  assertFiles(project, { a: 'alpha+' });
+});
+
+test('--rerun starts the step from scratch', async (t) => {
+  const project = await failed(t, { body: `once 'echo x >>ledger' ${ONE_READ}` }, 'ask');
+  await asks(project, 'changed_read');
+  await exits(project, 0, 'resume --rerun s');
+  assertFiles(project, { a: 'alpha++', ledger: 'x x' });
+});
+
+test('a renamed step keeps its records', async (t) => {
+  const repair = `sed -i "s/step('s', {/step('t', { renamed_from = 's'/" a.lua`;
+  const project = await failed(t, { body: ONE_READ, repair }, 'ask');
+  await reuseAll(project, await asks(project, 'changed_read'));
+  assertFiles(project, { a: 'alpha+' });
+});
+
+test('pcall does not catch a question', async (t) => {
+  const project = await failed(t, { body: `if not pcall(function() ${append('a')} end) then once ': >caught' end verify()` }, 'ask');
+  await asks(project, 'changed_read');
+  assertFiles(project, { caught: null });
+});
+
+test('a question lets a running sibling finish', async (t) => {
+  const recipe = `local function after(file) return 'until test -e ' .. file .. '; do sleep 0.01; done; ' end
+    parallel('p', {
+      asking = function() query('test -e online || exit 0; ' .. after 'started' .. ': >asked; echo new') finish() end,
+      sibling = function() query('test ! -e online || : >started; ' .. after 'asked' .. 'sleep 0.1') once ': >finished' end,
+    })`;
+  const project = await failed(t, { recipe }, 'ask');
+  await asks(project, 'changed_read');
+  assertFiles(project, { finished: '' });
+});
+
+test('a warning does not replace the record, so a third attempt can reuse the first result', async (t) => {
+  const body = `local n = query 'cat a' idempotent 'echo 0 >a' verify() verify 'later' fs.write('a', n)`;
+  const project = await failed(t, { body });
+  assert.equal((await exits(project, 1, 'resume')).warnings.length, 1);
+  project.write('later', '');
+  await exits(project, 0, 'resume --reuse s');
+  assertFiles(project, { a: 'alpha' });
+});
+
+test('an attempt that fails earlier keeps the later records of the attempt before', async (t) => {
+  const project = await failed(t, { body: `idempotent 'test -e b' ${ONE_READ}`, repair: 'rm b' }, 'ask');
+  await exits(project, 1, 'resume');
+  project.write('b', '');
+  await reuseAll(project, await asks(project, 'changed_read'));
+  assertFiles(project, { a: 'alpha+' });
+});
+
+test('a warning is printed with quiet output, and status and the report keep it without the values', async (t) => {
+  const project = await failed(t, { body: ONE_READ });
+  const { output } = await project.runbook('resume', '--output', 'quiet');
+  for (const part of [/fs\.read at a\.lua/, /alpha\+/, /on_replay/, /own step|earlier step|step of its own/]) assert.match(output, part);
+  for (const command of [['status'], ['report', '@last', '--format', 'markdown']]) {
+    const kept = (await project.runbook(...command)).output;
+    assert.match(kept, /fs\.read at a\.lua/);
+    assert.doesNotMatch(kept, /alpha/);
+  }
+});
+
+test('without the option, a resume on a terminal asks', async (t) => {
+  const project = await failed(t, { body: ONE_READ });
+  const terminal = new TerminalRun(project, ['resume']);
+  await terminal.answer(/fs\.read/, 'reuse');
+  await terminal.exits(0);
+  assertFiles(project, { a: 'alpha+' });
+});
+
+const RETRIED = {
+  files, options: `retry = { initial = '1ms', on = { 'RB0612' } }`, body: `${append('a')} query 'if mkdir tried; then false; fi'`,
+};
+
+test('without the option, a retry on a terminal only warns', async (t) => {
+  const terminal = new TerminalRun(create(t, RETRIED), ['run', 'a.lua']);
+  await terminal.exits(0);
+  assert.match(terminal.screen, /on_replay/);
+});
+
+test(`with 'ask', a retry asks`, async (t) => {
+  const project = create(t, RETRIED, 'ask');
+  await reuseAll(project, await asks(project, 'changed_read', 'run a.lua'));
+  assertFiles(project, { a: 'alpha+' });
+});
+
+test('the open call of a nested step is examined before the enclosing function runs', async (t) => {
+  const body = `fs.remove 'receipt'
+    local function probe() return fs.exists 'receipt' and outcome.done() or outcome.not_done() end
+    step('pay', { probe = probe }, function() once 'echo x >>ledger; : >receipt; test -e online || kill -9 $PPID' end)`;
+  const project = await failed(t, { body, exit: null }, 'reuse');
+  await exits(project, 0, 'resume');
+  assertFiles(project, { ledger: 'x', receipt: '' });
+});
+
+test('the enclosing step does not destroy the evidence of an open call', async (t) => {
+  const script = 'echo x >>ledger; : >receipt; test -e online || kill -9 $PPID';
+  const body = `fs.remove 'receipt' step('pay', function() process.run { 'sh', '-c', '${script}', creates = 'receipt' } end)`;
+  const project = await failed(t, { body, exit: null });
+  const { error } = await exits(project, 11, 'resume');
+  assert.deepEqual([error.code, error.path], ['RB1207', 's/pay']);
+  assertFiles(project, { ledger: 'x', receipt: '' });
+});
+
+const EDITED = { body: `once 'echo first >>ledger'\nverify()`, repair: 'sed -i s/first/second/ a.lua' };
+
+test('a once call with other arguments shows both, and --reuse continues with the recorded call', async (t) => {
+  const project = await failed(t, EDITED);
+  const { report, error } = await asks(project, 'changed_call');
+  assert.equal(error.code, 'RB1207');
+  for (const part of [/echo first/, /echo second/, /--reuse s/, /--new s/]) assert.match(report, part);
+  assert.doesNotMatch(report, /outcome of a call is unknown|whether the call took effect/);
+  await exits(project, 0, 'resume --reuse s');
+  assertFiles(project, { ledger: 'first' });
+});
+
+test('restoring the arguments of a once call clears the question', async (t) => {
+  const project = await failed(t, { body: `process.sh { 'echo x >>ledger', timeout = '10m' } verify()`, repair: 'sed -i s/10m/20m/ a.lua' });
+  await asks(project, 'changed_call');
+  await project.sh('sed -i s/20m/10m/ a.lua');
+  await exits(project, 0, 'resume');
+  assertFiles(project, { ledger: 'x' });
+});
+
+test('--new makes a command that was added before a finished one', async (t) => {
+  const project = await failed(t, { ...EDITED, repair: `sed -i "s/^once 'echo first/once 'echo added >>ledger' &/" a.lua` });
+  await asks(project, 'changed_call');
+  await exits(project, 0, 'resume --new s');
+  assertFiles(project, { ledger: 'first added' });
+});
+
+test('--reuse of a once call with other arguments also reuses the reads before it', async (t) => {
+  const body = `local v = query 'cat a' once('echo ' .. v .. ' >>ledger') verify() fs.write('out', v)`;
+  const project = await failed(t, { body, repair: 'echo other >a' });
+  await asks(project, 'changed_call');
+  await exits(project, 0, 'resume --reuse s');
+  assertFiles(project, { ledger: 'alpha', out: 'alpha' });
+});
+
+test('the error of a failed step names the finished changes that a resume would repeat', async (t) => {
+  const body = `fs.make_directory 'd'\nprocess.sh { 'true', idempotent = true }\nonce 'true'\nverify()`;
+  const { error, report } = await exits(create(t, { body }), 1, 'run a.lua');
+  assert.match(error.detail.repeats.join(), /^process\.sh at a\.lua:\d+$/);
+  assert.ok(report.includes(error.detail.repeats[0]), report);
+});
+
+test('the error of a failed script says that a resume runs all of it again', async (t) => {
+  const project = create(t, { body: `process.sh 'echo charged >>ledger\\ntest -e online'` });
+  assert.match((await failAndRepair(project)).report, /whole script|first line/);
+  await exits(project, 0, 'resume');
+  assertFiles(project, { ledger: 'charged charged' });
+});
+
+const RECORDED_FAILURES = {
+  'a command with check = false': { body: `if process.sh { 'test -e online', check = false }.code ~= 0 then fail 'offline' end` },
+  'a command of an idempotent step': { options: 'idempotent = true', body: `if not once('ls').text:find 'online' then fail 'offline' end` },
+  'an environment variable': { body: `if env 'MODE' ~= 'online' then fail 'offline' end` },
+  'the time': { body: `if now() then fail 'too early' end` },
+};
+
+for (const [name, situation] of Object.entries(RECORDED_FAILURES)) {
+  test(`an attempt that fails on the record of ${name} offers --rerun`, async (t) => {
+    const project = await failed(t, situation);
+    project.env.MODE = 'online';
+    const { error, report } = await exits(project, 1, 'resume');
+    assert.equal(error.detail?.replayed, true);
+    assert.match(report, /--rerun s/);
+  });
+}
+
+test('an attempt that fails on a new result does not offer --rerun', async (t) => {
+  const project = await failed(t, { body: `once 'true' if not fs.exists 'later' then fail 'offline' end` });
+  assert.doesNotMatch((await exits(project, 1, 'resume')).report, /--rerun/);
+});

@@ -1,0 +1,70 @@
+// Takes a generated recipe through its faults, with an operator who resumes it and answers every question with --reuse.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+
+import { INITIAL_FILES, recipeText } from './generator.mjs';
+import { filesUnder, session } from './session.mjs';
+
+const COMMAND = readFileSync(new URL('command.sh', import.meta.url));
+const MAX_SESSIONS = 100;
+
+function arm(project, faults) {
+  const points = {};
+  for (const { kind, at, passes } of faults) {
+    if (at.startsWith('point')) points[at] = passes;
+    else if (project.read(`faults/${at}`) === '') project.write(`faults/${at}`, `${kind} ${passes}\n`);
+  }
+  project.write('faults/points', JSON.stringify(points));
+}
+
+/** Removes the faults that a session has injected from `pending`, and returns them. */
+function takeInjected(project, pending, { events }) {
+  const points = new Set(JSON.stringify(events).match(/(?<=injected at )point\d+/g));
+  const places = [...points, ...project.lines('injected')];
+  project.write('injected', '');
+  return places.flatMap((place) => {
+    const index = pending.findIndex(({ at }) => at === place);
+    return index < 0 ? [] : pending.splice(index, 1);
+  });
+}
+
+/** The operator's reaction to a session's end: the flags of the next resume, or null if nothing can help. */
+async function react(project, ended, lastFault, wasInjected) {
+  if (ended.conflict) return ended.error.detail.can_reuse === false ? null : ['--reuse', ended.error.path];
+  if (ended.code === 10) return ['--approve', ended.events.findLast(({ kind }) => kind === 'gate').step];
+  if (ended.code === 11 && /was interrupted in/.test(ended.error.message)) {
+    const outcome = lastFault.at.endsWith('.after') ? 'call-done' : 'not-done';
+    const marked = await project.runbook('mark', '@last', ended.error.path, outcome, '--reason', 'checked');
+    assert.equal(marked.code, 0, marked.output);
+    return [];
+  }
+  return wasInjected && [1, 130, null].includes(ended.code) ? [] : null;
+}
+
+/** Returns the `sessions`, the `injected` faults, and the `ending`: the exit code, files, state and results. */
+export async function runTrial(project, steps, plan) {
+  project.write('a.lua', recipeText(steps, plan));
+  project.write('command.sh', COMMAND);
+  for (const [name, content] of Object.entries(INITIAL_FILES)) project.write(`data/${name}`, content);
+
+  const pending = [...plan.faults];
+  const sessions = [];
+  const injected = [];
+  let args = ['run', 'a.lua'];
+  while (sessions.length < MAX_SESSIONS) {
+    // One at a time, so that the second fault can come earlier in the step. A retry needs both within one session.
+    arm(project, plan.retry === 'none' ? pending.slice(0, 1) : pending);
+    const ended = await session(project, args);
+    const faults = takeInjected(project, pending, ended);
+    injected.push(...faults);
+    sessions.push({ ...ended, args, faults });
+    const flags = await react(project, ended, injected.at(-1), faults.length > 0);
+    if (flags === null) break;
+    const isInAdvance = plan.onReplay === 'ask' && plan.answersInAdvance && ended.code === 1;
+    args = ['resume', ...(isInAdvance ? ['--reuse', ended.error.path] : flags)];
+  }
+
+  const { code, outputs: { reached, results, keys } = {} } = sessions.at(-1);
+  const files = Object.fromEntries(filesUnder(project, 'data').map((name) => [name, project.read(name)]));
+  return { sessions, injected, reached, hiddenReads: project.lines('hidden_reads'), ending: { code, results, keys, ...files } };
+}
