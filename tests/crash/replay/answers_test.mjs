@@ -48,7 +48,7 @@ test('a question shows the call, both results, the finished calls and the answer
   const project = await failed(t, { body: `local old = fs.read 'a'\nfs.write('a', fs.read 'b')\nverify() return old` }, 'ask');
   const { report, error } = await asks(project, 'changed_read');
   assert.equal(error.code, 'RB1227');
-  for (const part of [/fs\.read at a\.lua:\d+/, /alpha/, /beta/, /\d\d:\d\d:\d\d/, /fs\.write/, /--reuse s/, /--repeat s/, /--rerun s/]) {
+  for (const part of [/fs\.read at a\.lua:\d+/, /alpha/, /beta/, /\d\d:\d\d:\d\d/, /finished.*write/, /--reuse s/, /--repeat s/, /--rerun s/]) {
     assert.match(report, part);
   }
   await asks(project, 'changed_read');
@@ -266,7 +266,7 @@ test('the error of a failed script says that a resume runs all of it again', asy
 const RECORDED_FAILURES = {
   'a command with check = false': { body: `if process.sh { 'test -e online', check = false }.code ~= 0 then fail 'offline' end` },
   'a command of an idempotent step': { options: 'idempotent = true', body: `if not once('ls').text:find 'online' then fail 'offline' end` },
-  'an environment variable': { body: `if env 'MODE' ~= 'online' then fail 'offline' end` },
+  'an environment variable': { body: `if env('MODE', '') ~= 'online' then fail 'offline' end` },
   'the time': { body: `if now() then fail 'too early' end` },
 };
 

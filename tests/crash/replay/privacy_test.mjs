@@ -6,28 +6,33 @@ import { test } from 'node:test';
 import { PRIVATE, PRIVATE_STEP, SECRET } from './private_data.mjs';
 import { asks, assertFiles, create, exits, failAndRepair, filesUnder, reuseAll } from './session.mjs';
 
+// The run outlasts the step.
+const BEFORE_GATE = { ...PRIVATE_STEP, recipe: `${PRIVATE_STEP.recipe} gate 'go'` };
+
 const isRecord = (path) => path.includes('/attempts/');
 const records = (project) => filesUnder(project, '.runbook').filter(isRecord);
 const holding = (project, pattern) => filesUnder(project, '.runbook').filter((path) => project.read(path).match(pattern));
 
-test('during a question only the private file holds what was read, and no file holds a secret', async (t) => {
-  const project = create(t, PRIVATE_STEP, 'ask');
+test('during a question only private files hold what was read, and no file holds a secret', async (t) => {
+  const project = create(t, BEFORE_GATE, 'ask');
   await failAndRepair(project);
   const question = await asks(project, 'changed_read');
   assert.match(question.report, PRIVATE);
   assert.ok(!question.report.includes(SECRET), question.report);
   assert.doesNotMatch(JSON.stringify(question.events), PRIVATE);
-  assert.deepEqual([...new Set(holding(project, PRIVATE).map(isRecord))], [true]);
+  assert.ok(holding(project, PRIVATE).some(isRecord));
+  assert.deepEqual(holding(project, PRIVATE).filter((path) => !isRecord(path) && !path.endsWith('/conflicts.json')), []);
   assert.deepEqual(holding(project, SECRET), []);
-  for (const path of records(project)) assert.equal(statSync(project.path(path)).mode & 0o777, 0o600);
+  for (const path of holding(project, PRIVATE)) assert.equal(statSync(project.path(path)).mode & 0o777, 0o600);
 
-  await reuseAll(project, question);
+  await asks(project, 'repeated_change', 'resume --reuse s');
+  await exits(project, 10, 'resume --reuse s');
   assertFiles(project, { restored: `private-file ${SECRET}` });
   assert.deepEqual(holding(project, PRIVATE), []);
 });
 
 test('stored warnings hold no content, and the records go when the step finishes', async (t) => {
-  const project = create(t, { ...PRIVATE_STEP, recipe: `${PRIVATE_STEP.recipe} gate 'go'` });
+  const project = create(t, BEFORE_GATE);
   await failAndRepair(project);
   const { warnings, events, report } = await exits(project, 10, 'resume');
   assert.deepEqual(warnings.slice(0, 2).map(({ kind }) => kind), ['changed_read', 'repeated_change']);

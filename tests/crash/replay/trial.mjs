@@ -1,4 +1,4 @@
-// Takes a generated recipe through its faults, with an operator who resumes it and answers every question with --reuse.
+// Takes a generated recipe through its faults, with an operator who resumes it and runs the --reuse command of every question.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 
@@ -30,7 +30,7 @@ function takeInjected(project, pending, { events }) {
 
 /** The operator's reaction to a session's end: the flags of the next resume, or null if nothing can help. */
 async function react(project, ended, lastFault, wasInjected) {
-  if (ended.conflict) return ended.error.detail.can_reuse === false ? null : ['--reuse', ended.error.path];
+  if (ended.conflict) return /runbook resume \S+ (.*--reuse \S+)/.exec(ended.report)?.[1].split(' ') ?? null;
   if (ended.code === 10) return ['--approve', ended.events.findLast(({ kind }) => kind === 'gate').step];
   if (ended.code === 11 && /was interrupted in/.test(ended.error.message)) {
     const outcome = lastFault.at.endsWith('.after') ? 'call-done' : 'not-done';
