@@ -1,5 +1,5 @@
--- Upgrades hosts in batches: one canary, then two hosts, then a quarter of them at a time. One host may fail.
--- Its test, 27_rolling_change_test.lua, mocks the hosts.
+-- Upgrades hosts in batches: one canary, then two hosts, then a quarter of them at a time.
+-- One host may fail, but not the canary. Its test, 27_rolling_change_test.lua, mocks the hosts.
 --
 --   runbook run examples/27_rolling_change.lua -p hosts=web1,web2,web3 -p version=2.1 --limit 'web*,!web3'
 --   runbook resume --retry-failed
@@ -19,6 +19,7 @@ local function check(batch)
   end
 end
 
-each('upgrade', p.hosts, { batches = { 1, 2, '25%' }, max_failures = 1, check = check, limit = true }, function(host)
+local rollout = { batches = { 1, 2, '25%' }, canary = true, max_failures = 1, check = check, limit = true }
+each('upgrade', p.hosts, rollout, function(host)
   ssh.host { host, sudo = true }:run { 'apt-get', 'install', '-y', 'shop=' .. p.version, idempotent = true }
 end)

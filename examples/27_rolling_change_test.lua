@@ -36,6 +36,12 @@ test('one failure is tolerated, and only that host is retried', function()
   test.equal({ hosts.state().web2, run.steps['upgrade/web3'].attempts }, { NEW, 1 })
 end)
 
+test('a failed canary is not tolerated', function()
+  local hosts = fleet({ web1 = true }, {})
+  test.equal(upgrade(hosts).error.code, 'RB1210')
+  test.equal(hosts.state(), {})
+end)
+
 test('an unhealthy canary stops the change', function()
   local hosts = fleet({}, { web1 = 503 })
   test.equal(upgrade(hosts).error.path, 'upgrade/after batch 1/web1 is healthy')

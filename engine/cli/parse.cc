@@ -79,10 +79,9 @@ constexpr std::array<std::string_view, 6> kOnlyLooks{"--dry-run", "--dryrun", "-
 [[noreturn]] void refuse_option(const Command& command, const std::string& word) {
   const std::string name = word.substr(0, word.find('='));
   if (std::find(kOnlyLooks.begin(), kOnlyLooks.end(), name) != kOnlyLooks.end()) {
-    throw Error(
-        Code::unknown_option, fmt::format("{} has no option {}", command.name, name),
-        "a dry run exists only for run, resume and prune: runbook plan RECIPE, or runbook resume "
-        "--dry-run");
+    throw Error(Code::unknown_option, fmt::format("{} has no option {}", command.name, name),
+                "a dry run exists only for run, resume, undo and prune: runbook plan RECIPE, or "
+                "runbook resume --dry-run");
   }
   std::vector<std::string> known;
   for (const CommandParameter& parameter : command.parameters) {

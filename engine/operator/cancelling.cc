@@ -2,12 +2,34 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <string_view>
+
 #include "engine/base/identity.h"
 #include "engine/base/path.h"
 #include "engine/journal/open_call.h"
+#include "engine/session/stored_recipe.h"
 #include "engine/step/examination.h"
 
 namespace runbook {
+namespace {
+
+bool is_started_recipe_step(const StepState& step) {
+  return step.attempts > 0 && !is_ending(step.path);
+}
+
+bool has_replayed_all_steps(const Session& session) {
+  return std::ranges::all_of(session.state().steps, [&session](const StepState& step) {
+    for (std::string_view path = step.path; !path.empty(); path = parent_path(path)) {
+      if (session.view.has_requested(session.state(), path)) {
+        return true;
+      }
+    }
+    return !is_started_recipe_step(step);
+  });
+}
+
+}  // namespace
 
 void request_cancel(EngineParts& parts) {
   if (parts.purpose != Purpose::cancel) {
@@ -50,6 +72,33 @@ Task<void> settle_payments(EngineParts& parts, bool force) {
 
 bool is_cancelled(const RunState& state) {
   return state.cancel && !state.finished;
+}
+
+std::optional<Error> last_recipe_error(const RunState& state) {
+  const Json& options = state.session.options;
+  if (!state.error.is_object() || options.contains("cancel") || options.contains("undo")) {
+    return std::nullopt;
+  }
+  return Error::from_json(state.error);
+}
+
+Task<void> replay_for_cancel(PreparedRun& run, const std::optional<Error>& last_error) {
+  const Session& session = run.parts.session;
+  try {
+    co_await replay_stored_recipe(run);
+  } catch (const SessionStop& stop) {
+    const bool is_end_of_run =
+        std::ranges::none_of(session.state().steps, is_started_recipe_step) ||
+        (last_error && last_error->path.empty() && last_error->message == stop.error.message &&
+         has_replayed_all_steps(session));
+    if (stop.phase != RunPhase::failed || !is_end_of_run) {
+      throw;
+    }
+    session.notice(fmt::format(
+        "warning: the recipe fails outside its steps: {}. No step after that point has started, so "
+        "the run is cancelled without any finally handlers that follow it",
+        stop.error.message));
+  }
 }
 
 }  // namespace runbook

@@ -2,10 +2,11 @@
 // Ends a run for good that is not done. First cancel.requested is recorded; then a session of
 // Purpose::cancel runs what the record has registered as `finally`, and nothing else.
 
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "engine/session/engine_parts.h"
+#include "engine/session/prepared_run.h"
 
 namespace runbook {
 
@@ -28,5 +29,13 @@ Task<void> settle_payments(EngineParts& parts, bool force);
 
 /// Returns whether the run was cancelled and has not ended yet.
 bool is_cancelled(const RunState& state);
+
+/// Returns the error that ended the latest session, if that session executed the recipe.
+std::optional<Error> last_recipe_error(const RunState& state);
+
+/// Replays the recipe to collect its finally functions. If a read outside steps fails, such as in
+/// `setup`, the later ones cannot be found, so this throws SessionStop. It only warns if no step
+/// has started, or if the run itself stopped there with `last_error` and started no step after it.
+Task<void> replay_for_cancel(PreparedRun& run, const std::optional<Error>& last_error);
 
 }  // namespace runbook

@@ -3,16 +3,19 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
-#include "engine/base/command_text.h"
 #include "engine/base/identity.h"
 #include "engine/base/path.h"
-#include "engine/base/shown_text.h"
 #include "engine/base/suggestion.h"
 #include "engine/journal/history.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/undo_order.h"
+#include "engine/session/repeated_command.h"
+#include "engine/session/session_record.h"
+#include "engine/session/stored_recipe.h"
 #include "engine/step/steps.h"
 
 namespace runbook {
@@ -32,17 +35,14 @@ void check_exceptions(const std::vector<const StepState*>& steps,
   }
 }
 
-[[noreturn]] void refuse_undo(const std::string& run, const std::vector<std::string>& missing,
-                              std::vector<std::string> except) {
-  except.insert(except.end(), missing.begin(), missing.end());
-  std::string left;
-  for (const std::string& step : except) {
-    left += (left.empty() ? "--except " : " --except ") + shell_word(step);
-  }
+[[noreturn]] void refuse_undo(RunOptions options, const std::vector<std::string>& missing) {
+  options.except.insert(options.except.end(), missing.begin(), missing.end());
   Error error(Code::undo_missing,
               fmt::format("nothing was undone: the undo function of {} was not found",
                           fmt::join(missing, ", ")),
-              "roll back manually, then run: " + command_text("undo", {run}, left),
+              fmt::format("{}roll back manually, then run: {}",
+                          options.accept_changes ? "restore the recipe's original steps, or " : "",
+                          repeated_command(options, options.run, "")),
               Json{{"steps", missing}});
   error.path = missing.front();
   throw error;
@@ -68,12 +68,15 @@ RunState without(const RunState& known, const std::vector<std::string>& reruns) 
 
 }  // namespace
 
-std::vector<Undo> plan_undo(const Session& session, const std::string& run,
-                            const std::vector<std::string>& except,
-                            const std::vector<std::string>& reruns) {
-  const RunState state = without(session.state(), reruns);
-  const std::vector<const StepState*> steps = steps_to_undo(state);
+Task<std::vector<Undo>> plan_undo(PreparedRun& run, const RunOptions& options) {
+  Session& session = run.parts.session;
+  const std::vector<std::string>& except = options.except;
+  const RunState state = without(session.state(), options.rerun);
+  const std::vector<const StepState*> steps =
+      steps_to_undo(state, options.include_failed || undo_includes_failed(session.state()));
   check_exceptions(steps, except);
+  session.above_undos.merge(enclosing_paths(steps));
+  const std::optional<Error> failure = co_await replay_stored_recipe(run);
   std::vector<Undo> undos;
   std::vector<std::string> missing;
   for (const StepState* step : steps) {
@@ -84,18 +87,33 @@ std::vector<Undo> plan_undo(const Session& session, const std::string& run,
     if (function == session.undos.end()) {
       missing.push_back(step->path);
     } else {
-      undos.push_back({step->path, session.locations.result_of(*step), function->second});
+      RawJson result =
+          step->state == State::ok ? session.locations.result_of(*step) : RawJson("null");
+      undos.push_back({step->path, std::move(result), function->second});
     }
   }
   if (!missing.empty()) {
-    refuse_undo(run, missing, except);
+    if (failure && options.accept_changes) {
+      session.notice("the edited recipe raised an error: " + failure->message);
+    }
+    refuse_undo(options, missing);
   }
-  return undos;
+  co_return undos;
 }
 
-void record_exceptions(EngineParts& parts, const std::vector<std::string>& except,
-                       const std::string& reason) {
-  for (const std::string& step : except) {
+void record_undo_options(PreparedRun& run, const RunOptions& options) {
+  EngineParts& parts = run.parts;
+  const RunState& state = parts.journal.state();
+  const bool include_failed = options.include_failed || undo_includes_failed(state);
+  if (include_failed != records::kUndoIncludesFailed.find(state).value_or(false)) {
+    parts.journal.append(records::kUndoIncludesFailed.event(include_failed));
+  }
+  for (const auto& [name, text] : run.opened.recorded) {
+    record_source(parts, name, text);
+  }
+  record_reruns(parts, options.rerun);
+  const std::string& reason = options.reason;
+  for (const std::string& step : options.except) {
     event::StepSkipped skipped{.reason = reason.empty() ? "--except" : parts.vault.conceal(reason),
                                .actor = actor_name(),
                                .value = RawJson("null")};

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/session/engine_parts.h"
+#include "engine/session/prepared_run.h"
 
 namespace runbook {
 
@@ -15,17 +15,14 @@ struct Undo {
   StepUndo function;
 };
 
-/// Returns all that is left to be undone but for `except`, the last one first. Throws
-/// Error(undo_missing), which names the steps without a function; Error(step_not_found) if `except`
-/// names a step that would not be undone, or `reruns` one that is neither an undo nor a `finally`.
-/// REQUIRES: the record was replayed with collect_undos.
-std::vector<Undo> plan_undo(const Session& session, const std::string& run,
-                            const std::vector<std::string>& except,
-                            const std::vector<std::string>& reruns);
+/// Replays the recipe, and returns the remaining undos except those of --except, in the order in
+/// which they run. Records nothing. Throws Error(undo_missing), which names the steps without a
+/// function; Error(step_not_found) if --except names a step that would not be undone, or --rerun
+/// one that is neither an undo nor a `finally`; and as replay_stored_recipe() does.
+Task<std::vector<Undo>> plan_undo(PreparedRun& run, const RunOptions& options);
 
-/// Records that the steps of --except count as undone.
-void record_exceptions(EngineParts& parts, const std::vector<std::string>& except,
-                       const std::string& reason);
+/// Records --rerun, --except, --include-failed and the sources of --accept-changes.
+void record_undo_options(PreparedRun& run, const RunOptions& options);
 
 /// Undoes them. Throws the Error of the first that fails, since what comes after it may rest on it;
 /// Cancelled and SessionStop as run_step() does.

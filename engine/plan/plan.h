@@ -46,6 +46,7 @@ struct Plan {
   std::size_t finally_count = 0;     ///< `finally` functions, which are not planned
   std::vector<std::string> notes;    ///< paragraphs for the operator
   std::optional<RunReport> failure;  ///< a real run would fail, or the dry run was interrupted
+  bool is_undo = false;              ///< the plan is for undoing `resumed_run`
 
   PlanCounts counts() const;
   /// Returns whether a real run may have side effects that are not listed.

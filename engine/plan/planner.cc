@@ -15,13 +15,13 @@
 #include "engine/journal/undo_order.h"
 #include "engine/operator/cancelling.h"
 #include "engine/operator/typed_secrets.h"
-#include "engine/plan/masked_diff.h"
 #include "engine/plan/plan_session.h"
 #include "engine/runner/resumption.h"
 #include "engine/session/admission.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/recipe_lock.h"
 #include "engine/session/store_secrets.h"
+#include "engine/step/masked_diff.h"
 #include "engine/store/driver_text.h"
 #include "engine/store/memory_store.h"
 #include "engine/store/shared_store.h"
@@ -61,6 +61,9 @@ void require_resumable(Store& store, const RunOptions& options) {
         "follow it: " + command_text("logs", {run}, "-f"));
   }
   check_mocks(store, run, options.call_answers != nullptr, "resume");
+  if (options.purpose == Purpose::undo) {
+    return;
+  }
   const RunState state = read_run_state(store, run);
   if (is_cancelled(state)) {
     refuse(Code::run_finished,
@@ -110,8 +113,9 @@ void note_conflict(Store& store, const RunOptions& options, const RunRow& planne
 
 void run_recipe_as_plan(const RunContext& context, PlanRequest& request, Plan& plan) {
   RunOptions& options = request.options;
+  const auto open_existing = options.purpose == Purpose::undo ? open_record : open_run;
   OpenedRun opened =
-      options.run.empty() ? begin_run(context, options) : open_run(context, options, nullptr);
+      options.run.empty() ? begin_run(context, options) : open_existing(context, options, nullptr);
   note_conflict(request.store, options, context.store.find_run(opened.id).value(), plan);
   mask_store_secrets(request.store.shared(), *opened.vault, *context.reporter.observer.redactor);
   if (opened.resumed) {
@@ -221,6 +225,7 @@ Plan make_plan(PlanRequest request) {
   options.dry_run = &dry_run;
 
   Plan plan{.recipe = options.recorded_recipe(), .resumed_run = options.run};
+  plan.is_undo = options.purpose == Purpose::undo;
   PlanObserver observer(request, dry_run, plan);
   RunReporter reporter(observer);
   const JournalHooks no_hooks;
@@ -235,7 +240,7 @@ Plan make_plan(PlanRequest request) {
     plan.failure = RunReport{.exit = exit == 1 ? 3 : exit, .error = error};
   }
   add_entries_and_mask(dry_run, *observer.redactor, plan);
-  if (plan.is_incomplete() && !plan.failure) {
+  if (plan.is_incomplete() && !plan.failure && !plan.is_undo) {
     add_steps_not_reached(request.store, plan);
   }
   return plan;

@@ -9,6 +9,7 @@
 #include "engine/base/identity.h"
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/lua/lexer.h"
 #include "engine/recipe/called_recipes.h"
@@ -27,21 +28,6 @@ std::vector<std::string> finished_steps_around(const RunState& state, std::strin
     }
   }
   return finished;
-}
-
-/// Names the items that --retry-failed could not retry, because their loop no longer has them.
-void report_dropped_items(const Session& session) {
-  const RunState& state = session.state();
-  for (const StepState& step : state.steps) {
-    if (step.state == State::failed && step.session != state.sessions && !step.handled) {
-      const auto record = state.values.find(value_key(step.path, kTolerated, ""));
-      if (record != state.values.end() && record->second == 0) {
-        session.notice(
-            fmt::format("warning: {} failed, and was not retried because its loop no longer has it",
-                        step.path));
-      }
-    }
-  }
 }
 
 }  // namespace
@@ -87,8 +73,7 @@ void record_retries(Journal& journal) {
                                        .actor = user_name(),
                                        .forgotten = std::move(around)});
     }
-    journal.append(event::ValueRecorded{.function = std::string(kTolerated), .key = {}, .value = 0},
-                   item->path, item->attempts);
+    journal.append(records::kTolerated.event(0), item->path, item->attempts);
   }
 }
 
@@ -103,7 +88,6 @@ void check_items_done(const EngineParts& parts) {
                             command_text("resume", {run}, "--limit PATTERN"),
                             command_text("cancel", {run})));
   }
-  report_dropped_items(parts.session);
   std::vector<Error> failures;
   for (const StepState* item : tolerated_items(state)) {
     failures.push_back(Error::from_json(parts.vault.from_references(item->value.parse())));

@@ -12,15 +12,18 @@
 #include "engine/base/normal_form.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/journal/load.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/lua/module.h"
 #include "engine/recipe/libraries.h"
 #include "engine/recipe/needs.h"
 #include "engine/session/admission.h"
 #include "engine/session/loop_options.h"
 #include "engine/session/recipe_lock.h"
+#include "engine/session/repeated_command.h"
 #include "engine/session/run_search.h"
 #include "engine/session/start_command.h"
 #include "engine/session/store_secrets.h"
+#include "engine/session/stored_recipe.h"
 #include "engine/store/shared_store.h"
 #include "engine/store/unused_run_id.h"
 
@@ -228,9 +231,21 @@ OpenedRun open_record(const RunContext& context, const RunOptions& options,
   if (!options.force) {
     run.recorded = recorded_sources(context.store, run.id);
   }
-  if (!run.recorded.empty()) {
+  if (run.recorded.empty()) {
+    return run;
+  }
+  const bool takes_edits = options.purpose == Purpose::undo && options.accept_changes;
+  if (takes_edits) {
+    take_current_sources(options, context.modules, run.recorded);
+  }
+  try {
     run.file =
         read_recipe_file(options.root, options.recipe, context.modules, source_of(run.recorded));
+  } catch (Error& error) {
+    if (takes_edits) {  // without the flag, the undo would return to the stored copy
+      error.hint = "correct the recipe, then run: " + repeated_command(options, run.id, "");
+    }
+    throw;
   }
   return run;
 }
@@ -252,15 +267,10 @@ std::string run_name(const RunOptions& options, const RecipeFile& file) {
 }
 
 std::map<std::string, std::string> recorded_sources(Store& store, const std::string& run) {
-  static const std::string kPrefix = value_key("", "source", "");
   const RunState state = read_run_state(store, run);
   std::map<std::string, std::string> sources;
-  for (const auto& [key, hash] : state.values) {
-    if (!key.starts_with(kPrefix)) {
-      continue;
-    }
-    const std::string path = key.substr(kPrefix.size());
-    const std::optional<std::string> content = store.get_blob(hash.get<std::string>());
+  for (const auto& [path, hash] : records::kSource.all(state)) {
+    const std::optional<std::string> content = store.get_blob(hash);
     if (!content) {
       throw Error(Code::journal_corrupt, fmt::format("the recorded source of {} is missing", path),
                   fmt::format("restore the store from a backup, or force-cancel the run: {}",
@@ -285,7 +295,8 @@ std::optional<RunReport> finished_run(Store& store, const RunOptions& options) {
     return std::nullopt;
   }
   const auto phase = static_cast<RunPhase>(row->state);
-  if (!is_for_good(phase) || (options.purpose == Purpose::undo && phase != RunPhase::undone)) {
+  const bool can_undo = phase != RunPhase::undone || options.include_failed;
+  if (!is_for_good(phase) || (options.purpose == Purpose::undo && can_undo)) {
     return std::nullopt;
   }
   return RunReport{.phase = phase, .exit = row->exit, .error = std::nullopt, .run = row->id};

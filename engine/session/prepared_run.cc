@@ -71,6 +71,7 @@ PreparedRun::PreparedRun(const RunContext& context, RunOptions& options, OpenedR
   record_services(parts);
   if (opened.file.header) {
     parts.adapter.limit(permissions_of(*opened.file.header));
+    parts.session.root.on_replay = opened.file.header->on_replay;
     parts.state.set_limits(limits_of(*opened.file.header));
   }
 }
@@ -110,7 +111,8 @@ lua::LoaderHost PreparedRun::loader_host() {
   };
   host.hides_null_fields = hides_null_fields(parts.journal.state());
   host.loaded = [this](const std::string& path, const std::string& content) {
-    if (record_source(parts, path, content)) {
+    // An undo records its sources only when it begins, because it may still be rejected.
+    if (!parts.session.settings.collect_undos && record_source(parts, path, content)) {
       changed_files.push_back(path);
     }
   };

@@ -11,7 +11,7 @@
 #include "engine/base/secrets/secret.h"
 #include "engine/base/suggestion.h"
 #include "engine/io/process/process_table.h"
-#include "engine/journal/child_records.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/submission.h"
 #include "engine/recipe/profile.h"
@@ -20,23 +20,6 @@
 
 namespace runbook {
 namespace {
-
-constexpr const char* kRules = "language";  // of values that the journal keeps as JSON
-constexpr const char* kNullFields = "null fields";
-constexpr const char* kParameter = "parameter";
-constexpr const char* kMayChange = "may_change";
-
-/// What sessions recorded for the whole run under this function, by key.
-Json recorded_by(const RunState& state, std::string_view function) {
-  const std::string prefix = value_key("", function, "");
-  Json found = Json::object();
-  for (const auto& [key, value] : state.values) {
-    if (key.starts_with(prefix)) {
-      found[key.substr(prefix.size())] = value;
-    }
-  }
-  return found;
-}
 
 /// Whether a run has recorded nothing but that it began.
 bool is_blank(const RunState& state) {
@@ -53,18 +36,16 @@ event::ValueRecorded completed_inputs(event::RunCreated created, const Inputs& i
     }
   }
   created.secrets.update(inputs.fingerprints);
-  return {.function = kCompletedInputs,
-          .key = {},
-          .value = {{"parameters", created.parameters},
-                    {"sources", created.sources},
-                    {"secrets", created.secrets}}};
+  return records::kCompletedInputs.event({{"parameters", created.parameters},
+                                          {"sources", created.sources},
+                                          {"secrets", created.secrets}});
 }
 
 }  // namespace
 
 // A blank run follows today's rules, whether it is new or was killed before it could record them.
 bool hides_null_fields(const RunState& state) {
-  return is_blank(state) || state.values.contains(value_key("", kRules, kNullFields));
+  return is_blank(state) || records::kNullFields.exists(state);
 }
 
 event::RunCreated creation_event(const OpenedRun& run, const RunOptions& options,
@@ -94,7 +75,7 @@ event::RunCreated creation_event(const OpenedRun& run, const RunOptions& options
 }
 
 event::ValueRecorded language_rules_event() {
-  return {.function = kRules, .key = kNullFields, .value = "read as nil"};
+  return records::kNullFields.event("read as nil");
 }
 
 void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& options,
@@ -138,6 +119,9 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
   if (options.purpose == Purpose::cancel) {
     started.options["cancel"] = true;
   }
+  if (options.force) {
+    started.options["force"] = true;
+  }
   if (options.purpose == Purpose::undo) {
     started.options["undo"] = parts.vault.conceal(options.reason);
   }
@@ -150,32 +134,29 @@ void record_start(EngineParts& parts, const OpenedRun& run, const RunOptions& op
     record_limit(journal, options.limit);
   }
   for (const std::string& name : options.may_change) {
-    journal.append(event::ValueRecorded{.function = kMayChange, .key = name, .value = true});
+    journal.append(records::kMayChange.event(true, name));
   }
   for (const std::string& name : inputs.late) {
     journal.append(
-        event::ValueRecorded{.function = kParameter,
-                             .key = name,
-                             .value = parts.vault.to_references(inputs.values.at(name))});
+        records::kParameter.event(parts.vault.to_references(inputs.values.at(name)), name));
   }
 }
 
 Json added_parameters(const RunState& state) {
-  return recorded_by(state, kParameter);
+  return records::kParameter.all(state);
 }
 
 std::set<std::string> changes_allowed(const RunState& state, const RunOptions& options) {
   std::set<std::string> names(options.may_change.begin(), options.may_change.end());
-  const Json recorded = recorded_by(state, kMayChange);
-  for (const auto& entry : recorded.items()) {
-    names.insert(entry.key());
+  for (const auto& entry : records::kMayChange.all(state)) {
+    names.insert(entry.first);
   }
   return names;
 }
 
 bool was_used(const RunState& state, const SecretVault& vault, const std::string& secret) {
   if (!state.created.secrets.contains(secret) &&
-      !state.values.contains(value_key("", "secret", "=" + secret))) {
+      !records::kSecretFingerprint.exists(state, secret)) {
     return true;  // a part of a URL has a name of its own
   }
   const std::string reference = Json{{"$secret", secret}}.dump();
@@ -198,17 +179,13 @@ void allow_changes(Header& header, const RunState& state, const RunOptions& opti
   for (const Parameter& parameter : header.parameters) {
     known.push_back(parameter.name);
   }
-  const Json secrets = recorded_by(state, "secret");
-  for (const auto& entry : secrets.items()) {
-    if (entry.key().starts_with('=')) {  // "=NAME" has the fingerprint
-      known.push_back(entry.key().substr(1));
-    }
+  for (const auto& entry : records::kSecretFingerprint.all(state)) {
+    known.push_back(entry.first);
   }
   if (!options.may_change.empty()) {
-    for (const std::string& path : children_with(state, kChildCall)) {
-      const Json& child = *find_child_record(state, path, kChildCall);
-      for (const auto& parameter : child.at("parameters").items()) {
-        known.push_back(child.at("prefix").get<std::string>() + "/" + parameter.key());
+    for (const auto& child : records::kChildCall.all(state)) {
+      for (const auto& parameter : child.value.parameters.items()) {
+        known.push_back(child.value.prefix + "/" + parameter.key());
       }
     }
   }
@@ -255,13 +232,13 @@ std::vector<FormerResult> record_reruns(EngineParts& parts, const std::vector<st
 bool record_source(EngineParts& parts, const std::string& path, const std::string& content) {
   const std::string hash = to_hex(sha256(content));
   const RunState& state = parts.journal.state();
-  const auto known = state.values.find(value_key("", "source", path));
-  if (known != state.values.end() && known->second == hash) {
+  const auto known = records::kSource.find(state, path);
+  if (known == hash) {
     return false;
   }
-  const bool is_another = known != state.values.end();
+  const bool is_another = known.has_value();
   parts.journal.put_blob(content);  // not after the event: it would name what is not there
-  parts.journal.append(event::ValueRecorded{.function = "source", .key = path, .value = hash});
+  parts.journal.append(records::kSource.event(hash, path));
   return is_another;
 }
 

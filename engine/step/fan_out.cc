@@ -9,7 +9,9 @@
 #include <utility>
 
 #include "engine/base/path.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/tolerated_items.h"
+#include "engine/step/item_admission.h"
 #include "engine/step/item_failures.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/steps.h"
@@ -49,6 +51,8 @@ struct FanOut {
   std::size_t next = 0;            ///< the next entry of the queue that nobody has taken
   std::size_t workers = 0;
   bool halted = false;  ///< no more items are taken
+  ItemAdmission admission{session};
+  bool is_canary = false;  ///< the current batch tolerates no failure
 
   std::vector<RawJson> results = std::vector<RawJson>(items.size());
   std::vector<Failure> failures;
@@ -62,9 +66,10 @@ struct FanOut {
   Task<void> run_all();
   Task<void> run_batches();
   Task<void> run_check(const Batch& batch, const std::vector<std::string>& names);
+  Task<void> warn_of_first_batch(const std::vector<std::string>& names);
   Task<void> run_queue();
   Task<void> work();
-  Task<void> run_item(std::size_t index);
+  Task<void> run_item(std::size_t index, const std::string& path);
   void fail(const Error& error, const std::string& path, std::size_t index);
   bool tolerate(const StepState& step);
   void report_progress() const {
@@ -99,6 +104,7 @@ Task<void> FanOut::run_batches() {
   Batches batches(session, scope, rollout.batches, names);
   while (const std::optional<Batch> batch = batches.next()) {
     queue = batch->members;
+    is_canary = rollout.canary && batch->number == 1;
     co_await run_queue();
     if (unwind || has_withheld || !failures.empty()) {
       break;
@@ -106,6 +112,28 @@ Task<void> FanOut::run_batches() {
     if (rollout.check_body && !record_ends) {
       co_await run_check(*batch, names);
     }
+    if (batch->number == 1 && !batch->is_last && !session.settings.replay_only) {
+      co_await warn_of_first_batch(names);
+    }
+  }
+}
+
+/// Warns if the rollout continues although the first batch has just ended without a success.
+Task<void> FanOut::warn_of_first_batch(const std::vector<std::string>& names) {
+  bool has_new_failure = false;
+  for (const std::size_t index : queue) {
+    const StepState& item = *session.state().find_step(join_path(scope.path, names[index]));
+    if (item.state == State::ok) {
+      co_return;
+    }
+    has_new_failure |= item.state == State::failed && item.session == session.state().sessions;
+  }
+  if (has_new_failure) {
+    co_await session.journal.durable();  // the failures are printed first
+    session.notice(fmt::format(
+        "warning: no item in the first batch of {} succeeded, but max_failures lets the loop "
+        "continue. To stop in this case, set canary = true",
+        scope.path));
   }
 }
 
@@ -151,8 +179,19 @@ Task<void> FanOut::run_queue() {
 }
 
 Task<void> FanOut::work() {
+  const bool admits_all = spec.keep_going || session.settings.replay_only ||
+                          (!spec.rollout && (spec.jobs == 0 || spec.jobs >= items.size()));
   while (next < queue.size() && !halted) {
-    co_await run_item(queue[next++]);
+    const std::size_t index = queue[next++];
+    const std::string path = join_path(scope.path, items[index].step.segment);
+    bool may_run = admits_all || !admission.is_closed();
+    if (!admits_all && session.settings.resumed && spec.jobs != 1) {
+      may_run = co_await admission.admit(path, items[index].body);
+    }
+    if (may_run && !halted) {
+      co_await run_item(index, path);
+    }
+    admission.release(path);
   }
   if (--workers == 0) {
     finished.open();  // whoever waits for them goes on in the place of this one
@@ -161,8 +200,7 @@ Task<void> FanOut::work() {
   }
 }
 
-Task<void> FanOut::run_item(std::size_t index) {
-  const std::string path = join_path(scope.path, items[index].step.segment);
+Task<void> FanOut::run_item(std::size_t index, const std::string& path) {
   const StepState* before = progress.kept == 0 ? nullptr : session.state().find_step(path);
   const bool is_kept = before != nullptr && has_result(before->state);
   try {
@@ -183,9 +221,11 @@ Task<void> FanOut::run_item(std::size_t index) {
     unwind = unwind ? unwind : std::current_exception();
   } catch (const SessionStop& stop) {
     unwind = std::current_exception();
-    if (spec.rollout) {
+    if (stop.phase == RunPhase::unknown) {
+      admission.close();
+    } else if (spec.rollout) {
       halted = true;
-    } else if (stop.phase != RunPhase::unknown) {
+    } else {
       halt();
     }
   }
@@ -218,14 +258,12 @@ bool FanOut::tolerate(const StepState& step) {
   if (is_tolerated(session.state(), step)) {
     return true;
   }
-  if (tolerance == 0 || step.state != State::failed || step.handled ||
+  if (is_canary || tolerance == 0 || step.state != State::failed || step.handled ||
       session.settings.replay_only) {
     return false;
   }
   --tolerance;
-  session.journal.append(
-      event::ValueRecorded{.function = std::string(kTolerated), .key = {}, .value = step.attempts},
-      step.path, step.attempts);
+  session.journal.append(records::kTolerated.event(step.attempts), step.path, step.attempts);
   return true;
 }
 
@@ -244,8 +282,13 @@ std::size_t count_kept(const FanOut& all) {
 Error rollout_failure(FanOut& all) {
   const std::size_t allowed = all.spec.rollout->max_failures.of(all.items.size());
   std::ranges::move(all.tolerated, std::back_inserter(all.failures));
-  return all_failures(all.scope.path, std::move(all.failures), all.items.size(),
-                      allowed == 0 ? "" : fmt::format(" (max_failures allows {})", allowed));
+  std::string remark;
+  if (all.is_canary) {
+    remark = " (the canary batch allows no failure)";
+  } else if (allowed > 0) {
+    remark = fmt::format(" (max_failures allows {})", allowed);
+  }
+  return all_failures(all.scope.path, std::move(all.failures), all.items.size(), remark);
 }
 
 /// Gives the items the names that the record has of them. In a resumed session all count as

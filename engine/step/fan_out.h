@@ -15,6 +15,7 @@ namespace runbook {
 struct Rollout {
   std::vector<ItemCount> batches;
   ItemCount max_failures;  ///< over all batches
+  bool canary = false;     ///< no failure is tolerated in the first batch
   StepSpec check;          ///< the step after each batch, without its name
   /// Returns the body of that step; `succeeded` has the members that ended ok. Empty: no check.
   std::function<Body(const Batch& batch, std::vector<std::size_t> succeeded)> check_body;

@@ -8,6 +8,7 @@
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/cluster_options.h"
 #include "engine/cli/shared/confirmation.h"
+#include "engine/cli/shared/dry_run.h"
 #include "engine/cli/shared/notifier.h"
 #include "engine/cli/shared/repeated_calls.h"
 #include "engine/cli/shared/run_facts.h"
@@ -18,65 +19,98 @@
 #include "engine/journal/undo_order.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/run_options.h"
+#include "engine/session/stored_recipe.h"
+#include "engine/view/undo_remainder.h"
 
 namespace runbook {
 
 namespace {
 
-std::string plan_text(const RunState& state, const std::vector<std::string>& except) {
+std::string plan_text(const RunState& state, const RunOptions& options) {
+  const std::vector<std::string>& except = options.except;
   std::string text = "Steps to undo, in this order:\n";
-  for (const StepState* step : steps_to_undo(state)) {
+  for (const StepState* step : steps_to_undo(state, options.include_failed)) {
     const bool left = std::ranges::find(except, step->path) != except.end();
-    const Json result = step->value.parse();
+    const Json result = step->state == State::ok
+                            ? step->value.parse()
+                            : Json("did not finish: its undo function receives nil");
     text += fmt::format("  {}{}{}\n", step->path, left ? "  (excluded by --except)" : "",
                         result.is_null() ? "" : "\n      " + one_line(value_text(result)));
   }
   for (const std::uint32_t index : state.open_calls) {
     const CallState& call = state.calls[index];
-    text += fmt::format("Will not be undone, because the outcome is unknown: {} in {}\n",
-                        call.primitive, call.step);
+    text +=
+        fmt::format("The outcome of this call is unknown: {} in {}\n", call.primitive, call.step);
   }
   return text;
 }
 
-/// Exit 0 with a sentence if there is nothing to do.
-bool is_there_anything(Context& context, const RunRow& row, const RunState& state) {
-  if (static_cast<RunPhase>(row.state) == RunPhase::undone) {
-    context.err.write(fmt::format("Nothing left to do: run {} is already undone.\n", row.id));
-    return false;
+/// Returns why there is nothing to do; empty if there is something.
+std::string why_nothing_to_undo(const RunRow& row, const RunState& state,
+                                const RunOptions& options) {
+  if (!options.rerun.empty()) {
+    return {};
   }
-  if (steps_to_undo(state).empty() && !undo_has_begun(state)) {
-    context.err.write(
-        fmt::format("Nothing to undo: no finished step of run {} has an undo function.\n", row.id));
-    return false;
+  const bool has_steps = !steps_to_undo(state, options.include_failed).empty();
+  if (static_cast<RunPhase>(row.state) == RunPhase::undone && !has_steps) {
+    return fmt::format("{} {} is already undone.\n",
+                       partly_done_steps(state).empty() ? "Nothing left to do: run" : "Run",
+                       row.id);
   }
-  return true;
+  if (!has_steps && !undo_has_begun(state)) {
+    return fmt::format("Nothing to undo: no finished step of run {} has an undo function.\n",
+                       row.id);
+  }
+  return {};
+}
+
+std::string edited_files_text(Store& store, const RunOptions& options) {
+  const std::vector<std::string> edited =
+      edited_sources(options, recorded_sources(store, options.run));
+  if (edited.empty()) {
+    return {};
+  }
+  return fmt::format("Changed since the run: {}. {}\n", fmt::join(edited, ", "),
+                     options.accept_changes
+                         ? "The undo uses the current files (--accept-changes)."
+                         : "The undo uses the stored copy; to use the current files, add "
+                           "--accept-changes.");
 }
 
 int undo_notifying(Context& context, Notifier& notifier) {
   const Arguments& arguments = context.arguments;
   check_cluster_options(arguments);
+  check_dry_run_options(arguments);
+  const bool is_dry_run = arguments.has("dry-run");
   const Project project = existing_project(arguments);
   RunOptions options = session_options(arguments, project);
-  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_write);
+  const std::unique_ptr<Store> store =
+      open_store(project, is_dry_run ? OpenMode::read_only : OpenMode::read_write);
   const RunRow row = choose_run_to_change(*store, project, arguments.text("run"));
   check_mocks(*store, row.id, arguments.has("mocks"), "undo");
   refuse_driven(*store, row.id);
   const RunState state = read_run_state(*store, row.id);
-  if (options.rerun.empty() && !is_there_anything(context, row, state)) {
-    return 0;
-  }
-  options.except = arguments.all("except");
   show_secret_names(context, project, row.id, state);
-  context.err.write(plan_text(state, options.except) + repeated_by_reruns(state, options.rerun));
-  // Who goes on with an undo has said yes when it began.
-  if (!undo_has_begun(state) && !is_confirmed(context, "Undo?")) {
-    context.err.write("Nothing was changed.\n");
-    return kNotConfirmed;
+  const std::string remainder = context.state_option.put_into(
+      undo_remainder_text(state, row.id, options.include_failed || undo_includes_failed(state)));
+  const std::string nothing = why_nothing_to_undo(row, state, options);
+  context.err.write((nothing.empty() ? plan_text(state, options) : nothing) + remainder +
+                    repeated_by_reruns(state, options.rerun));
+  if (!nothing.empty() && !is_dry_run) {
+    return 0;
   }
   go_on_with(options, project, *store, row);
   options.purpose = Purpose::undo;
-  options.reason = arguments.has("reason") ? arguments.text("reason") : "";
+  context.err.write(edited_files_text(*store, options));
+  if (is_dry_run) {
+    return report_plan(context, *store, std::move(options));
+  }
+  // An undo that has begun is already confirmed, but only for the steps that it listed.
+  const bool adds_steps = options.include_failed && !undo_includes_failed(state);
+  if ((!undo_has_begun(state) || adds_steps) && !is_confirmed(context, "Undo?")) {
+    context.err.write("Nothing was changed.\n");
+    return kNotConfirmed;
+  }
   const RunReport report = report_session(context, project, notifier, *store, std::move(options));
   notifier.report_end(*store, report);
   return report.exit;
@@ -90,16 +124,21 @@ int undo(Context& context) {
 
 Command undo_command() {
   using enum CommandParameter::Count;
+  std::vector<CommandParameter> parameters = ending_parameters(
+      {kRunParameter,
+       {"--except", "STEP",
+        "do not undo this step, for example because you rolled it back manually", many},
+       {"--include-failed", "",
+        "also undo failed and interrupted steps; their undo functions receive nil", optional},
+       {"--accept-changes", "",
+        "use the current recipe and libraries instead of the copy that is stored with the run",
+        optional},
+       {"--rerun", "STEP", "run this undo step (undo/STEP) again and repeat all its side effects",
+        many},
+       {"--reason", "TEXT", "reason to record in the journal", optional},
+       kYesParameter});
   return {"Repair", "undo", "roll back a run: call its undo functions in reverse order",
-          ending_parameters(
-              {kRunParameter,
-               {"--except", "STEP",
-                "do not undo this step, for example because you rolled it back manually", many},
-               {"--rerun", "STEP",
-                "run this undo step (undo/STEP) again and repeat all its side effects", many},
-               {"--reason", "TEXT", "reason to record in the journal", optional},
-               kYesParameter}),
-          undo};
+          with_dry_run_parameters(std::move(parameters)), undo};
 }
 
 }  // namespace runbook

@@ -36,6 +36,7 @@ class SessionPlacement {
   Context& context_;
   const Project& project_;
   Store& store_;
+  bool is_undo_;
   std::optional<Submission> previous_;
   std::string cluster_;
   bool is_chosen_ = false;  ///< by --on

@@ -7,6 +7,7 @@
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/rewind.h"
+#include "engine/session/omitted_work.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -68,6 +69,9 @@ std::string repeated_by_reruns(const RunState& state, const std::vector<std::str
 bool confirm_reruns(Context& context, const RunState& state,
                     const std::vector<std::string>& steps) {
   const std::string text = repeated_by_reruns(state, steps);
+  if (const std::string warning = kept_finally_warning(state, steps); !warning.empty()) {
+    context.err.write(warning + "\n");
+  }
   context.err.write(text);
   if (text.empty() || !can_ask(context.arguments)) {
     return true;

@@ -93,6 +93,16 @@ Rollout read_rollout(Globals& globals, lua_State* L, int index,
   if (options.contains("max_failures")) {
     rollout.max_failures = read_max_failures(options.at("max_failures"));
   }
+  const Json canary = options.value("canary", Json(false));
+  if (!canary.is_boolean() || functions.contains("canary")) {
+    refuse(Code::option_invalid, "canary must be true or false",
+           "the first size in batches sets the number of canaries");
+  }
+  rollout.canary = canary.get<bool>();
+  if (rollout.canary && rollout.batches.empty()) {
+    refuse(Code::option_invalid, "canary requires the option batches",
+           "for a single canary, add batches = { 1, '100%' }");
+  }
   rollout.on_tolerated = [&vault = globals.session.vault, items](std::size_t item,
                                                                  const Error& error) {
     items->tolerated.insert_or_assign(item, Error::from_json(vault.conceal(error.to_json())));

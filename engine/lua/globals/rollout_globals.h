@@ -1,5 +1,5 @@
 #pragma once
-// The options of each() for rolling changes: batches, max_failures, check and limit.
+// The options of each() for rolling changes: batches, canary, max_failures, check and limit.
 
 #include <map>
 #include <memory>
@@ -18,7 +18,7 @@ struct RolloutItems {
   std::map<std::size_t, Error> tolerated;  ///< by index, from 0
 };
 
-/// Reads the table { batches, max_failures, check } at `index`. Throws Error(option_invalid).
+/// Reads { batches, canary, max_failures, check } at `index`. Throws Error(option_invalid).
 Rollout read_rollout(Globals& globals, lua_State* L, int index,
                      const std::shared_ptr<RolloutItems>& items);
 

@@ -161,10 +161,11 @@ TEST_CASE("what is said of an expired question and of a missing undo function is
   const auto [recipe, cause, last] = GENERATE(table<std::string, std::string, std::string>(
       {{"gate('on', { expires = '3s' })", "runbook run r.lua; sleep 3.1; runbook approve @last on",
         " --approve on"},
-       {"step('a', function() require('process').run { 'true', reads = true }\n"
+       {"local gone = setup(function() return require('fs').exists 'gone' end)\n"
+        "step('a', function() if gone then return end\n"
         "  step('b', { undo = function() end }, function() end) end)\n"
         "step('c', { undo = function() end }, function() end)",
-        "runbook run r.lua; runbook undo @last --yes", " --yes"}}));
+        "runbook run r.lua; touch gone; runbook undo @last --yes", " --yes"}}));
   const Folder folder;
   folder.write("r.lua", recipe);
   const Ran refused = type(folder.path(), cause);

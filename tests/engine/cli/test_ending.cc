@@ -294,9 +294,9 @@ TEST_CASE("undo refuses before it acts if a function is gone, --except leaves th
 local fs = require 'fs'
 local process = require 'process'
 local function back(text) return function() process.run { 'sh', '-c', 'echo "$0" >> log', text } end end
+local is_gone = setup(function() return fs.exists 'file' end)
 step('outer', function()
-  fs.write('file', 'x')
-  step('hidden', { undo = back 'hidden' }, function() end)
+  if not is_gone then step('hidden', { undo = back 'hidden' }, function() fs.write('file', 'x') end) end
 end)
 step('last', { undo = back 'last' }, function() end)
 )");

@@ -1,0 +1,34 @@
+#pragma once
+// The copy of a recipe that is stored with its run. `cancel` and `undo` execute it instead of the
+// current files.
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/session/prepared_run.h"
+
+namespace runbook {
+
+/// The contents of Lua files, by their names in the journal.
+using SourceTexts = std::map<std::string, std::string>;
+
+/// Returns the names of the stored sources whose files exist and have other contents.
+std::vector<std::string> edited_sources(const RunOptions& options, const SourceTexts& stored);
+
+/// For `undo --accept-changes`: replaces the sources with the current files, and adds the files
+/// that these require. Keeps a source whose file is gone.
+void take_current_sources(const RunOptions& options, const ModuleList& modules,
+                          SourceTexts& sources);
+
+/// If the error's file differs from its stored copy, sets `detail.stored_line` to the line that
+/// was executed.
+void add_stored_line(Error& error, const RunOptions& options, const SourceTexts& stored);
+
+/// Replays the stored recipe as far as the journal goes, to collect its finally and undo functions.
+/// Steps can run afterwards. Throws SessionStop if a read outside steps fails, such as in `setup`.
+/// Returns the error that the recipe raised, which is usually the run's own failure.
+Task<std::optional<Error>> replay_stored_recipe(PreparedRun& run);
+
+}  // namespace runbook

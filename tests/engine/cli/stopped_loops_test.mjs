@@ -1,0 +1,105 @@
+// Loops after an unknown outcome, a conflict, a failed canary, or a failed item that has left the list.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Project } from '../../conformance/project.mjs';
+
+async function exits(project, code, ...args) {
+  const ran = await project.runbook(...args);
+  assert.equal(ran.code, code, `${args.join(' ')}\n${ran.output}`);
+  return ran.output;
+}
+
+function writeRecipe(project, body) {
+  project.write('r.lua', `local fs, process = require 'fs', require 'process'
+    local function did(text) process.run { 'sh', '-c', 'echo "$0" >> effects', text } end
+    ${body}`);
+}
+
+for (const [options, started] of [['', []], ['keep_going = true', ['b', 'c']]]) {
+  test(`after an unknown outcome, a sequential loop ${options ? 'with' : 'without'} keep_going starts ${started.length} more items`, async (t) => {
+    const project = new Project(t);
+    writeRecipe(project, `each('x', { 'a', 'b', 'c' }, { ${options} }, function(id)
+      if id == 'a' then process.sh 'kill -9 $$' end
+      did(id)
+    end)`);
+    await exits(project, 11, 'run', 'r.lua');
+    await exits(project, 11, 'resume');
+    assert.deepEqual(project.lines('effects'), started);
+    await exits(project, 0, 'mark', '@last', 'x/a', 'call-done', '--reason', 'checked');
+    await exits(project, 0, 'resume');
+    assert.deepEqual(project.lines('effects').sort(), ['a', 'b', 'c']);
+  });
+}
+
+test('a resumed concurrent loop examines every interrupted item before it starts a new one', async (t) => {
+  const project = new Project(t);
+  const write = (jobs, probe) => writeRecipe(project, `each('x', { 'a', 'b', 'c', 'd' }, { jobs = ${jobs} }, function(id)
+    if id < 'c' then
+      step('call', { probe = id == 'b' and ${probe} or nil }, function()
+        process.sh('touch ' .. id .. '; until test -e a -a -e b; do sleep 0.01; done; kill -9 $$')
+      end)
+    end
+    did(id)
+  end)`);
+  write(2, 'nil');
+  await exits(project, 11, 'run', 'r.lua');
+  write(3, 'function() return outcome.done() end');
+  await exits(project, 11, 'resume');
+  await exits(project, 11, 'resume');
+  assert.deepEqual(project.lines('effects'), ['b']);
+  await exits(project, 0, 'mark', '@last', 'x/a/call', 'call-done', '--reason', 'checked');
+  await exits(project, 0, 'resume');
+  assert.deepEqual(project.lines('effects').sort(), ['a', 'b', 'c', 'd']);
+});
+
+test('a question about a conflict starts no further item', async (t) => {
+  const project = new Project(t);
+  const write = (options) => writeRecipe(project, `each('x', { 'a', 'b', 'c' }, { on_replay = 'ask', ${options} }, function(id)
+    process.run { 'true', idempotent = true }
+    did(id)
+    process.run { 'test', '-e', 'fixed', reads = true }
+  end)`);
+  write('');
+  await exits(project, 1, 'run', 'r.lua');
+  project.write('fixed', '');
+  assert.match(await exits(project, 11, 'resume'), /RB1227/);
+  write('jobs = 2');
+  await exits(project, 11, 'resume');
+  assert.deepEqual(project.lines('effects'), ['a']);
+  write('jobs = 3');
+  await exits(project, 11, 'resume');
+  assert.deepEqual(project.lines('effects').sort(), ['a', 'b', 'c'], 'items that run alongside it finish');
+});
+
+test('a failed first batch stops the loop with canary, and causes a warning without it', async (t) => {
+  const project = new Project(t);
+  const write = (options) => writeRecipe(project, `each('x', { 'a', 'b' }, { max_failures = 1, ${options} }, function(id)
+    did(id)
+    if id == 'a' then fail 'broken' end
+  end)`);
+  write('batches = 1, canary = true');
+  assert.match(await exits(project, 1, 'run', 'r.lua'), /the canary batch allows no failure/);
+  assert.deepEqual(project.lines('effects'), ['a']);
+  write('canary = true');
+  assert.match(await exits(project, 1, 'resume'), /canary requires the option batches/);
+  write('batches = 1, canary = 1');
+  assert.match(await exits(project, 1, 'resume'), /canary must be true or false/);
+  write('batches = 1');
+  assert.match(await exits(project, 1, 'resume'), /no item in the first batch of x succeeded.*canary = true/);
+  assert.deepEqual(project.lines('effects'), ['a', 'b']);
+});
+
+test('a run that succeeds names the failed item that left the list, but not a caught failure', async (t) => {
+  const project = new Project(t);
+  project.write('due/jan', '');
+  writeRecipe(project, `step('pay', { on_replay = 'repeat', retry = { attempts = 2, initial = '1ms' } }, function()
+    each('x', fs.list 'due', function(id)
+      fs.remove('due/' .. id)
+      fail { 'offline', transient = true }
+    end)
+  end)
+  pcall(each, 'caught', { 'a' }, function() fail 'expected' end)`);
+  const output = await exits(project, 0, 'run', 'r.lua', '-o', 'quiet');
+  assert.match(output, /warning: pay\/x\/jan failed, and was not retried/);
+  assert.doesNotMatch(output, /caught/);
+});
