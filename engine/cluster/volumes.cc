@@ -11,6 +11,7 @@
 #include "engine/cluster/launcher.h"
 #include "engine/journal/left_files.h"
 #include "engine/journal/load.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/submission.h"
 #include "engine/session/opened_run.h"
 
@@ -27,7 +28,7 @@ std::string local_terraform_state(const RunState& state) {
   }
   for (const std::string& file : recorded_files(state)) {
     if (file.ends_with(".tfstate") &&
-        string_field(*find_file_state(state, file), "type") != "absent") {
+        string_field(*records::kFileState.find(state, file), "type") != "absent") {
       return file;
     }
   }

@@ -3,12 +3,13 @@
 #include <set>
 
 #include "engine/base/path.h"
+#include "engine/journal/records/kinds.h"
 
 namespace runbook {
 namespace {
 
 std::string_view innermost_child(const RunState& state, std::string_view path) {
-  while (!path.empty() && find_child_record(state, path, kChildCall) == nullptr) {
+  while (!path.empty() && !records::kChildCall.exists(state, path)) {
     path = parent_path(path);
   }
   return path;
@@ -21,18 +22,11 @@ std::string_view without_first_segment(std::string_view path) {
 
 }  // namespace
 
-const Json* find_child_record(const RunState& state, std::string_view path,
-                              std::string_view function, std::string_view key) {
-  const auto found = state.values.find(value_key(path, function, key));
-  return found == state.values.end() ? nullptr : &found->second;
-}
-
-std::vector<std::string> children_with(const RunState& state, std::string_view function) {
+std::vector<std::string> children_with_finally(const RunState& state) {
   std::set<std::string> paths;
-  for (const auto& [key, value] : state.values) {
-    const std::string_view scope = scope_of_key(key);
-    if (!scope.empty() && key.starts_with(value_key(scope, function, ""))) {
-      paths.emplace(scope);
+  for (const auto& entry : records::kChildFinally.all(state)) {
+    if (!entry.scope.empty()) {
+      paths.insert(entry.scope);
     }
   }
   return {paths.begin(), paths.end()};

@@ -5,6 +5,7 @@
 
 #include "engine/base/error.h"
 #include "engine/journal/given_up.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/signed_nonce.h"
 #include "engine/journal/submission.h"
 
@@ -44,9 +45,9 @@ class EffectsOf {
   }
   // A finished run stays finished until the session of its undo or --rerun starts.
   void operator()(const event::ValueRecorded& recorded) {
-    if (recorded.function == kSubmission && !before_.finished) {
+    if (records::kSubmission.matches(recorded) && !before_.finished) {
       set_row(RunPhase::running, kExitWhileSubmitted);
-    } else if (recorded.function == kSubmissionEnd) {
+    } else if (records::kSubmissionEnd.matches(recorded)) {
       set_row(before_.phase, before_.exit);
     }
   }

@@ -210,9 +210,8 @@ struct CallEnded {
 };
 RB_EVENT(CallEnded, "call.ended", call, result, error, settled);
 
-/// A value that a replay must see again, of now, random, uuid, env or secret; or one of the run
-/// itself: "source" (the hash of a file), "parameter", "may_change" or "language". The event's step
-/// is the scope in which `key` counts.
+/// A value that a replay must see again, or a record of the engine (records/kinds.h). The event's
+/// step is the scope in which `key` counts.
 struct ValueRecorded {
   std::string function, key;
   Json value;

@@ -3,9 +3,7 @@
 #include <vector>
 
 #include "engine/base/path.h"
-#include "engine/journal/child_records.h"
-#include "engine/journal/left_files.h"
-#include "engine/journal/loop_records.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/tolerated_items.h"
 
 namespace runbook {
@@ -160,15 +158,19 @@ void note_progress(RunState& state, std::string_view path, Progress progress) {
 }
 
 void note_value(RunState& state, std::string_view path, std::string_view function) {
-  // These are recorded for a wider scope than that of the code which causes them.
-  const bool is_of_outer_scope = function == "secret" || function == "source" ||
-                                 function == kItemLimit || function == kChildFile ||
-                                 function == kChildOutputs || function == kChildFinally;
-  const bool is_of_files = function == kFileState || function == kFileWriter ||
-                           function == kFilesUnverified || function == kLaterSources;
-  if (function == kTolerated) {
+  const auto is_any_of = [function](const auto&... kinds) {
+    return ((function == kinds.function()) || ...);
+  };
+  // These functions are recorded for a wider scope than that of the code which causes them.
+  const bool is_of_outer_scope =
+      is_any_of(records::kSecretFingerprint, records::kSource, records::kLimitPattern,
+                records::kChildFile, records::kChildOutputs, records::kChildFinally);
+  const bool is_of_files = is_any_of(records::kFileState, records::kFileWriter,
+                                     records::kFilesUnverified, records::kLaterSources);
+  if (is_any_of(records::kTolerated)) {
     note_end(state, path, nullptr);  // later steps do not close the loop
-  } else if (!is_of_outer_scope && !is_of_files) {
+  } else if (!is_of_outer_scope && !is_of_files &&
+             !is_any_of(records::kReplayWarning, records::kTrace, records::kChanged)) {
     note_progress(state, path, Progress::recorded);
   }
 }

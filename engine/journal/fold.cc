@@ -10,6 +10,8 @@
 #include "engine/journal/given_up.h"
 #include "engine/journal/history.h"
 #include "engine/journal/moved_calls.h"
+#include "engine/journal/records/kinds.h"
+#include "engine/journal/records/value_key.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/working_directories.h"
 
@@ -223,12 +225,12 @@ class Fold {
 
   void operator()(event::ValueRecorded& recorded) {
     note_value(state_, event_.step, recorded.function);
-    if (recorded.function == kMovedCall && !move_call(state_, begun_step(), recorded)) {
+    if (records::kMovedCall.matches(recorded) && !move_call(state_, begun_step(), recorded)) {
       contradicts("the moved call never began");
     }
     const auto [entry, added] = state_.values.insert_or_assign(
         value_key(event_.step, recorded.function, recorded.key), std::move(recorded.value));
-    if (!added && recorded.function == "source" && event_.step.empty()) {
+    if (!added && records::kSource.matches(recorded) && event_.step.empty()) {
       state_.edits.push_back(event_.sequence);
     }
   }
@@ -371,8 +373,7 @@ class Fold {
   const Event& event_;  ///< all but its payload, which each operator() gets and may empty
 };
 
-/// Changes the state by `event`, and takes what it keeps out of `payload`, which is that of the
-/// event or a copy.
+/// Changes the state by `event`, and moves from `payload`, which is that of the event or a copy.
 void fold(RunState& state, const Event& event, Payload&& payload) {
   if (event.sequence != state.last + 1) {
     throw Error(Code::journal_corrupt,

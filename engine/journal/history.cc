@@ -7,6 +7,7 @@
 
 #include "engine/base/path.h"
 #include "engine/journal/failures.h"
+#include "engine/journal/records/value_key.h"
 
 namespace runbook {
 namespace {

@@ -4,6 +4,7 @@
 
 #include "engine/base/path.h"
 #include "engine/journal/failures.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/tolerated_items.h"
 
 namespace runbook {
@@ -30,46 +31,35 @@ bool body_runs_again(const RunState& state, std::string_view path,
 
 }  // namespace
 
-const Json* find_file_state(const RunState& state, std::string_view file) {
-  const auto found = state.values.find(value_key("", kFileState, file));
-  return found == state.values.end() ? nullptr : &found->second;
-}
-
 std::vector<std::string> recorded_files(const RunState& state) {
-  const std::string prefix = value_key("", kFileState, "");
   std::vector<std::string> files;
-  for (const auto& [key, value] : state.values) {
-    if (key.starts_with(prefix)) {
-      files.push_back(key.substr(prefix.size()));
-    }
+  for (const auto& entry : records::kFileState.all(state)) {
+    files.push_back(entry.first);
   }
   return files;
 }
 
 bool are_files_unverified(const RunState& state) {
-  const auto found = state.values.find(value_key("", kFilesUnverified, ""));
-  return found != state.values.end() && found->second == true;
+  return records::kFilesUnverified.find(state).value_or(false);
 }
 
 std::map<std::string, LeftFile> left_files(const RunState& state,
                                            const std::vector<std::string>& rerun) {
   std::map<std::string, LeftFile> files;
-  for (const auto& [key, writer] : state.values) {
-    const std::string_view step = scope_of_key(key);
-    const std::string prefix = value_key(step, kFileWriter, "");
-    if (!key.starts_with(prefix) || is_under(step, "on_fail")) {  // it belongs to its session
+  for (const auto& writer : records::kFileWriter.all(state)) {
+    const std::string& step = writer.scope;
+    if (is_under(step, "on_fail")) {  // it belongs to its session
       continue;
     }
-    const std::string file = key.substr(prefix.size());
+    const std::string& file = writer.key;
     const bool is_forgotten =
         std::ranges::any_of(rerun, [&](const std::string& top) { return is_under(step, top); });
-    if (writer.value("creates", false)) {
+    if (writer.value.creates) {
       files[file].is_created = true;
     }
     if (step.empty()) {
       files[file].is_probed = true;
-    } else if (!is_forgotten &&
-               (writer.value("once", false) || !body_runs_again(state, step, rerun))) {
+    } else if (!is_forgotten && (writer.value.is_once || !body_runs_again(state, step, rerun))) {
       files[file].steps.emplace_back(step);
     }
   }

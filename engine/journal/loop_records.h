@@ -1,5 +1,5 @@
 #pragma once
-// The records of batches and of --limit. Each is a function of value.recorded.
+// Queries about the batches and the --limit of a run.
 
 #include <functional>
 #include <set>
@@ -9,13 +9,6 @@
 #include "engine/journal/run_state.h"
 
 namespace runbook {
-
-/// In the scope of a loop, by number: the names of the items in a batch.
-inline constexpr std::string_view kBatchMembers = "batch";
-/// In the scope of the run, with the keys below.
-inline constexpr const char* kItemLimit = "limit";
-inline constexpr const char* kLimitPattern = "pattern";  ///< replaces the pattern in run.created
-inline constexpr const char* kLimitMatched = "matched";
 
 /// Returns the names of the items in the batch of this item; none if its loop has no batches.
 std::set<std::string, std::less<>> batch_of_item(const RunState& state, std::string_view item);

@@ -9,6 +9,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/journal/former_steps.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/records/kinds.h"
 
 namespace runbook {
 namespace {
@@ -18,7 +19,7 @@ std::string moved_key(std::string_view primitive, std::string_view fingerprint) 
 }
 
 bool was_dropped(const RunState& state, const CallState& call) {
-  return state.values.contains(value_key(call.step, kDroppedCall, std::to_string(call.begun)));
+  return records::kDroppedCall.exists(state, call.step, std::to_string(call.begun));
 }
 
 /// Returns whether the steps are in different items of one `each`. Items run the same function, so

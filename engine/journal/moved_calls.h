@@ -13,12 +13,6 @@
 
 namespace runbook {
 
-/// Functions of value.recorded events. The key of both is the sequence of the call's call.begun.
-/// The event's step finished without repeating this call of an earlier attempt.
-inline constexpr std::string_view kDroppedCall = "dropped call";
-/// The call belongs to the event's step from now on. The value is its occurrence there.
-inline constexpr std::string_view kMovedCall = "moved call";
-
 /// Finds the calls from before the last edit that their own steps have not repeated since.
 class MovedCalls {
  public:

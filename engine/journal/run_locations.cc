@@ -7,10 +7,10 @@
 
 #include <boost/algorithm/string/replace.hpp>
 
+#include "engine/journal/records/kinds.h"
+
 namespace runbook {
 namespace {
-
-constexpr const char* kLocations = "locations";
 
 Json locations_json(const LocationRecord& record) {
   Json value{{"locations", Json::array()},
@@ -71,22 +71,19 @@ std::string escaped_directory(const std::string& directory) {
 }
 
 LocationRecord recorded_locations(const RunState& state, std::string_view run) {
-  const auto saved = state.values.find(value_key("", kLocations, ""));
-  if (saved != state.values.end()) {
-    return read_locations(saved->second);
+  if (const Json* saved = records::kLocations.find(state)) {
+    return read_locations(*saved);
   }
   return first_location(state,
                         std::filesystem::path(state.created.root) / ".runbook" / "runs" / run);
 }
 
 bool has_saved_locations(const RunState& state) {
-  return state.values.contains(value_key("", kLocations, ""));
+  return records::kLocations.exists(state);
 }
 
 event::ValueRecorded first_location_event(const RunState& state, const std::string& run_folder) {
-  return {.function = kLocations,
-          .key = {},
-          .value = locations_json(first_location(state, run_folder))};
+  return records::kLocations.event(locations_json(first_location(state, run_folder)));
 }
 
 RunLocations::RunLocations(LocationRecord record) : record_(std::move(record)) {
@@ -99,12 +96,12 @@ std::optional<event::ValueRecorded> RunLocations::unsaved(const RunState& state)
   if (!has_moved()) {
     return std::nullopt;
   }
-  Json value = locations_json(record_);
-  const auto saved = state.values.find(value_key("", kLocations, ""));
-  if (saved != state.values.end() && saved->second == value) {
+  const Json value = locations_json(record_);
+  const Json* saved = records::kLocations.find(state);
+  if (saved != nullptr && *saved == value) {
     return std::nullopt;
   }
-  return event::ValueRecorded{.function = kLocations, .key = {}, .value = std::move(value)};
+  return records::kLocations.event(value);
 }
 
 Json RunLocations::moved(Json value, Sequence recorded, bool follows_root) const {

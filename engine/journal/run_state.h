@@ -99,7 +99,7 @@ struct RunState {
   std::vector<std::uint32_t>
       open_calls;  ///< indexes of calls without an end, whatever happened to their step
 
-  std::unordered_map<std::string, Json> values;         ///< recorded values by value_key()
+  std::unordered_map<std::string, Json> values;         ///< read through records/kinds.h
   std::unordered_map<std::string, std::string> inputs;  ///< fingerprints of inputs =, by step
   std::map<std::string, Json> targets, services, outputs, state_puts;
   std::vector<event::AttachmentAdded> attachments;
@@ -147,10 +147,5 @@ struct RunState {
 
 /// Returns whether a step runs in `finally`, `on_fail` or `undo`, not in the recipe itself.
 bool is_ending(std::string_view path);
-
-/// Returns the key that a recorded value has in RunState::values.
-std::string value_key(std::string_view scope, std::string_view function, std::string_view key);
-/// Returns the scope that value_key() was given.
-std::string_view scope_of_key(std::string_view value_key);
 
 }  // namespace runbook

@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "engine/base/error.h"
+#include "engine/journal/records/kinds.h"
 
 namespace runbook {
 namespace {
@@ -45,16 +46,17 @@ void open_submission(RunState& state, const Event& event, const Json& record) {
 
 bool fold_submission_record(RunState& state, const Event& event,
                             const event::ValueRecorded& recorded) {
-  const std::string_view function = recorded.function;
-  if (function != kSubmission && function != kSubmissionEnd && function != kCompletedInputs) {
+  const bool is_start = records::kSubmission.matches(recorded);
+  const bool is_end = records::kSubmissionEnd.matches(recorded);
+  if (!is_start && !is_end && !records::kCompletedInputs.matches(recorded)) {
     return false;
   }
-  if (!recorded.value.is_object() || (function != kSubmission && !state.submission)) {
+  if (!recorded.value.is_object() || (!is_start && !state.submission)) {
     reject_submission_record(event);
   }
-  if (function == kSubmission) {
+  if (is_start) {
     open_submission(state, event, recorded.value);
-  } else if (function == kSubmissionEnd) {
+  } else if (is_end) {
     state.submission->is_open = false;
     state.submission->error = recorded.value;
   } else {

@@ -18,9 +18,8 @@
 
 namespace runbook {
 
+/// The option of session.started that has the number of the job's submission.
 inline constexpr const char* kSubmission = "submission";
-inline constexpr const char* kSubmissionEnd = "submission end";
-inline constexpr const char* kCompletedInputs = "inputs";
 
 /// RunRow::exit of an unfinished run with an open submission. Its RunRow::state is `running`.
 inline constexpr int kExitWhileSubmitted = -2;

@@ -1,6 +1,7 @@
 #include "engine/journal/tolerated_items.h"
 
 #include "engine/base/path.h"
+#include "engine/journal/records/kinds.h"
 
 namespace runbook {
 namespace {
@@ -22,8 +23,7 @@ bool is_tolerated(const RunState& state, const StepState& step) {
   if (step.state != State::failed) {
     return false;
   }
-  const auto found = state.values.find(value_key(step.path, kTolerated, ""));
-  return found != state.values.end() && found->second == step.attempts;
+  return records::kTolerated.find(state, step.path) == step.attempts;
 }
 
 std::vector<const StepState*> tolerated_items(const RunState& state) {

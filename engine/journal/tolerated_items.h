@@ -2,16 +2,11 @@
 // Items of an each whose failure stayed within max_failures. Such an item is replayed as failed
 // until `resume --retry-failed`, and the run cannot end ok while it has one.
 
-#include <string_view>
 #include <vector>
 
 #include "engine/journal/run_state.h"
 
 namespace runbook {
-
-/// The function of value.recorded in the scope of the item. The value is the number of the attempt
-/// whose failure is tolerated, or 0 once a retry was requested.
-inline constexpr std::string_view kTolerated = "tolerated";
 
 bool is_tolerated(const RunState& state, const StepState& step);
 /// Returns the tolerated items of the run, in the order of their first start. Items in a step that

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/kept_fingerprints.h"
 #include "engine/operator/secret_candidates.h"
 
@@ -50,11 +51,8 @@ std::map<std::string, std::string> secret_fingerprints(const RunState& state) {
   for (const auto& [name, print] : state.created.secrets.items()) {
     prints[name] = print.get<std::string>();
   }
-  const std::string begin = value_key("", "secret", "=");
-  for (const auto& [key, print] : state.values) {
-    if (key.starts_with(begin)) {
-      prints[key.substr(begin.size())] = print.get<std::string>();
-    }
+  for (const auto& [name, print] : records::kSecretFingerprint.all(state)) {
+    prints[name] = print;
   }
   return prints;
 }

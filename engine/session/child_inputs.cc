@@ -11,7 +11,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/base/suggestion.h"
 #include "engine/base/text_file.h"
-#include "engine/journal/child_records.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/lua/globals/value_globals.h"
 #include "engine/lua/values.h"
 #include "engine/recipe/path_parameters.h"
@@ -55,9 +55,9 @@ class ChildInputs {
   ChildInputs(EngineParts& parts, const RunOptions& options, lua::Globals& globals,
               const ChildCall& call)
       : parts_(parts), options_(options), globals_(globals), call_(call) {
-    if (const Json* record = find_child_record(state(), call.recipe.path, kChildCall)) {
+    if (const auto record = records::kChildCall.find(state(), call.recipe.path)) {
       record_ = *record;
-      recorded_ = parts.vault.from_references(record->at("parameters"));
+      recorded_ = parts.vault.from_references(record->parameters);
     }
   }
 
@@ -130,7 +130,7 @@ class ChildInputs {
     return !call_.passed.value(parameter.name, Json()).is_null();
   }
   bool was_passed(const Parameter& parameter) const {
-    const Json names = record_.value("passed", Json::array());
+    const std::vector<std::string>& names = record_.passed;
     return std::find(names.begin(), names.end(), parameter.name) != names.end();
   }
   bool may_change(const Parameter& parameter) const {
@@ -277,22 +277,20 @@ class ChildInputs {
   }
 
   void record() const {
-    Json passed = Json::array();
+    std::vector<std::string> passed;
     for (const Parameter& parameter : call_.declared) {
       if (is_passed(parameter)) {
         passed.push_back(parameter.name);
       }
     }
-    Json record{{"file", call_.recipe.file},
-                {"prefix", call_.recipe.prefix},
-                {"arguments", arguments_fingerprint(call_.passed, parts_.vault)},
-                {"parameters", parts_.vault.to_references(values_)},
-                {"passed", std::move(passed)}};
+    const records::CalledRecipe record{
+        .file = call_.recipe.file,
+        .prefix = call_.recipe.prefix,
+        .parameters = parts_.vault.to_references(values_),
+        .passed = std::move(passed),
+        .arguments = arguments_fingerprint(call_.passed, parts_.vault)};
     if (record != record_) {
-      parts_.journal.append(
-          event::ValueRecorded{
-              .function = std::string(kChildCall), .key = {}, .value = std::move(record)},
-          call_.recipe.path);
+      parts_.journal.append(records::kChildCall.event(record), call_.recipe.path);
     }
   }
 
@@ -300,7 +298,7 @@ class ChildInputs {
   const RunOptions& options_;
   lua::Globals& globals_;
   const ChildCall& call_;
-  Json record_ = Json::object();    ///< of an earlier call
+  records::CalledRecipe record_;    ///< of an earlier call
   Json recorded_ = Json::object();  ///< its parameters, with placeholders
   Json values_ = Json::object();
   std::vector<std::string> problems_;
@@ -313,11 +311,10 @@ Json take_child_inputs(EngineParts& parts, const RunOptions& options, lua::Globa
   return ChildInputs(parts, options, globals, call).take();
 }
 
-Json passed_in_record(const Json& record, const SecretVault& vault) {
+Json passed_in_record(const records::CalledRecipe& record, const SecretVault& vault) {
   Json passed = Json::object();
-  for (const Json& entry : record.at("passed")) {
-    const auto& name = entry.get_ref<const std::string&>();
-    passed[name] = vault.from_references(record.at("parameters").at(name));
+  for (const std::string& name : record.passed) {
+    passed[name] = vault.from_references(record.parameters.at(name));
   }
   return passed;
 }

@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "engine/journal/records/kinds.h"
 #include "engine/lua/globals/globals.h"
 #include "engine/recipe/header.h"
 #include "engine/session/engine_parts.h"
@@ -23,7 +24,7 @@ struct ChildCall {
 Json take_child_inputs(EngineParts& parts, const RunOptions& options, lua::Globals& globals,
                        const ChildCall& call);
 
-/// Returns the parameters that the caller passed, from a record of kChildCall.
-Json passed_in_record(const Json& record, const SecretVault& vault);
+/// Returns the parameters that the caller passed.
+Json passed_in_record(const records::CalledRecipe& record, const SecretVault& vault);
 
 }  // namespace runbook

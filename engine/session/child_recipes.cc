@@ -11,6 +11,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/path.h"
 #include "engine/journal/child_records.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/lua/library_search.h"
 #include "engine/recipe/called_recipes.h"
 #include "engine/recipe/libraries.h"
@@ -100,8 +101,7 @@ Task<Json> ChildRecipes::call(Scope& scope, lua::RecipeCall call) {
     }
     throw;
   }
-  if (session.settings.replay_only &&
-      find_child_record(session.state(), group->path, kChildCall) == nullptr) {
+  if (session.settings.replay_only && !records::kChildCall.exists(session.state(), group->path)) {
     throw RecordEnds();
   }
   if (!session.settings.replay_only) {
@@ -110,7 +110,7 @@ Task<Json> ChildRecipes::call(Scope& scope, lua::RecipeCall call) {
   }
   Child& child = open(file, group->path, call.caller);
   co_await run(child, *group, std::move(call.parameters));
-  const Json* outputs = find_child_record(session.state(), group->path, kChildOutputs);
+  const Json* outputs = records::kChildOutputs.find(session.state(), group->path);
   co_return outputs == nullptr ? Json::object() : *outputs;
 }
 
@@ -122,6 +122,9 @@ Task<void> ChildRecipes::run(Child& child, Scope& scope, Json passed) {
     if (parameter.may_change) {
       changeable_.insert(join_path(recipe.prefix, parameter.name));
     }
+  }
+  if (header && header->on_replay != OnReplay::unset) {
+    scope.on_replay = header->on_replay;
   }
   recipe.step = scope.attempt->path;
   lua::Ref code = child.loader->load_recipe();
@@ -172,7 +175,7 @@ Task<void> ChildRecipes::replay_for_finally() {
   if (options_.force) {
     co_return;
   }
-  for (const std::string& path : children_with(parts_.journal.state(), kChildFinally)) {
+  for (const std::string& path : children_with_finally(parts_.journal.state())) {
     if (!called_.contains(path)) {
       co_await read_recorded_sources();
       co_await replay(path);
@@ -198,7 +201,7 @@ Task<void> ChildRecipes::replay(std::string path) {
   }
   Scope scope{.path = path, .attempt = &attempt, .cancel = session.root.cancel};
   Json passed =
-      passed_in_record(*find_child_record(session.state(), path, kChildCall), parts_.vault);
+      passed_in_record(records::kChildCall.find(session.state(), path).value(), parts_.vault);
   Child& child = open_recorded(path);
   session.settings.replay_only = true;
   try {
@@ -236,21 +239,20 @@ ChildRecipes::File& ChildRecipes::find_file(const lua::RecipeCall& call) {
   if (const auto known = resolved_.find(key); known != resolved_.end()) {
     return *known->second;
   }
-  const Json* recorded = find_child_record(parts_.journal.state(), "", kChildFile, key);
+  const auto recorded = records::kChildFile.find(parts_.journal.state(), key);
   if (parts_.session.settings.replay_only) {
-    if (recorded == nullptr) {
+    if (!recorded) {
       throw RecordEnds();
     }
-    return read_file_named(recorded->get<std::string>());
+    return read_file_named(*recorded);
   }
   const Project project = options_.project();
   const std::string name =
       recipe_name(project, find_called_recipe(project, recipe_of_name(project.root, caller),
                                               call.recipe, host_.modules));
   File& file = read_file_named(name);
-  if (recorded == nullptr || *recorded != name) {
-    parts_.journal.append(
-        event::ValueRecorded{.function = std::string(kChildFile), .key = key, .value = name});
+  if (recorded != name) {
+    parts_.journal.append(records::kChildFile.event(name, key));
   }
   resolved_.emplace(key, &file);
   return file;
@@ -321,7 +323,7 @@ ChildRecipes::Child& ChildRecipes::open_recorded(const std::string& path) {
     const auto known = latest_.find(outer);
     parent = known == latest_.end() ? &open_recorded(outer).recipe : &known->second->recipe;
   }
-  const auto file = find_child_record(state, path, kChildCall)->at("file").get<std::string>();
+  const std::string file = records::kChildCall.find(state, path).value().file;
   return open(read_file_named(file), path, parent);
 }
 

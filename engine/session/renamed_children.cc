@@ -6,7 +6,7 @@
 #include <set>
 
 #include "engine/base/path.h"
-#include "engine/journal/child_records.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/step_events.h"
 
@@ -15,9 +15,8 @@ namespace {
 
 /// Also true for a file that was renamed.
 bool is_same_recipe(const RunState& state, const std::string& one, const std::string& other) {
-  const Json* first = find_child_record(state, "", "source", one);
-  const Json* second = find_child_record(state, "", "source", other);
-  return one == other || (first != nullptr && second != nullptr && *first == *second);
+  const auto hash = records::kSource.find(state, one);
+  return one == other || (hash && hash == records::kSource.find(state, other));
 }
 
 bool is_child_left_behind(const Session& session, const std::string& old, const std::string& path) {
@@ -44,14 +43,12 @@ void check_child_renamed(Session& session, const std::string& path, const std::s
   const RunState& state = session.state();
   if (!session.settings.resumed || session.settings.accept_new || is_ending(path) ||
       is_named(state.said_new, path) || state.edits.empty() ||
-      find_child_record(state, path, kChildCall) != nullptr) {
+      records::kChildCall.exists(state, path)) {
     return;
   }
   const std::string arguments = arguments_fingerprint(passed, session.vault);
-  for (const std::string& old : children_with(state, kChildCall)) {
-    const Json& record = *find_child_record(state, old, kChildCall);
-    if (record.at("arguments") != arguments ||
-        !is_same_recipe(state, record.at("file").get<std::string>(), file) ||
+  for (const auto& [old, key, record] : records::kChildCall.all(state)) {
+    if (record.arguments != arguments || !is_same_recipe(state, record.file, file) ||
         !is_child_left_behind(session, old, path)) {
       continue;
     }
@@ -67,13 +64,13 @@ void check_child_renamed(Session& session, const std::string& path, const std::s
 }
 
 std::string child_prefix(const RunState& state, const std::string& path) {
-  if (const Json* record = find_child_record(state, path, kChildCall)) {
-    return record->at("prefix").get<std::string>();
+  if (const auto record = records::kChildCall.find(state, path)) {
+    return record->prefix;
   }
   std::set<std::string> taken;
   if (!state.edits.empty()) {  // only a renamed child has a prefix other than its path
-    for (const std::string& other : children_with(state, kChildCall)) {
-      taken.insert(find_child_record(state, other, kChildCall)->at("prefix").get<std::string>());
+    for (const auto& other : records::kChildCall.all(state)) {
+      taken.insert(other.value.prefix);
     }
   }
   std::string prefix = path;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/journal/loop_records.h"
+#include "engine/journal/records/kinds.h"
 
 namespace runbook {
 namespace {
@@ -74,8 +75,9 @@ Batches::Batches(Session& session, const Scope& scope, std::vector<ItemCount> si
 
 std::optional<Batch> Batches::next() {
   while (!waiting_.empty()) {
-    const Json* recorded = find_recorded(++number_);
-    std::vector<std::size_t> members = recorded == nullptr ? take_new() : take_recorded(*recorded);
+    const auto recorded =
+        records::kBatchMembers.find(session_.state(), scope_.path, std::to_string(++number_));
+    std::vector<std::size_t> members = recorded ? take_recorded(*recorded) : take_new();
     if (!members.empty()) {  // else all its items have left the list
       return Batch{.number = number_, .members = std::move(members), .is_last = waiting_.empty()};
     }
@@ -83,16 +85,10 @@ std::optional<Batch> Batches::next() {
   return std::nullopt;
 }
 
-const Json* Batches::find_recorded(std::size_t number) const {
-  const auto& values = session_.state().values;
-  const auto found = values.find(value_key(scope_.path, kBatchMembers, std::to_string(number)));
-  return found == values.end() ? nullptr : &found->second;
-}
-
-std::vector<std::size_t> Batches::take_recorded(const Json& names) {
+std::vector<std::size_t> Batches::take_recorded(const std::vector<std::string>& names) {
   std::vector<std::size_t> members;
-  for (const Json& name : names) {
-    if (const auto item = waiting_.extract(name.get<std::string>())) {
+  for (const std::string& name : names) {
+    if (const auto item = waiting_.extract(name)) {
       members.push_back(item.mapped());
     }
   }
@@ -108,17 +104,15 @@ std::vector<std::size_t> Batches::take_new() {
     size = std::max<std::size_t>(sizes_[std::min(number_, sizes_.size()) - 1].of(size), 1);
   }
   std::vector<std::size_t> members;
-  Json names = Json::array();
+  std::vector<std::string> names;
   for (; members.size() < size && !waiting_.empty(); ++first_waiting_) {
     if (waiting_.erase(names_[first_waiting_]) != 0) {
       members.push_back(first_waiting_);
       names.push_back(names_[first_waiting_]);
     }
   }
-  session_.journal.append(event::ValueRecorded{.function = std::string(kBatchMembers),
-                                               .key = std::to_string(number_),
-                                               .value = std::move(names)},
-                          scope_.path, scope_.attempt->number);
+  session_.journal.append(records::kBatchMembers.event(names, std::to_string(number_)), scope_.path,
+                          scope_.attempt->number);
   return members;
 }
 

@@ -45,8 +45,7 @@ class Batches {
   std::optional<Batch> next();
 
  private:
-  const Json* find_recorded(std::size_t number) const;
-  std::vector<std::size_t> take_recorded(const Json& names);
+  std::vector<std::size_t> take_recorded(const std::vector<std::string>& names);
   std::vector<std::size_t> take_new();
 
   Session& session_;

@@ -11,6 +11,7 @@
 
 #include "engine/base/command_text.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/records/kinds.h"
 
 namespace runbook {
 namespace {
@@ -97,8 +98,7 @@ void report_selection(const Session& session, const std::string& path, const std
 }  // namespace
 
 void record_limit(Journal& journal, const std::string& pattern) {
-  journal.append(
-      event::ValueRecorded{.function = kItemLimit, .key = kLimitPattern, .value = pattern});
+  journal.append(records::kLimitPattern.event(pattern));
 }
 
 std::vector<std::size_t> select_items(Session& session, const std::string& path,
@@ -127,8 +127,7 @@ std::vector<std::size_t> select_items(Session& session, const std::string& path,
                                keys_text(keys)));
   }
   if (!selected.empty() && !has_limit_matched(session.state())) {
-    session.journal.append(
-        event::ValueRecorded{.function = kItemLimit, .key = kLimitMatched, .value = true});
+    session.journal.append(records::kLimitMatched.event(true));
   }
   report_selection(session, path, pattern, keys, selected.size());
   return selected;

@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include "engine/journal/records/kinds.h"
+
 namespace runbook {
 
 Json recorded_value(Session& session, const Scope& scope, const std::string& function,
@@ -12,14 +14,14 @@ Json recorded_value(Session& session, const Scope& scope, const std::string& fun
   const std::string key =
       name ? "=" + *name
            : fmt::format("#{}", scope.attempt->ordinals[scope.path + '\n' + function]++);
-  const auto known = session.state().values.find(value_key(scope.path, function, key));
-  if (known != session.state().values.end()) {
-    return known->second;
+  const auto results = records::results_of(function);
+  if (const Json* known = results.find(session.state(), scope.path, key)) {
+    scope.attempt->has_recorded_values = true;
+    return *known;
   }
   Json value = produce();
   if (!session.settings.replay_only) {
-    session.journal.append(event::ValueRecorded{.function = function, .key = key, .value = value},
-                           scope.path, scope.attempt->number);
+    session.journal.append(results.event(value, key), scope.path, scope.attempt->number);
   }
   return value;
 }

@@ -10,6 +10,7 @@
 
 #include "engine/base/path.h"
 #include "engine/journal/loop_records.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/view/text_width.h"
 
 namespace runbook {
@@ -199,8 +200,8 @@ std::string WorkMeter::text(std::size_t running, const Style& style, std::size_t
 
 void ProgressMeter::event(const Event& event) {
   if (const auto* value = std::get_if<event::ValueRecorded>(&event.payload)) {
-    if (value->function == kBatchMembers) {
-      meters_[event.step].begin_batch(value->key, value->value.size(), event.time);
+    if (const auto members = records::kBatchMembers.read(*value)) {
+      meters_[event.step].begin_batch(value->key, members->size(), event.time);
     }
   } else if (std::holds_alternative<event::AnswerRecorded>(event.payload)) {
     restart(event.step);

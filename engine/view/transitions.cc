@@ -8,6 +8,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/base/path.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/rewind.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/journal/undo_order.h"
@@ -135,7 +136,7 @@ class Wording {
     }
   }
   void show(const Event& event, const event::ValueRecorded& value) {
-    if (value.function == kTolerated && value.value != 0) {
+    if (records::kTolerated.read(value).value_or(0) != 0) {
       line("tolerated", event.step + " failed within max_failures", Color::wait);
     }
   }

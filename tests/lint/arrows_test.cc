@@ -41,10 +41,15 @@ const std::map<std::string, Folders> kInnerArrows = {
     {"engine/base/formats", {"engine/base"}},
     {"engine/base/secrets", {"engine/base/formats"}},
     {"engine/store/postgres", {"engine/store"}},
+    // One layer: records are read from the run's state, and the fold uses their kinds.
+    {"engine/journal", {"engine/journal/records"}},
+    {"engine/journal/records", {"engine/journal"}},
     {"engine/io/terminal", {"engine/io"}},
     {"engine/io/process", {"engine/io/terminal"}},
     {"engine/io/http", {"engine/io"}},
     {"engine/io/rpc", {"engine/io/http", "engine/io/process"}},
+    {"engine/step/replay", {}},
+    {"engine/step", {"engine/step/replay"}},
     {"engine/lua/calls", {"engine/lua"}},
     {"engine/lua/globals", {"engine/lua/calls"}},
     {"engine/web/http", {}},
@@ -66,7 +71,7 @@ const std::map<std::string, Folders> kLibraries = {
     {"<yaml-cpp/", {"engine/base/formats", "engine/recipe"}},
     {"<toml++/", {"engine/base/formats", "modules/chainlink"}},
     {"<kainjow/", {"modules/template"}},
-    {"<dtl/", {"engine/plan"}},
+    {"<dtl/", {"engine/step"}},
     {"<boost/beast", {"engine/web/http"}},
     {"<cmark", {"engine/web/pages"}},
     {"<spdlog/", {"engine/base"}},
@@ -94,11 +99,13 @@ const Folders kForAll = {"crypto",  "data",    "fs",   "http", "json",
 
 using Arrows = std::map<std::string, Folders>;
 
-Folders reach(const Arrows& arrows, const std::string& folder) {
-  Folders reached = {folder};
+Folders reach(const Arrows& arrows, const std::string& folder, Folders reached = {}) {
+  if (!reached.insert(folder).second) {
+    return reached;
+  }
   const auto next = arrows.find(folder);
   for (const std::string& one : next == arrows.end() ? Folders() : next->second) {
-    reached.merge(reach(arrows, one));
+    reached = reach(arrows, one, reached);
   }
   return reached;
 }

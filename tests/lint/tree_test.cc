@@ -160,6 +160,23 @@ TEST_CASE("Time and randomness come through the clock and id.h", "[lint]") {
   expect_none(complaints);
 }
 
+TEST_CASE("Only the journal knows the keys and functions of recorded values", "[lint]") {
+  std::vector<std::string> complaints;
+  for (const File& file : all_files()) {
+    const bool host = file.path.starts_with("engine/") || file.path.starts_with("modules/");
+    if (!host || !is_cpp(file) || file.path.starts_with("engine/journal/")) {
+      continue;
+    }
+    for (const char* name : {"value_key", "scope_of_key", "ValueRecorded{", "RunRecord<",
+                             "ScopedRecord<", "TypedRecord<"}) {
+      if (file.text.find(name) != std::string::npos) {
+        complaints.push_back(file.path + " uses " + name + ": see engine/journal/records");
+      }
+    }
+  }
+  expect_none(complaints);
+}
+
 TEST_CASE("Sources use none of what the style refuses", "[lint]") {
   std::vector<std::string> complaints;
   for (const File& file : all_files()) {

@@ -16,6 +16,7 @@
 #include "engine/cli/shared/session.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/session/admission.h"
 #include "engine/session/opened_run.h"
 #include "engine/step/item_limit.h"
@@ -62,8 +63,8 @@ bool has_same_source(Store& store, const RunRow& row, const std::filesystem::pat
     return false;
   }
   const RunState state = read_run_state(store, row.id);
-  const auto source = state.values.find(value_key("", "source", row.recipe));
-  return source != state.values.end() && source->second == to_hex(sha256(read_file(recipe)));
+  const auto source = records::kSource.find(state, row.recipe);
+  return source && *source == to_hex(sha256(read_file(recipe)));
 }
 
 /// In a shared state directory, a run of another root may belong to another checkout of this

@@ -9,6 +9,7 @@
 #include "engine/base/path.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/journal/left_files.h"
+#include "engine/journal/records/kinds.h"
 
 namespace runbook::lua {
 namespace {
@@ -35,15 +36,11 @@ std::optional<std::string> name_in_project(const Session& session, const Host& h
 
 void record_file_writer(Session& session, const std::string& file,
                         const FileRecorder::Writer& writer) {
-  const auto& values = session.state().values;
-  const auto known = values.find(value_key(writer.step, kFileWriter, file));
-  const Json before = known == values.end() ? Json::object() : known->second;
-  Json value{{"once", writer.is_once || before.value("once", false)},
-             {"creates", writer.creates || before.value("creates", false)}};
-  if (value != before) {
-    event::ValueRecorded recorded{
-        .function = std::string(kFileWriter), .key = file, .value = std::move(value)};
-    session.journal.append(std::move(recorded), writer.step);
+  const auto before = records::kFileWriter.find(session.state(), writer.step, file);
+  const records::FileWriter value{.is_once = writer.is_once || (before && before->is_once),
+                                  .creates = writer.creates || (before && before->creates)};
+  if (before != value) {
+    session.journal.append(records::kFileWriter.event(value, file), writer.step);
   }
 }
 
@@ -153,11 +150,9 @@ Task<std::vector<std::string>> FileRecorder::update(Session& session, Host& host
     if (!before.type.empty() && before != states[i]) {
       changed.push_back(files[i]);
     }
-    const Json* recorded = find_file_state(session.state(), files[i]);
+    const Json* recorded = records::kFileState.find(session.state(), files[i]);
     if (recorded == nullptr || *recorded != records[i]) {
-      event::ValueRecorded state{
-          .function = std::string(kFileState), .key = files[i], .value = std::move(records[i])};
-      session.journal.append(std::move(state));
+      session.journal.append(records::kFileState.event(records[i], files[i]));
     }
   }
   co_return changed;

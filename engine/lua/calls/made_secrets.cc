@@ -9,6 +9,7 @@
 
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/secrets/secret_name.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/kept_fingerprints.h"
 #include "engine/lua/calls/kept_secrets.h"
 #include "engine/lua/calls/live_call.h"
@@ -117,7 +118,7 @@ void MadeSecrets::keep_produced(const Json& options, Json& result) {
   }
   SecretVault& vault = session_.vault;
   for (const KeptSecret& secret : kept_secrets(*wanted, result)) {
-    if (session_.state().values.contains(value_key("", "secret", "=" + secret.name))) {
+    if (records::kSecretFingerprint.exists(session_.state(), secret.name)) {
       vault.declare(secret.name);  // by a step that is finished: its name is not free
     }
     refuse_short_secret(secret.name, secret.value);
@@ -153,7 +154,7 @@ std::string MadeSecrets::placeholder_for(const std::string& name, const std::str
   if (const std::optional<std::string> known = vault.name_of(value)) {
     return vault.placeholder(*known);  // under a second name it would make other calls
   }
-  if (session_.state().values.contains(value_key("", "secret", "=" + name))) {
+  if (records::kSecretFingerprint.exists(session_.state(), name)) {
     vault.declare(name);  // by a finished step, so the name is taken
   }
   const std::string made = vault.add_made(name, value);

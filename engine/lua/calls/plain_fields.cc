@@ -8,14 +8,11 @@
 #include "engine/base/hash.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/secrets/secret_name.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/secret_numbers.h"
 
 namespace runbook::lua {
 namespace {
-
-// Prefixes of keys that the journal has for the function "secret".
-constexpr const char* kPlainMark = "~";     // + id of a plain value → the name of its field
-constexpr const char* kReportedMark = "!";  // + name of a secret whose replacement was reported
 
 void collect_fields(const SecretVault& vault, ScalarField field, std::vector<ScalarField>& fields) {
   Json& value = *field.value;
@@ -71,11 +68,8 @@ void append_scalars(const Json& value, std::string& text) {
 std::string parameter_text(const RunState& state) {
   std::string text;
   append_scalars(state.created.parameters, text);
-  const std::string added = value_key("", "parameter", "");
-  for (const auto& [key, value] : state.values) {
-    if (key.starts_with(added)) {
-      append_scalars(value, text);
-    }
+  for (const auto& [name, value] : records::kParameter.all(state)) {
+    append_scalars(value, text);
   }
   return text;
 }
@@ -133,12 +127,6 @@ PlainFields::PlainFields(Session& session, SourceIndex& sources, const Json& opt
       listed_(options.value("plain", std::vector<std::string>())),
       unencrypted_(options.value("unencrypted", std::set<std::string>())) {}
 
-const Json* PlainFields::recorded(const ScalarField& field) const {
-  const auto& values = session_.state().values;
-  const auto found = values.find(value_key("", "secret", kPlainMark + field.id));
-  return found == values.end() ? nullptr : &found->second;
-}
-
 bool PlainFields::is_listed(const ScalarField& field) const {
   return std::ranges::any_of(listed_, [&](const std::string& listed) {
     return listed == field.name || listed == field.path;
@@ -161,8 +149,8 @@ bool PlainFields::may_be_plain(const ScalarField& field) {
   if (field.name.empty()) {
     return false;
   }
-  const Json* plain_as = recorded(field);
-  if (is_listed(field) || (plain_as != nullptr && *plain_as == field.name)) {
+  const auto plain_as = records::kPlainField.find(session_.state(), field.id);
+  if (is_listed(field) || plain_as == field.name) {
     return true;
   }
   if (field.value->is_number()) {
@@ -171,11 +159,11 @@ bool PlainFields::may_be_plain(const ScalarField& field) {
   if (field_suggests_secret(field.name)) {
     return false;
   }
-  return plain_as != nullptr || unencrypted_.contains(field.pointer) || is_in_recipe(field.text);
+  return plain_as || unencrypted_.contains(field.pointer) || is_in_recipe(field.text);
 }
 
 bool PlainFields::confirm(const ScalarField& field) {
-  if (recorded(field) != nullptr) {
+  if (records::kPlainField.exists(session_.state(), field.id)) {
     return true;
   }
   const SecretVault& vault = session_.vault;
@@ -184,8 +172,7 @@ bool PlainFields::confirm(const ScalarField& field) {
     return false;
   }
   if (!session_.settings.replay_only) {
-    session_.journal.append(event::ValueRecorded{
-        .function = "secret", .key = kPlainMark + field.id, .value = vault.conceal(field.name)});
+    session_.journal.append(records::kPlainField.event(vault.conceal(field.name), field.id));
   }
   return true;
 }
@@ -204,14 +191,13 @@ void report_replaced_fields(Session& session, const std::string& step, const Jso
   }
   std::erase_if(found, [&](const std::string& name) {
     return !name.starts_with(kDerivedPrefix) || expected.contains(name) ||
-           session.state().values.contains(value_key("", "secret", kReportedMark + name));
+           records::kReplacementReported.exists(session.state(), name);
   });
   if (found.empty()) {
     return;
   }
   for (const std::string& name : found) {
-    session.journal.append(
-        event::ValueRecorded{.function = "secret", .key = kReportedMark + name, .value = true});
+    session.journal.append(records::kReplacementReported.event(true, name));
   }
   session.notice(fmt::format(
       "a result {} contains the value of a secret field that was read earlier. In the result, that "

@@ -43,7 +43,6 @@ class PlainFields {
   bool confirm(const ScalarField& field);
 
  private:
-  const Json* recorded(const ScalarField& field) const;
   bool is_listed(const ScalarField& field) const;
   bool is_in_recipe(const std::string& text);
 

@@ -12,29 +12,24 @@
 #include "engine/base/file.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/text_file.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/secret_numbers.h"
 
 namespace runbook::lua {
 namespace {
-
-// Prefixes of keys that the journal has for the function "secret"; a name follows.
-constexpr const char* kFingerprintKey = "=";
-constexpr const char* kSourceKey = "@";
-constexpr const char* kRotationsKey = "<";  // → [[last call before it, fingerprint], …]
 
 constexpr std::string_view kEnvSource = "env ";
 constexpr std::string_view kFileSource = "file ";
 constexpr std::string_view kProfileSource = "profile ";
 constexpr Sequence kNextCall = std::numeric_limits<Sequence>::max();
 
-Json secret_record(const RunState& state, const std::string& key, const Json& fallback) {
-  const auto found = state.values.find(value_key("", "secret", key));
-  return found == state.values.end() ? fallback : found->second;
+records::Rotations secret_rotations(const RunState& state, const std::string& name) {
+  return records::kSecretRotations.find(state, name).value_or(records::Rotations());
 }
 
-/// Returns "source" or "step" of a declaration; empty if the run has no such record.
-std::string declaration_field(const RunState& state, const std::string& name, const char* field) {
-  return secret_record(state, kSourceKey + name, Json::object()).value(field, "");
+/// Its members are empty if the run has no such record.
+records::SecretSource secret_declaration(const RunState& state, const std::string& name) {
+  return records::kSecretSource.find(state, name).value_or(records::SecretSource());
 }
 
 /// Returns the names of the secret parameters and of the declarations by secret().
@@ -43,27 +38,24 @@ std::set<std::string> declared_names(const RunState& state) {
   for (const auto& entry : state.created.secrets.items()) {
     names.insert(entry.key());
   }
-  const std::string prefix = value_key("", "secret", kFingerprintKey);
-  for (const auto& entry : state.values) {
-    if (entry.first.starts_with(prefix)) {
-      names.insert(entry.first.substr(prefix.size()));
-    }
+  for (const auto& entry : records::kSecretFingerprint.all(state)) {
+    names.insert(entry.first);
   }
   return names;
 }
 
 /// Returns the fingerprint that the secret had when that call began; empty if none is recorded.
 std::string fingerprint_at(const RunState& state, const std::string& name, Sequence call) {
-  Json print = secret_record(state, kFingerprintKey + name, "");
-  if (print == "" && state.created.secrets.contains(name)) {
-    print = state.created.secrets.at(name);
+  std::string print = records::kSecretFingerprint.find(state, name).value_or("");
+  if (print.empty() && state.created.secrets.contains(name)) {
+    print = state.created.secrets.at(name).get<std::string>();
   }
-  for (const Json& rotation : secret_record(state, kRotationsKey + name, Json::array())) {
-    if (rotation.at(0).get<Sequence>() < call) {
-      print = rotation.at(1);
+  for (const auto& [last_call, rotated] : secret_rotations(state, name)) {
+    if (last_call < call) {
+      print = rotated;
     }
   }
-  return print.get<std::string>();
+  return print;
 }
 
 /// Returns the values that secret() may have read from this text, in any version.
@@ -190,7 +182,7 @@ bool mask_former_value(Session& session, const std::string& name, const CallStat
 
 /// Says how to supply the value that mask_former_value() has not found.
 std::string supply_advice(const Session& session, const std::string& name) {
-  const std::string source = declaration_field(session.state(), name, "source");
+  const std::string source = secret_declaration(session.state(), name).source;
   const bool is_rotated = session_value(session.vault, name).has_value();
   if (!is_rotated && source.starts_with(kEnvSource)) {
     return fmt::format("set {} to the value that the secret \"{}\" had when the call was made",
@@ -215,13 +207,13 @@ void restore_secrets(Session& session, const std::filesystem::path& root) {
   for (const std::string& name : declared_names(state)) {
     if (!session.vault.declared(name)) {
       add_matching(session, name, fingerprint_at(state, name, kNextCall),
-                   source_values(session, declaration_field(state, name, "source"), root));
+                   source_values(session, secret_declaration(state, name).source, root));
     }
   }
 }
 
 bool has_recorded_source(const Session& session, const std::string& name) {
-  return !declaration_field(session.state(), name, "source").empty();
+  return !secret_declaration(session.state(), name).source.empty();
 }
 
 void record_rotation(Session& session, const std::string& name, const std::string& fingerprint) {
@@ -230,14 +222,13 @@ void record_rotation(Session& session, const std::string& name, const std::strin
   if (session.settings.replay_only || former.empty() || former == fingerprint) {
     return;
   }
-  Json rotations = secret_record(state, kRotationsKey + name, Json::array());
+  records::Rotations rotations = secret_rotations(state, name);
   if (rotations.empty()) {
-    rotations.push_back(Json::array({0, former}));
+    rotations.emplace_back(0, former);
   }
   const Sequence last_call = state.calls.empty() ? 0 : state.calls.back().begun;
-  rotations.push_back(Json::array({last_call, fingerprint}));
-  session.journal.append(
-      event::ValueRecorded{.function = "secret", .key = kRotationsKey + name, .value = rotations});
+  rotations.emplace_back(last_call, fingerprint);
+  session.journal.append(records::kSecretRotations.event(rotations, name));
 }
 
 void record_rotations(Session& session, const CallSpec& spec) {
@@ -266,7 +257,7 @@ std::optional<Outcome> check_maskable(Session& session, const CallState& call,
   std::vector<std::string> advice;
   for (const std::string& name : declared_names(session.state())) {
     // A command can also read the variable or file of its step's secret by itself.
-    const bool is_of_step = declaration_field(session.state(), name, "step") == call.step &&
+    const bool is_of_step = secret_declaration(session.state(), name).step == call.step &&
                             !session_value(session.vault, name);
     if ((has_derived || is_of_step || used.contains(name)) &&
         !mask_former_value(session, name, call)) {

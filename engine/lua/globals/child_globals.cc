@@ -8,7 +8,7 @@
 #include <lua.hpp>
 
 #include "engine/base/suggestion.h"
-#include "engine/journal/child_records.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/lua/values.h"
 
 namespace runbook::lua {
@@ -101,14 +101,11 @@ Json child_parameters(ChildRecipe& recipe) {
 }
 
 void set_child_outputs(Session& session, const ChildRecipe& recipe, const Json& values) {
-  const Json* recorded = find_child_record(session.state(), recipe.path, kChildOutputs);
+  const Json* recorded = records::kChildOutputs.find(session.state(), recipe.path);
   Json merged = recorded == nullptr ? Json::object() : *recorded;
   merged.update(values);
   if (!session.settings.replay_only && (recorded == nullptr || merged != *recorded)) {
-    session.journal.append(
-        event::ValueRecorded{
-            .function = std::string(kChildOutputs), .key = {}, .value = std::move(merged)},
-        recipe.path);
+    session.journal.append(records::kChildOutputs.event(merged), recipe.path);
   }
 }
 
@@ -117,14 +114,12 @@ void add_child_finally(Globals& globals, Ref function) {
   ChildEnding ending = next_ending(globals, globals.child_finally, "finally", std::move(function));
   Session& session = globals.session;
   const std::string key = std::to_string(ending.number);
-  if (const Json* recorded = find_child_record(session.state(), ending.path, kChildFinally, key)) {
-    ending.after = recorded->at("after").get<std::size_t>();
-    ending.order = recorded->at("order").get<Sequence>();
+  if (const auto recorded = records::kChildFinally.find(session.state(), ending.path, key)) {
+    ending.after = recorded->after;
+    ending.order = recorded->order;
   } else if (!session.settings.replay_only) {
     session.journal.append(
-        event::ValueRecorded{.function = std::string(kChildFinally),
-                             .key = key,
-                             .value = {{"after", ending.after}, {"order", ending.order}}},
+        records::kChildFinally.event({.after = ending.after, .order = ending.order}, key),
         globals.caller->path);
   }
   globals.child_finally.push_back(std::move(ending));

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "engine/journal/records/kinds.h"
+
 namespace runbook::lua {
 namespace {
 
@@ -11,17 +13,9 @@ std::string slot_name(const std::string& name, std::size_t index) {
   return index == 0 ? name : fmt::format("{} (source {})", name, index + 1);
 }
 
-/// Keys of the function "secret": "=NAME" has the fingerprint, "@NAME" the source.
-const Json* find_secret_record(const Session& session, const std::string& key) {
-  const auto& values = session.state().values;
-  const auto found = values.find(value_key("", "secret", key));
-  return found == values.end() ? nullptr : &found->second;
-}
-
 bool has_same_value(const Session& session, const std::string& vault_name,
                     const SecretSources::Declaration& declaration) {
-  const Json* fingerprint = find_secret_record(session, "=" + vault_name);
-  return fingerprint != nullptr && *fingerprint == declaration.fingerprint;
+  return records::kSecretFingerprint.find(session.state(), vault_name) == declaration.fingerprint;
 }
 
 /// Returns whether a step that may run again has made a once call with this secret.
@@ -46,15 +40,15 @@ SecretSources::Slots& SecretSources::slots_of(const Session& session, const std:
   if (!is_new) {
     return slots;
   }
-  while (const Json* record =
-             find_secret_record(session, "@" + slot_name(name, slots.list.size()))) {
-    slots.was_shared = slots.was_shared || record->value("shared", false);
+  while (const auto record =
+             records::kSecretSource.find(session.state(), slot_name(name, slots.list.size()))) {
+    slots.was_shared = slots.was_shared || record->is_shared;
     slots.list.push_back({.vault_name = slot_name(name, slots.list.size()),
-                          .source = record->value("source", ""),
-                          .step = record->value("step", "")});
+                          .source = record->source,
+                          .step = record->step});
   }
   if (slots.list.empty()) {
-    slots.was_shared = find_secret_record(session, "=" + name) != nullptr;
+    slots.was_shared = records::kSecretFingerprint.exists(session.state(), name);
   }
   return slots;
 }
@@ -117,13 +111,10 @@ void SecretSources::assign(Session& session, const Declaration& declaration,
   }
   slot->source = declaration.source;
   slot->step = declaration.step;
-  Json record{{"source", slot->source}, {"step", slot->step}};
-  if (slots.was_shared) {
-    record["shared"] = true;
-  }
+  const records::SecretSource record{
+      .source = slot->source, .step = slot->step, .is_shared = slots.was_shared};
   if (!session.settings.replay_only) {
-    session.journal.append(
-        event::ValueRecorded{.function = "secret", .key = "@" + vault_name, .value = record});
+    session.journal.append(records::kSecretSource.event(record, vault_name));
   }
 }
 

@@ -12,6 +12,7 @@
 #include "engine/base/secrets/secret_name.h"
 #include "engine/base/text_file.h"
 #include "engine/base/valid_text.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/resumed_secrets.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
@@ -168,12 +169,11 @@ std::optional<std::string> accept_secret(Globals& globals, const std::string& na
                                          const ReadSecret& read,
                                          const SecretSources::Declaration* declaration) {
   Session& session = globals.session;
-  const auto& recorded = session.state().values;
-  const auto first = recorded.find(value_key("", "secret", "=" + name));
-  const bool is_recorded = first != recorded.end();
+  const auto first = records::kSecretFingerprint.find(session.state(), name);
+  const bool is_recorded = first.has_value();
   std::string value = *read.value;
   if (is_recorded && !read.as_first_read.empty() && read.as_first_read != value &&
-      first->second == session.vault.fingerprint(read.as_first_read)) {
+      first == session.vault.fingerprint(read.as_first_read)) {
     value = read.as_first_read;
   }
   const bool is_parameter = session.state().created.secrets.contains(name);
@@ -186,7 +186,7 @@ std::optional<std::string> accept_secret(Globals& globals, const std::string& na
   }
   const std::string placeholder = session.vault.add(name, value);
   const std::string print = session.vault.fingerprint(value);
-  const bool is_same = is_recorded && first->second == print;
+  const bool is_same = first == print;
   if (is_recorded && !is_same && !globals.hooks.may_change(name)) {
     return std::nullopt;
   }
@@ -195,8 +195,7 @@ std::optional<std::string> accept_secret(Globals& globals, const std::string& na
     globals.secret_sources.assign(session, *declaration, name);
   }
   if (!is_same && !session.settings.replay_only) {
-    session.journal.append(
-        event::ValueRecorded{.function = "secret", .key = "=" + name, .value = print});
+    session.journal.append(records::kSecretFingerprint.event(print, name));
   }
   return placeholder;
 }

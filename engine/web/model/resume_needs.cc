@@ -12,6 +12,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/hash.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/submission.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/recipe/configuration.h"
@@ -61,9 +62,8 @@ void add_missing_secrets(ResumeNeeds& needs, const Site& site, const RunState& s
     }
   }
   for (const auto& [name, fingerprint] : fingerprints) {
-    const auto record = state.values.find(value_key("", "secret", "@" + name));
-    const std::string source =
-        record == state.values.end() ? "" : string_field(record->second, "source");
+    const auto record = records::kSecretSource.find(state, name);
+    const std::string source = record ? record->source : "";
     std::string variable = source.starts_with("env ") ? source.substr(4) : "";
     if (source.starts_with("profile ")) {
       variable = profile.secrets[source.substr(8)].env;

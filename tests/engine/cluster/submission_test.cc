@@ -10,6 +10,7 @@
 #include "engine/cluster/job_request.h"
 #include "engine/cluster/schedule.h"
 #include "engine/journal/load.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/store/memory_store.h"
 #include "tests/support/catch.h"
 #include "tests/support/expect_error.h"
@@ -33,9 +34,8 @@ class SubmittedRun {
         {{.step = step, .attempt = step.empty() ? 0U : 1U, .payload = std::move(payload)}});
   }
   void submit(int number, bool continues) {
-    add(event::ValueRecorded{
-        .function = kSubmission,
-        .value = {{"number", number}, {"continues", continues}, {"request", request_.to_json()}}});
+    add(records::kSubmission.event(
+        {{"number", number}, {"continues", continues}, {"request", request_.to_json()}}));
   }
   void start_job() { add(event::SessionStarted{.options = {{kSubmission, 1}}}); }
 

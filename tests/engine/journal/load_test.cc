@@ -7,6 +7,7 @@
 #include <sqlite3.h>
 
 #include "engine/journal/journal.h"
+#include "engine/journal/records/value_key.h"
 #include "engine/store/memory_store.h"
 #include "engine/store/sqlite_store.h"
 #include "tests/engine/store/rows.h"

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "engine/journal/fold.h"
+#include "engine/journal/records/value_key.h"
 #include "tests/engine/journal/history.h"
 #include "tests/support/expect_error.h"
 

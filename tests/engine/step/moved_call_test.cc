@@ -1,5 +1,6 @@
 // Once calls that an edit of the recipe moves from one step to another.
 
+#include "engine/journal/records/kinds.h"
 #include "tests/engine/step/step_run.h"
 #include "tests/support/catch.h"
 
@@ -46,10 +47,8 @@ StepRun::End run_version(StepRun& run, int version, const std::vector<PlannedSte
     session.view.use_of_name = [](std::string_view name) {
       return NameUse{.places = name == "inlined" ? 0U : 1U};
     };
-    const auto known = session.state().values.find(value_key("", "source", "r.lua"));
-    if (known == session.state().values.end() || known->second != version) {
-      session.journal.append(
-          event::ValueRecorded{.function = "source", .key = "r.lua", .value = version});
+    if (records::kSource.find(session.state(), "r.lua") != std::to_string(version)) {
+      session.journal.append(records::kSource.event(std::to_string(version), "r.lua"));
     }
     for (const PlannedStep& step : steps) {
       co_await run_planned(run, session.root, step);

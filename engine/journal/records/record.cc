@@ -1,0 +1,49 @@
+#include "engine/journal/records/record.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/error.h"
+#include "engine/journal/records/value_key.h"
+
+namespace runbook::records {
+
+bool RecordKind::matches(const event::ValueRecorded& recorded) const {
+  return recorded.function == function_ && recorded.key.starts_with(key_prefix_);
+}
+
+const Json* RecordKind::find_stored(const RunState& state, std::string_view scope,
+                                    std::string_view key) const {
+  const auto found =
+      state.values.find(value_key(scope, function_, std::string(key_prefix_).append(key)));
+  return found == state.values.end() ? nullptr : &found->second;
+}
+
+std::vector<RecordKind::Stored> RecordKind::all_stored(const RunState& state) const {
+  const std::string prefix = value_key("", function_, key_prefix_);
+  std::vector<Stored> all;
+  for (const auto& [key, value] : state.values) {
+    const std::string_view scope = scope_of_key(key);
+    const std::string_view rest = std::string_view(key).substr(scope.size());
+    if (rest.starts_with(prefix)) {
+      all.push_back({.scope = scope, .key = rest.substr(prefix.size()), .value = &value});
+    }
+  }
+  std::ranges::sort(all, {}, [](const Stored& one) { return std::pair(one.scope, one.key); });
+  return all;
+}
+
+event::ValueRecorded RecordKind::stored_event(Json value, std::string_view key) const {
+  return {.function = std::string(function_),
+          .key = std::string(key_prefix_).append(key),
+          .value = std::move(value)};
+}
+
+void RecordKind::reject_value() const {
+  throw Error(Code::journal_corrupt,
+              fmt::format("a \"{}\" record in the journal has an invalid value", function_));
+}
+
+}  // namespace runbook::records

@@ -1,0 +1,23 @@
+#pragma once
+// Warnings about replay conflicts that did not stop the run.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "engine/journal/run_state.h"
+
+namespace runbook {
+
+class Journal;
+
+struct ReplayWarning {
+  std::string step, kind, call, text;
+};
+
+/// Records the warning, unless the step already has one of this kind for this call.
+void record_replay_warning(Journal& journal, const ReplayWarning& warning, std::uint32_t attempt);
+/// Returns the run's warnings in the order of their steps, then by kind and call.
+std::vector<ReplayWarning> replay_warnings(const RunState& state);
+
+}  // namespace runbook
