@@ -22,12 +22,14 @@ namespace {
 
 constexpr std::size_t kNobody = static_cast<std::size_t>(-1);
 
+/// Returns whether an unrelated, later process has the ID of the command's group.
+bool is_group_id_reused(const WatchedCommand& command) {
+  const std::optional<ProcessEntry> leader = find_process(command.group);
+  return leader && leader->start_time > command.announced;
+}
+
 bool is_of_group(const WatchedCommand& command, const ProcessEntry& entry) {
-  if (command.group == 0 || command.group != entry.group) {
-    return false;
-  }
-  const std::optional<ProcessEntry> leader = find_process(entry.group);
-  return !leader || leader->start_time <= command.announced;
+  return command.group != 0 && command.group == entry.group && !is_group_id_reused(command);
 }
 
 // Services live on; the commands of a run that was started within this one are that run's.
@@ -113,7 +115,8 @@ class Search {
       }
     }
     for (std::size_t i = 0; i < commands_.size(); ++i) {
-      if (is_hidden(commands_[i].group)) {
+      // A group that was created after the processes were listed also looks hidden.
+      if (is_hidden(commands_[i].group) && !is_group_id_reused(commands_[i])) {
         found.push_back({.command = i, .in_group = true});
       }
     }
