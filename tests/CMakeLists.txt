@@ -23,20 +23,33 @@ endfunction()
 function(crash_test name cuts)
   runbook_slow_test("${name}" runbook test --crash --cuts ${cuts} --filter "through crashes" ${ARGN})
 endfunction()
+include(recipes/main_cases.cmake)
 foreach(file ${recipe_tests})
-  recipe_test(${file} ${file})
+  if(DEFINED main_cases_${file})
+    foreach(text ${main_cases_${file}})
+      recipe_test("${file}: ${text}" --filter "${text}" ${file})
+    endforeach()
+    runbook_extended_test(${file} runbook test ${file})
+  else()
+    recipe_test(${file} ${file})
+  endif()
 endforeach()
 set(example_tests ${recipe_tests})
 list(FILTER example_tests INCLUDE REGEX "^examples/")
-recipe_test("the examples against their plans" --plan ${example_tests})
+runbook_extended_test("the examples against their plans" runbook test --plan ${example_tests})
 recipe_test("a release through crashes" --crash --cuts 6 examples/20_release_test.lua)
-recipe_test("called recipes through crashes" --crash --cuts 1
+recipe_test("called recipes" tests/recipes/children/fleet_test.lua tests/recipes/children/parent_test.lua)
+runbook_extended_test("called recipes through crashes" runbook test --crash --cuts 1
   tests/recipes/children/fleet_test.lua tests/recipes/children/parent_test.lua)
-recipe_test("everyday operations through crashes" --crash --cuts 2 examples/26_rotate_password_test.lua
+runbook_extended_test("everyday operations through crashes" runbook test --crash --cuts 2 examples/26_rotate_password_test.lua
   examples/27_rolling_change_test.lua examples/28_download_test.lua examples/29_parent_test.lua examples/30_nightly_test.lua)
 recipe_test("a tool of one's own through crashes" --crash --cuts 6 examples/25_own_tool_test.lua)
-recipe_test("releases, infrastructure, jobs and hosts through crashes" --crash --cuts 3
+runbook_extended_test("releases, infrastructure, jobs and hosts through crashes" runbook test --crash --cuts 3
   examples/21_helm_test.lua examples/22_terraform_test.lua examples/23_nomad_test.lua examples/24_ssh_test.lua)
+# A crash test reports conflicts without failing, but the examples must have none.
+set_tests_properties("recipes: a release through crashes" "slow: everyday operations through crashes"
+  "recipes: a tool of one's own through crashes" "slow: releases, infrastructure, jobs and hosts through crashes"
+  PROPERTIES FAIL_REGULAR_EXPRESSION "conflict: step")
 crash_test("the public deployment of CoopHive through crashes" 4
   recipes/coophive/production_test.lua)
 crash_test("contracts and jobs of CRIB through crashes" 3
@@ -65,16 +78,24 @@ crash_test("Teranode on Kubernetes through crashes" 2
 crash_test("Teranode in containers through crashes" 2
   recipes/teranode/single_node_test.lua recipes/teranode/three_nodes_test.lua recipes/teranode/onboard_test.lua)
 
+runbook_command_test("recipes: replay" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/replay_test.mjs)
+
 # Recipes with processes that stand for the real ones.
-runbook_command_test("recipes: Teranode without containers" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/teranode/binary_test.mjs)
+runbook_sampled_test("recipes: Teranode without containers" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/teranode/binary_test.mjs)
 
 # The rules that all modules keep. The systems that need real tools run in tests/real.
-foreach(suite once elsewhere secrets resumed_secrets limits replay)
+foreach(suite once limits secrets)
+  runbook_sampled_test("conformance: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${suite}_test.mjs)
+endforeach()
+foreach(suite elsewhere resumed_secrets replay)
   runbook_command_test("conformance: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${suite}_test.mjs)
 endforeach()
 
 # Dry runs of the modules that need no real tool. The others are in tests/real.
-foreach(suite modules/local_plan modules/chainlink/plan modules/devspace/plan modules/eth/plan modules/git/plan
+foreach(suite modules/chainlink/plan modules/eth/plan)
+  runbook_extended_test("plan: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
+endforeach()
+foreach(suite modules/local_plan modules/devspace/plan modules/git/plan
     modules/hardhat/plan modules/minikube/plan recipes/crib/plan_jobs engine/testing/plan)
   runbook_command_test("plan: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
@@ -91,19 +112,19 @@ endforeach()
 
 # `runbook demo`, from the checkout and from an installed tree.
 foreach(suite checkout installed)
-  runbook_command_test("demo: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/demo/${suite}_test.mjs)
+  runbook_sampled_test("demo: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/recipes/demo/${suite}_test.mjs)
 endforeach()
 
 # Stand-ins for services that cannot be had, each tested apart.
-runbook_command_test("stand-ins: bitte"
+runbook_extended_test("stand-ins: bitte"
   node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/units_test.mjs ${CMAKE_CURRENT_SOURCE_DIR}/fakes/bitte/checkouts_test.mjs)
-runbook_command_test("stand-ins: github" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/github_test.mjs)
+runbook_sampled_test("stand-ins: github" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/github_test.mjs)
 runbook_command_test("recipes: GitHub clients"
   ${CMAKE_COMMAND} -E env RUNBOOK=$<TARGET_FILE:runbook> node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/clients_test.mjs)
-runbook_command_test("stand-ins: hashicorp_cloud"
+runbook_extended_test("stand-ins: hashicorp_cloud"
   node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/hashicorp_cloud/hashicorp_cloud_test.mjs)
 runbook_command_test("stand-ins: minikube" bash ${CMAKE_CURRENT_SOURCE_DIR}/fakes/minikube/minikube_test.sh)
-runbook_command_test("stand-ins: quorum" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/quorum/quorum_test.mjs)
+runbook_extended_test("stand-ins: quorum" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/quorum/quorum_test.mjs)
 runbook_command_test("stand-ins: systemctl" bash ${CMAKE_CURRENT_SOURCE_DIR}/modules/systemd/stand_in_test.sh)
 
 # The longest tests start first, so that none of them runs alone at the end.

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 
 import { Project, runbook, top } from './project.mjs';
+import { sampled } from '../support/share.mjs';
 import { listen } from './traps.mjs';
 
 const MIB = 1 << 20;
@@ -94,7 +95,7 @@ test('limits', { concurrency: 2 }, async (t) => {
     const { code, output } = await limited(project, 'run', 'recipe.lua', '--output', 'quiet', ...args);
     assert.ok([1, 2, 3].includes(code) && output.includes(error), `exit ${code}\n${output.slice(0, 1000)}`);
   };
-  await Promise.all(table.map(([, input, error]) => t.test(input, (own) => check(own, input, error))));
+  await Promise.all(sampled(table).map(([, input, error]) => t.test(input, (own) => check(own, input, error))));
 });
 
 test('check reports source that is nested too deeply', async (t) => {

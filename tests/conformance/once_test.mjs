@@ -5,6 +5,7 @@ import test from 'node:test';
 
 import { checkInterruption, interruptions, pressCtrlC } from './interruptions.mjs';
 import { Project, declarations } from './project.mjs';
+import { sampled } from '../support/share.mjs';
 
 const WITHOUT_ROW = {
   'eth.random_key': 'it links one local file, so no trap can hold it; tests/modules/eth/key_file_test.cc tests its probe',
@@ -62,7 +63,7 @@ const only = new RegExp(process.env.CONFORMANCE_CASES ?? '');
 for (const system of chosen.map((name) => ({ name, ...systems[name] }))) {
   test(system.name, { concurrency: system.concurrency ?? 6 }, async (t) => {
     const shared = (await system.start?.(new Project(t))) ?? {};
-    const cases = Object.keys(system.rows).flatMap((primitive) => casesOf(primitive).map((name) => [primitive, name]));
+    const cases = Object.keys(system.rows).flatMap((primitive) => sampled(casesOf(primitive)).map((name) => [primitive, name]));
     await Promise.all(
       cases
         .filter((one) => only.test(one.join(': ')))

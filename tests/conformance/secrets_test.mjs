@@ -8,6 +8,7 @@ import test from 'node:test';
 import { FORMS, MARKER, installEchoingTools, startEchoingServer } from './echoing.mjs';
 import { Project, declarations } from './project.mjs';
 import { secretCalls } from './secret_calls.mjs';
+import { sampled } from '../support/share.mjs';
 
 const TOOLS = ['echoing', 'aws', 'devspace', 'docker', 'git', 'helm', 'kubectl', 'minikube', 'nix', 'node', 'sops', 'ssh', 'terraform', 'vault'];
 
@@ -86,5 +87,5 @@ test('secrets', { concurrency: 4 }, async (t) => {
     const why = runs[1].output.split('\n').filter((line) => untested.some((name) => line.includes(`   ${name} `)));
     assert.equal(untested.length, 0, `no mock received the secret of these calls: ${untested.join(', ')}\n${why.join('\n')}`);
   };
-  await Promise.all([...modules].map((module) => t.test(module, (own) => check(own, module))));
+  await Promise.all(sampled([...modules]).map((module) => t.test(module, (own) => check(own, module))));
 });

@@ -6,6 +6,7 @@
 #include "tests/crash/recipes.h"
 #include "tests/crash/report.h"
 #include "tests/support/catch.h"
+#include "tests/support/share.h"
 
 namespace runbook {
 namespace {
@@ -23,7 +24,8 @@ TEST_CASE("no cut: a run ends, and so does the same run again") {
 }
 
 TEST_CASE("a run that is cut at any event of its first session ends as if it had not been") {
-  const Point point = GENERATE(Point::before_append, Point::after_append, Point::after_commit);
+  const Point point = GENERATE(
+      from_range(test::sampled({Point::before_append, Point::after_append, Point::after_commit})));
   for (const Recipe& recipe : nasty_recipes()) {
     cut_everywhere(recipe, {}, point);
   }
@@ -38,7 +40,8 @@ TEST_CASE("a run that is cut after any effect, before its end is recorded, ends 
 }
 
 TEST_CASE("so does a run that failed and is cut at any event of its resume") {
-  const Point point = GENERATE(Point::after_append, Point::after_commit, Point::after_effect);
+  const Point point = GENERATE(
+      from_range(test::sampled({Point::after_append, Point::after_commit, Point::after_effect})));
   for (const Recipe& recipe : nasty_recipes()) {
     cut_everywhere(recipe, {Cut{}}, point);
   }
@@ -55,7 +58,8 @@ TEST_CASE("so does a run that waits for people and is cut in a later session") {
 
 TEST_CASE("so does a run that is cut, and cut again while it resumes") {
   const Point first = GENERATE(Point::after_commit, Point::after_effect);
-  const Point second = GENERATE(Point::after_commit, Point::after_effect);
+  const Point second =
+      GENERATE(from_range(test::sampled({Point::after_commit, Point::after_effect})));
   for (const Recipe& recipe : nasty_recipes()) {
     const Reference reference = make_reference(recipe);
     const std::uint64_t most = first == Point::after_commit ? reference.events : reference.effects;
@@ -76,7 +80,8 @@ TEST_CASE("so does a run that is cut, and cut again while it resumes") {
 }
 
 TEST_CASE("no effect is doubled if every resume happens in a fresh working directory") {
-  const Point point = GENERATE(Point::after_commit, Point::after_effect);
+  const Point point =
+      GENERATE(from_range(test::sampled({Point::after_commit, Point::after_effect})));
   for (Recipe& recipe : nasty_recipes()) {
     if (needs_own_files(recipe)) {
       continue;

@@ -18,7 +18,7 @@ runbook_test(test_chains
           eth/contract_on_node.cc eth/fault_proxy.cc eth/chain_project.cc eth/rlp_item.cc
           eth/fork_test.cc eth/final_check_test.cc
   LINK module_eth dependency_boost
-  SAMPLED "Killed before or after any event*")
+  SAMPLED "Killed before or after any event*" "*another run has an open transaction" "A proxy that loses sends*")
 add_dependencies(test_chains crash_program runbook)
 target_compile_definitions(test_chains PRIVATE CRASH_PROGRAM="$<TARGET_FILE:crash_program>")
 

@@ -42,7 +42,7 @@ prove_linters() { sh tests/real/linters.sh; }
 # A sample of the systems that need a real tool.
 prove_conformance() {
   systems=$(grep -l '^export const isReal' tests/conformance/systems/*.mjs | sed 's|.*/||; s|\.mjs$||' | sample | paste -s -d ' ' -)
-  offline env CONFORMANCE="$systems" node tests/conformance/once_test.mjs &&
+  offline env RUNBOOK_SHARE=100 CONFORMANCE="$systems" node tests/conformance/once_test.mjs &&
     offline env CONFORMANCE="$systems" node tests/conformance/elsewhere_test.mjs
 }
 
@@ -73,7 +73,15 @@ prove_everyday_kills() {
   build/runbook test --crash --cuts all examples/2[6-9]_*_test.lua examples/30_nightly_test.lua &&
     build/runbook test --plan tests/recipes/children/*_test.lua
 }
+prove_extended() { sh examples/setup.sh hardhat && run_suite build -j6 -C slow -L extended; }
 prove_crash_points() { run_suite build -j4 -C slow -L slow; }
+# replay_cases COUNT: the differential test of resumed steps.
+replay_cases() { REPLAY_CASES=$(($1 * RUNBOOK_SHARE / 100)) REPLAY_POSTGRES=5 node tests/crash/replay/differential_test.mjs; }
+prove_replay() { replay_cases 300 && node tests/crash/replay/postgres_test.mjs; }
+prove_replay_benchmarks() { node tests/bench/calls_bench.mjs; }
+prove_replay_campaign() { replay_cases 10000; }
+prove_replay_tools() { offline node tests/crash/replay/tools_test.mjs; }
+prove_replay_upgrade() { node tests/crash/replay/released_test.mjs; }
 prove_latency() { program engine/cli/test_cli '[.latency]'; }
 prove_random_kills() { program crash/test_crash '[.random]'; }
 prove_terraform() {

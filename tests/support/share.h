@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <initializer_list>
 #include <string>
+#include <vector>
 
 namespace runbook::test {
 
@@ -27,6 +29,18 @@ inline unsigned seed() {
 /// The first case to try, from 1 to stride(). Other seeds give the other cases their turn.
 inline int first_case() {
   return 1 + static_cast<int>(seed() % static_cast<unsigned>(stride()));
+}
+
+/// Returns the cases to try, at least one. Use it as GENERATE(from_range(sampled({1, 2, 3}))).
+template <typename Case>
+std::vector<Case> sampled(std::initializer_list<Case> cases) {
+  const std::size_t step = std::min(static_cast<std::size_t>(stride()), cases.size());
+  std::vector<Case> selected;
+  const std::size_t choice = seed() / static_cast<unsigned>(stride());  // independent of first_case
+  for (std::size_t index = choice % step; index < cases.size(); index += step) {
+    selected.push_back(cases.begin()[index]);
+  }
+  return selected;
 }
 
 }  // namespace runbook::test

@@ -60,8 +60,22 @@ function(runbook_slow_test name)
   set_tests_properties("slow: ${name}" PROPERTIES LABELS slow)
 endfunction()
 
+# runbook_extended_test(<name> <command> <argument> …): an integration test, for `ctest -C slow -L extended`.
+function(runbook_extended_test name)
+  runbook_slow_test("${name}" ${ARGN})
+  set_tests_properties("slow: ${name}" PROPERTIES LABELS extended)
+endfunction()
+
+# runbook_sampled_test(<name> <command> <argument> …): a test that uses share.mjs. It runs a sample of its cases by default,
+# and all as an extended test.
+function(runbook_sampled_test name)
+  runbook_command_test("${name}" ${ARGN})
+  set_tests_properties("${name}" PROPERTIES ENVIRONMENT RUNBOOK_SHARE=20)
+  runbook_extended_test("${name}" ${ARGN})
+endfunction()
+
 # runbook_test(<name> SOURCES … LINK … [SAMPLED <filter> …])
-# The cases that match a SAMPLED filter use share.h. They try every fifth crash point by default, and all as a slow test.
+# The cases that match a SAMPLED filter use share.h. They try a sample of their repetitions by default, and all as a slow test.
 function(runbook_test name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINK;SAMPLED" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})

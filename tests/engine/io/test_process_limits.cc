@@ -8,6 +8,7 @@
 
 #include "tests/engine/io/process_fixture.h"
 #include "tests/support/catch.h"
+#include "tests/support/share.h"
 
 using namespace runbook;
 using namespace std::chrono_literals;
@@ -50,18 +51,18 @@ Task<void> show_descriptors(Processes& processes, std::vector<std::string>& seen
 
 }  // namespace
 
-TEST_CASE_METHOD(ProcessFixture, "10,000 children leave neither descriptors nor zombies",
+TEST_CASE_METHOD(ProcessFixture, "Thousands of children leave neither descriptors nor zombies",
                  "[process]") {
-  constexpr int kChildren = 10'000;
+  const int children = 100 * test::share();
   run(quick_program());  // the loop opens its own descriptors on first use
   const long before = open_descriptors();
-  int remaining = kChildren;
+  int remaining = children;
   int succeeded = 0;
   for (int i = 0; i < 32; ++i) {
     loop.spawn(run_many(processes, remaining, succeeded));
   }
   loop.run();
-  CHECK(succeeded == kChildren);
+  CHECK(succeeded == children);
   CHECK(open_descriptors() == before);
   errno = 0;
   CHECK(waitpid(-1, nullptr, WNOHANG) == -1);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { Started } from '../started.mjs';
+import { sampledTest } from '../../support/share.mjs';
 
 const revision = (digit) => `package erin\n\nmarlowe: "${digit.repeat(40)}"\n`;
 const base64 = (text) => Buffer.from(text).toString('base64');
@@ -81,7 +82,7 @@ test('"GETs /repos/…/contents/…?ref=master (fields sha, content base64) … 
   assert.deepEqual([removed[0], (await github.ask('GET', file))[0]], [200, 404]);
 });
 
-test('files that are written at once: one of them is "is at … but expected …"', async (t) => {
+sampledTest('files that are written at once: one of them is "is at … but expected …"', async (t) => {
   const github = await GitHub.begin(t);
   const write = (i) => github.ask('PUT', `contents/${i}`, { message: 'm', content: base64(String(i)) });
   const answers = await Promise.all([1, 2, 3, 4].map(write));
@@ -92,7 +93,7 @@ test('files that are written at once: one of them is "is at … but expected …
   assert.ok(late.length > 0 && late.length < 4);
 });
 
-test('a pull request from a pushed branch, until somebody merges it', async (t) => {
+sampledTest('a pull request from a pushed branch, until somebody merges it', async (t) => {
   const github = await GitHub.begin(t);
   const request = { title: 'erin', head: 'erin', base: 'master' };
   const refused = async () => {
@@ -122,7 +123,7 @@ test('a pull request from a pushed branch, until somebody merges it', async (t) 
   assert.equal(await github.git('show origin/master:revisions/erin/new.cue'), revision('3'));
 });
 
-test('a test may say when a pull request is merged, and that it cannot be', async (t) => {
+sampledTest('a test may say when a pull request is merged, and that it cannot be', async (t) => {
   const github = await GitHub.begin(t, { merged_at_look: 2 });
   for (const branch of ['one', 'two']) {
     await github.git(`checkout --quiet -b ${branch} master`);
@@ -142,7 +143,7 @@ test('a test may say when a pull request is merged, and that it cannot be', asyn
   assert.equal((await github.ask('PATCH', 'pulls/2', { state: 'closed' }))[1].state, 'closed');
 });
 
-test('a merged branch may be one new commit, and be deleted', async (t) => {
+sampledTest('a merged branch may be one new commit, and be deleted', async (t) => {
   const github = await GitHub.begin(t, { merge: 'squash', delete_branch: true });
   await github.git('checkout --quiet -b erin');
   await github.commit('revisions/erin/new.cue', revision('3'));
@@ -158,7 +159,7 @@ test('a merged branch may be one new commit, and be deleted', async (t) => {
   assert.deepEqual([pull.merged, pull.head.ref], [true, 'erin']);
 });
 
-test('tokens: 401 for a wrong one, 403 where it may only read, 404 where it sees nothing; the same for git', async (t) => {
+sampledTest('tokens: 401 for a wrong one, 403 where it may only read, 404 where it sees nothing; the same for git', async (t) => {
   const github = await GitHub.begin(t);
   const { READING_TOKEN, STRANGERS_TOKEN, GITHUB_SERVER_URL: url } = github.environment;
   const change = { message: 'm', content: '' };
@@ -180,7 +181,7 @@ test('tokens: 401 for a wrong one, 403 where it may only read, 404 where it sees
   assert.match(await push('wrong'), /Authentication failed/);
 });
 
-test('commits, their checks and the secrets of workflows are as a test says', async (t) => {
+sampledTest('commits, their checks and the secrets of workflows are as a test says', async (t) => {
   const github = await GitHub.begin(t, { secrets: ['PLUTUS_OPS_GITHUB_TOKEN'], statuses: [{ state: 'success' }] });
   const [, { sha, commit }] = await github.ask('GET', 'commits/master');
   assert.deepEqual([sha, commit.message], [(await github.git('rev-parse HEAD')).trim(), 'revisions/erin/marlowe.cue']);
@@ -200,7 +201,7 @@ test('commits, their checks and the secrets of workflows are as a test says', as
   assert.equal(await secret(), 404);
 });
 
-test('requests are noted, and fail when a test wants it', async (t) => {
+sampledTest('requests are noted, and fail when a test wants it', async (t) => {
   const github = await GitHub.begin(t, {
     faults: [
       { request: 'PUT contents', after: true },
@@ -235,7 +236,7 @@ async function beginDraft(t, told) {
   return { github, draft, upload };
 }
 
-test('a release is a draft that only writers see, until it is published; then everybody has its files', async (t) => {
+sampledTest('a release is a draft that only writers see, until it is published; then everybody has its files', async (t) => {
   const { github, draft, upload } = await beginDraft(t);
   assert.match(draft.html_url, /\/iohk\/ops\/releases\/tag\/untagged-/);
   const [status, asset] = await upload('a%20b.txt', 'content');
@@ -259,7 +260,7 @@ test('a release is a draft that only writers see, until it is published; then ev
   assert.deepEqual([again, refused.errors[0].code, refused.errors[0].field], [422, 'already_exists', 'tag_name']);
 });
 
-test('a published release makes its tag where there is none, and becomes the latest only if it is told to', async (t) => {
+sampledTest('a published release makes its tag where there is none, and becomes the latest only if it is told to', async (t) => {
   const { github, draft } = await beginDraft(t);
   await github.ask('PATCH', `releases/${draft.id}`, { draft: false });
   await github.ask('POST', 'releases', { tag_name: 'v1.1-beta', prerelease: true });
@@ -268,7 +269,7 @@ test('a published release makes its tag where there is none, and becomes the lat
   assert.match(await github.git('ls-remote --tags origin'), /refs\/tags\/v1\.1-beta/);
 });
 
-test('an upload that fails half-way leaves an empty file in the way of the next one', async (t) => {
+sampledTest('an upload that fails half-way leaves an empty file in the way of the next one', async (t) => {
   const fault = { request: 'POST assets', error: 'Bad Gateway', status: 502 };
   const { github, draft, upload } = await beginDraft(t, { faults: [fault] });
   assert.equal((await upload('a.txt', 'content'))[0], 502);
@@ -283,7 +284,7 @@ test('an upload that fails half-way leaves an empty file in the way of the next 
   assert.equal((await upload('b.txt', 'more'))[0], 422);
 });
 
-test('a draft loses its tag when an update omits tag_name', async (t) => {
+sampledTest('a draft loses its tag when an update omits tag_name', async (t) => {
   const { github, draft } = await beginDraft(t);
   const update = async (value) => (await github.ask('PATCH', `releases/${draft.id}`, value))[1].tag_name;
   assert.equal(await update({ body: 'notes', tag_name: 'v1.0' }), 'v1.0');

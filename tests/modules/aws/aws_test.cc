@@ -16,7 +16,7 @@ using namespace runbook::test;
 TEST_CASE("The examples of aws do what they say", "[aws]") {
   const AwsAccount account;
   for (const char* name :
-       {"connect", "call", "key", "access_key", "bucket", "zone", "copy_image"}) {
+       sampled({"connect", "call", "key", "access_key", "bucket", "zone", "copy_image"})) {
     const Ran ran =
         run_runbook({"run", std::string(SOURCE_FOLDER "/modules/aws/examples/") + name + ".lua"},
                     account.project.path(), account.environment);
@@ -26,14 +26,14 @@ TEST_CASE("The examples of aws do what they say", "[aws]") {
 }
 
 TEST_CASE("What is there is not made again, and nothing of it is changed", "[aws]") {
-  const auto [call, making] = GENERATE(
-      std::tuple("shop:key('alias/shop', { policy = { { Sid = 'people', Effect = 'Allow' } } })",
-                 std::vector{"kms create-key", "kms create-alias", "kms put-key-policy"}),
-      std::tuple("shop:bucket 'shop-logs'",
-                 std::vector{"s3api create-bucket", "s3api put-public-access-block"}),
-      std::tuple("shop:zone 'shop.example.com'", std::vector{"route53 create-hosted-zone"}),
-      std::tuple("shop:copy_image('ami-1', { from = 'us-east-1', name = 'web' })",
-                 std::vector{"ec2 copy-image"}));
+  const auto [call, making] = GENERATE(from_range(test::sampled(
+      {std::tuple("shop:key('alias/shop', { policy = { { Sid = 'people', Effect = 'Allow' } } })",
+                  std::vector{"kms create-key", "kms create-alias", "kms put-key-policy"}),
+       std::tuple("shop:bucket 'shop-logs'",
+                  std::vector{"s3api create-bucket", "s3api put-public-access-block"}),
+       std::tuple("shop:zone 'shop.example.com'", std::vector{"route53 create-hosted-zone"}),
+       std::tuple("shop:copy_image('ami-1', { from = 'us-east-1', name = 'web' })",
+                  std::vector{"ec2 copy-image"})})));
   const AwsAccount account;
   const Ran first = account.run(call);
   INFO(first.err);

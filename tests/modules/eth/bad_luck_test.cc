@@ -6,6 +6,7 @@
 
 #include "engine/base/file.h"
 #include "tests/modules/eth/waiting_run.h"
+#include "tests/support/share.h"
 
 using namespace runbook;
 using namespace runbook::test;
@@ -56,8 +57,8 @@ TEST_CASE("A proxy that loses sends, or their answers, or says something else, c
                                                           {Fault::limit, 3},
                                                           {Fault::error, 2},
                                                           {Fault::page, 2}}));
-  const std::string method =
-      GENERATE("eth_sendRawTransaction", "eth_getTransactionCount", "eth_getTransactionReceipt");
+  const std::string method = GENERATE(from_range(test::sampled<std::string>(
+      {"eth_sendRawTransaction", "eth_getTransactionCount", "eth_getTransactionReceipt"})));
   Node node = anvil();
   FaultProxy proxy(node.url());
   const Account sender = funded_account(node);

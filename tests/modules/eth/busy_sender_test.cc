@@ -11,6 +11,7 @@
 #include "tests/modules/eth/chain_project.h"
 #include "tests/support/advice.h"
 #include "tests/support/catch.h"
+#include "tests/support/share.h"
 
 using namespace runbook;
 using namespace runbook::test;
@@ -31,7 +32,8 @@ enum class Mend { money_comes, hint_is_typed, first_run_is_cancelled };
 }  // namespace
 
 TEST_CASE("the first line under Next helps where another run has an open transaction", "[chain]") {
-  const Mend mend = GENERATE(Mend::money_comes, Mend::hint_is_typed, Mend::first_run_is_cancelled);
+  const Mend mend = GENERATE(from_range(
+      test::sampled({Mend::money_comes, Mend::hint_is_typed, Mend::first_run_is_cancelled})));
   Node node = anvil({"--no-mining"});
   const Account sender = funded_account(node);
   const std::string ada = new_address();

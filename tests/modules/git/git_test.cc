@@ -15,6 +15,7 @@
 #include "tests/support/catch.h"
 #include "tests/support/http_server.h"
 #include "tests/support/program.h"
+#include "tests/support/share.h"
 
 using namespace runbook;
 using namespace runbook::test;
@@ -35,7 +36,8 @@ TEST_CASE("The examples of git do what they say", "[git]") {
 
 TEST_CASE("A release that is killed while git works is committed, pushed and cloned once",
           "[git]") {
-  const CutAt moment = GENERATE(CutAt::before, CutAt::during, CutAt::after);
+  const CutAt moment =
+      GENERATE(from_range(test::sampled({CutAt::before, CutAt::during, CutAt::after})));
   const std::string words = GENERATE(" commit ", " push ", " clone ");
   const Repositories all;
   const KillingTool tool(find_program("git", all.environment.at("PATH")).value(), moment, words,

@@ -7,6 +7,7 @@
 
 #include "tests/modules/nomad/nomad_project.h"
 #include "tests/support/catch.h"
+#include "tests/support/share.h"
 
 using namespace runbook;
 using namespace runbook::test;
@@ -87,7 +88,7 @@ struct Trial {
 TEST_CASE("Killed before, after and while it waits, a job is changed once", "[nomad][cluster]") {
   const std::vector<Act> all = acts();
   const Act& act = all.at(static_cast<std::size_t>(GENERATE(0, 1, 2, 3)));
-  const int moment = GENERATE(0, 1, 2);
+  const int moment = GENERATE(from_range(test::sampled({0, 1, 2})));
   INFO(act.recipe << ", moment " << moment);
   const Trial trial(act);
   const NomadCluster& cluster = trial.project.cluster;

@@ -5,6 +5,7 @@
 #include "engine/base/file.h"
 #include "tests/modules/ssh/project.h"
 #include "tests/support/catch.h"
+#include "tests/support/share.h"
 
 using namespace runbook;
 using namespace runbook::test;
@@ -58,7 +59,8 @@ void happens_once(const Hosts& hosts, CutOff moment, const Deed& deed) {
 }  // namespace
 
 TEST_CASE("A file is written and copied whole, though the run is killed on the way", "[ssh]") {
-  const CutOff moment = GENERATE(CutOff::before, CutOff::during, CutOff::after);
+  const CutOff moment =
+      GENERATE(from_range(test::sampled({CutOff::before, CutOff::during, CutOff::after})));
   happens_once(Hosts(Hosts::Kind::folders), moment, GENERATE(from_range(kFiles)));
 }
 

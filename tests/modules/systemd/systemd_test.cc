@@ -8,6 +8,7 @@
 #include "engine/base/file.h"
 #include "tests/modules/systemd/machine.h"
 #include "tests/support/catch.h"
+#include "tests/support/share.h"
 
 using namespace runbook;
 using namespace runbook::test;
@@ -134,7 +135,8 @@ output { last = step('read', function() return systemd.logs { 'web', lines = 1, 
 }
 
 TEST_CASE("A restart whose run is killed happens once", "[systemd]") {
-  const std::string moment = GENERATE("before", "during", "after");
+  const std::string moment =
+      GENERATE(from_range(test::sampled<std::string>({"before", "during", "after"})));
   const Machine machine("here");
   machine.write(
       "step('first', function() return systemd.unit('web', unit '/bin/sleep 600', place) end)\n"

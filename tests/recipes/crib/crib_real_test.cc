@@ -175,13 +175,6 @@ class RealCluster {
 const Words kContractFiles = {"ocr3_bytecode_file=bytecode/OCR3Capability.bin",
                               "forwarder_bytecode_file=bytecode/KeystoneForwarder.bin"};
 
-/// RUNBOOK_SEED repeats what a failure has named.
-unsigned seed_of_kills() {
-  const char* given = std::getenv("RUNBOOK_SEED");
-  return given == nullptr ? std::random_device()()
-                          : static_cast<unsigned>(std::strtoul(given, nullptr, 10));
-}
-
 void check_waits_for_report(const Ran& ran) {
   INFO(ran.err);
   REQUIRE(ran.exit == 1);
@@ -218,7 +211,7 @@ TEST_CASE("A cluster is brought up in a real Kubernetes, once, however often up 
     INFO(done.err);
     CHECK(done.exit == 0);
   }
-  const unsigned seed = seed_of_kills();
+  const unsigned seed = test::seed();
   std::mt19937 random(seed);
   for (int kill = 0; kill < std::max(1, 4 * share() / 100); ++kill) {
     RealCluster at(chain);
@@ -246,7 +239,7 @@ TEST_CASE("A cluster of two DONs is brought up in a real Kubernetes, and again w
   check_waits_for_report(at.cluster().run(kUp, up));
   CHECK(at.state() == before);
 
-  const unsigned seed = seed_of_kills();
+  const unsigned seed = test::seed();
   std::mt19937 random(seed);
   const int event = std::uniform_int_distribution(1, 2 * kEvents)(random);
   INFO("RUNBOOK_SEED=" << seed << ", event " << event);

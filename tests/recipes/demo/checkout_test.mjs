@@ -6,6 +6,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Machine, eventually, top } from './machine.mjs';
+import { sampledTest } from '../../support/share.mjs';
 
 test("crib passes without touching the user's systems, and --keep keeps its runs", async (t) => {
   const machine = new Machine(t);
@@ -55,7 +56,7 @@ test('bitte passes', async (t) => {
   machine.assertClean();
 });
 
-test("at a terminal, the pause runs commands in the demo's environment, and Ctrl-C ends the demo", async (t) => {
+sampledTest("at a terminal, the pause runs commands in the demo's environment, and Ctrl-C ends the demo", async (t) => {
   const machine = new Machine(t);
   Object.assign(machine.env, { TERM: 'xterm', AWS_SECRET_ACCESS_KEY: 'a secret of the user' });
   const session = machine.start('script', '-qefc', `exec '${machine.program}' demo`, '/dev/null');
@@ -85,7 +86,7 @@ test("at a terminal, the pause runs commands in the demo's environment, and Ctrl
 });
 
 for (const [signal, expected] of [['SIGINT', 130], ['SIGTERM', 143], ['SIGHUP', 129], ['SIGKILL', 'SIGKILL']]) {
-  test(`${signal} stops the services and removes the directory`, async (t) => {
+  sampledTest(`${signal} stops the services and removes the directory`, async (t) => {
     const machine = new Machine(t);
     const session = machine.start(machine.program, 'demo');
     await session.shows('$ runbook run ');
@@ -98,7 +99,7 @@ for (const [signal, expected] of [['SIGINT', 130], ['SIGTERM', 143], ['SIGHUP', 
   });
 }
 
-test('a closed pipe stops the services and removes the directory', async (t) => {
+sampledTest('a closed pipe stops the services and removes the directory', async (t) => {
   const machine = new Machine(t);
   const session = machine.start('sh', '-c', '{ "$0" demo; echo "exit $?" >&2; } | grep -q "runbook run"', machine.program);
   await session.ended;
@@ -106,7 +107,7 @@ test('a closed pipe stops the services and removes the directory', async (t) => 
   machine.assertClean();
 });
 
-test('the picture for the README can be generated', async (t) => {
+sampledTest('the picture for the README can be generated', async (t) => {
   const machine = new Machine(t);
   const session = machine.start('node', join(top, 'examples/demo/picture.mjs'), machine.program, machine.path('demo.svg'));
   assert.equal(await session.ended, 0, session.output);

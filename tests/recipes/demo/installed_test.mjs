@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { Machine, top } from './machine.mjs';
+import { sampledTest } from '../../support/share.mjs';
 
 /// Copies the checkout's anvil to a place that the ordinary user can read.
 function copyAnvil(destination) {
@@ -16,7 +17,7 @@ function writeProgram(path, script) {
   fs.writeFileSync(path, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
 }
 
-test('without tools, crib and coophive exit with 40 and name bitte, which passes', async (t) => {
+sampledTest('without tools, crib and coophive exit with 40 and name bitte, which passes', async (t) => {
   const machine = new Machine(t).install();
   for (const args of [['crib'], ['crib', '--install'], ['coophive']]) {
     const output = await machine.run(40, 'demo', ...args);
@@ -35,7 +36,7 @@ test('with anvil on PATH, coophive asks for Node.js and names crib', async (t) =
   assert.match(await machine.run(40, 'demo', 'coophive'), /needs Node\.js[^]*runbook demo crib/);
 });
 
-test("--install downloads anvil into the user's cache, and crib passes", async (t) => {
+sampledTest("--install downloads anvil into the user's cache, and crib passes", async (t) => {
   const machine = new Machine(t).install();
   const cache = machine.path('home/.cache/runbook');
   writeProgram(machine.path('bin/npm'), 'mkdir node_modules; echo the registry is down; exit 1');
@@ -53,7 +54,7 @@ test("--install downloads anvil into the user's cache, and crib passes", async (
   machine.assertClean();
 });
 
-test('a failed check or command exits with 1, and even a daemon that ignores SIGTERM is stopped', async (t) => {
+sampledTest('a failed check or command exits with 1, and even a daemon that ignores SIGTERM is stopped', async (t) => {
   const machine = new Machine(t).install();
   const script = machine.path('usr/share/runbook/examples/demo/bitte/demo.sh');
   const start = '. "$DEMO_ROOT/examples/demo/lib.sh"\n';

@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { eventually } from '../../fakes/coophive/programs.mjs';
 import { Machine, top } from './machine.mjs';
 import { freePort, startDependencies } from '../../fakes/teranode/node.mjs';
+import { sampledTest } from '../../support/share.mjs';
 
 const flags = [
   ...['blockchain', 'asset', 'subtreevalidation', 'blockvalidation', 'blockassembly', 'propagation'],
@@ -25,7 +26,7 @@ function running(machine) {
   return found;
 }
 
-test('thirty-three services: one is killed, one is never healthy, the engine is killed', async (t) => {
+sampledTest('thirty-three services: one is killed, one is never healthy, the engine is killed', async (t) => {
   const { settings } = await startDependencies(t);
   const machine = new Machine(t);
   machine.environment.UTXOSTORE = settings['utxostore.dev'].replace('=utxo', '=${clientName}');
@@ -86,7 +87,7 @@ test('a node keeps its chain when it is stopped, and loses it only when somebody
   assert.deepEqual([running(machine), existsSync(join(machine.folder, 'teranode/regtest'))], [{}, false]);
 });
 
-test('a node under systemd is a unit, which begins again when it has ended, until somebody stops it', async (t) => {
+sampledTest('a node under systemd is a unit, which begins again when it has ended, until somebody stops it', async (t) => {
   const machine = new Machine(t);
   const at = (name) => join(machine.folder, name);
   cpSync(join(top, 'tests/modules/systemd/stand_in'), at('systemd'), { recursive: true });
@@ -106,7 +107,7 @@ test('a node under systemd is a unit, which begins again when it has ended, unti
   assert.deepEqual(running(machine), {});
 });
 
-test('the program comes from a release, whose checksum is looked at, or out of an image', async (t) => {
+sampledTest('the program comes from a release, whose checksum is looked at, or out of an image', async (t) => {
   const machine = new Machine(t);
   const archive = 'teranode-v0.11.1-linux-amd64.tar.gz';
   const at = (name) => join(machine.folder, name);
@@ -139,7 +140,7 @@ test('the program comes from a release, whose checksum is looked at, or out of a
   assert.equal(running(machine)['regtest blockchain'].length, 1);
 });
 
-test('what it needs is asked before anything starts: an open port is not enough', async (t) => {
+sampledTest('what it needs is asked before anything starts: an open port is not enough', async (t) => {
   const { settings } = await startDependencies(t);
   const machine = new Machine(t);
   const says = async (utxostore, queue, text) => {
@@ -163,7 +164,7 @@ function filesWith(folder, text) {
   return files.filter((file) => readFileSync(file).includes(text));
 }
 
-test('a node begins with a snapshot, whose login is nowhere to be read', async (t) => {
+sampledTest('a node begins with a snapshot, whose login is nowhere to be read', async (t) => {
   const machine = new Machine(t);
   Object.assign(machine.environment, { standin_network_height: 60, standin_blocks_per_second: 1 });
   const program = 'env network=testnet program/teranode-cli';
@@ -194,7 +195,7 @@ test('a node begins with a snapshot, whose login is nowhere to be read', async (
   assert.match(await machine.ends(machine.recipe('status')), /testnet on testnet: \w+, height [6-9]\d/);
 });
 
-test('a snapshot that the seeder could not read is no beginning, and a folder with a whole one is', async (t) => {
+sampledTest('a snapshot that the seeder could not read is no beginning, and a folder with a whole one is', async (t) => {
   const machine = new Machine(t);
   Object.assign(machine.environment, { standin_network_height: 60, standin_blocks_per_second: 1 });
   const program = 'env network=testnet program/teranode-cli';
@@ -212,7 +213,7 @@ test('a snapshot that the seeder could not read is no beginning, and a folder wi
 });
 
 for (const [version, state] of Object.entries({ 'v0.11.1': 'LEGACYSYNCING', 'v0.16.0': 'CATCHINGBLOCKS' })) {
-  test(`a node of a public network fetches the chain: ${version}`, async (t) => {
+  sampledTest(`a node of a public network fetches the chain: ${version}`, async (t) => {
     const machine = new Machine(t, `standin_version=${version}`, 'standin_blocks_per_second=2');
     const words = `-p from=program -p network=testnet -p ports=${machine.ports}`;
     await machine.ends(machine.recipe('binary', words));
@@ -220,7 +221,7 @@ for (const [version, state] of Object.entries({ 'v0.11.1': 'LEGACYSYNCING', 'v0.
   });
 }
 
-test("the README's overrides file adds a service, and no recipe needs runbook on PATH", async (t) => {
+sampledTest("the README's overrides file adds a service, and no recipe needs runbook on PATH", async (t) => {
   const machine = new Machine(t);
   machine.environment.PATH = '/usr/bin:/bin';
   const [command] = /cat >teranode\.yaml.*?\nEND\n/s.exec(readFileSync(join(top, 'recipes/teranode/README.md'), 'utf8'));
