@@ -153,6 +153,10 @@ Refuse refuse_unknown(const StepState& step) {
   return Refuse{std::move(error)};
 }
 
+bool has_conflict(const StepState& step) {
+  return !step.value.empty() && Error::from_json(step.value.parse()).detail.contains("conflict");
+}
+
 /// When the first of the steps under `prefix` began, 0 if a person ended one before; none if
 /// nothing is known of any.
 std::optional<Sequence> first_start_under(const RunState& state, std::string_view prefix) {
@@ -174,10 +178,14 @@ bool is_new_call(const RunState& state, std::string_view path) {
 
 }  // namespace
 
+bool has_recorded_end(const RunState& state, const StepState& step) {
+  return has_result(step.state) || is_tolerated(state, step) ||
+         (step.state == State::failed && (step.handled || step.marked));
+}
+
 Action next_action(const RunState& state, const SessionView& view, const StepRequest& request) {
   const StepState* step = state.find_step(request.path);
-  if (step != nullptr && (has_result(step->state) || is_tolerated(state, *step) ||
-                          (step->state == State::failed && (step->handled || step->marked)))) {
+  if (step != nullptr && has_recorded_end(state, *step)) {
     return Replay{step};
   }
   if (is_closed(state, request.path)) {
@@ -195,8 +203,9 @@ Action next_action(const RunState& state, const SessionView& view, const StepReq
   if (!calls.empty()) {
     return Examine{std::move(calls)};
   }
-  // Its calls are settled, so it is a finished call that the body no longer makes.
-  if (step->state == State::unknown && !is_new_call(state, step->path)) {
+  // Its calls are settled, so it is a finished call that the body no longer makes. A conflict
+  // is detected anew, since it may have been answered, or the arguments restored.
+  if (step->state == State::unknown && !has_conflict(*step) && !is_new_call(state, step->path)) {
     return refuse_unknown(*step);
   }
   return Execute{
@@ -225,22 +234,25 @@ std::optional<std::string> old_prefix(const RunState& state, const SessionView& 
 }
 
 CallAction next_call_action(const RunState& state, const CallRequest& request,
-                            const std::unordered_set<Sequence>& claimed) {
+                            const std::unordered_set<Sequence>& claimed, std::size_t passed) {
   const StepState* step = state.find_step(request.step);
   if (step == nullptr) {
     return Act{};
   }
   const CallState* unclaimed = nullptr;
-  for (const CallState* call : state.calls_of(*step)) {
-    if (call->end == CallState::End::failed || call->primitive != request.primitive ||
-        claimed.contains(call->begun)) {
+  for (std::size_t i = passed; i < step->calls.size(); ++i) {
+    const CallState* call = &state.calls[step->calls[i]];
+    if (call->forgotten || call->end == CallState::End::failed ||
+        call->primitive != request.primitive || claimed.contains(call->begun)) {
       continue;
     }
     if (call->end == CallState::End::ok && call->fingerprint == request.fingerprint &&
         call->occurrence == request.occurrence) {
       return Claim{call};
     }
-    unclaimed = call;
+    if (unclaimed == nullptr) {
+      unclaimed = call;
+    }
   }
   if (unclaimed == nullptr || is_new_call(state, request.step)) {
     return Act{};
@@ -249,7 +261,8 @@ CallAction next_call_action(const RunState& state, const CallRequest& request,
       fmt::format("{} now calls {} with different arguments than the earlier call, which attempt "
                   "{} {}. An operator must decide whether to make the new call as well",
                   request.step, request.primitive, unclaimed->attempt,
-                  unclaimed->end == CallState::End::ok ? "finished" : "began")};
+                  unclaimed->end == CallState::End::ok ? "finished" : "began"),
+      unclaimed};
 }
 
 }  // namespace runbook

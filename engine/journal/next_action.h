@@ -72,6 +72,8 @@ struct Refuse {
 };
 using Action = std::variant<Replay, Adopt, Execute, Examine, Withhold, Refuse>;
 
+/// Returns whether a request of the step returns its recorded result or raises its recorded error.
+bool has_recorded_end(const RunState& state, const StepState& step);
 /// Returns what becomes of a step. REQUIRES: this session has not asked for it before.
 Action next_action(const RunState& state, const SessionView& view, const StepRequest& request);
 
@@ -95,11 +97,13 @@ struct Act {};
 /// A call with other arguments was made, and may have been this one: a person decides.
 struct Stuck {
   std::string evidence;
+  const CallState* call = nullptr;  ///< the first such call
 };
 using CallAction = std::variant<Claim, Act, Stuck>;
 /// Returns what becomes of a once call. `claimed` has the calls of its step, by CallState::begun,
-/// that this attempt has made or has returned the results of.
+/// that this attempt has made or has returned the results of. The first `passed` of
+/// StepState::calls are not searched.
 CallAction next_call_action(const RunState& state, const CallRequest& request,
-                            const std::unordered_set<Sequence>& claimed);
+                            const std::unordered_set<Sequence>& claimed, std::size_t passed = 0);
 
 }  // namespace runbook

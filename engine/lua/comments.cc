@@ -71,6 +71,8 @@ bool read_fact(std::string_view line, Annotations& into) {
     into.evidence = line;
   } else if (line == "Dry run: execute") {
     into.executes_in_dry_run = true;
+  } else if (line == "Replay: reverts nothing") {
+    into.reverts_nothing = true;
   } else if (behind("Program: ")) {
     into.programs.emplace_back(line);
   } else if (behind("Check ")) {

@@ -4,12 +4,15 @@
 #include "engine/lua/nulls.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/value_builder.h"
+#include "engine/lua/values.h"
 
 namespace runbook::lua {
 namespace {
 
 // Key of the text in a table that has not filled itself yet: no recipe can name it.
 char kText = 0;
+// Key of the flag of push_watched().
+char used_flag_key = 0;
 
 int lazy_index(lua_State* L) {
   fill(L, 1);
@@ -36,6 +39,27 @@ bool fills_later(std::string_view text) {
   return !text.substr(first == std::string_view::npos ? text.size() : first).starts_with("\"$");
 }
 
+/// Makes the table on top of the stack fill itself from the text.
+void make_lazy(lua_State* L, const std::string& text) {
+  lua_pushlightuserdata(L, &kText);
+  lua_pushlstring(L, text.data(), text.size());
+  lua_rawset(L, -3);
+  push_slot(L, kLazyMetatable);
+  lua_setmetatable(L, -2);
+}
+
+void report_use(lua_State* L, int index) {
+  lua_pushlightuserdata(L, &used_flag_key);
+  lua_rawget(L, index);
+  if (auto* is_used = static_cast<bool*>(lua_touserdata(L, -1))) {
+    *is_used = true;
+    lua_pushlightuserdata(L, &used_flag_key);
+    lua_pushnil(L);
+    lua_rawset(L, index);
+  }
+  lua_pop(L, 1);
+}
+
 }  // namespace
 
 void register_lazy(lua_State* L) {
@@ -58,11 +82,18 @@ void push_lazy(lua_State* L, const RawJson& value) {
   }
   luaL_checkstack(L, 4, "value");
   lua_createtable(L, 0, 1);
-  lua_pushlightuserdata(L, &kText);
-  lua_pushlstring(L, value.text().data(), value.text().size());
+  make_lazy(L, value.text());
+}
+
+void push_watched(lua_State* L, Json value, const char* field, bool* is_used) {
+  const std::string withheld = Json{{field, value.at(field)}}.dump();
+  value.erase(field);
+  luaL_checkstack(L, 4, "value");
+  push(L, value);
+  lua_pushlightuserdata(L, &used_flag_key);
+  lua_pushlightuserdata(L, is_used);
   lua_rawset(L, -3);
-  push_slot(L, kLazyMetatable);
-  lua_setmetatable(L, -2);
+  make_lazy(L, withheld);
 }
 
 void fill(lua_State* L, int index) {
@@ -71,6 +102,7 @@ void fill(lua_State* L, int index) {
   }
   index = absolute(L, index);
   luaL_checkstack(L, 6, "value");
+  report_use(L, index);
   lua_pushlightuserdata(L, &kText);
   lua_rawget(L, index);
   std::size_t length = 0;

@@ -12,6 +12,8 @@ namespace runbook::lua {
 /// itself when it is first used; anything else is parsed now. Error(journal_corrupt) is thrown now,
 /// or raised in Lua when such a table is used.
 void push_lazy(lua_State* L, const RawJson& value);
+/// Pushes an object as a table that lacks `field` until it is filled, which sets `*is_used`.
+void push_watched(lua_State* L, Json value, const char* field, bool* is_used);
 /// Fills the table at `index`, if it is such a one. Throws Error(journal_corrupt).
 void fill(lua_State* L, int index);
 

@@ -23,6 +23,7 @@
 #include "engine/journal/progress.h"
 #include "engine/step/effect.h"
 #include "engine/step/preview.h"
+#include "engine/step/replay/traits.h"
 #include "engine/store/store.h"
 
 namespace runbook {
@@ -347,6 +348,12 @@ struct Function {
   /// The primitive checks Simulation::changed_files itself. Otherwise the engine neither previews
   /// nor executes a call whose options name an overlaid file.
   bool handles_overlay = false;
+
+  /// Making the call again in a new attempt is never a conflict, whatever it returns.
+  bool reverts_nothing = false;
+  ReplayTraits replay{};
+  /// Predicts the result's field `changed` or `removed`, so that it survives a crash in the call.
+  bool (*will_change)(Call& call) = nullptr;
 };
 
 struct Module {

@@ -173,6 +173,21 @@ Task<void> PendingQuestions::ask_fields(std::string step, CancelPtr cancel) {
   dialog_.try_take(said);
 }
 
+void PendingQuestions::keep_approvals() {
+  const auto& questions = parts_.journal.state().questions;
+  for (const std::string& step : options_.approve) {
+    const auto gate = questions.find(step);
+    if (gate == questions.end() || !gate->second.is_open(parts_.loop.clock().now())) {
+      continue;
+    }
+    try {
+      answer_by_flags(step, gate->second);
+    } catch (const SessionStop& rejected) {
+      dialog_.reporter.notice(rejected.error.message);
+    }
+  }
+}
+
 void PendingQuestions::report_unused_flags() const {
   const auto& questions = parts_.journal.state().questions;
   const auto report = [this](const char* flag, const std::string& step) {

@@ -16,6 +16,8 @@ class PendingQuestions {
   PendingQuestions(const PendingQuestions&) = delete;
   PendingQuestions& operator=(const PendingQuestions&) = delete;
 
+  /// Records --approve for the open gates that a question has kept the session from reaching.
+  void keep_approvals();
   /// Tells the operator which --approve and --answer were for no question of the run.
   void report_unused_flags() const;
 

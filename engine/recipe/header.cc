@@ -9,6 +9,7 @@
 #include "engine/base/duration.h"
 #include "engine/base/version_range.h"
 #include "engine/recipe/declaration.h"
+#include "engine/step/options.h"
 
 namespace runbook {
 namespace {
@@ -157,7 +158,7 @@ void read_lock(const Declaration& recipe, Header& header) {
 Header parse_header(const Json& value) {
   const Declaration recipe("recipe", value,
                            {"name", "version", "summary", "description", "params", "needs",
-                            "target", "lock", "allow", "limits"});
+                            "target", "lock", "allow", "limits", "on_replay"});
   Header header;
   header.name = recipe.text("name");
   if (recipe.has("name") && !is_recipe_name(header.name)) {
@@ -175,6 +176,13 @@ Header parse_header(const Json& value) {
   header.has_target = read_function(recipe, "target");
   read_lock(recipe, header);
   read_limits(recipe, header);
+  if (recipe.has("on_replay")) {
+    const std::optional<OnReplay> policy = parse_on_replay(recipe.at("on_replay"));
+    if (!policy) {
+      recipe.refuse("on_replay", R"(must be "reuse", "repeat" or "ask")");
+    }
+    header.on_replay = *policy;
+  }
   return header;
 }
 

@@ -10,6 +10,7 @@
 
 #include "engine/base/json.h"
 #include "engine/recipe/parameters.h"
+#include "engine/step/replay/conflict.h"
 
 namespace runbook {
 
@@ -37,6 +38,7 @@ struct Header {
   std::optional<std::string> lock;  ///< `lock = "name"`: a constant instead of a function
   std::optional<std::chrono::milliseconds> lua_time;  ///< limits.lua_time
   std::optional<std::size_t> memory;                  ///< limits.memory, bytes
+  OnReplay on_replay = OnReplay::unset;
 };
 
 /// Reads the table, in which `true` stands for the functions `target` and `lock`. Throws

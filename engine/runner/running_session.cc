@@ -303,6 +303,7 @@ Task<void> RunningSession::decide() {
     save_conflict_details(parts_, context_.reporter, conflicts);
   }
   if (!conflicts.empty()) {
+    questions_->keep_approvals();
     result_.answered = co_await decide_conflicts(*dialog_, options_, conflicts);
     if (result_.answered) {
       result_.next = SessionResult::Next::go_on;

@@ -142,7 +142,9 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
     context.reporter.notice(notice);
   }
   // An unattended resume must not decide a question that an operator has left open.
-  session.settings.trace_folder = options.state_folder / "runs" / run_id;
+  if (options.epilogue.empty()) {  // a test file is never resumed
+    session.settings.trace_folder = options.state_folder / "runs" / run_id;
+  }
   session.settings.root = host.root;
   session.settings.is_attended =
       options.is_attended || context.reporter.observer.can_ask() ||

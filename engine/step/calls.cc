@@ -6,13 +6,15 @@
 
 #include "engine/base/secrets/secret.h"
 #include "engine/base/valid_text.h"
-#include "engine/journal/open_call.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/unattended.h"
 #include "engine/step/deadline.h"
 #include "engine/step/examination.h"
 #include "engine/step/fingerprint.h"
+#include "engine/step/once_matching.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/replay_only.h"
+#include "engine/step/replayed_call.h"
 #include "engine/step/retry_rules.h"
 #include "engine/step/step_events.h"
 
@@ -64,15 +66,13 @@ struct CallRunner {
   Session& session;
   Scope& scope;
   const CallSpec& spec;
+  ReplayedCall* traced = nullptr;  ///< this call, or the primitive written in Lua that makes it
+  bool is_inner = false;           ///< the latter
 
   Task<Json> run();
   Task<Json> run_again();
   Task<Json> run_once();
   Task<void> confirm() const;
-  CallAction decide(const CallRequest& request) const;
-  bool is_said_to_be_new(const CallRequest& request) const;
-  const CallState* find_former(const CallRequest& request) const;
-  CallAction take_moved(const CallRequest& request) const;
   void record_unattended() const;
   Task<Json> act(Sequence call, std::vector<Json> intents);
   Json record_end(Sequence call, Json result) const;
@@ -100,30 +100,36 @@ Task<Json> CallRunner::run_again() {
   if (spec.confirm) {
     co_await confirm();
   }
+  scope.attempt->has_new_values = true;
   if (spec.effect == Effect::idempotent) {
+    if (traced != nullptr && traced->begin_effect()) {
+      co_await traced->save();
+    }
     co_await session.journal.durable();
   }
   Json result = co_await spec.run(scope.cancel, {}, {});
+  if (traced != nullptr && traced->ends_in_journal()) {
+    co_await session.journal.durable();
+  }
   co_return session.vault.conceal(std::move(result));
 }
 
 Task<Json> CallRunner::run_once() {
   Attempt& attempt = *scope.attempt;
   const CallRequest request = next_call_request(scope, spec);
-  CallAction action = decide(request);
-  if (const auto* claim = std::get_if<Claim>(&action)) {
-    session.moved_calls.note_replayed(*claim->call);
-    co_return co_await recorded_result(session, scope, *claim->call);
-  }
-  if (auto* stuck = std::get_if<Stuck>(&action)) {
-    stop_unknown(session, attempt.path, attempt.number,
-                 Error(Code::outcome_unknown, stuck->evidence));
+  if (const CallState* recorded = match_once_call(session, scope, spec, request, traced)) {
+    session.moved_calls.note_replayed(*recorded);
+    co_return co_await recorded_result(session, scope, *recorded);
   }
   if (spec.skip) {
     co_return co_await spec.skip();
   }
   if (spec.confirm) {
     co_await confirm();
+  }
+  attempt.has_new_values = true;
+  if (traced != nullptr && traced->begin_effect()) {
+    co_await traced->save();
   }
   Intent intent;
   if (spec.prepare) {
@@ -153,92 +159,6 @@ Task<Json> CallRunner::run_once() {
   co_return co_await act(call, std::move(intents));
 }
 
-/// Returns the finished call that differs from the request only in holding a value that has become
-/// a secret since, or null. Earlier versions recognised fewer secrets in responses.
-const CallState* recorded_before_it_was_secret(const Session& session, const Scope& scope,
-                                               const CallRequest& request) {
-  const RunState& state = session.state();
-  for (const CallState* call : state.calls_of(*state.find_step(request.step))) {
-    if (call->end == CallState::End::ok && call->primitive == request.primitive &&
-        call->occurrence == request.occurrence && !scope.attempt->claimed.contains(call->begun) &&
-        fingerprint(recordable(session.vault, call->arguments)) == request.fingerprint) {
-      return call;
-    }
-  }
-  return nullptr;
-}
-
-/// Asks the record, and stops the session if the call may be a former step's under another name.
-CallAction CallRunner::decide(const CallRequest& request) const {
-  const RunState& state = session.state();
-  CallAction action = next_call_action(state, request, scope.attempt->claimed);
-  if (std::holds_alternative<Stuck>(action)) {
-    if (const CallState* same = recorded_before_it_was_secret(session, scope, request)) {
-      return Claim{same};
-    }
-  }
-  if (!std::holds_alternative<Act>(action) || is_said_to_be_new(request)) {
-    return action;
-  }
-  const CallState* former = find_former(request);
-  if (former == nullptr) {
-    return take_moved(request);
-  }
-  if (!is_named(state.said_same, request.step)) {
-    stop_at(request.step,
-            looks_former(request.step, former->step,
-                         fmt::format("the new step \"{}\" is about to repeat a call that the "
-                                     "removed step \"{}\" {}: {} {}",
-                                     request.step, former->step,
-                                     former->end == CallState::End::ok ? "made" : "may have made",
-                                     former->primitive, arguments_text(*former))));
-  }
-  record_rename(session, request.step, std::string(former->step));
-  return next_call_action(state, request, scope.attempt->claimed);
-}
-
-/// Returns whether the step's calls need not be compared with those of other steps.
-bool CallRunner::is_said_to_be_new(const CallRequest& request) const {
-  const RunState& state = session.state();
-  const StepState* step = state.find_step(request.step);
-  return !session.settings.resumed || session.settings.accept_new || step == nullptr ||
-         step->is_new || is_named(state.said_new, request.step);
-}
-
-/// Stops the session if an edit may have moved the call here from another step. After --same, takes
-/// that call over; if it is still open, throws CutShort so that it is examined.
-CallAction CallRunner::take_moved(const CallRequest& request) const {
-  const RunState& state = session.state();
-  const CallState* moved = session.moved_calls.find(state, session.view, request);
-  if (moved == nullptr) {
-    return Act{};
-  }
-  if (!is_named(state.said_same, request.step)) {
-    stop_at(request.step, looks_moved(request.step, *moved));
-  }
-  session.journal.append(event::ValueRecorded{.function = std::string(kMovedCall),
-                                              .key = std::to_string(moved->begun),
-                                              .value = request.occurrence},
-                         request.step, scope.attempt->number);
-  if (moved->end == CallState::End::open) {
-    throw CutShort(Error(
-        Code::cancelled,
-        fmt::format(
-            "the {} call was interrupted in another step and has since been moved to this step",
-            moved->primitive)));
-  }
-  return Claim{moved};
-}
-
-/// Returns the equal call of a step that the recipe no longer asks for; null if there is none.
-const CallState* CallRunner::find_former(const CallRequest& request) const {
-  const RunState& state = session.state();
-  if (!session.former_calls || session.former_calls->is_outdated(state)) {
-    session.former_calls.emplace(state);
-  }
-  return session.former_calls->find(state, session.view, request);
-}
-
 /// With --cancel-on-failure, the next run cancels this one after a crash without loading the
 /// recipe. So the journal must say whether the step needs a person if the call is left open.
 void CallRunner::record_unattended() const {
@@ -251,10 +171,7 @@ void CallRunner::record_unattended() const {
   const StepOptions& options = attempt.retries->options;
   const bool is_unattended = options.on_unknown != OnUnknown::ask || options.idempotent;
   if (is_unattended != is_unattended_step(session.state(), attempt.path)) {
-    session.journal.append(
-        event::ValueRecorded{
-            .function = std::string(kUnattended), .key = {}, .value = is_unattended},
-        attempt.path, attempt.number);
+    session.journal.append(records::kUnattended.event(is_unattended), attempt.path, attempt.number);
   }
 }
 
@@ -289,6 +206,9 @@ Task<Json> CallRunner::act(Sequence call, std::vector<Json> intents) {
   if (failure) {
     record_failure(call, *failure);
     throw *failure;
+  }
+  if (traced != nullptr && !is_inner) {
+    traced->finish(result);  // the trace has the call's changes before the journal has its end
   }
   result = record_end(call, std::move(result));
   if (scope.cancel->requested()) {
@@ -358,6 +278,45 @@ Task<void> CallRunner::pause(const Error& error) const {
   }
 }
 
+/// Connects the runner to the replay rules. Returns the earlier result if the call is not to be
+/// made.
+std::optional<Json> start_tracing(CallRunner& runner, CallSpec& spec,
+                                  std::optional<ReplayedCall>& own) {
+  Attempt& attempt = *runner.scope.attempt;
+  if (spec.traced.traits == nullptr || !ReplayedCall::is_traced(runner.session, runner.scope)) {
+    return std::nullopt;
+  }
+  if (attempt.replay && attempt.replay->running_body) {
+    runner.traced = attempt.replay->running_body.get();
+    runner.is_inner = true;
+    runner.traced->add_inner_call(spec);
+    return std::nullopt;
+  }
+  runner.traced = &own.emplace(runner.session, attempt, spec);
+  std::optional<Json> earlier = own->replay();
+  if (!earlier && !own->earlier_directory().empty()) {
+    spec.traced.use_directory(own->earlier_directory());
+  }
+  return earlier;
+}
+
+/// Returns the result that the recipe gets, or throws its error.
+Json end_tracing(std::optional<ReplayedCall>& own, Json result,
+                 const std::optional<Error>& failure) {
+  if (!failure) {
+    if (own) {
+      own->finish(result);
+    }
+    return result;
+  }
+  if (own) {
+    if (std::optional<Json> earlier = own->fail(*failure)) {
+      return std::move(*earlier);
+    }
+  }
+  throw *failure;
+}
+
 }  // namespace
 
 std::string CallSpec::fingerprint() const {
@@ -370,31 +329,33 @@ Task<Json> make_call(Session& session, Scope& scope, CallSpec spec) {
   if (scope.cancel->requested()) {
     throw Cancelled(scope.cancel->reason());
   }
-  if (session.settings.replay_only && scope.mode == Mode::act) {
+  CallRunner runner{session, scope, spec};
+  std::optional<ReplayedCall> own;
+  if (std::optional<Json> earlier = start_tracing(runner, spec, own)) {
+    co_return std::move(*earlier);
+  }
+  if (session.settings.replay_only && scope.mode == Mode::act &&
+      (!own || spec.effect != Effect::read)) {
     co_return co_await replay_call(session, scope, std::move(spec));
   }
-  CallRunner runner{session, scope, spec};
   for (;;) {
-    std::optional<Error> failure;
+    Json result;
+    std::optional<Error> failure;  // a coroutine cannot wait inside a handler
     try {
-      co_return co_await runner.run();
+      result = co_await runner.run();
     } catch (const Error& error) {
-      if (!runner.is_repeated(error)) {
-        throw;
+      failure = error;
+    } catch (const std::exception&) {
+      if (own) {
+        own->interrupt();
       }
-      failure = error;  // a coroutine cannot wait inside a handler
+      throw;
+    }
+    if (!failure || !runner.is_repeated(*failure)) {
+      co_return end_tracing(own, std::move(result), failure);
     }
     co_await runner.pause(*failure);
   }
-}
-
-CallRequest next_call_request(const Scope& scope, const CallSpec& spec) {
-  std::string print = spec.fingerprint();
-  const std::uint32_t occurrence = scope.attempt->occurrences[{spec.primitive, print}]++;
-  return {.step = scope.attempt->path,
-          .primitive = spec.primitive,
-          .fingerprint = std::move(print),
-          .occurrence = occurrence};
 }
 
 }  // namespace runbook

@@ -6,9 +6,23 @@
 #include <string>
 #include <vector>
 
+#include "engine/step/replay/traits.h"
 #include "engine/step/session.h"
 
 namespace runbook {
+
+/// The facts about a call that the replay rules need (replayed_call.h).
+struct TracedSpec {
+  const ReplayTraits* traits = nullptr;  ///< null: the call is not traced
+  bool reverts_nothing = false;
+  std::string site{};  ///< "file:line"
+  /// Describes the call for the operator. The options have placeholders in place of secrets.
+  std::function<std::string(const Json& options)> describe{};
+  /// Predicts the result's field `changed` or `removed`. May be empty.
+  std::function<bool()> will_change{};
+  /// With ReplayTraits::is_temporary: passes the directory of an earlier attempt to the call.
+  std::function<void(const std::string& path)> use_directory{};
+};
 
 /// One call of a primitive. The functions are the adapter's (engine/lua/calls/effect_calls.h).
 struct CallSpec {
@@ -39,6 +53,7 @@ struct CallSpec {
   /// After an end that proves nothing its probe is asked at once, and the body goes on with what
   /// that says.
   bool asks_at_once = false;
+  TracedSpec traced{};
 
   /// Returns the hash by which the journal finds an equal call.
   std::string fingerprint() const;
@@ -49,8 +64,5 @@ struct CallSpec {
 /// Error if it failed or must not be made here; Cancelled; CutShort if nobody knows whether it
 /// happened; SessionStop if a person has to decide; RecordEnds as replay_call() does.
 Task<Json> make_call(Session& session, Scope& scope, CallSpec spec);
-
-/// Returns what the record is asked for this once call, and counts it among its equals.
-CallRequest next_call_request(const Scope& scope, const CallSpec& spec);
 
 }  // namespace runbook

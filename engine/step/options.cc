@@ -129,6 +129,16 @@ std::chrono::milliseconds RetryPolicy::delay(int failed) const {
   return std::chrono::milliseconds(static_cast<std::int64_t>(drawn));
 }
 
+std::optional<OnReplay> parse_on_replay(const Json& value) {
+  if (value == "reuse") {
+    return OnReplay::reuse;
+  }
+  if (value == "repeat") {
+    return OnReplay::repeat;
+  }
+  return value == "ask" ? std::optional(OnReplay::ask) : std::nullopt;
+}
+
 StepOptions read_step_options(const Json& options, const std::vector<std::string_view>& also) {
   StepOptions result;
   if (options.is_null()) {
@@ -137,8 +147,9 @@ StepOptions read_step_options(const Json& options, const std::vector<std::string
   if (!options.is_object()) {
     refuse_option("the options of a step", "a table");
   }
-  std::vector<std::string_view> known{"retry", "timeout",    "probe",        "undo",   "idempotent",
-                                      "reads", "on_unknown", "renamed_from", "inputs", "evidence"};
+  std::vector<std::string_view> known{"retry",      "timeout",  "probe",      "undo",
+                                      "idempotent", "reads",    "on_unknown", "renamed_from",
+                                      "inputs",     "evidence", "on_replay"};
   known.insert(known.end(), also.begin(), also.end());
   refuse_unknown(options, known, "a step");
   for (const char* function : {"probe", "undo"}) {
@@ -156,6 +167,13 @@ StepOptions read_step_options(const Json& options, const std::vector<std::string
   result.reads = read_flag(options, "reads");
   if (options.contains("on_unknown")) {
     result.on_unknown = read_on_unknown(options["on_unknown"]);
+  }
+  if (options.contains("on_replay")) {
+    const std::optional<OnReplay> policy = parse_on_replay(options["on_replay"]);
+    if (!policy) {
+      refuse_option("on_replay", R"("reuse", "repeat" or "ask")");
+    }
+    result.on_replay = *policy;
   }
   if (options.contains("evidence")) {
     result.evidence = read_evidence(options["evidence"]);

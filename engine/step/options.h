@@ -11,6 +11,7 @@
 #include "engine/io/task.h"
 #include "engine/journal/next_action.h"
 #include "engine/step/effect.h"
+#include "engine/step/replay/conflict.h"
 
 namespace runbook {
 
@@ -54,7 +55,11 @@ struct StepOptions {
   StepUndo undo;             ///< empty if none
 
   Evidence evidence = Evidence::local;  ///< of the probe
+  OnReplay on_replay = OnReplay::unset;
 };
+
+/// Parses the option on_replay; nullopt if the value is not "reuse", "repeat" or "ask".
+std::optional<OnReplay> parse_on_replay(const Json& value);
 
 /// Reads an option table whose functions were replaced by null: the caller sets those. Throws
 /// Error(option_unknown) with the nearest option, Error(option_invalid | duration_invalid) for a

@@ -95,6 +95,7 @@ void withhold(const Session& session, const std::string& path, Kind kind) {
 
 Task<Json> recorded_result(Session& session, const Scope& scope, const CallState& call) {
   scope.attempt->claimed.insert(call.begun);
+  scope.attempt->has_recorded_values = true;
   Json result = call.result.parse();
   if (result.is_object() && result.contains("$blob")) {
     const std::string hash = result["$blob"];

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "engine/step/attempt_replay.h"
+#include "engine/step/once_matching.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/unwind.h"
 
@@ -11,13 +13,19 @@ namespace {
 /// Enters the body of a finished step, for nothing but the steps in it. However it ends, the step
 /// keeps its recorded end. Undo functions that are not reached are missed before anything is
 /// undone.
-Task<void> look_for_undos(Session& session, const Scope& outer, std::string path, Body body) {
+Task<void> look_for_undos(Session& session, const Scope& outer, std::string path, bool only_reads,
+                          Body body) {
   Attempt attempt;
   attempt.path = path;
   attempt.number = session.state().find_step(path)->attempts;
   Scope scope{
       .path = path, .attempt = &attempt, .cancel = outer.cancel->child(), .mode = Mode::act};
+  // Older versions recorded the commands of such a step as once calls.
+  attempt.only_reads = only_reads && AttemptReplay::has_trace(session, attempt);
   try {
+    if (AttemptReplay::has_trace(session, attempt)) {
+      co_await AttemptReplay::of(session, attempt).begin(scope);
+    }
     co_await body(scope);
   } catch (const Error&) {       // the recipe's
   } catch (const Skipped&) {     // as recorded
@@ -35,7 +43,7 @@ Task<RawJson> replay_without_running(Session& session, Scope& outer, std::string
       session.undos[path] = spec.options.undo;
     }
     if (session.above_undos.contains(path)) {
-      co_await look_for_undos(session, outer, path, std::move(body));
+      co_await look_for_undos(session, outer, path, spec.options.reads, std::move(body));
     }
   }
   if (const auto* replay = std::get_if<Replay>(&action)) {

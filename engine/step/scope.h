@@ -8,13 +8,16 @@
 #include <string>
 #include <unordered_set>
 #include <utility>
+#include <vector>
 
 #include "engine/io/cancel.h"
 #include "engine/journal/requested_paths.h"
+#include "engine/step/replay/conflict.h"
 #include "engine/store/store.h"
 
 namespace runbook {
 
+class AttemptReplay;
 struct StepOptions;
 /// What a function of the recipe was called for, where its arguments do not say it. Defined in
 /// engine/lua/globals/situation.h.
@@ -26,6 +29,19 @@ struct Retries {
   int failed = 0;
   std::string refused;  ///< message of the error after which the call could not be repeated
   std::string why;      ///< why it could not
+};
+
+/// Keeps the search for an equal once call from visiting all calls of the step (once_matching.h).
+struct OnceCallIndex {
+  std::size_t passed = 0;   ///< leading calls of the step that cannot be claimed any more
+  std::size_t indexed = 0;  ///< leading calls that are in `begun`
+  std::unordered_set<std::string> begun;
+};
+
+/// A field of a result whose use is a conflict.
+struct WatchedField {
+  const char* name = nullptr;
+  bool* is_used = nullptr;
 };
 
 /// One attempt of one step in this session. The recipe's top level is one too, with an empty path
@@ -40,6 +56,19 @@ struct Attempt {
   /// How many unnamed values it has recorded, by scope and function.
   std::map<std::string, std::uint32_t> ordinals;
   Retries* retries = nullptr;  ///< of the step; null at the top level
+  OnceCallIndex once_index;
+  std::vector<Sequence>
+      substituted;  ///< once calls that --reuse gave to a call with other arguments
+
+  Attempt* parent = nullptr;
+  OnReplay on_replay = OnReplay::unset;
+  bool is_retry = false;                  ///< the previous attempt was made in this session
+  bool only_reads = false;                ///< its commands count as reads
+  bool has_recorded_values = false;       ///< it has received a value from an earlier attempt
+  bool has_new_values = false;            ///< it has executed a call
+  std::size_t nested_steps = 0;           ///< steps and groups that it has requested
+  WatchedField watched_field;             ///< of the result that is being returned
+  std::shared_ptr<AttemptReplay> replay;  ///< null until it is needed
 };
 
 /// `look` is for code that may only read: setup, target, probe, why, wait_until. It records no
@@ -53,6 +82,7 @@ struct Scope {
   Mode mode = Mode::act;
   std::shared_ptr<const Situation> situation;  ///< null in the recipe's own steps
   bool is_preview = false;  ///< in a dry run: the code is a module's preview, not the recipe
+  OnReplay on_replay = OnReplay::unset;  ///< the default of the steps inside
 
   bool in_step() const { return attempt->number != 0; }
   /// Returns the same place for code that may only read.

@@ -8,10 +8,11 @@
 namespace runbook {
 
 Session::Session(Loop& the_loop, Journal& the_journal, SecretVault& the_vault,
-                 const Redactor& redactor, SessionSettings the_settings)
+                 const Redactor& the_redactor, SessionSettings the_settings)
     : loop(the_loop),
       journal(the_journal),
       vault(the_vault),
+      redactor(the_redactor),
       settings(std::move(the_settings)),
       root{.path = {}, .attempt = &top, .cancel = Cancel::root(), .mode = Mode::act},
       logs(settings.run_folder.empty() ? std::filesystem::path{} : settings.run_folder / "logs",
@@ -20,12 +21,7 @@ Session::Session(Loop& the_loop, Journal& the_journal, SecretVault& the_vault,
   view.resumed = settings.resumed;
   view.accept_new = settings.accept_new;
   if (settings.collect_undos) {
-    for (const StepState* step : steps_to_undo(state())) {
-      for (std::string_view above = parent_path(step->path); !above.empty();
-           above = parent_path(above)) {
-        above_undos.emplace(above);
-      }
-    }
+    above_undos = enclosing_paths(steps_to_undo(state()));
   }
 }
 

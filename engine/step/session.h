@@ -5,6 +5,7 @@
 // given.
 
 #include <chrono>
+#include <deque>
 #include <filesystem>
 #include <functional>
 #include <map>
@@ -47,7 +48,10 @@ struct SessionSettings {
   bool collect_undos = false;
   bool accept_new = false;                  ///< steps that look renamed are new ones
   std::chrono::milliseconds grace{30'000};  ///< for once calls in flight when a sibling fails
-  std::filesystem::path run_folder;   ///< step logs lie in it; empty: none are written (tests)
+  std::filesystem::path run_folder;  ///< step logs lie in it; empty: none are written (tests)
+  /// The run's directory, also in a dry run; empty: calls are not traced (tests).
+  std::filesystem::path trace_folder{};
+  std::filesystem::path root{};       ///< of the project
   std::vector<std::string> reuse{};   ///< the steps named by --reuse
   std::vector<std::string> repeat{};  ///< the steps named by --repeat
   bool is_attended = false;  ///< an operator is asked about conflicts in steps without on_replay
@@ -65,8 +69,8 @@ struct ReplayedSteps {
 /// One process driving one run. The recipe runner owns it, and keeps loop, journal, vault and
 /// redactor alive longer. Loop thread only.
 struct Session {
-  Session(Loop& the_loop, Journal& the_journal, SecretVault& the_vault, const Redactor& redactor,
-          SessionSettings the_settings);
+  Session(Loop& the_loop, Journal& the_journal, SecretVault& the_vault,
+          const Redactor& the_redactor, SessionSettings the_settings);
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
 
@@ -93,6 +97,7 @@ struct Session {
   Loop& loop;
   Journal& journal;
   SecretVault& vault;
+  const Redactor& redactor;
   SessionSettings settings;
   Attempt top;
   Scope root;  ///< the recipe's top level
@@ -137,10 +142,12 @@ struct Session {
   SessionView view;
   FirstAction first_action;
   ReplayedSteps replayed;
-  std::vector<ReplayConflict> open_conflicts;   ///< each has stopped its step with a question
-  std::map<std::string, StepUndo> undos;        ///< with collect_undos: by path
-  std::unordered_set<std::string> above_undos;  ///< paths under which there are steps to undo
-  std::optional<FormerCalls> former_calls;      ///< once a resumed session makes a call
+  std::vector<ReplayConflict> open_conflicts;      ///< each has stopped its step with a question
+  std::map<std::string, StepUndo> undos;           ///< with collect_undos: by path
+  std::unordered_set<std::string> above_undos;     ///< paths under which there are steps to undo
+  std::optional<FormerCalls> former_calls;         ///< once a resumed session makes a call
+  std::unordered_set<std::string> answered_steps;  ///< that have taken --reuse or --repeat
+  std::deque<bool> used_fields;  ///< the flags of WatchedField, which Lua may set at any time
   MovedCalls moved_calls;
   RelocatedCalls relocated_calls;
   std::optional<ItemNames> item_names;                ///< once there are items

@@ -7,253 +7,17 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 
-#include "engine/base/duration.h"
 #include "engine/base/path.h"
-#include "engine/base/secrets/secret.h"
 #include "engine/journal/open_call.h"
-#include "engine/step/dry_run.h"
+#include "engine/step/attempts.h"
 #include "engine/step/examination.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/replay_only.h"
-#include "engine/step/retry_rules.h"
+#include "engine/step/replayed_call.h"
 #include "engine/step/step_events.h"
-#include "engine/step/waits.h"
 
 namespace runbook {
 namespace {
-
-// --- the attempts of a step ---------------------------------------------------------------------
-
-Error step_timeout(const std::string& path, std::chrono::milliseconds limit) {
-  return Error(Code::step_timed_out,
-               fmt::format("{} did not finish within {}", path, format_duration(limit)))
-      .with_transient()
-      .with_effect(EffectDone::none);
-}
-
-bool is_question(Kind kind) {
-  return kind == Kind::gate || kind == Kind::ask || kind == Kind::manual;
-}
-
-std::string_view why_cut(CancelReason reason, bool has_open_call) {
-  if (has_open_call) {
-    return "interrupted before its outcome was known";
-  }
-  if (reason == CancelReason::stop) {
-    return "stopped before it had finished";
-  }
-  return reason == CancelReason::timeout ? "cancelled because the enclosing step timed out"
-                                         : "cancelled because a parallel step failed";
-}
-
-/// How an attempt ended: with a result that is recorded, or with an error that may be tried again.
-struct AttemptEnd {
-  std::optional<RawJson> value;
-  std::optional<Error> error;
-  bool cut_short = false;  ///< calls that it had begun have to be examined
-};
-
-/// The attempts of one request. Lives in the frame of run_attempts().
-struct AttemptRunner {
-  Session& session;
-  const Scope& outer;
-  const std::string& path;
-  const StepSpec& spec;
-  const Body& body;
-  Retries retries{.options = spec.options};
-  std::uint32_t number = 0;  ///< of the latest attempt
-
-  Task<AttemptEnd> run_once();
-  AttemptEnd end_by(std::exception_ptr thrown, bool timed_out) const;
-  void end_in_dry_run(AttemptEnd& ended) const;
-  void end_cut_off(CancelReason reason) const;
-  bool is_tried_again(const Error& error, bool nothing_done) const;
-  Task<void> pause(const Error& error) const;
-};
-
-// Runs the body once. Throws where this session is not to end the step: it is being stopped, or
-// what is around the step was cancelled.
-Task<AttemptEnd> AttemptRunner::run_once() {
-  Attempt attempt;
-  attempt.path = path;
-  attempt.number = number;
-  attempt.retries = &retries;
-  Scope scope{.path = path,
-              .attempt = &attempt,
-              .cancel = outer.cancel->child(),
-              .mode = Mode::act,
-              .situation = outer.situation};
-  std::optional<WaitingSteps::Timeout> deadline;
-  if (spec.options.timeout) {
-    deadline.emplace(session.waiting, session.loop, path, *spec.options.timeout, scope.cancel);
-  }
-  Json result;
-  std::exception_ptr thrown;
-  try {
-    result = co_await body(scope);
-    if (outer.cancel->requested() || (deadline && deadline->passed())) {
-      throw Cancelled(scope.cancel->reason());
-    }
-  } catch (const std::exception&) {
-    thrown = std::current_exception();
-  }
-  AttemptEnd ended;
-  if (is_ended_by_hand(session.state(), path)) {
-    ended.value = recorded_end(session, *session.state().find_step(path), spec);
-  } else if (thrown) {
-    ended = end_by(thrown, deadline && deadline->passed());
-  } else {
-    for (const Sequence call : dropped_calls(session.state(), path, attempt.claimed)) {
-      session.journal.append(
-          event::ValueRecorded{
-              .function = std::string(kDroppedCall), .key = std::to_string(call), .value = true},
-          path, number);
-    }
-    ended.value = record_result(session, path, number, std::move(result));
-  }
-  if (session.dry_run != nullptr) {
-    end_in_dry_run(ended);
-  }
-  co_return ended;
-}
-
-// A step whose error may be due to the dry run is abandoned, and gets an unknown result.
-void AttemptRunner::end_in_dry_run(AttemptEnd& ended) const {
-  DryRun& dry_run = *session.dry_run;
-  ended.cut_short = false;  // no probe runs
-  if (ended.error && dry_run.is_caused_by_plan(*ended.error)) {
-    ended.value = record_result(session, path, number, dry_run.abandon(path, *ended.error));
-    ended.error.reset();
-  }
-  dry_run.end_step(path, ended.error.has_value());
-}
-
-AttemptEnd AttemptRunner::end_by(std::exception_ptr thrown, bool timed_out) const {
-  AttemptEnd ended;
-  try {
-    std::rethrow_exception(std::move(thrown));
-  } catch (const Error& error) {
-    ended.error = error;
-  } catch (const Skipped& skipped) {
-    ended.value = RawJson("null");
-    session.journal.append(
-        event::StepSkipped{.reason = skipped.reason, .actor = {}, .value = *ended.value}, path,
-        number);
-    return ended;
-  } catch (const CutShort& cut) {
-    ended.error = cut.error;
-    ended.cut_short = true;
-  } catch (const Cancelled& cancelled) {
-    if (!timed_out || outer.cancel->requested()) {
-      end_cut_off(cancelled.reason);
-      throw;
-    }
-    ended.error = step_timeout(path, *spec.options.timeout);
-    ended.cut_short = !session.state().open_calls_of(path).empty();
-  } catch (const SessionStop& stop) {
-    if (session.state().find_step(path)->state == State::running) {
-      record_error(session, path, number, State::interrupted, stop.error);
-    }
-    throw;
-  }
-  if (ended.error->path.empty()) {
-    ended.error->path = path;
-  }
-  ended.error->set_position(spec.site);
-  return ended;
-}
-
-// Interrupted, as after a crash, if a once call is in flight or the session is being stopped; else
-// cancelled. A question stays open when the session stops: whoever answers it needs no session.
-void AttemptRunner::end_cut_off(CancelReason reason) const {
-  const StepState& step = *session.state().find_step(path);
-  if (reason == CancelReason::stop && step.state == State::waiting && is_question(step.kind)) {
-    return;
-  }
-  const bool has_open_call = !session.state().open_calls_of(path).empty();
-  const bool interrupted = reason == CancelReason::stop || has_open_call;
-  record_error(session, path, number, interrupted ? State::interrupted : State::cancelled,
-               Error(Code::cancelled, std::string(why_cut(reason, has_open_call))));
-}
-
-// `nothing_done`: the attempt was cut off, and what it had begun did not happen or may happen
-// again.
-bool AttemptRunner::is_tried_again(const Error& error, bool nothing_done) const {
-  const RetryPolicy& policy = spec.options.retry;
-  return retries.failed < policy.attempts &&
-         (policy.covers(error) || (nothing_done && policy.on.empty() && may_pass(error)));
-}
-
-Task<void> AttemptRunner::pause(const Error& error) const {
-  const std::chrono::milliseconds delay = spec.options.retry.delay(retries.failed);
-  Json recorded = recordable(session.vault, error.to_json());
-  session.journal.append(
-      event::StepRetrying{.error = std::move(recorded), .delay_ms = delay.count()}, path, number);
-  try {
-    co_await pause_step(session, path, delay, outer.cancel);
-  } catch (const Cancelled& cancelled) {
-    end_cut_off(cancelled.reason);
-    throw;
-  }
-}
-
-/// Runs the body again and again, until an attempt ends the step for good or only the next session
-/// can go on with it. Returns the result as it is recorded, and throws as run_step() does.
-Task<RawJson> run_attempts(Session& session, const Scope& outer, const std::string& path,
-                           const StepSpec& spec, const Body& body) {
-  AttemptRunner runner{session, outer, path, spec, body};
-  for (;;) {
-    if (session.before_attempt) {
-      const WaitingSteps::PersonWait waiting(session.waiting);
-      co_await session.before_attempt(path, spec.kind, outer.cancel);
-      if (is_ended_by_hand(session.state(), path)) {
-        break;
-      }
-    }
-    runner.number = record_begin(session, path, spec);
-    const StepState& step = *session.state().find_step(path);
-    session.view.requested.insert(&step, path);
-    outer.attempt->names.compact(step);
-    AttemptEnd ended = co_await runner.run_once();
-    if (ended.value) {
-      co_return std::move(*ended.value);
-    }
-    Error error = std::move(*ended.error);
-    bool nothing_done = false;
-    if (ended.cut_short) {
-      record_error(session, path, runner.number, State::interrupted, error);
-      if (outer.cancel->requested()) {
-        throw Cancelled(outer.cancel->reason());  // the next session examines it
-      }
-      ExaminationResult examined = co_await examine_step(session, outer, path, spec);
-      if (examined.result) {
-        co_return std::move(*examined.result);
-      }
-      if (examined.has_done) {
-        continue;  // what was cut off did happen: the body goes on from there
-      }
-      if (examined.has_not_done) {
-        error.effect = EffectDone::none;
-      }
-      nothing_done = examined.has_not_done || spec.options.idempotent;
-    }
-    ++runner.retries.failed;
-    if (!runner.is_tried_again(error, nothing_done)) {
-      if (!runner.retries.why.empty() && error.message == runner.retries.refused) {
-        error.message += fmt::format(" (not retried: {})", runner.retries.why);
-      }
-      record_error(session, path, runner.number, State::failed, error);
-      throw error;
-    }
-    co_await runner.pause(error);
-    if (is_ended_by_hand(session.state(), path)) {
-      break;
-    }
-  }
-  co_return recorded_end(session, *session.state().find_step(path), spec);
-}
-
-// --- what a recipe requests ---------------------------------------------------------------------
 
 constexpr std::chrono::milliseconds kLongestTurn{5};
 
@@ -270,6 +34,10 @@ std::string take_name(const RunState& state, const Scope& outer, const std::stri
   if (outer.path.empty() && is_ending(segment)) {
     refuse(Code::step_name_invalid, fmt::format("\"{}\" is a reserved name", segment));
   }
+  if (outer.attempt->replay) {
+    outer.attempt->replay->check_used_fields();
+  }
+  ++outer.attempt->nested_steps;
   std::string path = join_path(outer.path, segment);
   if (!outer.attempt->names.insert(state.find_step(path), path)) {
     refuse(Code::step_name_taken, fmt::format("the name \"{}\" is used twice", path));
@@ -293,6 +61,28 @@ Task<void> give_loop_a_turn(Session& session) {
   stop_at(path, Error(Code::unknown_in_plan,
                       fmt::format("a resume first checks whether {} took effect",
                                   open.empty() ? "this step" : open_call_text(*open.front()))));
+}
+
+/// Runs a step inside another one, to which its failure is like that of a call.
+Task<RawJson> run_nested(Session& session, const Scope& outer, const std::string& path,
+                         const StepSpec& spec, const Body& body) {
+  if (spec.options.undo) {
+    co_await save_enclosing_calls(outer);
+  }
+  const bool is_traced = spec.kind == Kind::step && ReplayedCall::is_traced(session, outer);
+  const StepState* known = session.state().find_step(path);
+  if (is_traced && known != nullptr && known->state == State::failed) {
+    ReplayedCall(session, *outer.attempt, *known).replay();
+  }
+  try {
+    co_return co_await run_attempts(session, outer, path, spec, body);
+  } catch (const Error& error) {
+    const StepState* failed = session.state().find_step(path);
+    if (is_traced && failed != nullptr) {
+      ReplayedCall(session, *outer.attempt, *failed).fail(error);
+    }
+    throw;
+  }
 }
 
 }  // namespace
@@ -344,6 +134,7 @@ Task<RawJson> run_step(Session& session, Scope& outer, StepSpec spec, Body body)
     if (session.dry_run != nullptr) {
       stop_dry_run_at(session.state(), path);
     }
+    session.view.requested.insert(session.state().find_step(path), path);
     ExaminationResult examined = co_await examine_step(session, outer, path, spec);
     if (examined.result) {
       co_return std::move(*examined.result);
@@ -351,6 +142,9 @@ Task<RawJson> run_step(Session& session, Scope& outer, StepSpec spec, Body body)
   }
   if (const StepState* known = session.state().find_step(path)) {
     session.view.requested.insert(known, path);
+  }
+  if (outer.in_step()) {
+    co_return co_await run_nested(session, outer, path, spec, body);
   }
   co_return co_await run_attempts(session, outer, path, spec, body);
 }
@@ -363,6 +157,7 @@ std::optional<RawJson> replay_step(Session& session, Scope& outer, const StepSpe
       !outer.attempt->names.insert(step, path)) {
     return std::nullopt;
   }
+  ++outer.attempt->nested_steps;
   return recorded_end(session, *step, spec);
 }
 

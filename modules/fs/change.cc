@@ -101,6 +101,10 @@ Json write(const fs::path& path, const std::string& content, const WriteOptions&
   return {{"path", path.string()}, {"size", content.size()}, {"changed", changed}};
 }
 
+bool would_change(const fs::path& path, const std::string& content, const std::string& mode) {
+  return !holds(path, content, mode_for(path, mode));
+}
+
 bool remove_path(const fs::path& path, bool recursive, const fs::path& root) {
   refuse_project_removal(path, root);
   std::error_code failed;

@@ -19,6 +19,9 @@ struct WriteOptions {
 /// text.
 Json write(const std::filesystem::path& path, const std::string& content,
            const WriteOptions& options);
+/// Returns the field `changed` that write() would return.
+bool would_change(const std::filesystem::path& path, const std::string& content,
+                  const std::string& mode);
 /// Removes a file, or with `recursive` a folder and all in it. Returns false if there was nothing.
 /// Throws Error(Code::option_invalid), effect none, for a folder without `recursive`, and for
 /// `root` and the folders around it.

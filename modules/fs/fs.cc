@@ -1,18 +1,9 @@
 // Files and folders: the declarations. Longer than most files because each function carries its
 // whole documentation.
 
-#include "engine/base/file.h"
-#include "engine/base/formats/csv.h"
-#include "engine/base/id.h"
-#include "engine/base/text_file.h"
-#include "engine/store/shared_store.h"
 #include "modules/declaration.h"
-#include "modules/fs/change.h"
-#include "modules/fs/checksum.h"
-#include "modules/fs/copy.h"
+#include "modules/fs/calls.h"
 #include "modules/fs/description.h"
-#include "modules/fs/look.h"
-#include "modules/fs/overlay.h"
 #include "modules/fs/preview.h"
 #include "modules/modules.h"
 
@@ -20,159 +11,11 @@ namespace runbook {
 
 namespace {
 
-/// Runs `work` on the blocking pool: a disk may be slow, and the loop never waits for one.
-Task<Json> blocking(Call& call, std::function<Json()> work) {
-  Json result;
-  co_await call.host().loop.blocking([&result, &work] { result = work(); });
-  co_return result;
-}
-
-/// Runs a change on the blocking pool, and records the path in the option `target`.
-Task<Json> change_path(Call& call, const char* target, std::function<Json()> work) {
-  Json result = co_await blocking(call, std::move(work));
-  co_await call.record_file(call.text(target));
-  co_return result;
-}
-
-/// Runs a read on the blocking pool. `work` gets the overlay in a dry run, and null otherwise.
-Task<Json> inspect(Call& call, std::function<Json(const files::Overlay*)> work) {
-  Json result;
-  if (call.is_dry_run()) {
-    co_await files::with_overlay(
-        call, [&result, &work](files::Overlay& overlay) { result = work(&overlay); });
-  } else {
-    co_await call.host().loop.blocking([&result, &work] { result = work(nullptr); });
-  }
-  co_return result;
-}
-
-std::string content_of(const files::Overlay* overlay, const std::string& path) {
-  return overlay != nullptr ? overlay->read(path) : read_file(path);
-}
-
-Json status_of(const files::Overlay* overlay, const std::string& path) {
-  return overlay != nullptr ? overlay->stat(path) : files::look(path);
-}
-
-Task<Json> read(Call& call) {
-  return inspect(
-      call, [path = call.text("path"), bytes = call.flag("bytes")](const files::Overlay* overlay) {
-        return files::content_value(content_of(overlay, path), path, bytes);
-      });
-}
-
-Task<Json> rows(Call& call) {
-  return inspect(call, [path = call.text("path")](const files::Overlay* overlay) {
-    return files::split_rows(clean_text(content_of(overlay, path), path));
-  });
-}
-
-Task<Json> stat(Call& call) {
-  return inspect(call, [path = call.text("path")](const files::Overlay* overlay) {
-    return status_of(overlay, path);
-  });
-}
-
-Task<Json> exists(Call& call) {
-  return inspect(call, [path = call.text("path")](const files::Overlay* overlay) {
-    if (overlay != nullptr && overlay->resolve(path, files::Follow::no).node.is_download) {
-      return true;
-    }
-    return !status_of(overlay, path).is_null();
-  });
-}
-
-Task<Json> list(Call& call) {
-  return inspect(call, [path = call.text("path")](const files::Overlay* overlay) {
-    return overlay != nullptr ? Json(overlay->list(path)) : files::list_folder(path);
-  });
-}
-
-Task<Json> text(Call& call) {
-  return inspect(call, [path = call.text("path")](const files::Overlay* overlay) {
-    return clean_text(content_of(overlay, path), path);
-  });
-}
-
-Task<Json> csv(Call& call) {
-  const std::string separator = call.text_or("separator", "");
-  if (separator.size() > 1) {
-    refuse(Code::option_invalid, "fs.csv: separator must be a single character");
-  }
-  return inspect(call, [path = call.text("path"), separator](const files::Overlay* overlay) {
-    return parse_csv(clean_text(content_of(overlay, path), path), path,
-                     separator.empty() ? '\0' : separator.front());
-  });
-}
-
-Task<Json> glob(Call& call) {
-  const std::string pattern = call.text("pattern");
-  const bool is_absolute = pattern.starts_with('/');
-  if (is_absolute && call.has("root")) {
-    refuse(Code::option_invalid, "fs.glob: the root option cannot be used with an absolute pattern",
-           "remove the root option, or use a relative pattern");
-  }
-  const std::string root = is_absolute ? "/" : call.text_or("root", call.host().root.string());
-  return inspect(call, [pattern, is_absolute, root](const files::Overlay* overlay) {
-    std::vector<std::string> found =
-        overlay != nullptr ? overlay->glob(root, pattern) : glob_files(root, pattern);
-    for (std::string& path : found) {
-      path.insert(0, is_absolute ? "/" : "");
-    }
-    return Json(std::move(found));
-  });
-}
-
-Task<Json> file_sha256(Call& call) {
-  const files::Checksum checksum = co_await files::current_checksum(call, call.text("path"));
-  co_return checksum.sha256;
-}
-
-Task<Json> write(Call& call) {
-  const std::string content = call.text("content");
-  return change_path(
-      call, "path",
-      [path = call.text("path"), bytes = call.flag("bytes") ? from_base64(content) : content,
-       options = files::WriteOptions{call.text_or("mode", ""), call.flag("parents")}] {
-        return files::write(path, bytes, options);
-      });
-}
-
-Task<Json> copy(Call& call) {
-  return change_path(
-      call, "to", [from = call.text("from"), to = call.text("to"), parents = call.flag("parents")] {
-        files::copy_tree(from, to, parents);
-        return Json{{"path", to}};
-      });
-}
-
-Task<Json> remove(Call& call) {
-  return change_path(
-      call, "path",
-      [path = call.text("path"), recursive = call.flag("recursive"), root = call.host().root] {
-        return Json{{"removed", files::remove_path(path, recursive, root)}};
-      });
-}
-
-Task<Json> make_directory(Call& call) {
-  return change_path(call, "path", [path = call.text("path")] {
-    files::make_directory(path);
-    return Json{{"path", path}};
-  });
-}
-
-Task<Json> temp(Call& call) {
-  require_state_key(call.host().shared_store, "a directory of fs.temp");
-  call.set_source(Source::run);
-  return blocking(call, [folder = call.host().run_folder / "files" / ("tmp-" + new_uuid())] {
-    make_private_directory(folder);
-    return Json(folder.string());
-  });
-}
-
 Option path_option(std::string_view name, std::string_view help) {
   return positional({name, Type::path, Required::yes, help});
 }
+
+constexpr ReplayTraits kUsesPath{.file = "path"};
 
 const Option kParents{"parents", Type::boolean, Required::no,
                       "true: create missing parent directories"};
@@ -189,7 +32,8 @@ Function read_function() {
       .returns = {"string", "the file's content"},
       .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
                  Code::encoding_invalid},
-      .run = read};
+      .run = fs_calls::read,
+      .replay = kUsesPath};
 }
 
 Function rows_function() {
@@ -205,7 +49,8 @@ Function rows_function() {
       .returns = {"string[][]", "the fields of each line"},
       .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
                  Code::encoding_invalid, Code::secret_missing, Code::secret_too_short},
-      .run = rows};
+      .run = fs_calls::rows,
+      .replay = kUsesPath};
 }
 
 Function text_function() {
@@ -218,7 +63,8 @@ Function text_function() {
           .returns = {"string", "the normalized text"},
           .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
                      Code::encoding_invalid},
-          .run = text};
+          .run = fs_calls::text,
+          .replay = kUsesPath};
 }
 
 Function csv_function() {
@@ -239,7 +85,8 @@ Function csv_function() {
           .errors = {Code::file_not_found, Code::file_unreadable, Code::file_too_large,
                      Code::encoding_invalid, Code::option_invalid, Code::secret_missing,
                      Code::secret_too_short},
-          .run = csv};
+          .run = fs_calls::csv,
+          .replay = kUsesPath};
 }
 
 Function sha256_function() {
@@ -249,7 +96,8 @@ Function sha256_function() {
           .options = {path_option("path", "the file")},
           .returns = {"string", "64 lowercase hexadecimal digits, as sha256sum prints them"},
           .errors = {Code::file_not_found, Code::file_unreadable},
-          .run = file_sha256};
+          .run = fs_calls::file_sha256,
+          .replay = kUsesPath};
 }
 
 Function stat_function() {
@@ -265,7 +113,8 @@ Function stat_function() {
                        {"modified", "number", "Unix time in seconds"},
                        {"target", "string?", "the target of a symbolic link"}}},
           .errors = {Code::file_unreadable},
-          .run = stat};
+          .run = fs_calls::stat,
+          .replay = kUsesPath};
 }
 
 Function exists_function() {
@@ -275,7 +124,8 @@ Function exists_function() {
           .options = {path_option("path", "the path to check")},
           .returns = {"boolean", ""},
           .errors = {Code::file_unreadable},
-          .run = exists};
+          .run = fs_calls::exists,
+          .replay = kUsesPath};
 }
 
 Function list_function() {
@@ -285,7 +135,8 @@ Function list_function() {
           .options = {path_option("path", "the directory")},
           .returns = {"string[]", ""},
           .errors = {Code::file_not_found, Code::file_unreadable},
-          .run = list};
+          .run = fs_calls::list,
+          .replay = kUsesPath};
 }
 
 Function glob_function() {
@@ -302,7 +153,7 @@ Function glob_function() {
                 "default: the project root"}},
           .returns = {"string[]", "the matching paths, relative to the root option"},
           .errors = {Code::file_unreadable, Code::option_invalid},
-          .run = glob};
+          .run = fs_calls::glob};
 }
 
 Function write_function() {
@@ -323,9 +174,11 @@ Function write_function() {
                              {"changed", "boolean", "false if the file was already up to date"}}),
       .errors = {Code::file_unwritable, Code::file_not_found, Code::option_invalid,
                  Code::encoding_invalid},
-      .run = write,
+      .run = fs_calls::write,
       .describe = files::describe_write,
-      .preview = files::preview_write};
+      .preview = files::preview_write,
+      .replay = kUsesPath,
+      .will_change = fs_calls::write_will_change};
 }
 
 Function copy_function() {
@@ -340,9 +193,10 @@ Function copy_function() {
                   kParents},
       .returns = table_with({{"path", "string", "the destination path"}}),
       .errors = {Code::file_not_found, Code::file_unwritable, Code::option_invalid},
-      .run = copy,
+      .run = fs_calls::copy,
       .describe = files::describe_copy,
-      .preview = files::preview_copy};
+      .preview = files::preview_copy,
+      .replay = {.file = "to", .source = "from"}};
 }
 
 Function remove_function() {
@@ -356,9 +210,11 @@ Function remove_function() {
                        "true: allow removing a directory with all its contents"}},
           .returns = table_with({{"removed", "boolean", "false if the path did not exist"}}),
           .errors = {Code::file_unwritable, Code::option_invalid},
-          .run = remove,
+          .run = fs_calls::remove,
           .describe = files::describe_remove,
-          .preview = files::preview_remove};
+          .preview = files::preview_remove,
+          .replay = kUsesPath,
+          .will_change = fs_calls::remove_will_change};
 }
 
 Function make_directory_function() {
@@ -368,20 +224,25 @@ Function make_directory_function() {
           .options = {path_option("path", "the directory")},
           .returns = table_with({{"path", "string"}}),
           .errors = {Code::file_unwritable, Code::file_not_found},
-          .run = make_directory,
+          .run = fs_calls::make_directory,
           .describe = files::describe_make_directory,
-          .preview = files::preview_make_directory};
+          .preview = files::preview_make_directory,
+          .reverts_nothing = true,
+          .replay = kUsesPath};
 }
 
 Function temp_function() {
   return {.name = "temp",
           .effect = Effect::idempotent,
-          .summary = "Creates a private temporary directory inside the run's directory.",
+          .summary =
+              "Creates a private temporary directory inside the run's directory. It has the same "
+              "path in every attempt of the step.",
           .options = {},
           .returns = {"string", "the directory's absolute path"},
           .errors = {Code::file_unwritable},
-          .run = temp,
-          .executes_in_dry_run = true};
+          .run = fs_calls::temp,
+          .executes_in_dry_run = true,
+          .replay = {.is_temporary = true}};
 }
 
 }  // namespace

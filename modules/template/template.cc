@@ -73,7 +73,8 @@ Module template_module() {
                      .returns = {"string", "the rendered text"},
                      .errors = {Code::template_invalid, Code::option_invalid, Code::file_not_found,
                                 Code::file_unreadable, Code::encoding_invalid},
-                     .run = render_file}},
+                     .run = render_file,
+                     .replay = {.file = "file"}}},
       .is_local = true};
 }
 

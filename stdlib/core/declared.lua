@@ -27,6 +27,22 @@ local function for_real(ends, body, ...)
   return result
 end
 
+-- A function that pcall calls directly has no name on the stack.
+local function for_real_by_name(...)
+  return (for_real(...))
+end
+
+-- Returns or raises the outcome of a body, unless the replay rules replace it with an earlier one.
+local function end_traced(traced, ok, result)
+  local is_replaced, earlier = traced(ok, result)
+  if is_replaced then
+    return earlier
+  elseif not ok then
+    error(result, 0)
+  end
+  return result
+end
+
 -- In a dry run: adapter.cc finds this function on the stack of each call that the body makes, and executes the call.
 local function executed(body, ...)
   return (body(...))
@@ -57,7 +73,8 @@ end
 --- @param module table what the source returned
 --- @param primitives table<string, table> of each its parameters by position, and `take`, which returns whether the
 --- call is answered, the result or the options, and in a test that has it made for real what the result is told to. In
---- a dry run its fourth result is true if the body must execute, or a function to call in place of the body
+--- a dry run its fourth result is true if the body must execute, or a function to call in place of the body. Its
+--- fifth result, if any, must be told how the body has ended (traced_calls.h)
 return function(module, primitives)
   for name, primitive in pairs(primitives) do
     if primitive.is_remote then
@@ -65,9 +82,13 @@ return function(module, primitives)
     end
     local body = module[name]
     module[name] = function(...)
-      local is_answered, value, ends, dry_run = primitive.take(...)
+      local is_answered, value, ends, dry_run, traced = primitive.take(...)
       if is_answered then
         return value
+      elseif traced and ends then
+        return (end_traced(traced, pcall(for_real_by_name, ends, body, arguments_of(primitive, value))))
+      elseif traced then
+        return (end_traced(traced, pcall(body, arguments_of(primitive, value))))
       elseif dry_run == true then
         return (executed(body, arguments_of(primitive, value)))
       elseif dry_run then

@@ -50,6 +50,7 @@ end
 --- @field undo? step.Undo rolls the step back
 --- @field idempotent? boolean true if an interrupted attempt or a failed call is safe to repeat
 --- @field on_unknown? 'ask'|'rerun'|'fail' action to take when the outcome of a call is unknown (default: 'ask')
+--- @field on_replay? 'reuse'|'repeat'|'ask' action to take when a new attempt conflicts with an earlier one
 --- @field renamed_from? string the step's previous name or full path, such as 'team/pay ada'
 --- @field inputs? any values that the step depends on; runbook reports if they have changed when the run resumes
 --- @field reads? boolean true if the step is read-only
@@ -123,7 +124,7 @@ end
 
 local fan_out_options = {
   key = true, jobs = true, keep_going = true, renamed_from = true,
-  batches = true, max_failures = true, check = true, limit = true,
+  batches = true, canary = true, max_failures = true, check = true, limit = true,
 }
 
 --- What each item was called, or the each itself.
@@ -151,11 +152,11 @@ local function fan_options(options, default_jobs)
     end
   end
   host.check_items(item)
-  if fan.batches ~= nil or fan.max_failures ~= nil or fan.check ~= nil then
+  if fan.batches ~= nil or fan.max_failures ~= nil or fan.check ~= nil or fan.canary then
     if fan.keep_going then
       error('keep_going cannot be combined with batches, max_failures or check; use max_failures = "100%"', 3)
     end
-    fan.rollout = { batches = fan.batches, max_failures = fan.max_failures, check = fan.check }
+    fan.rollout = { batches = fan.batches, canary = fan.canary, max_failures = fan.max_failures, check = fan.check }
   end
   if fan.jobs == nil and fan.batches ~= nil then
     fan.jobs = 0 -- the whole batch at once
@@ -264,6 +265,7 @@ end
 --- @field keep_going? boolean continue with the other items after a failure, and raise all errors at the end
 --- @field renamed_from? string|fun(item: any, key: string): string the previous name of the loop, or of each item
 --- @field batches? integer|string|table batch sizes, such as { 1, 2, '25%' }; the last size is repeated
+--- @field canary? boolean tolerate no failure in the first batch, regardless of `max_failures`; requires `batches`
 --- @field max_failures? integer|string number or percentage of items that may fail, over all batches (default: 0)
 --- @field check? fun(batch: each.Batch): any runs as a step after each batch; an error stops the loop
 --- @field limit? boolean|'optional' apply `--limit` to this loop; with 'optional', it may select no item
@@ -686,6 +688,7 @@ G.recipe = host.recipe
 --- @field needs? table<string, string>|string[] required tools: { kubectl = ">=1.27" } or { "docker", "compose" }
 --- @field target? fun(p: table): any identifies the system that the run acts on; recorded, and compared on resume
 --- @field lock? string|fun(p: table): string lock name; only one run at a time can hold the lock
+--- @field on_replay? 'reuse'|'repeat'|'ask' the default of the step option on_replay
 --- @field allow? { run: string[]?, net: string[]?, write: string[]? } allowlists; everything else is denied
 --- @field limits? { lua_time: string?, memory: string? }
 

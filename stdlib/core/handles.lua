@@ -194,6 +194,17 @@ return function(declared, in_lua)
     return name_prefix .. '/' .. name
   end
 
+  local function polled(fn, ...) -- adapter.cc finds this function on the stack
+    return (fn(...))
+  end
+
+  --- Returns fn(...). The calls that fn makes are never conflicts in a new attempt of the step.
+  --- @param fn function
+  --- @return any
+  function M.polling(fn, ...)
+    return (polled(fn, ...))
+  end
+
   --- Makes a new handle that is a target of the run.
   --- @param class table
   --- @param kind string as `named` takes it

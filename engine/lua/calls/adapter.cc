@@ -18,6 +18,7 @@
 #include "engine/lua/calls/primitive.h"
 #include "engine/lua/calls/relocated_options.h"
 #include "engine/lua/calls/secret_numbers.h"
+#include "engine/lua/calls/traced_calls.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/state.h"
@@ -95,7 +96,8 @@ struct Adapter::Impl {
         modules(std::move(modules_in)),
         primitives(modules),
         secrets(session, scheduler.state().sources(), std::move(secret_file)),
-        effects(scheduler, session, host, primitives, secrets) {}
+        effects(scheduler, session, host, primitives, secrets),
+        traced(scheduler, session, host) {}
 
   static int call(lua_State* L);
   static int end_body(lua_State* L);
@@ -104,6 +106,10 @@ struct Adapter::Impl {
   bool push_dry_run_rule(lua_State* L, const Primitive& primitive, const Json& options);
   int await_call(lua_State* L, const Primitive& primitive, Json options, Caller caller,
                  bool is_take);
+  int push_body_arguments(lua_State* L, const Scope& scope, const Primitive& primitive,
+                          const Json& options, bool is_told);
+  int begin_traced_body(lua_State* L, const Primitive& primitive, Json options, bool is_told);
+  TracedSpec traced_spec(lua_State* L, const Primitive& primitive);
   int invoke(lua_State* L, const Primitive& primitive);
   Json compute(Scope& scope, const Function& function, const Json& options);
   Task<Json> compute_apart(Scope& scope, const Function& function, Json options);
@@ -119,6 +125,7 @@ struct Adapter::Impl {
   std::deque<ToldCall> bodies;         ///< of functions in Lua that a test has made for real
   MadeSecrets secrets;
   EffectCalls effects;
+  TracedCalls traced;
 };
 
 int Adapter::Impl::call(lua_State* L) {
@@ -179,12 +186,54 @@ bool Adapter::Impl::push_dry_run_rule(lua_State* L, const Primitive& primitive,
   return true;
 }
 
+/// Pushes the first four results of `take` (core/declared.lua) for a body that is to run.
+int Adapter::Impl::push_body_arguments(lua_State* L, const Scope& scope, const Primitive& primitive,
+                                       const Json& options, bool is_told) {
+  const int top = lua_gettop(L) + 4;
+  lua_pushboolean(L, 0);
+  push_result(L, options, Form::stored);
+  const bool is_planned = session.dry_run != nullptr && push_dry_run_rule(L, primitive, options);
+  if (!is_planned && is_told) {
+    push_end_of_body(L, effects.begin_body(scope, primitive, options));
+  }
+  lua_settop(L, top);
+  return 4;
+}
+
+int Adapter::Impl::begin_traced_body(lua_State* L, const Primitive& primitive, Json options,
+                                     bool is_told) {
+  return scheduler.await(
+      L,
+      [this, &primitive, is_told, options = std::move(options),
+       spec = traced_spec(L, primitive)](Scope& scope) mutable -> Task<Scheduler::Push> {
+        std::optional<Json> earlier = traced.begin_body(scope, primitive, options, std::move(spec));
+        Scheduler::Push push = [this, &scope, &primitive, &options, is_told,
+                                earlier](lua_State* state) {
+          if (earlier) {
+            lua_pushboolean(state, 1);
+            push_result(state, *earlier, Form::stored);
+            return 2;
+          }
+          push_body_arguments(state, scope, primitive, options, is_told);
+          traced.push_end_of_body(state);
+          return 5;
+        };
+        co_return push;
+      });
+}
+
+TracedSpec Adapter::Impl::traced_spec(lua_State* L, const Primitive& primitive) {
+  const bool is_polling = scheduler.scope().attempt->number > 1 && is_called_by(L, "polled");
+  return traced.spec_of(primitive, where(L), is_polling);
+}
+
 int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
   const Function& function = *primitive.function;
   Json options;
   std::optional<Error> refused;
   try {
     options = read_arguments(L, primitive.name, function, host.root);
+    traced.inherit_reads(function, options);
   } catch (const Error& error) {
     refused = error;
   }
@@ -193,17 +242,12 @@ int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
   const CallAnswers* answers = is_real ? nullptr : host.answers;
   const bool is_answered = answers != nullptr && answers->answers(primitive.name);
   if (!refused && function.in_lua && !is_answered) {
+    const bool is_told = answers != nullptr && answers->makes_real(primitive.name);
+    if (lua_isyieldable(L) != 0 && traced.traces_body(function, options)) {
+      return begin_traced_body(L, primitive, std::move(options), is_told);
+    }
     return scheduler.at_once(L, [&](lua_State* state) {
-      lua_pushboolean(state, 0);
-      push_result(state, options, Form::stored);
-      if (session.dry_run != nullptr && push_dry_run_rule(state, primitive, options)) {
-        return 4;
-      }
-      if (answers == nullptr || !answers->makes_real(primitive.name)) {
-        return 2;
-      }
-      push_end_of_body(state, effects.begin_body(scheduler.scope(), primitive, options));
-      return 3;
+      return push_body_arguments(state, scheduler.scope(), primitive, options, is_told);
     });
   }
   if (refused || function.compute != nullptr) {
@@ -229,16 +273,17 @@ int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
 /// `is_take`: the caller is core/declared.lua, which expects `true` before the result.
 int Adapter::Impl::await_call(lua_State* L, const Primitive& primitive, Json options, Caller caller,
                               bool is_take) {
+  caller.traced = traced_spec(L, primitive);
   return scheduler.await(
       L,
       [this, &primitive, is_take, caller = std::move(caller),
        options = std::move(options)](Scope& scope) mutable -> Task<Scheduler::Push> {
         Json result = co_await wait_for(scope, primitive, std::move(options), std::move(caller));
-        co_return [is_take, result = std::move(result)](lua_State* state) {
+        co_return [&scope, is_take, result = std::move(result)](lua_State* state) {
           if (is_take) {
             lua_pushboolean(state, 1);
           }
-          push_result(state, result, Form::stored);
+          push_call_result(state, *scope.attempt, result);
           return is_take ? 2 : 1;
         };
       });

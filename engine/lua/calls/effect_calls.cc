@@ -20,6 +20,7 @@
 #include "engine/lua/calls/told_calls.h"
 #include "engine/lua/calls/unusable.h"
 #include "engine/lua/values.h"
+#include "engine/step/once_matching.h"
 
 namespace runbook::lua {
 namespace {
@@ -39,20 +40,6 @@ bool is_probed_in_lua(const std::vector<Json>& intents) {
   return intents.empty() || intents.front().value(kProbed, true);
 }
 
-/// The step's calls that the state knows.
-std::vector<const CallState*> calls_of(const Session& session, const std::string& path) {
-  const StepState* step = session.state().find_step(path);
-  return step == nullptr ? std::vector<const CallState*>() : session.state().calls_of(*step);
-}
-
-/// Whether an earlier attempt of the step began this very call.
-bool was_begun_before(const Session& session, const std::string& path, const CallSpec& spec) {
-  const std::string print = spec.fingerprint();
-  return std::ranges::any_of(calls_of(session, path), [&](const CallState* call) {
-    return call->primitive == spec.primitive && call->fingerprint == print;
-  });
-}
-
 std::vector<Json> readable(const SecretVault& vault, const std::vector<Json>& intents) {
   std::vector<Json> all;
   for (const Json& intent : intents) {
@@ -65,7 +52,7 @@ std::vector<Json> readable(const SecretVault& vault, const std::vector<Json>& in
 std::vector<Json> failed_intents(Session& session, const std::string& path,
                                  const std::string& primitive) {
   std::vector<Json> all;
-  for (const CallState* call : calls_of(session, path)) {
+  for (const CallState* call : session.state().calls_of(*session.state().find_step(path))) {
     if (call->primitive != primitive || call->end == CallState::End::ok) {
       continue;
     }
@@ -167,6 +154,16 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   spec.run = [this, asked](CancelPtr cancel, std::vector<Json> intents, CallSpec::Amend amend) {
     return run(asked, std::move(cancel), std::move(intents), std::move(amend));
   };
+  spec.traced = std::move(caller.traced);
+  if (function.will_change != nullptr) {
+    spec.traced.will_change = [this, asked] {
+      LiveCall call(session_, nullptr, host_, asked->options, nullptr, {}, {});
+      return asked->primitive.function->will_change(call);
+    };
+  }
+  if (function.replay.is_temporary) {
+    spec.traced.use_directory = [asked](const std::string& path) { asked->options["path"] = path; };
+  }
   if (asked->is_named) {
     refuse_taken(name, primitives_);
     co_await probes_.watch(scope, spec, known);
@@ -246,11 +243,12 @@ decltype(CallSpec::prepare) EffectCalls::preparation(const AskedPtr& asked, cons
       co_return Intent{{{kToken, new_uuid()}, {kProbed, is_probed}}, {}};
     };
   }
-  if (asked->primitive.function->prepare == nullptr) {
+  if (asked->primitive.function->prepare == nullptr || spec.effect != Effect::once) {
     return {};
   }
   const std::string& path = asked->scope.attempt->path;
-  return [this, asked, begun_before = was_begun_before(session_, path, spec),
+  return [this, asked,
+          begun_before = was_begun_before(session_.state(), *asked->scope.attempt, spec),
           name = fmt::format("{}\n{}\n{}\n{}", host_.run_id, path, spec.primitive,
                              spec.fingerprint())](CancelPtr cancel, std::uint32_t occurrence) {
     return prepare(asked, begun_before, fmt::format("{}\n{}", name, occurrence), std::move(cancel));

@@ -25,6 +25,7 @@ struct Caller {
   bool handles_error = false;  ///< the recipe catches its error
   bool is_real = false;        ///< in a test: it is a function in Lua whose calls are all real
   std::shared_ptr<ShownCall> enclosing{};  ///< with --step: the result of CallPrompts::track()
+  TracedSpec traced{};
   // In a dry run:
   bool is_executed = false;  ///< it is a function in Lua whose calls are all executed
   std::string site{};        ///< "file:line"

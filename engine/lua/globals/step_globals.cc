@@ -23,7 +23,7 @@ namespace {
 
 /// What each and parallel have beside the options of a step.
 const std::vector<std::string_view> kFanOutOptions{"key",          "jobs",  "keep_going", "batches",
-                                                   "max_failures", "check", "limit"};
+                                                   "max_failures", "check", "limit",      "canary"};
 
 void push_element(lua_State* L, const Ref& list, int index) {
   list.push(L);
@@ -187,6 +187,9 @@ int global_fan_out(Globals& globals, lua_State* L) {
   StepSpec pattern;
   lua_pushlstring(L, fan.segment.data(), fan.segment.size());
   pattern = read_step(globals, L, lua_gettop(L), 2, shared ? 7 : 0, kFanOutOptions, data);
+  if (fan.rollout) {
+    fan.rollout->check.options.on_replay = pattern.options.on_replay;
+  }
   lua_pop(L, 1);
   for (int index = 1; index <= count; ++index) {
     lua_rawgeti(L, 5, index);

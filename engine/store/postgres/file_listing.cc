@@ -105,9 +105,9 @@ std::vector<std::string> travelling_entries(const std::filesystem::path& folder)
   std::vector<std::string> entries;
   std::vector<std::string> temporary;
   for (const std::string& name : required_names_in(folder)) {
-    if (name == "files" || name == "until_end") {
+    if (name == "files" || name == "until_end" || name == "attempts") {
       for (const std::string& child : required_names_in(folder / name)) {
-        (child.starts_with("tmp-") ? temporary : entries)
+        (child.starts_with("tmp-") || name == "attempts" ? temporary : entries)
             .push_back(fmt::format("{}/{}", name, child));
       }
     } else if (name == "secrets.json" || name == "secrets.json.log" ||
@@ -140,7 +140,8 @@ std::map<std::string, ListedFile> list_run_files(const std::filesystem::path& fo
 }
 
 bool is_confidential(std::string_view name) {
-  return !name.starts_with("until_end/creates-") && !name.starts_with("files/chain-resets/");
+  return !name.starts_with("until_end/creates-") && !name.starts_with("files/chain-resets/") &&
+         !name.starts_with("attempts/shared-");
 }
 
 }  // namespace runbook::postgres

@@ -40,7 +40,8 @@ inline constexpr std::uint64_t kMostRunBytes = std::uint64_t{256} << 20;
 std::map<std::string, ListedFile> list_run_files(const std::filesystem::path& folder,
                                                  std::set<std::string>& oversized);
 
-/// Returns false for the marker files, which cannot hold a secret.
+/// Returns false for the marker files, which cannot hold a secret, and for traces that their
+/// writer has protected.
 bool is_confidential(std::string_view name);
 
 }  // namespace runbook::postgres

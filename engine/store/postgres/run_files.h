@@ -1,7 +1,7 @@
 #pragma once
 // Keeps a run's local directory and its copy in the database equal. Step logs: run_logs.h.
 //
-// These entries travel: secrets.json, secrets.json.log, files/, until_end/ and
+// These entries travel: secrets.json, secrets.json.log, files/, until_end/, attempts/ and
 // devspace-purge-*. All but a few marker files are encrypted.
 
 #include <cstdint>

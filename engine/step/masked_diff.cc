@@ -1,4 +1,4 @@
-#include "engine/plan/masked_diff.h"
+#include "engine/step/masked_diff.h"
 
 #include <fmt/core.h>
 

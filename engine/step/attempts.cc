@@ -1,0 +1,290 @@
+#include "engine/step/attempts.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "engine/base/duration.h"
+#include "engine/base/secrets/secret.h"
+#include "engine/journal/records/kinds.h"
+#include "engine/step/attempt_replay.h"
+#include "engine/step/dry_run.h"
+#include "engine/step/examination.h"
+#include "engine/step/recorded_ends.h"
+#include "engine/step/retry_rules.h"
+#include "engine/step/step_events.h"
+#include "engine/step/waits.h"
+
+namespace runbook {
+namespace {
+
+Error step_timeout(const std::string& path, std::chrono::milliseconds limit) {
+  return Error(Code::step_timed_out,
+               fmt::format("{} did not finish within {}", path, format_duration(limit)))
+      .with_transient()
+      .with_effect(EffectDone::none);
+}
+
+bool is_question(Kind kind) {
+  return kind == Kind::gate || kind == Kind::ask || kind == Kind::manual;
+}
+
+std::string_view why_cut(CancelReason reason, bool has_open_call) {
+  if (has_open_call) {
+    return "interrupted before its outcome was known";
+  }
+  if (reason == CancelReason::stop) {
+    return "stopped before it had finished";
+  }
+  return reason == CancelReason::timeout ? "cancelled because the enclosing step timed out"
+                                         : "cancelled because a parallel step failed";
+}
+
+/// Saves the attempt's trace. Returns the exception that ends the attempt, or null: `thrown`, with
+/// advice for a resume if it is an error, or a question about a field that the body has used.
+Task<std::exception_ptr> end_replay(Attempt& attempt, std::exception_ptr thrown) {
+  std::optional<Error> error;
+  try {
+    if (attempt.replay) {
+      attempt.replay->check_used_fields();
+    }
+    if (thrown) {
+      std::rethrow_exception(thrown);
+    }
+  } catch (const Error& failure) {
+    error = failure;
+    explain_next_attempt(attempt, *error);
+  } catch (const std::exception&) {
+    thrown = std::current_exception();
+  }
+  if (attempt.replay && attempt.replay->must_end(!thrown)) {
+    Error* explained = error ? &*error : nullptr;
+    co_await attempt.replay->end(!thrown, explained);
+  }
+  co_return error ? std::make_exception_ptr(*error) : thrown;
+}
+
+/// How an attempt ended: with a result that is recorded, or with an error that may be tried again.
+struct AttemptEnd {
+  std::optional<RawJson> value;
+  std::optional<Error> error;
+  bool cut_short = false;  ///< calls that it had begun have to be examined
+};
+
+/// The attempts of one request. Lives in the frame of run_attempts().
+struct AttemptRunner {
+  Session& session;
+  const Scope& outer;
+  const std::string& path;
+  const StepSpec& spec;
+  const Body& body;
+  Retries retries{.options = spec.options};
+  std::uint32_t number = 0;  ///< of the latest attempt
+  bool is_retry = false;     ///< see Attempt::is_retry
+
+  Task<AttemptEnd> run_once();
+  AttemptEnd end_by(std::exception_ptr thrown, bool timed_out) const;
+  void end_in_dry_run(AttemptEnd& ended) const;
+  void end_cut_off(CancelReason reason) const;
+  bool is_tried_again(const Error& error, bool nothing_done) const;
+  Task<void> pause(const Error& error) const;
+};
+
+// Runs the body once. Throws where this session is not to end the step: it is being stopped, or
+// what is around the step was cancelled.
+Task<AttemptEnd> AttemptRunner::run_once() {
+  Attempt attempt;
+  attempt.path = path;
+  attempt.number = number;
+  attempt.retries = &retries;
+  attempt.parent = outer.attempt;
+  attempt.on_replay =
+      spec.options.on_replay == OnReplay::unset ? outer.on_replay : spec.options.on_replay;
+  attempt.is_retry = is_retry;
+  attempt.only_reads = spec.options.reads && session.dry_run == nullptr;
+  Scope scope{.path = path,
+              .attempt = &attempt,
+              .cancel = outer.cancel->child(),
+              .mode = Mode::act,
+              .situation = outer.situation,
+              .on_replay = attempt.on_replay};
+  std::optional<WaitingSteps::Timeout> deadline;
+  if (spec.options.timeout) {
+    deadline.emplace(session.waiting, session.loop, path, *spec.options.timeout, scope.cancel);
+  }
+  Json result;
+  std::exception_ptr thrown;
+  try {
+    if (number > 1 && AttemptReplay::has_trace(session, attempt)) {
+      co_await AttemptReplay::of(session, attempt).begin(scope);
+    }
+    result = co_await body(scope);
+    if (outer.cancel->requested() || (deadline && deadline->passed())) {
+      throw Cancelled(scope.cancel->reason());
+    }
+  } catch (const std::exception&) {
+    thrown = std::current_exception();
+  }
+  const bool is_traced = attempt.replay && attempt.replay->must_end(!thrown);
+  if (is_traced || thrown) {
+    thrown = co_await end_replay(attempt, thrown);
+  }
+  AttemptEnd ended;
+  if (is_ended_by_hand(session.state(), path)) {
+    ended.value = recorded_end(session, *session.state().find_step(path), spec);
+  } else if (thrown) {
+    ended = end_by(thrown, deadline && deadline->passed());
+  } else {
+    for (const Sequence call : dropped_calls(session.state(), path, attempt.claimed)) {
+      session.journal.append(records::kDroppedCall.event(true, std::to_string(call)), path, number);
+    }
+    ended.value = record_result(session, path, number, std::move(result));
+    if (is_traced) {
+      co_await attempt.replay->clean_up();
+    }
+  }
+  if (session.dry_run != nullptr) {
+    end_in_dry_run(ended);
+  }
+  co_return ended;
+}
+
+// A step whose error may be due to the dry run is abandoned, and gets an unknown result.
+void AttemptRunner::end_in_dry_run(AttemptEnd& ended) const {
+  DryRun& dry_run = *session.dry_run;
+  ended.cut_short = false;  // no probe runs
+  if (ended.error && dry_run.is_caused_by_plan(*ended.error)) {
+    ended.value = record_result(session, path, number, dry_run.abandon(path, *ended.error));
+    ended.error.reset();
+  }
+  dry_run.end_step(path, ended.error.has_value());
+}
+
+AttemptEnd AttemptRunner::end_by(std::exception_ptr thrown, bool timed_out) const {
+  AttemptEnd ended;
+  try {
+    std::rethrow_exception(std::move(thrown));
+  } catch (const Error& error) {
+    ended.error = error;
+  } catch (const Skipped& skipped) {
+    ended.value = RawJson("null");
+    session.journal.append(
+        event::StepSkipped{.reason = skipped.reason, .actor = {}, .value = *ended.value}, path,
+        number);
+    return ended;
+  } catch (const CutShort& cut) {
+    ended.error = cut.error;
+    ended.cut_short = true;
+  } catch (const Cancelled& cancelled) {
+    if (!timed_out || outer.cancel->requested()) {
+      end_cut_off(cancelled.reason);
+      throw;
+    }
+    ended.error = step_timeout(path, *spec.options.timeout);
+    ended.cut_short = !session.state().open_calls_of(path).empty();
+  } catch (const SessionStop& stop) {
+    if (session.state().find_step(path)->state == State::running) {
+      record_error(session, path, number, State::interrupted, stop.error);
+    }
+    throw;
+  }
+  if (ended.error->path.empty()) {
+    ended.error->path = path;
+  }
+  ended.error->set_position(spec.site);
+  return ended;
+}
+
+// Interrupted, as after a crash, if a once call is in flight or the session is being stopped; else
+// cancelled. A question stays open when the session stops: whoever answers it needs no session.
+void AttemptRunner::end_cut_off(CancelReason reason) const {
+  const StepState& step = *session.state().find_step(path);
+  if (reason == CancelReason::stop && step.state == State::waiting && is_question(step.kind)) {
+    return;
+  }
+  const bool has_open_call = !session.state().open_calls_of(path).empty();
+  const bool interrupted = reason == CancelReason::stop || has_open_call;
+  record_error(session, path, number, interrupted ? State::interrupted : State::cancelled,
+               Error(Code::cancelled, std::string(why_cut(reason, has_open_call))));
+}
+
+// `nothing_done`: the attempt was cut off, and what it had begun did not happen or may happen
+// again.
+bool AttemptRunner::is_tried_again(const Error& error, bool nothing_done) const {
+  const RetryPolicy& policy = spec.options.retry;
+  return retries.failed < policy.attempts &&
+         (policy.covers(error) || (nothing_done && policy.on.empty() && may_pass(error)));
+}
+
+Task<void> AttemptRunner::pause(const Error& error) const {
+  const std::chrono::milliseconds delay = spec.options.retry.delay(retries.failed);
+  Json recorded = recordable(session.vault, error.to_json());
+  session.journal.append(
+      event::StepRetrying{.error = std::move(recorded), .delay_ms = delay.count()}, path, number);
+  try {
+    co_await pause_step(session, path, delay, outer.cancel);
+  } catch (const Cancelled& cancelled) {
+    end_cut_off(cancelled.reason);
+    throw;
+  }
+}
+
+}  // namespace
+
+Task<RawJson> run_attempts(Session& session, const Scope& outer, const std::string& path,
+                           const StepSpec& spec, const Body& body) {
+  AttemptRunner runner{session, outer, path, spec, body};
+  for (;;) {
+    if (session.before_attempt) {
+      const WaitingSteps::PersonWait waiting(session.waiting);
+      co_await session.before_attempt(path, spec.kind, outer.cancel);
+      if (is_ended_by_hand(session.state(), path)) {
+        break;
+      }
+    }
+    const StepState* before = session.state().find_step(path);
+    runner.is_retry = before != nullptr && before->session == session.state().sessions;
+    runner.number = record_begin(session, path, spec);
+    const StepState& step = *session.state().find_step(path);
+    session.view.requested.insert(&step, path);
+    outer.attempt->names.compact(step);
+    AttemptEnd ended = co_await runner.run_once();
+    if (ended.value) {
+      co_return std::move(*ended.value);
+    }
+    Error error = std::move(*ended.error);
+    bool nothing_done = false;
+    if (ended.cut_short) {
+      record_error(session, path, runner.number, State::interrupted, error);
+      if (outer.cancel->requested()) {
+        throw Cancelled(outer.cancel->reason());  // the next session examines it
+      }
+      ExaminationResult examined = co_await examine_step(session, outer, path, spec);
+      if (examined.result) {
+        co_return std::move(*examined.result);
+      }
+      if (examined.has_done) {
+        continue;  // what was cut off did happen: the body goes on from there
+      }
+      if (examined.has_not_done) {
+        error.effect = EffectDone::none;
+      }
+      nothing_done = examined.has_not_done || spec.options.idempotent;
+    }
+    ++runner.retries.failed;
+    if (!runner.is_tried_again(error, nothing_done)) {
+      if (!runner.retries.why.empty() && error.message == runner.retries.refused) {
+        error.message += fmt::format(" (not retried: {})", runner.retries.why);
+      }
+      record_error(session, path, runner.number, State::failed, error);
+      throw error;
+    }
+    co_await runner.pause(error);
+    if (is_ended_by_hand(session.state(), path)) {
+      break;
+    }
+  }
+  co_return recorded_end(session, *session.state().find_step(path), spec);
+}
+
+}  // namespace runbook

@@ -1,0 +1,215 @@
+#include "engine/step/once_matching.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/journal/open_call.h"
+#include "engine/journal/records/kinds.h"
+#include "engine/step/attempt_replay.h"
+#include "engine/step/conflict_details.h"
+#include "engine/step/fingerprint.h"
+#include "engine/step/replayed_call.h"
+#include "engine/step/step_events.h"
+
+namespace runbook {
+namespace {
+
+struct OnceMatcher {
+  Session& session;
+  Scope& scope;
+
+  CallAction decide(const CallRequest& request) const;
+  bool is_said_to_be_new(const CallRequest& request) const;
+  const CallState* find_former(const CallRequest& request) const;
+  CallAction take_moved(const CallRequest& request) const;
+};
+
+CallAction indexed_call_action(const RunState& state, Attempt& attempt,
+                               const CallRequest& request) {
+  for (const Sequence begun : attempt.substituted) {
+    const CallState& call = state.calls[state.call_index.at(begun)];
+    if (call.primitive == request.primitive && call.fingerprint == request.fingerprint &&
+        call.occurrence == request.occurrence) {
+      return Claim{&call};
+    }
+  }
+  const StepState* step = state.find_step(attempt.path);
+  std::size_t& passed = attempt.once_index.passed;
+  for (; step != nullptr && passed < step->calls.size(); ++passed) {
+    const CallState& call = state.calls[step->calls[passed]];
+    if (!call.forgotten && call.end != CallState::End::failed &&
+        !attempt.claimed.contains(call.begun)) {
+      break;
+    }
+  }
+  return next_call_action(state, request, attempt.claimed, passed);
+}
+
+/// Returns the finished call that differs from the request only in holding a value that has become
+/// a secret since, or null. Earlier versions recognised fewer secrets in responses.
+const CallState* recorded_before_it_was_secret(const Session& session, const Scope& scope,
+                                               const CallRequest& request) {
+  const RunState& state = session.state();
+  for (const CallState* call : state.calls_of(*state.find_step(request.step))) {
+    if (call->end == CallState::End::ok && call->primitive == request.primitive &&
+        call->occurrence == request.occurrence && !scope.attempt->claimed.contains(call->begun) &&
+        fingerprint(recordable(session.vault, call->arguments)) == request.fingerprint) {
+      return call;
+    }
+  }
+  return nullptr;
+}
+
+/// Asks the record, and stops the session if the call may be a former step's under another name.
+CallAction OnceMatcher::decide(const CallRequest& request) const {
+  const RunState& state = session.state();
+  CallAction action = indexed_call_action(state, *scope.attempt, request);
+  if (std::holds_alternative<Stuck>(action)) {
+    if (const CallState* same = recorded_before_it_was_secret(session, scope, request)) {
+      return Claim{same};
+    }
+  }
+  if (!std::holds_alternative<Act>(action) || is_said_to_be_new(request)) {
+    return action;
+  }
+  const CallState* former = find_former(request);
+  if (former == nullptr) {
+    return take_moved(request);
+  }
+  if (!is_named(state.said_same, request.step)) {
+    stop_at(request.step,
+            looks_former(request.step, former->step,
+                         fmt::format("the new step \"{}\" is about to repeat a call that the "
+                                     "removed step \"{}\" {}: {} {}",
+                                     request.step, former->step,
+                                     former->end == CallState::End::ok ? "made" : "may have made",
+                                     former->primitive, arguments_text(*former))));
+  }
+  record_rename(session, request.step, std::string(former->step));
+  scope.attempt->once_index = {};
+  return indexed_call_action(state, *scope.attempt, request);
+}
+
+/// Returns whether the step's calls need not be compared with those of other steps.
+bool OnceMatcher::is_said_to_be_new(const CallRequest& request) const {
+  const RunState& state = session.state();
+  const StepState* step = state.find_step(request.step);
+  return !session.settings.resumed || session.settings.accept_new || step == nullptr ||
+         step->is_new || is_named(state.said_new, request.step);
+}
+
+/// Stops the session if an edit may have moved the call here from another step. After --same, takes
+/// that call over; if it is still open, throws CutShort so that it is examined.
+CallAction OnceMatcher::take_moved(const CallRequest& request) const {
+  const RunState& state = session.state();
+  const CallState* moved = session.moved_calls.find(state, session.view, request);
+  if (moved == nullptr) {
+    return Act{};
+  }
+  if (!is_named(state.said_same, request.step)) {
+    stop_at(request.step, looks_moved(request.step, *moved));
+  }
+  session.journal.append(
+      records::kMovedCall.event(request.occurrence, std::to_string(moved->begun)), request.step,
+      scope.attempt->number);
+  scope.attempt->once_index = {};
+  if (moved->end == CallState::End::open) {
+    throw CutShort(Error(
+        Code::cancelled,
+        fmt::format(
+            "the {} call was interrupted in another step and has since been moved to this step",
+            moved->primitive)));
+  }
+  return Claim{moved};
+}
+
+/// Returns the equal call of a step that the recipe no longer asks for; null if there is none.
+const CallState* OnceMatcher::find_former(const CallRequest& request) const {
+  const RunState& state = session.state();
+  if (!session.former_calls || session.former_calls->is_outdated(state)) {
+    session.former_calls.emplace(state);
+  }
+  return session.former_calls->find(state, session.view, request);
+}
+
+/// Returns whether the step has finished an equal call that this attempt has not reached.
+bool has_unclaimed_equal(const RunState& state, const Attempt& attempt,
+                         const CallRequest& request) {
+  return std::ranges::any_of(
+      state.calls_of(*state.find_step(attempt.path)), [&](const CallState* call) {
+        return call->end != CallState::End::failed && call->fingerprint == request.fingerprint &&
+               !attempt.claimed.contains(call->begun);
+      });
+}
+
+}  // namespace
+
+CallRequest next_call_request(const Scope& scope, const CallSpec& spec) {
+  std::string print = spec.fingerprint();
+  const std::uint32_t occurrence = scope.attempt->occurrences[{spec.primitive, print}]++;
+  return {.step = scope.attempt->path,
+          .primitive = spec.primitive,
+          .fingerprint = std::move(print),
+          .occurrence = occurrence};
+}
+
+const CallState* match_once_call(Session& session, Scope& scope, const CallSpec& spec,
+                                 const CallRequest& request, const ReplayedCall* traced) {
+  Attempt& attempt = *scope.attempt;
+  const CallAction action = OnceMatcher{session, scope}.decide(request);
+  if (const auto* claim = std::get_if<Claim>(&action)) {
+    return claim->call;
+  }
+  const auto* stuck = std::get_if<Stuck>(&action);
+  if (stuck == nullptr) {
+    return nullptr;
+  }
+  if (traced == nullptr) {
+    stop_unknown(session, attempt.path, attempt.number,
+                 Error(Code::outcome_unknown, stuck->evidence));
+  }
+  if (traced->retries_failure() && !has_unclaimed_equal(session.state(), attempt, request)) {
+    return nullptr;
+  }
+  ReplayConflicts& conflicts = attempt.replay->conflicts;
+  const CallState& recorded = *stuck->call;
+  if (conflicts.keeps_call(recorded)) {
+    attempt.substituted.push_back(recorded.begun);
+    return &recorded;
+  }
+  ReplayConflict conflict{.kind = "changed_call",
+                          .call = traced->name(),
+                          .text = stuck->evidence,
+                          .details = difference_details(session, recorded.arguments,
+                                                        recorded.begun_time, spec.arguments)};
+  stop_unknown(session, attempt.path, attempt.number,
+               conflicts.ask_about_call(std::move(conflict), recorded));
+}
+
+void skip_once_call(const RunState& state, Attempt& attempt, const std::string& primitive,
+                    const std::string& fingerprint) {
+  const CallRequest request{.step = attempt.path,
+                            .primitive = primitive,
+                            .fingerprint = fingerprint,
+                            .occurrence = attempt.occurrences[{primitive, fingerprint}]++};
+  const CallAction action = indexed_call_action(state, attempt, request);
+  if (const auto* claim = std::get_if<Claim>(&action)) {
+    attempt.claimed.insert(claim->call->begun);
+  }
+}
+
+bool was_begun_before(const RunState& state, Attempt& attempt, const CallSpec& spec) {
+  OnceCallIndex& index = attempt.once_index;
+  const StepState* step = state.find_step(attempt.path);
+  for (; step != nullptr && index.indexed < step->calls.size(); ++index.indexed) {
+    const CallState& call = state.calls[step->calls[index.indexed]];
+    if (!call.forgotten) {
+      index.begun.insert(call.primitive + call.fingerprint);
+    }
+  }
+  return !index.begun.empty() && index.begun.contains(spec.primitive + spec.fingerprint());
+}
+
+}  // namespace runbook

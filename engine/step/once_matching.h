@@ -1,0 +1,26 @@
+#pragma once
+// Finds the recorded once call that a call of the recipe corresponds to.
+
+#include <string>
+
+#include "engine/step/calls.h"
+
+namespace runbook {
+
+class ReplayedCall;
+
+/// Returns the journal's view of this once call, and counts it among its equals.
+CallRequest next_call_request(const Scope& scope, const CallSpec& spec);
+/// Returns the finished call whose result is to be returned, or null if the call is to be made.
+/// Throws SessionStop if an operator must decide, and CutShort if the call was interrupted in
+/// another step. `traced` is the call, or the primitive written in Lua that makes it; it may be
+/// null.
+const CallState* match_once_call(Session& session, Scope& scope, const CallSpec& spec,
+                                 const CallRequest& request, const ReplayedCall* traced);
+/// Counts a once call that the attempt does not make, because an earlier result is reused.
+void skip_once_call(const RunState& state, Attempt& attempt, const std::string& primitive,
+                    const std::string& fingerprint);
+/// Returns whether any attempt of the step has begun an equal call.
+bool was_begun_before(const RunState& state, Attempt& attempt, const CallSpec& spec);
+
+}  // namespace runbook
