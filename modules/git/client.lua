@@ -62,7 +62,7 @@ local MEANINGS = {
     'to list the remotes, run: git -C FOLDER remote -v (to add one, run: git -C FOLDER remote add NAME ADDRESS)' },
   { "fatal: repository '", 'the repository does not exist, or access is denied', NO_REPOSITORY },
   { 'could not read from remote', 'the repository does not exist, or access is denied', NO_REPOSITORY },
-  { 'index.lock', 'another git process is running in this repository, or has crashed',
+  { ".lock': file exists", 'another git process is running in this repository, or has crashed',
     'if no git process is running, remove the lock file: rm LOCK; then runbook resume' },
 }
 
@@ -85,7 +85,7 @@ local function explained(failure, options, call, url)
   local problem = handles.explained(failure, 'git ' .. call[1], MEANINGS, call.reads or call.idempotent)
   local detail = problem.detail or {}
   local output = table.concat(detail.lines or {}, '\n')
-  local lock = output:match "'([^\n]+index%.lock)'"
+  local lock = output:match "nable to create '([^\n]+%.lock)'"
   local owned = output:match "dubious ownership in repository at '([^\n]+)'"
   if problem ~= failure then
     problem.hint = problem.hint:gsub('%u+', {

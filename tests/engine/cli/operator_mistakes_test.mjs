@@ -91,6 +91,16 @@ test('git.clone: the hint removes a stale lock whose path contains an apostrophe
   await followGitHint(project);
 });
 
+test('git.commit: the hint removes the stale lock of HEAD or of the branch', async (t) => {
+  const project = await clonedProject(t);
+  project.write('r.lua', `step('commit', function() require('git').commit('Change', { folder = "my app's" }) end)`);
+  for (const ref of ['HEAD', 'refs/heads/main']) {
+    await project.sh(`echo ${ref} >"my app's/file" && touch "my app's/.git/${ref}.lock"`);
+    await followGitHint(project);
+    assert.equal(await project.sh(`${IN_CLONE} show HEAD:file`), ref);
+  }
+});
+
 test('git.clone: the hint saves local commits under an unused branch name', async (t) => {
   const project = await clonedProject(t);
   await project.sh(`${IN_CLONE} branch main-local && ${IN_CLONE} branch saved`);
