@@ -3,8 +3,8 @@ local node = chainlink.node {
   url = env "NODE_URL", email = "admin@chain.link",
   password = secret("node", { env = "NODE_PASSWORD" }),
 }
+local job = step("look up the job", function() return node:job { name = "Keystone boot" } end)
 step("point the job at another contract", function()
-  local job = node:job { name = "Keystone boot" }
   return job and node:replace_job { id = job.id, toml = [[
 type = "bootstrap"
 schemaVersion = 1

@@ -40,22 +40,27 @@ local function generate_keys()
 end
 
 local names = { 'node1', 'node2', 'node3', 'node4', 'node5' }
-local nodes = each('start', names, function(name)
-  local password = crypto.random(12)
-  -- The state file lets a node keep its jobs when it is restarted.
+local credentials = each('generate the credentials of', names, function()
+  return { password = crypto.random(12), keys = generate_keys() }
+end)
+
+each('configure', names, function(name)
   fs.write(name .. '.json', json.encode {
-    email = EMAIL, password = password, keys = generate_keys(), chain_ids = { CHAIN_ID }, state = name .. '.state',
+    email = EMAIL, password = credentials[name].password, keys = credentials[name].keys, chain_ids = { CHAIN_ID },
+    state = name .. '.state', -- lets a node keep its jobs when it is restarted
   })
-  local started = service.start {
+end)
+
+local nodes = each('start', names, function(name)
+  return service.start {
     'mock-chainlink-node', name .. '.json', '{port}', name = name, port = 'auto', ready = { port = true },
   }
-  return { port = started.port, password = password }
 end)
 
 step('write the node list', function()
   local lines = {}
   for index, name in ipairs(names) do
-    lines[index] = ('http://127.0.0.1:%d %s %s\n'):format(nodes[name].port, EMAIL, nodes[name].password)
+    lines[index] = ('http://127.0.0.1:%d %s %s\n'):format(nodes[name].port, EMAIL, credentials[name].password)
   end
   fs.write('../project/nodes.txt', table.concat(lines))
 end)
