@@ -26,6 +26,7 @@ local ask, refuse = command.ask, command.refuse
 
 --- Returns the caller's identity. aws.account records the account and the region as a target of the run.
 --- Effect: read
+--- Replay: reverts nothing
 --- Errors: RB0612 · RB0611 · RB1404 the account does not match `id`
 --- @param options? aws.Options
 --- @return aws.Login
@@ -278,6 +279,7 @@ end
 
 --- Ensures that a public Route 53 hosted zone exists for a domain.
 --- Effect: idempotent
+--- Replay: reverts nothing
 --- Errors: RB0612 · RB0611 · RB1404 several zones have this name
 --- @param domain string domain name, such as "shop.example.com"
 --- @param options? aws.zone.Options
@@ -311,6 +313,7 @@ M.preview.zone = preview.zone
 
 --- Copies an AMI to the configured region and waits, without a time limit, until the copy is available.
 --- Effect: idempotent
+--- Replay: reverts nothing
 --- Errors: RB0612 · RB0611 · RB1404 the copy has failed
 --- @param image string ID of the source AMI, such as "ami-0123456789abcdef0"
 --- @param options aws.copy_image.Options

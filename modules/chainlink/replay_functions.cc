@@ -51,7 +51,8 @@ std::vector<Function> replay_functions() {
                               {"message", "string?", "message from the node"}}),
        .errors = with_connection_errors({Code::chainlink_not_found}),
        .run = replay,
-       .describe = describe_replay}};
+       .describe = describe_replay,
+       .reverts_nothing = true}};
 }
 
 }  // namespace runbook::chainlink

@@ -64,6 +64,7 @@ end
 
 --- Identifies the cluster, which consul.cluster records as a target of the run.
 --- Effect: read
+--- Replay: reverts nothing
 --- Errors: RB0701 · RB0702 · RB0703 · RB0704
 --- @param options consul.Options
 --- @return consul.Connection

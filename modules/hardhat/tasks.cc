@@ -163,7 +163,8 @@ Function compile_function() {
                {"ms", "integer", "duration in milliseconds"}}),
           .errors = task_errors(),
           .run = compile,
-          .describe = [](Call& call) { return describe_task(call, compile_task(call)); }};
+          .describe = [](Call& call) { return describe_task(call, compile_task(call)); },
+          .reverts_nothing = true};
 }
 
 Function run_function() {

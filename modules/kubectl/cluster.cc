@@ -213,7 +213,8 @@ Function connect_function(std::string_view summary) {
                 {"server", "string", "URL of the API server"},
                 {"namespace", "string"}}},
           .errors = {Code::kubernetes_context, Code::tool_missing, Code::tool_failed},
-          .run = connect};
+          .run = connect,
+          .reverts_nothing = true};
 }
 
 std::vector<Function> cluster_functions() {

@@ -133,6 +133,7 @@ end
 --- Loads images into a cluster from the local Docker daemon. An image that is not available locally is pulled from its
 --- registry. Images that are already in the cluster are skipped.
 --- Effect: idempotent
+--- Replay: reverts nothing
 --- Errors: RB0612 · RB0611 · RB0613 · RB1404 an image was not loaded
 --- @param names string[] image names, such as { "shop/api:1.4" }
 --- @param options? minikube.Options
@@ -161,6 +162,7 @@ end
 --- Mounts a local directory on the cluster's node and waits until it is mounted. The mount runs as a background service
 --- of the run; stop it with service.stop.
 --- Effect: idempotent
+--- Replay: reverts nothing
 --- Errors: RB0901 · RB0903 · RB0905 · RB0611
 --- @param folder path local directory to mount
 --- @param options minikube.mount.Options

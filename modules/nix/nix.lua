@@ -93,6 +93,7 @@ end
 
 --- Builds an attribute of a flake. Returns immediately if it is already built.
 --- Effect: idempotent
+--- Replay: reverts nothing
 --- Errors: RB0612 · RB0611 · RB0613
 --- @param attribute string attribute path, such as "nomadJobs.web" or "openssl^bin"; "" builds the default package
 --- @param options? nix.build.Options

@@ -197,7 +197,8 @@ Function connect_function() {
           .returns =
               table_with({{"address", "string"}, {"namespace", "string"}, {"region", "string?"}}),
           .errors = with_agent_errors({}),
-          .run = connect};
+          .run = connect,
+          .reverts_nothing = true};
 }
 
 Function job_function() {

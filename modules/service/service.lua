@@ -1,6 +1,6 @@
 -- A ready rule may be a function of the recipe: C++ cannot call one that waits, so the waiting is
 -- done here, one turn of service.wait after the other.
-local M = ...
+local M, handles = ...
 local start, wait = M.start, M.wait
 
 -- { ready = fn } and { ready = { fn, timeout = '1m', every = '500ms' } }
@@ -26,8 +26,8 @@ function M.start(options)
   end
   local started = start(plain)
   local waited = 0
-  while not rule[1](started) do
-    waited = wait({
+  while not handles.polling(rule[1], started) do
+    waited = handles.polling(wait, {
       name = started.name,
       waited = waited,
       timeout = rule.timeout,

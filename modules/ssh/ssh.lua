@@ -267,6 +267,7 @@ end
 --- Forwards a local port to a remote port, like ssh -L, and waits until it accepts connections. The tunnel runs as a
 --- service and uses its own SSH connection. Close it with service.stop.
 --- Effect: idempotent
+--- Replay: reverts nothing
 --- Dry run: execute
 --- Errors: RB0901 · RB0903 · RB0905 · RB1404 the host cannot be reached
 --- @param remote_port integer the destination port

@@ -103,7 +103,8 @@ Function connect_function() {
                                  {"backend", "string", "such as \"s3 states/infra.tfstate\""},
                                  {"workspace", "string"}}),
           .errors = with_errors({}),
-          .run = connect};
+          .run = connect,
+          .reverts_nothing = true};
 }
 
 Function output_function() {

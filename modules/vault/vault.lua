@@ -57,6 +57,7 @@ end
 
 --- Identifies the cluster, which vault.server records as a target of the run. Fails if the server is sealed.
 --- Effect: read
+--- Replay: reverts nothing
 --- Errors: RB0701 · RB0702 · RB0703 · RB0704 the server is sealed or not initialized
 --- @param options vault.Options
 --- @return vault.Connection
@@ -204,6 +205,7 @@ end
 --- Logs in and returns a Vault token. Tokens expire, so log in inside setup(function() … end), which runs in every
 --- session. The "aws" method runs the vault CLI with the environment's AWS credentials; other methods use HTTP.
 --- Effect: read
+--- Replay: reverts nothing
 --- Errors: RB0704 · RB0612 · RB0611 · RB0701 · RB0702 · RB0703
 --- @param method string auth method: "aws", "github", "approle", "userpass" …
 --- @param options vault.login.Options

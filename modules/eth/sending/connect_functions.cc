@@ -148,7 +148,8 @@ Function connect_declared() {
                {"sender", "string?", "nil if no sender is configured"}}),
           .errors = chain_errors({Code::key_invalid, Code::option_invalid}),
           .tagged = true,
-          .run = connect};
+          .run = connect,
+          .reverts_nothing = true};
 }
 
 Function verify_declared() {
