@@ -26,6 +26,7 @@ local workspaces = require 'workspaces'
 local p = recipe {
   name = 'bitte/bootstrap',
   summary = 'Create a bitte cluster: repository, network, servers, certificates and clients',
+  on_replay = 'repeat',
   params = parameters.of({ 'cluster', 'domain', 'profile', 'region', 'admins' }, {
     folder = param.path {
       default = 'infra-ops', help = "directory of the cluster's repository; if it does not exist, it is created from "

@@ -17,6 +17,7 @@ local state = require 'state'
 local p = recipe {
   name = 'bitte/prepare',
   summary = 'Prepare an AWS account for a cluster: admins, KMS key, bucket, DNS zone, images',
+  on_replay = 'repeat',
   params = parameters.of({ 'cluster', 'domain', 'profile', 'region', 'admins' }, {
     account = param.string {
       required = false, help = '12-digit ID of the AWS account; the recipe fails if the credentials belong to a '

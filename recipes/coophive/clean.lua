@@ -12,6 +12,7 @@ local running = require 'running'
 local p = recipe {
   name = 'coophive/clean',
   summary = "Remove the local chain and hardhat's deployment records for it",
+  on_replay = 'repeat',
   params = parameters.of { 'coophive', 'rpc_url' },
   lock = 'coophive',
 }

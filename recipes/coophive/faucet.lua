@@ -12,6 +12,7 @@ local running = require 'running'
 
 local p = recipe {
   name = 'coophive/faucet', summary = 'Start the faucet', params = parameters.of { 'coophive' },
+  on_replay = 'repeat',
   needs = { docker = '*' }, lock = 'coophive',
 }
 

@@ -23,6 +23,7 @@ chmod 755 bacalhau.new; mv bacalhau.new bacalhau]]
 local p = recipe {
   name = 'coophive/install',
   summary = "Build the stack's dependencies and write its accounts to .env",
+  on_replay = 'repeat',
   params = parameters.of({ 'coophive' }, {
     eth_faucet = param.path { default = '../eth-faucet', help = 'eth-faucet checkout; cloned if it is missing' },
     bacalhau_url = param.url { default = BACALHAU, help = 'URL of the bacalhau release archive (tar.gz); downloaded '

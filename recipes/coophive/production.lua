@@ -22,6 +22,7 @@ local sources = require 'sources'
 local p = recipe {
   name = 'coophive/production',
   summary = 'Deploy the contracts on a public chain, and run the CoopHive programs on remote hosts',
+  on_replay = 'repeat',
   params = parameters.of({ 'coophive', 'chain_id' }, {
     rpc_url = param.url { may_change = true, help = 'JSON-RPC endpoint of the chain' },
     ws_url = param.url { help = 'WebSocket endpoint of the chain, as reachable from the hosts' },

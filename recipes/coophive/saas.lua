@@ -14,6 +14,7 @@ local parameters = require 'parameters'
 
 local p = recipe {
   name = 'coophive/saas', summary = 'Start or stop the web application',
+  on_replay = 'repeat',
   params = parameters.of({ 'coophive' }, { action = param.enum { 'start', 'stop', default = 'start' } }),
   needs = { compose = '*' }, lock = 'coophive',
 }

@@ -6,6 +6,11 @@ local node = require 'node'
 local programs = require 'programs'
 local running = require 'running'
 
-recipe { name = 'coophive/stop', summary = 'Stop the programs and the chain', lock = 'coophive' }
+recipe {
+  name = 'coophive/stop',
+  summary = 'Stop the programs and the chain',
+  on_replay = 'repeat',
+  lock = 'coophive',
+}
 
 running.down { node.NAME, 'faucet', unpack(programs.NAMES) }

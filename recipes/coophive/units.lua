@@ -9,6 +9,7 @@ local systemd = require 'systemd'
 local p = recipe {
   name = 'coophive/units',
   summary = 'Show, start, stop or restart the programs on their hosts',
+  on_replay = 'repeat',
   params = {
     action = param.enum { 'status', 'logs', 'start', 'stop', 'restart', default = 'status' },
     unit = param.enum {

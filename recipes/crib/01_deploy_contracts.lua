@@ -11,6 +11,7 @@ local parameters = require 'parameters'
 local p = recipe {
   name = 'crib/01_deploy_contracts',
   summary = 'Deploy the OCR3 and forwarder contracts, configure them and fund the transmitters',
+  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'rpc_url', 'chain_id', 'key', 'node_list', 'context', 'kubeconfig', 'era', 'artefacts', 'ocr2_bundles',
     'ocr_config', 'ocr_seed', 'ocr3_bytecode_file', 'ocr3_bytecode_sha256', 'forwarder_bytecode_file',

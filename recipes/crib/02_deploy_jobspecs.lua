@@ -10,6 +10,7 @@ local parameters = require 'parameters'
 local p = recipe {
   name = 'crib/02_deploy_jobspecs',
   summary = "Create the bootstrap and oracle jobs, and make the nodes replay the contract's configuration events",
+  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'artefacts', 'ocr2_bundles',
     'p2p_port', 'templates', 'dons',

@@ -10,6 +10,7 @@ local parameters = require 'parameters'
 local p = recipe {
   name = 'crib/03_gen_crib',
   summary = "Write the contract addresses to the nodes' helm overrides, and optionally redeploy the cluster",
+  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'any_namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'artefacts',
     'ocr2_bundles', 'devspace_folder', 'dons', 'capabilities_port', 'usual_ttl',

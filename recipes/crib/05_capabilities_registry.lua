@@ -14,6 +14,7 @@ local registry = require 'registry'
 local p = recipe {
   name = 'crib/05_capabilities_registry',
   summary = 'Deploy the capabilities registry, and register capabilities, nodes and DONs',
+  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'rpc_url', 'chain_id', 'key', 'node_list', 'context', 'kubeconfig', 'artefacts', 'ocr2_bundles',
     'dons', 'operator', 'registry_bytecode_file', 'registry_bytecode_sha256',

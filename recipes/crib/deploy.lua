@@ -19,6 +19,7 @@ own.clean = param.boolean {
 local p = recipe {
   name = 'crib/deploy',
   summary = 'Deploy the pods of the cluster with devspace, and wait for them',
+  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'any_namespace', 'kubeconfig', 'rpc_url', 'chain_id', 'artefacts', 'devspace_folder', 'usual_ttl',
     'at', 'relative',

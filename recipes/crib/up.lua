@@ -47,6 +47,7 @@ own.report_timeout = param.duration {
 local p = recipe {
   name = 'crib/up',
   summary = 'Bring up a keystone cluster: deploy and provision it, then wait for a report on the chain',
+  on_replay = 'repeat',
   params = parameters.of({
     'namespace', 'any_namespace', 'rpc_url', 'chain_id', 'key', 'node_list', 'kubeconfig', 'artefacts',
     'devspace_folder', 'usual_ttl', 'at', 'relative', 'ocr2_bundles', 'dons', 'operator', 'p2p_port',

@@ -12,6 +12,7 @@ local webapp = require 'webapp'
 local p = recipe {
   name = 'kaleido/cluster',
   summary = 'Bring up a Quorum chain and its web application on minikube',
+  on_replay = 'repeat',
   params = {
     nodes = param.integer { default = 5, min = 3, max = 50, may_change = true, help = 'number of nodes in the chain' },
     racecourse = param.path {

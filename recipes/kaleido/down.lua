@@ -7,6 +7,7 @@ local minikube = require 'minikube'
 local p = recipe {
   name = 'kaleido/down',
   summary = 'Delete the cluster and its chain',
+  on_replay = 'repeat',
   params = { profile = param.string { default = 'minikube', help = 'minikube profile' } },
   needs = { minikube = '>=1.24' },
   lock = 'kaleido',

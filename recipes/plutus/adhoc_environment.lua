@@ -20,6 +20,7 @@ local source = require 'source'
 local p = recipe {
   name = 'plutus/adhoc_environment',
   summary = 'Add an environment to plutus-ops, and deploy it',
+  on_replay = 'repeat',
   params = parameters.of({
     'ops', 'github', 'github_token', 'nomad', 'nomad_token', 'vault', 'vault_token', 'core',
   }, {

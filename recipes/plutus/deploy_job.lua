@@ -8,6 +8,7 @@ local parameters = require 'parameters'
 local p = recipe {
   name = 'plutus/deploy_job',
   summary = 'Deploy one job or all jobs of an environment',
+  on_replay = 'repeat',
   params = parameters.of({ 'ops', 'environment', 'nomad', 'nomad_token' }, {
     job = param.string { required = false, help = 'job name, such as marlowe-run (default: all jobs)' },
   }),

@@ -29,6 +29,7 @@ end
 local p = recipe {
   name = 'teranode/binary',
   summary = 'Run Teranode as a local process, without containers',
+  on_replay = 'repeat',
   params = {
     network = param.enum {
       values = services.NETWORKS, default = 'regtest', help = 'network to join; regtest is a private chain',

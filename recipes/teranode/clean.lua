@@ -9,6 +9,7 @@ local ways = require 'ways'
 local p = recipe {
   name = 'teranode/clean',
   summary = 'Remove the nodes and their data',
+  on_replay = 'repeat',
   params = {
     folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
     node = param.string { required = false, help = 'node name (default: all nodes)' },

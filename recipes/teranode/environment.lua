@@ -19,6 +19,7 @@ local storage = require 'storage'
 local p = recipe {
   name = 'teranode/environment',
   summary = 'Bring up miners that share a chain, on Kubernetes',
+  on_replay = 'repeat',
   params = miner.parameters(operator.parameters {
     miners = param.integer { default = 3, min = 1, max = 50, may_change = true, help = 'number of miners' },
     image = param.string {

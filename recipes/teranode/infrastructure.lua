@@ -8,6 +8,7 @@ local terraform = require 'terraform'
 local p = recipe {
   name = 'teranode/infrastructure',
   summary = 'Create a Kubernetes cluster with your terraform modules',
+  on_replay = 'repeat',
   params = {
     modules = param.path { help = 'directory of the .tf files' },
     environment = param.string {

@@ -21,6 +21,7 @@ local storage = require 'storage'
 local p = recipe {
   name = 'teranode/mainnet',
   summary = 'Bring up one node for production on Kubernetes, with managed stores',
+  on_replay = 'repeat',
   params = miner.parameters(operator.parameters {
     network = param.enum { 'mainnet', 'testnet', 'teratestnet', default = 'mainnet', help = 'network to join' },
     name = param.string { required = false, help = "name of the node and its namespace (default: the network's name)" },

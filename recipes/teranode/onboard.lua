@@ -15,6 +15,7 @@ local services = require 'services'
 local p = recipe {
   name = 'teranode/onboard',
   summary = 'Learn Teranode with a node of your own',
+  on_replay = 'repeat',
   params = {
     image = param.string { default = services.IMAGE, may_change = true, help = 'Teranode image' },
     images = param.path { required = false, help = 'image archive created by `docker save`, or a directory of such '

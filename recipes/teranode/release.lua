@@ -20,6 +20,7 @@ local version_scheme = require 'version_scheme'
 local p = recipe {
   name = 'teranode/release',
   summary = 'Build binaries, images and a release page from a tag, then upgrade the testing environment',
+  on_replay = 'repeat',
   params = miner.parameters {
     tag = param.string { help = 'tag that has been pushed, such as v0.16.0' },
     source = param.path { default = '.', help = 'checkout of the repository with the tag' },

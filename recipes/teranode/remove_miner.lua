@@ -10,6 +10,7 @@ local operator = require 'operator'
 local p = recipe {
   name = 'teranode/remove_miner',
   summary = 'Remove a miner from Kubernetes, with its disk',
+  on_replay = 'repeat',
   params = miner.parameters(operator.parameters { miner = param.string { help = 'name of the miner' } }),
   needs = { kubectl = '>=1.27', helm = '>=3.15' },
   lock = 'teranode/environment',

@@ -9,6 +9,7 @@ local order = require 'order'
 local p = recipe {
   name = 'teranode/restart',
   summary = 'Restart a service of a miner on Kubernetes, and the services that depend on it',
+  on_replay = 'repeat',
   params = miner.parameters {
     miner = param.string { help = 'name of the miner' },
     service = param.string { help = 'service to restart, such as blockvalidation; restarting the blockchain service '

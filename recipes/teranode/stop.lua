@@ -8,6 +8,7 @@ local ways = require 'ways'
 local p = recipe {
   name = 'teranode/stop',
   summary = 'Stop the nodes, and keep their data',
+  on_replay = 'repeat',
   params = {
     folder = param.path { default = 'teranode', help = 'data directory of the nodes' },
     node = param.string { required = false, help = 'node name (default: all nodes)' },

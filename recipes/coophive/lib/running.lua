@@ -73,7 +73,10 @@ function running.up(program, hint, provider)
   -- The steps "start chain", "start solver", "start mediator", "start job-creator", "start bacalhau" and
   -- "start resource-provider".
   step('start ' .. program.name, { timeout = '5m' }, function()
-    local before = known(program.name)
+    local before, step_id = known(program.name), uuid()
+    if before and before.value.step_id == step_id then
+      return -- an earlier attempt started it, and service.start would not be repeated after a stop
+    end
     local version = programs.version(program[1]) or {}
     local words = crypto.sha256(json.encode { { unpack(program) }, program.env or {}, version.hash })
     if before and before.value.words == words and status_of(before.run, program.name).running then
@@ -89,7 +92,7 @@ function running.up(program, hint, provider)
       started.hint = hint or started.hint
       error(started, 0)
     end
-    state.put(PREFIX .. program.name, { words = words, log = started.log })
+    state.put(PREFIX .. program.name, { words = words, log = started.log, step_id = step_id })
   end)
 end
 

@@ -247,10 +247,8 @@ end
 
 --- Waits until the operator has written down what the Cluster of a miner asks for. Its own word for that does not tell
 --- whether it has seen the newest.
---- @return table<string, true> ready the deployments that were already rolled out. This only saves requests, so it is
----   not recorded: if a resumed run replays the wait, the set is empty and the caller checks every rollout.
 local function wait_for_operator(one, list, patience)
-  local reason, is_ready = nil, {}
+  local reason
   wait_until('the operator has seen it', {
     timeout = patience,
     every = '1s',
@@ -271,11 +269,9 @@ local function wait_for_operator(one, list, patience)
           or 'none; check kubectl --namespace teranode-operator get pods')
         return false
       end
-      is_ready[name] = is_rolled_out(there[name]) or nil
     end
     return true
   end)
-  return is_ready
 end
 
 --- Reads the health page of a service inside its pod.
@@ -299,7 +295,11 @@ end
 --- @param list teranode.Service[]
 --- @param patience string for each of them
 function miner.wait(one, list, patience)
-  local is_ready = wait_for_operator(one, list, patience)
+  wait_for_operator(one, list, patience)
+  local is_ready = {}
+  for _, deployment in ipairs(one.place:list { 'deployments' }) do -- one request instead of one for each service
+    is_ready[deployment.metadata.name] = is_rolled_out(deployment)
+  end
   for _, its in ipairs(list) do
     if not is_ready[its.kubernetes.deployment] then
       one.place:rollout_status { 'deployment/' .. its.kubernetes.deployment, timeout = patience }

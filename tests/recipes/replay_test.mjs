@@ -1,0 +1,95 @@
+// The shipped recipes and the examples resume without questions or warnings.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Project, runbook, top } from '../conformance/project.mjs';
+
+/** Returns the Lua files below a directory of the repository, without tests. */
+function luaFiles(directory) {
+  return readdirSync(join(top, directory), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${directory}/${entry.name}`;
+    if (entry.isDirectory()) return /^(\.|node_modules$)/.test(entry.name) ? [] : luaFiles(path);
+    return /(?<!_test)\.lua$/.test(path) ? [path] : [];
+  });
+}
+
+const contains = (pattern) => (path) => pattern.test(readFileSync(join(top, path), 'utf8'));
+const recipes = luaFiles('recipes').filter((path) => !path.includes('/lib/'));
+const moduleExamples = luaFiles('modules').filter((path) => path.includes('/examples/'));
+const examples = [...luaFiles('examples'), ...moduleExamples];
+
+test('every shipped recipe sets on_replay in its header, and no example needs it', () => {
+  assert.ok(recipes.length > 0 && examples.length > 0);
+  assert.deepEqual(recipes.filter(contains(/^ {2}on_replay = 'repeat',$/m)), recipes);
+  assert.deepEqual(examples.filter(contains(/on_replay/)), []);
+});
+
+// engine/check/right_recipes_test.cc checks recipes/ and examples/.
+test('check does not warn about the examples of the modules', () => {
+  const files = moduleExamples.filter(contains(/\b(step|each)\(/));
+  const { stdout, stderr } = spawnSync(runbook, ['check', ...files], { cwd: top, encoding: 'utf8' });
+  assert.equal(stdout + stderr, `${files.length} recipes checked: no problems found\n`);
+});
+
+async function exits(project, expected, ...args) {
+  const { code, output } = await project.runbook(...args);
+  assert.equal(code, expected, output);
+}
+
+test('plutus: a branch is published after git failed to add its worktree and left HEAD locked', async (t) => {
+  const project = new Project(t);
+  cpSync(join(top, 'recipes/plutus/lib'), project.path('lib'), { recursive: true });
+  project.write('.gitconfig', '[user]\nname = Ada\nemail = ada@example.com\n');
+  project.write('r.lua', `
+    local branches = require 'branches'
+    recipe { on_replay = 'repeat' }
+    local branch = branches.open({}, 'ops', 'change')
+    step('edit', function() require('fs').write(branch.folder .. '/file', 'new') end)
+    branches.publish({}, branch, 'Change a file', '')`);
+  await project.sh('git init -b main origin && git -C origin commit --allow-empty -m First && git clone origin ops');
+  const hook = (script) => project.write('ops/.git/hooks/post-checkout', `#!/bin/sh\n${script}\n`, 0o755);
+  hook('git worktree lock "$PWD"; exit 1');
+  await exits(project, 1, 'run', 'r.lua');
+  hook('touch "$(git rev-parse --git-path HEAD.lock)"');
+  await exits(project, 0, 'resume');
+  assert.equal(await project.sh('git -C origin show change:file'), 'new');
+  assert.equal(await project.sh('git -C ops worktree list | wc -l'), '1');
+});
+
+test('coophive: a resumed step does not stop the program that it started', async (t) => {
+  const project = new Project(t);
+  cpSync(join(top, 'recipes/coophive/lib'), project.path('lib'), { recursive: true });
+  project.write('r.lua', "recipe { on_replay = 'repeat' } require('running').up { 'solver', name = 'solver' }");
+  project.write('r_test.lua', `
+    local test = require 'test'
+    test('the program is between two restarts', function()
+      local supervised = false
+      test.run('r.lua', { calls = {
+        ['process.run'] = {},
+        ['service.start'] = function() supervised = true return { log = 'solver.log' } end,
+        ['service.stop'] = function() supervised = false end,
+        ['service.status'] = function() return { running = false, supervised = supervised } end,
+      }, state = function() return { supervised = supervised } end })
+    end)`);
+  await exits(project, 0, 'test', '--crash', '--cuts', 'all', 'r_test.lua');
+});
+
+test("the reads of a service's ready function are not conflicts", async (t) => {
+  const project = new Project(t);
+  project.defer(() => project.runbook('services', 'stop', '@last', 'server'));
+  project.write('r.lua', `
+    local process, service = require 'process', require 'service'
+    recipe { on_replay = 'ask' }
+    local function is_ready()
+      return tonumber(process.sh { 'echo >>polls; wc -l <polls', reads = true }.text) % 2 == 0
+    end
+    step('start', function()
+      service.start { 'sleep', '600', name = 'server', ready = { is_ready, every = '10ms' } }
+      process.run { 'rm', 'online' }
+    end)`);
+  await exits(project, 1, 'run', 'r.lua');
+  project.write('online', '');
+  await exits(project, 0, 'resume');
+});
