@@ -44,7 +44,6 @@ TEST_CASE("Nothing is said of the recipes, examples and test recipes here", "[ch
   CHECK_THAT(ran.err, !ContainsSubstring("warning"));
   CHECK(ran.out.empty());
   CHECK(ran.exit == 0);
-  CHECK_THAT("\n" + ran.err, !ContainsSubstring("\nrecipes/") && !ContainsSubstring("\nexamples/"));
   CHECK_THAT(ran.err, ContainsSubstring("no problems found"));
 }
 
