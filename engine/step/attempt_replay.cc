@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "engine/base/path.h"
+#include "engine/base/shown_text.h"
 #include "engine/step/examination.h"
 #include "engine/step/replayed_call.h"
 
@@ -94,8 +95,7 @@ Task<void> AttemptReplay::examine_nested_calls(const Scope& scope) {
   bool follows_change = false;
   for (const replay::TracedCall& call : trace.calls) {
     follows_change |= call.is_own() && call.type == replay::CallClass::idempotent;
-    const bool is_edited = !state.edits.empty() && state.edits.back() > call.sequence;
-    if (follows_change && call.needs_operator && !is_edited) {
+    if (follows_change && call.needs_operator && !is_edited_since(call.sequence)) {
       steps.insert(join_path(attempt.path, call.step));
     }
   }
@@ -150,6 +150,11 @@ Task<void> AttemptReplay::end(bool has_succeeded, Error* error) {
     tracer.end_attempt(error);
   }
   co_await tracer.save();
+  if (error != nullptr && conflicts.has_reused()) {
+    session.notice(
+        fmt::format("{}: if the failure is due to a reused result, resume with --repeat {}",
+                    attempt.path, shell_word(attempt.path)));
+  }
   const bool is_decided =
       attempt.on_replay == OnReplay::reuse || attempt.on_replay == OnReplay::repeat;
   if (error != nullptr && !is_decided && takes_details(*error)) {
@@ -224,6 +229,19 @@ const replay::EarlierCall* AttemptReplay::match_by_position(const MadeCall& call
   return nullptr;
 }
 
+bool AttemptReplay::is_edited_since(Sequence sequence) const {
+  const std::vector<Sequence>& edits = session.state().edits;
+  return !edits.empty() && edits.back() > sequence;
+}
+
+bool AttemptReplay::was_made_elsewhere(const CallState& recorded, const std::string& site) const {
+  return !is_edited_since(recorded.begun) &&
+         std::ranges::any_of(trace.calls, [&](const replay::TracedCall& call) {
+           return call.is_own() && call.is_effect() && call.sequence < recorded.begun &&
+                  recorded.begun <= call.end.sequence && call.site != site;
+         });
+}
+
 replay::PresentCall AttemptReplay::present(const replay::TracedCall& call) {
   if (call.type == replay::CallClass::read) {
     return {.input_is_rewritten = replay::covers(rewritten, call.target)};
@@ -232,7 +250,24 @@ replay::PresentCall AttemptReplay::present(const replay::TracedCall& call) {
           .source_stamp = call.source_stamp,
           .input_is_rewritten = replay::covers(rewritten, call.source),
           .target_is_touched = touched.contains(call.target),
-          .target_was_reused = !call.target.empty() && reused.contains(call.target)};
+          .target_was_reused = !call.target.empty() && reused.contains(call.target),
+          .target_was_misread = misread.contains(call.target),
+          .has_new_input = has_new_input};
+}
+
+replay::TracedCall nested_form(const replay::TracedCall& call, const Attempt& maker,
+                               const Attempt& enclosing) {
+  const StepOptions& options = maker.retries->options;
+  replay::TracedCall nested = call;
+  nested.key.clear();
+  nested.source_stamp.clear();
+  nested.step = maker.path.substr(enclosing.path.size() + 1);
+  nested.needs_operator =
+      !options.probe && !options.idempotent && options.on_unknown == OnUnknown::ask;
+  for (const Attempt* attempt = &maker; attempt != &enclosing; attempt = attempt->parent) {
+    nested.follows_read |= attempt->replay && attempt->replay->has_reader;
+  }
+  return nested;
 }
 
 Task<void> save_enclosing_calls(const Scope& outer) {
@@ -243,6 +278,13 @@ Task<void> save_enclosing_calls(const Scope& outer) {
   }
 }
 
+void trace_nested_failure(Session& session, const Scope& outer, const std::string& path,
+                          const Error& error) {
+  if (ReplayedCall::is_traced(session, outer)) {
+    ReplayedCall(session, *outer.attempt, path).fail(error);
+  }
+}
+
 void explain_next_attempt(const Attempt& attempt, Error& error) {
   if (!takes_details(error)) {
     return;
@@ -250,8 +292,9 @@ void explain_next_attempt(const Attempt& attempt, Error& error) {
   if (attempt.replay && !error.message.empty() && attempt.replay->failed_script == error.message) {
     error.detail["script"] = true;
   }
-  if (attempt.number > 1 && attempt.nested_steps == 0 && attempt.has_recorded_values &&
-      !attempt.has_new_values) {
+  const bool has_reused = attempt.replay && attempt.replay->conflicts.has_reused();
+  if (!has_reused && attempt.number > 1 && attempt.nested_steps == 0 &&
+      attempt.has_recorded_values && !attempt.has_new_values) {
     error.detail["replayed"] = true;
   }
 }

@@ -49,6 +49,10 @@ class AttemptReplay {
   const replay::EarlierCall* match(const MadeCall& call);
   /// Returns an earlier change with other arguments that this one takes the place of, or null.
   const replay::EarlierCall* match_by_position(const MadeCall& call);
+  /// Returns whether the recipe was edited after this event.
+  bool is_edited_since(Sequence sequence) const;
+  /// Returns whether the same version of the recipe made this once call at another "file:line".
+  bool was_made_elsewhere(const CallState& recorded, const std::string& site) const;
   replay::PresentCall present(const replay::TracedCall& call);
 
   Session& session;
@@ -58,9 +62,11 @@ class AttemptReplay {
   replay::Trace trace;  ///< of the earlier attempts
 
   // See replay::PresentCall.
-  replay::Targets rewritten, touched, reused;
-  bool has_change = false;    ///< an idempotent call has finished
-  bool has_reader = false;    ///< a read or an idempotent command has begun
+  replay::Targets rewritten, touched, reused, misread;
+  bool has_new_input = false;
+  bool has_change = false;  ///< an idempotent call has finished
+  bool has_reader =
+      false;  ///< it has made a call that a new attempt repeats, and that may read any file
   std::string failed_script;  ///< the error message of the last failed once script
 
   /// The outermost primitive written in Lua that is running. Its inner calls are not compared.
@@ -82,8 +88,14 @@ class AttemptReplay {
   bool is_trace_lost_ = false;
 };
 
+/// Returns the call as the trace of an enclosing step has it.
+replay::TracedCall nested_form(const replay::TracedCall& call, const Attempt& maker,
+                               const Attempt& enclosing);
 /// Saves the calls of the enclosing steps, which `undo` replays to reach a nested step.
 Task<void> save_enclosing_calls(const Scope& outer);
+/// Traces the error of a step or loop, which may cause the enclosing step to roll its work back.
+void trace_nested_failure(Session& session, const Scope& outer, const std::string& path,
+                          const Error& error);
 /// Adds the facts that an operator needs before resuming to the error of a failed attempt.
 void explain_next_attempt(const Attempt& attempt, Error& error);
 

@@ -3,12 +3,21 @@
 #include <fmt/core.h>
 
 #include "engine/base/shown_text.h"
+#include "engine/base/valid_text.h"
 #include "engine/step/replay/values.h"
 
 namespace runbook {
 
 using replay::CallStatus;
 using replay::Cause;
+
+namespace {
+
+bool mentions_secret(const SecretVault& vault, const Json& value) {
+  return !vault.empty() && vault.mentions(valid_json(value).text());
+}
+
+}  // namespace
 
 replay::Trace CallTracer::load() {
   replay::Trace trace = stored.load();
@@ -85,7 +94,21 @@ void CallTracer::describe(MadeCall& call) {
 }
 
 std::string CallTracer::digest_of(const replay::CallEnd& end) const {
-  return stored.hash_of(session_.vault.conceal(replay::comparable(end)));
+  const SecretVault& vault = session_.vault;
+  const Json value = vault.conceal(replay::comparable(end));
+  if (!mentions_secret(vault, value)) {
+    return stored.hash_of(value);
+  }
+  try {  // a placeholder stays the same when its secret is rotated
+    return vault.fingerprint(stored.hash_of(vault.reveal(value)));
+  } catch (const Error&) {  // the secret has no value in this session
+    return stored.hash_of(value);
+  }
+}
+
+bool CallTracer::has_reusable_value(const replay::CallEnd& end) const {
+  return end.has_value &&
+         (!mentions_secret(session_.vault, end.value) || digest_of(end) == end.digest);
 }
 
 void CallTracer::add(MadeCall call) {
@@ -184,13 +207,14 @@ void CallTracer::end_attempt(const Error* error) {
   flush();
   replay::AttemptOutcome outcome{.has_ended = true};
   if (error != nullptr) {
-    outcome.called_fail = error->code == Code::recipe_failed;
     const std::string raised = session_.vault.conceal(error->message);
     for (const auto& [key, message] : failures_) {
       if (!message.empty() && raised.find(session_.vault.conceal(message)) != std::string::npos) {
         outcome.rethrown.push_back(key);
       }
     }
+    outcome.called_fail = error->code == Code::recipe_failed ||
+                          (error->code == Code::lua_error && outcome.rethrown.empty());
   }
   stored.add(replay::outcome_record(outcome));
 }

@@ -45,6 +45,8 @@ class CallTracer {
   /// Also sets its key and description. Does nothing the second time.
   void identify(MadeCall& call);
   std::string digest_of(const replay::CallEnd& end) const;
+  /// Returns false if only the digest was kept, or if a secret in the value has changed since.
+  bool has_reusable_value(const replay::CallEnd& end) const;
 
   /// Adds a call that has ended.
   void add(MadeCall call);

@@ -2,7 +2,11 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <filesystem>
 #include <map>
+#include <set>
+#include <system_error>
 #include <vector>
 
 #include "engine/base/clock.h"
@@ -24,6 +28,17 @@ std::string masked_description(const Session& session, const replay::TracedCall&
 /// Returns whether a result may be a bare credential, which has no key that a diff could recognise.
 bool may_return_credential(const replay::TracedCall& call) {
   constexpr std::string_view kSeparators = " \"'/.={},:?&";
+  std::error_code unknown;
+  const std::filesystem::file_status file = std::filesystem::status(call.target, unknown);
+  if (std::filesystem::is_regular_file(file) &&
+      (file.permissions() & std::filesystem::perms::others_read) == std::filesystem::perms::none) {
+    return true;
+  }
+  for (const char* name : {".env", ".pgpass", ".netrc"}) {
+    if (call.text.find(name) != std::string::npos) {
+      return true;
+    }
+  }
   std::string_view rest = call.text;
   while (!rest.empty()) {
     const std::string_view word = rest.substr(0, rest.find_first_of(kSeparators));
@@ -46,6 +61,21 @@ std::string_view status_word(replay::CallStatus status) {
 
 }  // namespace
 
+std::string repeated_change_text(const replay::Trace& trace, const replay::TracedCall* follower,
+                                 bool is_identical) {
+  const bool follows_failure =
+      follower != nullptr && std::ranges::any_of(trace.calls, [&](const replay::TracedCall& call) {
+        return &call < follower && call.attempt == follower->attempt &&
+               call.end.status == replay::CallStatus::failed;
+      });
+  return fmt::format(
+      "is about to be repeated{}, but the later {} will not be{}",
+      is_identical ? "" : " with other arguments",
+      follower == nullptr ? "copy to the same path" : follower->name(),
+      follows_failure ? ". That call followed a failure: if it was a rollback, repeating is right"
+                      : "");
+}
+
 std::string call_details(const Session& session, const replay::TracedCall& earlier,
                          const replay::TracedCall& present) {
   std::string lines = fmt::format("call: {}\n", masked_description(session, present));
@@ -56,7 +86,7 @@ std::string call_details(const Session& session, const replay::TracedCall& earli
 }
 
 std::string difference_details(const Session& session, const Json& earlier, Timestamp time,
-                               const Json& present) {
+                               const Json& present, bool shows_context) {
   std::vector<std::string> diff = masked_diff(
       {"value", replay::diff_lines(earlier), replay::diff_lines(present)}, session.redactor);
   if (diff.size() > 2) {
@@ -65,6 +95,9 @@ std::string difference_details(const Session& session, const Json& earlier, Time
     diff.erase(diff.begin() + 2);
   }
   std::string lines;
+  if (!shows_context) {  // unchanged lines could only reveal more of the data
+    std::erase_if(diff, [](const std::string& line) { return line.starts_with(' '); });
+  }
   std::map<char, std::size_t> counts;
   std::size_t omitted = 0;
   for (const std::string& line : diff) {
@@ -86,20 +119,28 @@ std::string result_details(const Session& session, const replay::TracedCall& ear
         "shared store has no team key\n",
         time);
   }
+  if (replay::diff_lines(replay::comparable(earlier.end)) ==
+      replay::diff_lines(replay::comparable(present.end))) {
+    return fmt::format(
+        "the results (from {} and now) differ in a secret, a type or a final newline\n", time);
+  }
   if (!earlier.end.value.is_boolean() && may_return_credential(present)) {
-    return fmt::format("the results (from {} and now) may be credentials, and are not shown\n",
+    return fmt::format("the results (from {} and now) may contain credentials, and are not shown\n",
                        time);
   }
   return difference_details(session, replay::comparable(earlier.end), earlier.time,
-                            replay::comparable(present.end));
+                            replay::comparable(present.end), false);
 }
 
 std::string later_effects_details(const Session& session, const replay::Trace& trace,
                                   const replay::TracedCall& call) {
   std::vector<const replay::TracedCall*> effects;  // the latest execution of each
   std::map<std::string, std::size_t> positions;
+  std::set<std::string> preceding;
   for (const replay::TracedCall& later : trace.calls) {
-    if (&later > &call && later.is_effect() && later.key != call.key) {
+    if (&later <= &call && later.is_own() && later.attempt == call.attempt) {
+      preceding.insert(later.key);
+    } else if (&later > &call && later.is_effect() && !preceding.contains(later.key)) {
       const std::string identity = later.key + later.step + later.name();
       const std::size_t position = positions.try_emplace(identity, effects.size()).first->second;
       effects.resize(positions.size());

@@ -11,6 +11,7 @@
 #include "engine/base/path.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/journal/tolerated_items.h"
+#include "engine/step/attempt_replay.h"
 #include "engine/step/item_admission.h"
 #include "engine/step/item_failures.h"
 #include "engine/step/recorded_ends.h"
@@ -320,6 +321,16 @@ void throw_unwind(const FanOut& all, const CancelPtr& outer) {
   }
 }
 
+Error loop_failure(FanOut& all) {
+  if (all.spec.rollout) {
+    return rollout_failure(all);
+  }
+  if (all.spec.keep_going) {
+    return all_failures(all.scope.path, std::move(all.failures), all.items.size(), "");
+  }
+  return std::ranges::min_element(all.failures, {}, &Failure::at)->error;
+}
+
 }  // namespace
 
 Task<std::vector<RawJson>> run_items(Session& session, Scope& outer, FanOutSpec spec,
@@ -353,12 +364,10 @@ Task<std::vector<RawJson>> run_items(Session& session, Scope& outer, FanOutSpec 
   if (all.record_ends) {
     throw RecordEnds();
   }
-  if (!all.failures.empty() && spec.rollout) {
-    throw rollout_failure(all);
-  }
   if (!all.failures.empty()) {
-    throw spec.keep_going ? all_failures(scope.path, std::move(all.failures), items.size(), "")
-                          : std::ranges::min_element(all.failures, {}, &Failure::at)->error;
+    const Error error = loop_failure(all);
+    trace_nested_failure(session, outer, scope.path, error);
+    throw error;
   }
   if (all.has_withheld) {
     throw failure_above(session, any_item);

@@ -175,7 +175,8 @@ const CallState* match_once_call(Session& session, Scope& scope, const CallSpec&
   }
   ReplayConflicts& conflicts = attempt.replay->conflicts;
   const CallState& recorded = *stuck->call;
-  if (conflicts.keeps_call(recorded)) {
+  const bool is_other_call = attempt.replay->was_made_elsewhere(recorded, traced->site());
+  if (conflicts.keeps_call(recorded) && !is_other_call) {
     attempt.substituted.push_back(recorded.begun);
     return &recorded;
   }
@@ -183,7 +184,10 @@ const CallState* match_once_call(Session& session, Scope& scope, const CallSpec&
                           .call = traced->name(),
                           .text = stuck->evidence,
                           .details = difference_details(session, recorded.arguments,
-                                                        recorded.begun_time, spec.arguments)};
+                                                        recorded.begun_time, spec.arguments, true)};
+  // Reusing the results before it can still lead the step back to the recorded call.
+  const bool has_diverged = conflicts.has_repeated() || attempt.replay->has_new_input;
+  conflict.can_reuse = !is_other_call || (has_diverged && !conflicts.keeps_call(recorded));
   stop_unknown(session, attempt.path, attempt.number,
                conflicts.ask_about_call(std::move(conflict), recorded));
 }

@@ -83,6 +83,9 @@ OnReplay ReplayConflicts::policy_for(const std::string& subject, bool can_reuse)
       policy = answers_.by_subject.at(answered);
     }
   }
+  // An inserted call has never been made, so only an answer to its own question skips it.
+  can_reuse =
+      can_reuse && (!subject.starts_with(kEditedCall) || answers_.by_subject.contains(subject));
   const bool is_asked = session_.settings.is_attended && !attempt_.is_retry;
   if ((policy == OnReplay::unset && is_asked) || (policy == OnReplay::reuse && !can_reuse)) {
     return OnReplay::ask;
@@ -111,6 +114,8 @@ bool ReplayConflicts::resolve(ReplayConflict conflict, const std::string& subjec
       session_.warn_of_conflict(conflict);
     }
   }
+  has_reused_ |= policy == OnReplay::reuse;
+  has_repeated_ |= policy != OnReplay::reuse;
   return policy == OnReplay::reuse;
 }
 

@@ -13,6 +13,8 @@ namespace runbook {
 // The subjects of answers, besides the keys of reads.
 inline constexpr const char* kAllConflicts = "all";
 inline constexpr const char* kAllChanges = "changes";
+/// Followed by the key of a call that an edit has changed or inserted.
+inline constexpr const char* kEditedCall = "edited ";
 
 class ReplayConflicts {
  public:
@@ -39,6 +41,8 @@ class ReplayConflicts {
   Error ask_about_call(ReplayConflict conflict, const CallState& recorded);
 
   bool has_asked() const { return has_asked_; }
+  bool has_reused() const { return has_reused_; }
+  bool has_repeated() const { return has_repeated_; }
 
  private:
   OnReplay take_flag();
@@ -51,6 +55,8 @@ class ReplayConflicts {
   Sequence kept_call_ = 0;  ///< the last call for which keeps_call() is true
   std::set<std::string> reported_;
   bool has_asked_ = false;
+  bool has_reused_ = false;
+  bool has_repeated_ = false;
 };
 
 }  // namespace runbook

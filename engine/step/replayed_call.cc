@@ -28,21 +28,6 @@ bool has_several_commands(std::string_view script) {
          script.find("&&") != std::string_view::npos;
 }
 
-/// Returns the call as the trace of an enclosing step has it.
-TracedCall nested_form(const TracedCall& call, const Attempt& maker, const Attempt& enclosing) {
-  const StepOptions& options = maker.retries->options;
-  TracedCall nested = call;
-  nested.key.clear();
-  nested.source_stamp.clear();
-  nested.step = maker.path.substr(enclosing.path.size() + 1);
-  nested.needs_operator =
-      !options.probe && !options.idempotent && options.on_unknown == OnUnknown::ask;
-  for (const Attempt* attempt = &maker; attempt != &enclosing; attempt = attempt->parent) {
-    nested.follows_read |= attempt->replay && attempt->replay->has_reader;
-  }
-  return nested;
-}
-
 }  // namespace
 
 bool ReplayedCall::is_traced(const Session& session, const Scope& scope) {
@@ -74,11 +59,11 @@ ReplayedCall::ReplayedCall(Session& session, Attempt& attempt, CallSpec& spec)
   }
 }
 
-ReplayedCall::ReplayedCall(Session& session, Attempt& attempt, const StepState& failed)
+ReplayedCall::ReplayedCall(Session& session, Attempt& attempt, const std::string& failed_path)
     : replay_(AttemptReplay::of(session, attempt)), nested_steps_(attempt.nested_steps) {
   static constexpr ReplayTraits kNoTraits;
   call_.type = CallClass::failed_step;
-  call_.key = fmt::format("step \"{}\"", failed.path.substr(attempt.path.size() + 1));
+  call_.key = fmt::format("step \"{}\"", failed_path.substr(attempt.path.size() + 1));
   call_.primitive = call_.key;
   call_.traits = &kNoTraits;
 }
@@ -129,6 +114,11 @@ std::optional<Json> ReplayedCall::replay_for_undo() {
 }
 
 std::optional<Json> ReplayedCall::replay_change() {
+  // In another branch, the count of fs.temp calls may lead to the directory of other work.
+  if (call_.traits->is_temporary && !replay_.misread.empty()) {
+    call_.key += " new";
+    return std::nullopt;
+  }
   const replay::EarlierCall* earlier = earlier_;
   if (earlier == nullptr || earlier->follower == nullptr) {
     if (const replay::EarlierCall* other = replay_.match_by_position(call_)) {
@@ -140,6 +130,10 @@ std::optional<Json> ReplayedCall::replay_change() {
   }
   const TracedCall& finished = *earlier->finished;
   call_.target = finished.target;
+  std::error_code unknown;
+  if (call_.traits->is_temporary && !std::filesystem::exists(call_.target, unknown)) {
+    return std::nullopt;
+  }
   replay::PresentCall present = replay_.present(call_);
   present.is_identical = earlier == earlier_;
   present.is_temporary = call_.traits->is_temporary;
@@ -151,12 +145,11 @@ std::optional<Json> ReplayedCall::replay_change() {
                       "is about to copy its source again, which the step may have changed since",
                       is_in_place(*earlier, present));
   } else if (verdict == replay::Verdict::repeated_change) {
-    is_kept = resolve("repeated_change", kAllChanges, finished,
-                      fmt::format("is about to be repeated{}, but the later {} will not be",
-                                  present.is_identical ? "" : " with other arguments",
-                                  earlier->follower == nullptr ? "copy to the same path"
-                                                               : earlier->follower->name()),
-                      true);
+    const bool may_be_inserted =
+        !present.is_identical && call_.target.empty() && replay_.is_edited_since(finished.sequence);
+    is_kept = resolve(
+        "repeated_change", may_be_inserted ? kEditedCall + call_.key : kAllChanges, finished,
+        repeated_change_text(replay_.trace, earlier->follower, present.is_identical), true);
   }
   if (!is_kept) {
     return std::nullopt;
@@ -186,11 +179,15 @@ bool ReplayedCall::resolve(const char* kind, const std::string& subject, const T
     }
     return lines + later_effects_details(session, replay_.trace, earlier);
   };
-  return replay_.conflicts.resolve({.kind = kind,
-                                    .call = call_.name(),
-                                    .text = call_.name() + " " + problem,
-                                    .can_reuse = can_reuse && earlier.end.has_value},
-                                   subject, details);
+  const ReplayConflict conflict{.kind = kind,
+                                .call = call_.name(),
+                                .text = call_.name() + " " + problem,
+                                .can_reuse = can_reuse && earlier.end.has_value};
+  const bool is_reused = replay_.conflicts.resolve(conflict, subject, details);
+  if (!is_reused && conflict.kind == "changed_read") {
+    replay_.misread.insert(call_.source.empty() ? call_.target : call_.source);
+  }
+  return is_reused;
 }
 
 Json ReplayedCall::reuse(const TracedCall& earlier) {
@@ -283,20 +280,24 @@ const TracedCall* ReplayedCall::compare_read() {
   // A value in the earlier result may have been declared as a secret since.
   const std::string digest = tracer.digest_of(call_.end);
   call_.keeps_record = true;
-  if (digest == earlier->end.digest ||
-      (earlier->end.has_value && digest == tracer.digest_of(earlier->end))) {
+  if (digest == earlier->end.digest) {
+    return nullptr;
+  }
+  const bool can_reuse = tracer.has_reusable_value(earlier->end);
+  if (can_reuse && digest == tracer.digest_of(earlier->end)) {
     return nullptr;
   }
   if (is_undo) {
     throw RecordEnds();
   }
-  if (!replay_.conflicts.awaits_kept_call() || !earlier->end.has_value) {
+  if (!replay_.conflicts.awaits_kept_call() || !can_reuse) {
     call_.keeps_record = depends_on_input(*earlier_, replay_.present(call_));
     if (!call_.keeps_record ||
         !resolve("changed_read", call_.key, *earlier,
                  "gives a different result than in the earlier attempt, which had already acted "
                  "on that result",
-                 true)) {
+                 can_reuse)) {
+      replay_.has_new_input = true;
       return nullptr;
     }
   }
@@ -357,7 +358,7 @@ void ReplayedCall::interrupt() {
 
 void ReplayedCall::record() {
   has_ended_ = true;
-  replay_.has_reader |= call_.type == CallClass::read;
+  replay_.has_reader |= call_.type == CallClass::read || call_.end.status == CallStatus::failed;
   bool is_recorded = false;
   for (const auto& [traced, effect] : open_) {
     replay::CallEnd end{.status = call_.end.status, .sequence = call_.end.sequence};

@@ -22,14 +22,15 @@ class ReplayedCall {
   /// REQUIRES: is_traced(). Moves from `spec.traced`, and from the arguments of other calls than
   /// once calls.
   ReplayedCall(Session& session, Attempt& attempt, CallSpec& spec);
-  /// A nested step that has failed, in this attempt or an earlier one.
-  ReplayedCall(Session& session, Attempt& attempt, const StepState& failed);
+  /// A nested step or loop that has failed, in this attempt or an earlier one.
+  ReplayedCall(Session& session, Attempt& attempt, const std::string& failed_path);
 
   static bool is_traced(const Session& session, const Scope& scope);
 
   /// Returns the earlier result, or throws the earlier Error, if the call must not be made. While
   /// the session only replays, throws RecordEnds if the call has no record.
   std::optional<Json> replay();
+  const std::string& site() const { return call_.site; }
   std::string name() const { return call_.name(); }
   /// Returns whether this very call has failed before, and no decision about a retry is missing.
   bool retries_failure() const;

@@ -69,17 +69,16 @@ Task<RawJson> run_nested(Session& session, const Scope& outer, const std::string
   if (spec.options.undo) {
     co_await save_enclosing_calls(outer);
   }
-  const bool is_traced = spec.kind == Kind::step && ReplayedCall::is_traced(session, outer);
   const StepState* known = session.state().find_step(path);
-  if (is_traced && known != nullptr && known->state == State::failed) {
-    ReplayedCall(session, *outer.attempt, *known).replay();
+  if (known != nullptr && known->state == State::failed && spec.kind == Kind::step &&
+      ReplayedCall::is_traced(session, outer)) {
+    ReplayedCall(session, *outer.attempt, path).replay();
   }
   try {
     co_return co_await run_attempts(session, outer, path, spec, body);
   } catch (const Error& error) {
-    const StepState* failed = session.state().find_step(path);
-    if (is_traced && failed != nullptr) {
-      ReplayedCall(session, *outer.attempt, *failed).fail(error);
+    if (spec.kind != Kind::item) {  // its loop may tolerate the failure
+      trace_nested_failure(session, outer, path, error);
     }
     throw;
   }

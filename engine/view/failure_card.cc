@@ -159,7 +159,8 @@ void add_resume_notes(Card& card, const Error& error) {
   const Json& calls = detail["repeats"];
   card.block("note",
              "a resume would repeat these finished changes, which may revert the step's later "
-             "work. To skip them and keep the earlier results of the step's reads, add --reuse " +
+             "work. If they are still in place (not rolled back), you can skip them, and keep the "
+             "earlier results of the step's reads, with --reuse " +
                  shell_word(error.path));
   for (std::size_t i = 0; i < std::min(calls.size(), kNamedCalls); ++i) {
     card.exact("", value_text(calls[i]));

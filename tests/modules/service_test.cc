@@ -255,7 +255,7 @@ TEST_CASE("A ready rule that is a function is asked until it says yes", "[module
         return options.waited + 5
       end,
     }
-    local service = assert(loadfile(...))(raw)
+    local service = assert(loadfile(...))(raw, { polling = function(fn, ...) return fn(...) end })
     local asked = 0
     local function ready(started)
       asked = asked + 1

@@ -29,7 +29,7 @@ struct LaterCalls {
   bool has_idempotent = false;
   bool has_separate_idempotent = false;  ///< beyond the file changes that follow directly
   const TracedCall* follower = nullptr;
-  /// The first call that a new attempt repeats, and that may read any file.
+  /// The first call that a new attempt repeats, and that may read any file or end differently.
   std::size_t reader = SIZE_MAX;
 };
 
@@ -130,7 +130,8 @@ LaterCalls Analysis::from(std::size_t index) const {
   }
   if (call.is_own()) {
     later.has_idempotent |= is_idempotent && call.end.status == CallStatus::ok;
-    if (call.type == CallClass::read || (call.target.empty() && !is_kept)) {
+    if (call.type == CallClass::read || call.end.status == CallStatus::failed ||
+        (call.target.empty() && !is_kept)) {
       later.reader = index;
     }
   }
@@ -197,8 +198,8 @@ void Analysis::add_change(std::size_t index, EarlierCall& earlier) {
   if (earlier.follower == nullptr) {
     earlier.follower = later.follower;
   }
-  earlier.relies_on_false |=
-      later.has_separate_idempotent || trace_.attempts[call.attempt].called_fail;
+  earlier.precedes_fail |= trace_.attempts[call.attempt].called_fail;
+  earlier.relies_on_false |= later.has_separate_idempotent || earlier.precedes_fail;
   if (!call.source.empty()) {
     add_input(index, call.source, earlier);
     earlier.source_left = histories_[call.source].is_watched ? histories_[call.source].left : "";
@@ -231,7 +232,8 @@ bool Analysis::supersedes(const Observation& change, std::size_t index) const {
   if (!has_succeeded(change) || later_[index].reader < change.call) {
     return false;
   }
-  if (changer.is_own() && !is_final(change.call)) {
+  const bool only_adds_files = changer.target.starts_with(change.target + '/');
+  if (changer.is_own() && !is_final(change.call) && !only_adds_files) {
     return false;
   }
   if (changer.follows_read && finality_[change.call] != Finality::finished_step) {

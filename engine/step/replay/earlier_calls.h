@@ -36,6 +36,7 @@ struct EarlierCall {
   bool precedes_kept_change =
       false;                     ///< its target holds the result of a change that may be skipped
   bool is_reverted = false;      ///< a later attempt changed its target, and ended before this call
+  bool precedes_fail = false;    ///< the recipe itself ended its attempt
   bool relies_on_false = false;  ///< the recipe may need `changed` to be false in a new attempt
   /// A finished once call or nested step changed the target last, and nothing in between needs it.
   bool is_superseded = false;

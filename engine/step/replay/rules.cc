@@ -11,7 +11,7 @@ bool is_same_stamp(const std::string& recorded, const std::string& present) {
 Verdict judge_backup(const EarlierCall& earlier, const PresentCall& present) {
   const bool is_proven = is_same_stamp(earlier.source_left, present.source_stamp) &&
                          is_same_stamp(earlier.target_left, present.target_stamp) &&
-                         !earlier.is_reverted &&
+                         !earlier.is_reverted && !present.target_was_misread &&
                          (!earlier.target_was_changed || earlier.is_superseded);
   return is_proven ? Verdict::keep : Verdict::changed_source;
 }
@@ -31,7 +31,9 @@ Verdict judge_change(const EarlierCall& earlier, const PresentCall& present) {
     has_same_content = false;
   }
   const bool is_as_left = is_same_stamp(earlier.target_left, present.target_stamp);
-  if (has_same_content && earlier.is_superseded && is_as_left) {
+  // The later call may be a rollback, in a branch that this attempt does not take.
+  const bool may_be_rolled_back = earlier.precedes_fail && present.has_new_input;
+  if (has_same_content && earlier.is_superseded && is_as_left && !may_be_rolled_back) {
     return Verdict::keep;
   }
   if (has_same_content && present.target_was_reused && is_in_place(earlier, present)) {

@@ -17,6 +17,8 @@ struct PresentCall {
   bool input_is_rewritten = false;  ///< this attempt has replaced the file or key that it reads
   bool target_is_touched = false;   ///< this attempt has changed its target
   bool target_was_reused = false;   ///< this attempt has reused a read of its target
+  bool target_was_misread = false;  ///< this attempt has repeated a changed read of its target
+  bool has_new_input = false;       ///< a read of this attempt has returned a new result
 };
 
 enum class Verdict : std::uint8_t {

@@ -70,7 +70,7 @@ struct Observation {
 /// Default for an attempt that was interrupted.
 struct AttemptOutcome {
   bool has_ended = false;               ///< with a result or an error
-  bool called_fail = false;             ///< the error came from `fail`
+  bool called_fail = false;             ///< the error came from `fail`, `error` or `assert`
   std::vector<std::string> rethrown{};  ///< the keys of the calls whose error ended the attempt
 };
 

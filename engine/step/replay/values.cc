@@ -34,6 +34,9 @@ Json comparable(const CallEnd& end) {
       result["headers"].erase("date");
     }
   }
+  if (result.contains("value") && result["value"].contains("lease_duration")) {  // from Vault
+    result["value"].erase("request_id");
+  }
   return result;
 }
 

@@ -9,7 +9,7 @@
 
 namespace runbook::replay {
 
-/// Returns a result without its duration and HTTP date, or the code and message of an error.
+/// Returns a result without its duration, date and request ID, or the code and message of an error.
 Json comparable(const CallEnd& end);
 /// Returns bytes that are equal for equal values. Each of `directories` is replaced by its
 /// position, so that the bytes do not depend on the location of the project.

@@ -284,3 +284,34 @@ test('an attempt that fails on a new result does not offer --rerun', async (t) =
   const project = await failed(t, { body: `once 'true' if not fs.exists 'later' then fail 'offline' end` });
   assert.doesNotMatch((await exits(project, 1, 'resume')).report, /--rerun/);
 });
+
+test('--reuse does not give the record of a clean-up to another command', async (t) => {
+  const body = `local ok, problem = pcall(function() verify() process.sh 'echo x >>db' end)
+    process.sh 'true' if not ok then error(problem) end`;
+  const project = await failed(t, { body });
+  assert.equal((await asks(project, 'changed_call')).error.detail.can_reuse, false);
+  await asks(project, 'changed_call', 'resume --reuse s');
+  await exits(project, 0, 'resume --new s');
+  assertFiles(project, { db: 'x' });
+});
+
+test("'reuse' does not skip an idempotent command that an edit has inserted", async (t) => {
+  const project = await failed(t, { body: TWO_CHANGES }, 'reuse');
+  project.write('a.lua', project.read('a.lua').replace(`idempotent 'echo`, `idempotent 'echo x >>new' $&`));
+  await asks(project, 'repeated_change');
+  await exits(project, 0, 'resume --repeat s');
+  assertFiles(project, { new: 'x', first: 'x', second: 'x' });
+});
+
+test('a result with a rotated secret is not reused', async (t) => {
+  const body = `secret('t', { file = 'v' }) local old = fs.read 'v' once 'printf second-%s value >v' verify() fs.write('got', old)`;
+  const project = await failed(t, { body, files: { v: 'first-value' } }, 'reuse');
+  assert.equal((await asks(project, 'changed_read')).error.detail.can_reuse, false);
+});
+
+test('a warning shows neither unchanged lines nor the content of a private file', async (t) => {
+  const project = await failed(t, { body: TWO_READS, files: { a: 'unrelated\nalpha', b: 'beta' }, repair: 'chmod 644 a; chmod 600 b' });
+  const { report } = await exits(project, 0, 'resume');
+  assert.match(report, /alpha/);
+  assert.doesNotMatch(report, /unrelated|beta/);
+});

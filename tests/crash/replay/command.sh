@@ -19,6 +19,9 @@ inject() {
 }
 
 cd data || exit
+# `unapplied` is not empty if the last once command has not had its side effect.
+case $1 in once*) echo "$1" >../unapplied ;; esac
 inject "$1.before"
 eval "$2" || exit
+case $1 in once*) : >../unapplied ;; esac
 inject "$1.after"

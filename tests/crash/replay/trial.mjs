@@ -29,11 +29,12 @@ function takeInjected(project, pending, { events }) {
 }
 
 /** The operator's reaction to a session's end: the flags of the next resume, or null if nothing can help. */
-async function react(project, ended, lastFault, wasInjected) {
+async function react(project, ended, wasInjected) {
   if (ended.conflict) return /runbook resume \S+ (.*--reuse \S+)/.exec(ended.report)?.[1].split(' ') ?? null;
   if (ended.code === 10) return ['--approve', ended.events.findLast(({ kind }) => kind === 'gate').step];
   if (ended.code === 11 && /was interrupted in/.test(ended.error.message)) {
-    const outcome = lastFault.at.endsWith('.after') ? 'call-done' : 'not-done';
+    // A kill in a later read can also leave a call open, if its end has not been committed yet.
+    const outcome = project.read('unapplied') === '' ? 'call-done' : 'not-done';
     const marked = await project.runbook('mark', '@last', ended.error.path, outcome, '--reason', 'checked');
     assert.equal(marked.code, 0, marked.output);
     return [];
@@ -58,7 +59,7 @@ export async function runTrial(project, steps, plan) {
     const faults = takeInjected(project, pending, ended);
     injected.push(...faults);
     sessions.push({ ...ended, args, faults });
-    const flags = await react(project, ended, injected.at(-1), faults.length > 0);
+    const flags = await react(project, ended, faults.length > 0);
     if (flags === null) break;
     const isInAdvance = plan.onReplay === 'ask' && plan.answersInAdvance && ended.code === 1;
     args = ['resume', ...(isInAdvance ? ['--reuse', ended.error.path] : flags)];

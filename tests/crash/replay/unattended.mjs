@@ -5,7 +5,32 @@ import { assertFiles, create, exits, failAndRepair } from './session.mjs';
 
 const RETRY = `retry = { attempts = 5, initial = '1ms' }`;
 
+const rolledBack = (check) => ({
+  body: `fs.write('conf', 'new') local ok, problem = pcall(${check}) if not ok then once 'echo old >conf' error(problem) end`,
+  expected: { conf: 'new' },
+});
+
 const RESUMED = {
+  'a change that was rolled back after a wait is made again': rolledBack(`wait_until, 'w', { timeout = '1ms' }, function() return fs.exists 'online' end`),
+  'a change that was rolled back after a loop is made again': rolledBack(`each, 'e', { 'online' }, function(file) verify(file) end`),
+  'a change that was rolled back after a failed copy is made again': rolledBack(`fs.copy, 'online', 'copy'`),
+  'a change that was rolled back because of an earlier read is made again': {
+    body: `local ok = fs.exists 'online' fs.write('conf', 'new') if not ok then once 'echo old >conf' fail 'offline' end`, expected: { conf: 'new' },
+  },
+  'an assertion that a file was up to date passes the second time': { body: `assert(not fs.write('f', 'x').changed)`, expected: { f: 'x' } },
+  'a repeated swap of two files loses neither': {
+    files: { a: 'A', b: 'B' }, body: `fs.copy('a', 't') fs.copy('b', 'a') fs.copy('t', 'b') fs.remove 't' verify()`, expected: { a: 'A', b: 'B' },
+  },
+  'a temporary directory that the step has removed is created again': {
+    body: `local d = fs.temp() fs.write(d .. '/f', 'x') step('n', function() once('cd ' .. d .. '; cp f g') end)
+      fs.remove(d, { recursive = true }) verify() fs.write('done', 'x')`,
+    expected: { done: 'x' },
+  },
+  'an item does not get the temporary directory of a finished item': {
+    body: `for _, n in ipairs { 'a', 'b' } do if not fs.exists(n) then local d = fs.temp()
+      step(n, function() fs.write(d .. '/' .. n, '') if n == 'b' then verify() end fs.write(n, table.concat(fs.list(d))) end) end end`,
+    expected: { a: 'a', b: 'b' },
+  },
   'a precondition is checked again': {
     files: { lag: '0' },
     body: `if query 'cat lag' ~= '0' then return end idempotent ': >paused' verify() once ': >promoted'`,

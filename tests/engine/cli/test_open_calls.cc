@@ -54,7 +54,8 @@ TEST_CASE("cancel and undo wait while an open call is in progress", "[cli]") {
   folder.write("finished", "");
   CHECK(wait_for(pid) == 0);
   CHECK(folder.read("ledger") == (is_undo ? "started\nundone\ntidied\n" : "started\ntidied\n"));
-  CHECK_THAT(folder.read("background.out"), ContainsSubstring("Nothing is left to do"));
+  CHECK_THAT(folder.read("background.out"),
+             ContainsSubstring(is_undo ? "are not undone" : "Nothing is left to do"));
 }
 
 TEST_CASE("cancel names an open call whose probe fails, and ends the run", "[cli]") {
