@@ -23,6 +23,7 @@
 #include "engine/cluster/submit.h"
 #include "engine/journal/load.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/recipe/profile.h"
 #include "engine/session/admission.h"
 #include "engine/store/unused_run_id.h"
 

@@ -82,13 +82,40 @@ struct AttemptRunner {
   std::uint32_t number = 0;  ///< of the latest attempt
   bool is_retry = false;     ///< see Attempt::is_retry
 
+  void begin();
+  void interrupt(const Error& error) const;
   Task<AttemptEnd> run_once();
+  [[noreturn]] void fail(Error error) const;
   AttemptEnd end_by(std::exception_ptr thrown, bool timed_out) const;
   void end_in_dry_run(AttemptEnd& ended) const;
   void end_cut_off(CancelReason reason) const;
   bool is_tried_again(const Error& error, bool nothing_done) const;
   Task<void> pause(const Error& error) const;
 };
+
+void AttemptRunner::begin() {
+  const StepState* before = session.state().find_step(path);
+  is_retry = before != nullptr && before->session == session.state().sessions;
+  number = record_begin(session, path, spec);
+  const StepState& step = *session.state().find_step(path);
+  session.view.requested.insert(&step, path);
+  outer.attempt->names.compact(step);
+}
+
+void AttemptRunner::interrupt(const Error& error) const {
+  record_error(session, path, number, State::interrupted, error);
+  if (outer.cancel->requested()) {
+    throw Cancelled(outer.cancel->reason());  // the next session examines it
+  }
+}
+
+void AttemptRunner::fail(Error error) const {
+  if (!retries.why.empty() && error.message == retries.refused) {
+    error.message += fmt::format(" (not retried: {})", retries.why);
+  }
+  record_error(session, path, number, State::failed, error);
+  throw error;
+}
 
 // Runs the body once. Throws where this session is not to end the step: it is being stopped, or
 // what is around the step was cancelled.
@@ -242,12 +269,7 @@ Task<RawJson> run_attempts(Session& session, const Scope& outer, const std::stri
         break;
       }
     }
-    const StepState* before = session.state().find_step(path);
-    runner.is_retry = before != nullptr && before->session == session.state().sessions;
-    runner.number = record_begin(session, path, spec);
-    const StepState& step = *session.state().find_step(path);
-    session.view.requested.insert(&step, path);
-    outer.attempt->names.compact(step);
+    runner.begin();
     AttemptEnd ended = co_await runner.run_once();
     if (ended.value) {
       co_return std::move(*ended.value);
@@ -255,10 +277,7 @@ Task<RawJson> run_attempts(Session& session, const Scope& outer, const std::stri
     Error error = std::move(*ended.error);
     bool nothing_done = false;
     if (ended.cut_short) {
-      record_error(session, path, runner.number, State::interrupted, error);
-      if (outer.cancel->requested()) {
-        throw Cancelled(outer.cancel->reason());  // the next session examines it
-      }
+      runner.interrupt(error);
       ExaminationResult examined = co_await examine_step(session, outer, path, spec);
       if (examined.result) {
         co_return std::move(*examined.result);
@@ -273,11 +292,7 @@ Task<RawJson> run_attempts(Session& session, const Scope& outer, const std::stri
     }
     ++runner.retries.failed;
     if (!runner.is_tried_again(error, nothing_done)) {
-      if (!runner.retries.why.empty() && error.message == runner.retries.refused) {
-        error.message += fmt::format(" (not retried: {})", runner.retries.why);
-      }
-      record_error(session, path, runner.number, State::failed, error);
-      throw error;
+      runner.fail(std::move(error));
     }
     co_await runner.pause(error);
     if (is_ended_by_hand(session.state(), path)) {

@@ -23,7 +23,7 @@ namespace runbook {
 /// A call whose key, targets and description are derived only when they are needed.
 struct MadeCall : replay::TracedCall {
   const ReplayTraits* traits = nullptr;
-  Json arguments{};  ///< in stored form
+  Json arguments = Json::value_t::null;  ///< in stored form
   std::function<std::string(const Json& options)> describe{};
 };
 

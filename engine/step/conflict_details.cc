@@ -71,7 +71,7 @@ std::string repeated_change_text(const replay::Trace& trace, const replay::Trace
   return fmt::format(
       "is about to be repeated{}, but the later {} will not be{}",
       is_identical ? "" : " with other arguments",
-      follower == nullptr ? "copy to the same path" : follower->name(),
+      follower == nullptr ? "fs.copy" : follower->name(),
       follows_failure ? ". That call followed a failure: if it was a rollback, repeating is right"
                       : "");
 }

@@ -35,7 +35,7 @@ class WatchedTargets {
     std::size_t files = 0;
     bool has_alias = false;
     bool is_unknown = false;  ///< it was too large or unreadable, and is not read again
-    Json content{};
+    Json content = Json::value_t::null;
     std::string stamp{};  ///< of `content`
   };
   Json key_content(const std::string& target) const;

@@ -11,7 +11,10 @@ local M = {}
 --- @param problem? table the error that ended a session
 --- @return table? conflict { kind, step, call, text }, if the error asks about one
 function M.conflict_in(problem)
-  local detail = problem and problem.detail
+  if not problem then
+    return nil
+  end
+  local detail = problem.detail
   if type(detail) == 'table' and detail.conflict and (problem.code == 'RB1227' or problem.code == 'RB1207') then
     return { kind = detail.conflict, step = problem.path, call = detail.call, text = problem.message }
   end

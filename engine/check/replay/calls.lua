@@ -211,7 +211,7 @@ function globals.skip(trace)
 end
 
 function globals.pcall(trace, call, arguments, name)
-  local inner, outer, caught, result = trace.guarded[call], trace.caught, {}, nil
+  local inner, outer, caught, result = trace.guarded[call], trace.caught, {}, values.new()
   if not inner then
     return nil
   end

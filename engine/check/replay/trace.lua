@@ -11,6 +11,9 @@ local variables = require 'check.replay.variables'
 --- @field handlers function[] each traces a function that runs after the recipe: `finally` or `undo`
 --- @field variables table<table, TracedVariable> by declaration
 --- @field routine Routine
+--- @field active table<table, true> the syntax trees of the functions that are being traced
+--- @field sites table see sites_of
+--- @field guarded table see sites_of
 --- @field step? TracedStep
 --- @field earlier table<TracedCall, true> the calls that may have been made since the outermost step began
 --- @field conditions table<table, Dependence> what decides whether this line is reached

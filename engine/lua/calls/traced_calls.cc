@@ -29,7 +29,7 @@ bool is_in_traced_body(const Attempt& attempt) {
 /// The results of pcall(body).
 struct BodyEnd {
   std::optional<Error> error;
-  Json result;
+  Json result = Json::value_t::null;
   bool is_data = true;
 };
 

@@ -69,7 +69,7 @@ int global_select_items(Globals& globals, lua_State* L) {
              select_items(globals.session, join_path(scope.path, segment), keys, may_be_empty)) {
           positions.push_back(index + 1);
         }
-        co_return [positions = std::move(positions)](lua_State* state) {
+        co_return [positions](lua_State* state) {
           push(state, positions);
           return 1;
         };

@@ -249,13 +249,23 @@ bool Analysis::supersedes(const Observation& change, std::size_t index) const {
 /// If a change is skipped, repeating an earlier change of the same files would revert it.
 void Analysis::protect_kept_changes() {
   std::vector<Targets> kept(trace_.attempts.size());
+  std::vector<bool> has_kept_copy(trace_.attempts.size());
   for (std::size_t index = trace_.calls.size(); index-- > 0;) {
     const TracedCall& call = trace_.calls[index];
     if (call.type != CallClass::idempotent || call.end.status != CallStatus::ok ||
-        call.target.empty() || call.reverts_nothing) {
+        call.reverts_nothing) {
+      continue;
+    }
+    if (call.target.empty()) {  // a command may change any file
+      if (call.is_own() && has_kept_copy[call.attempt]) {
+        calls_[call.key].precedes_kept_change = true;
+      }
       continue;
     }
     bool may_be_skipped = !call.source.empty() && may_change_later(call.source, index);
+    if (may_be_skipped) {
+      has_kept_copy[call.attempt] = true;
+    }
     if (call.is_own()) {
       EarlierCall& earlier = calls_[call.key];
       earlier.precedes_kept_change |=

@@ -19,11 +19,11 @@ enum class CallStatus : std::uint8_t { open, ok, failed, interrupted };
 
 struct CallEnd {
   CallStatus status = CallStatus::open;
-  std::uint64_t sequence = 0;  ///< the journal's last event
-  std::string digest{};        ///< of the result or error
-  bool has_value = false;      ///< false if only the digest could be kept
-  Json value{};                ///< the result or error, with placeholders for secrets
-  Json counters{};             ///< of a primitive written in Lua: see ReplayedCall
+  std::uint64_t sequence = 0;           ///< the journal's last event
+  std::string digest{};                 ///< of the result or error
+  bool has_value = false;               ///< false if only the digest could be kept
+  Json value = Json::value_t::null;     ///< the result or error, with placeholders for secrets
+  Json counters = Json::value_t::null;  ///< of a primitive written in Lua: see ReplayedCall
 };
 
 struct TracedCall {

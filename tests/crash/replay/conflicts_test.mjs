@@ -152,6 +152,10 @@ const REPEATED_CHANGES = {
     body: `fs.write('conf', 'first ') once 'echo two >>conf' verify()`, repair: 'sed -i s/first/second/ a.lua',
     reused: { conf: 'first two' }, repeated: { conf: 'second ' },
   },
+  'a command that removes a backup that would be kept': {
+    files: { crt: 'old' }, body: `idempotent 'rm -f bak' fs.copy('crt', 'bak') fs.write('crt', 'new') verify()`,
+    reused: { bak: 'old' }, repeated: { bak: 'new' },
+  },
   'removing a backup that would be kept': {
     files: { crt: 'old' }, body: `fs.remove 'bak' fs.copy('crt', 'bak') fs.write('crt', 'new') verify()`,
     reused: { bak: 'old' }, repeated: { bak: 'new' },

@@ -18,7 +18,7 @@ end`;
 const SITUATIONS = {
   'a directory that a finished command has filled is not removed again': { body: `${BUILD} finish()`, expected: BUILT },
   'the directory also survives if the step has added a file': { body: `${BUILD} fs.write('dist/version', '1') finish()`, expected: BUILT },
-  'the directory also survives kill -9': { body: `${BUILD} query 'test -e online || kill -9 $PPID'`, exit: null, expected: BUILT },
+  'the directory also survives kill -9': { body: `${BUILD} idempotent 'test -e online || kill -9 $PPID'`, exit: null, expected: BUILT },
   'the directory also survives Ctrl-C': {
     body: `${BUILD} query 'test -e online || { kill -INT $PPID; exec sleep 600; }'`, exit: 130, expected: BUILT,
   },

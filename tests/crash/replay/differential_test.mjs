@@ -39,7 +39,7 @@ function hasHiddenChangedRead({ hiddenReads }) {
 function judge(trial, reference, { onReplay }) {
   const { sessions, ending } = trial;
   const isWarned = sessions.some(hasWarned);
-  if (![0, 1, 11].includes(ending.code)) return `FAILED: exit code ${ending.code}`;
+  if (![0, 1, 11, 12].includes(ending.code)) return `FAILED: exit code ${ending.code}`;
   if (sessions.length === 1 && trial.injected.length === 0) return 'FAILED: no fault was injected';
   if (onReplay && isWarned) return 'FAILED: a warning instead of a question';
   if (!onReplay && sessions.some(({ error }) => error?.code === 'RB1227')) return 'FAILED: a question in an unattended run';

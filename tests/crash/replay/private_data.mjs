@@ -3,12 +3,12 @@ export const PRIVATE = /private-(file|input|edit)/;
 export const SECRET = 'correct-horse-battery';
 
 export const PRIVATE_STEP = {
-  files: { '.env': `private-file ${SECRET}\n`, input: 'private-input', token: SECRET },
+  files: { settings: `private-file ${SECRET}\n`, input: 'private-input', token: SECRET },
   recipe: `local token = secret('token', { file = 'token' })
     step('s', function()
-      local content = fs.read '.env'
+      local content = fs.read 'settings'
       process.run { 'sh', '-c', 'cat >/dev/null', stdin = fs.read 'input' .. token, idempotent = true }
-      fs.write('.env', content:gsub('file', 'edit') .. '')
+      fs.write('settings', content:gsub('file', 'edit') .. '')
       once 'true'
       verify()
       fs.write('restored', content)
