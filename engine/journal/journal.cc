@@ -1,5 +1,7 @@
 #include "engine/journal/journal.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <deque>
 #include <thread>

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/base/error.h"
 #include "engine/base/secrets/secret_name.h"
 #include "engine/base/shown_text.h"
 #include "modules/nomad/fields.h"

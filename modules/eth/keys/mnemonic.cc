@@ -11,6 +11,7 @@
 
 #include "engine/base/embedded.h"
 #include "engine/base/error.h"
+#include "engine/base/hash.h"
 
 namespace runbook {
 

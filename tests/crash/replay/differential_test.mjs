@@ -42,7 +42,9 @@ function judge(trial, reference, { onReplay }) {
   if (![0, 1, 11, 12].includes(ending.code)) return `FAILED: exit code ${ending.code}`;
   if (sessions.length === 1 && trial.injected.length === 0) return 'FAILED: no fault was injected';
   if (onReplay && isWarned) return 'FAILED: a warning instead of a question';
-  if (!onReplay && sessions.some(({ error }) => error?.code === 'RB1227')) return 'FAILED: a question in an unattended run';
+  // Once an operator has answered --reuse, a result that cannot be reused is a question in any recipe.
+  const first = sessions.find(({ args, error }) => args.includes('--reuse') || error?.code === 'RB1227');
+  if (!onReplay && first && !first.args.includes('--reuse')) return 'FAILED: a question in an unattended run';
   if (isDeepStrictEqual(ending, reference.ending)) return 'same ending';
   if (isWarned) return 'different, with a warning';
   if (ending.code !== 0) return 'FAILED: dead end';
