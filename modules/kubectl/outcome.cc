@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "modules/declaration.h"
 #include "modules/kubectl/connection.h"
 
 namespace runbook::kubectl {
