@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/json.h"
 #include "engine/io/loop.h"
 
 namespace runbook {
