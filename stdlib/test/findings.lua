@@ -1,4 +1,4 @@
--- What a crash test reports besides its verdict: conflicts, and differences that do not fail the test.
+-- The findings of a crash test: conflicts, and differences that do not fail the test.
 local operator = ...
 local data = require 'data'
 

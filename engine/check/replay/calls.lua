@@ -1,4 +1,4 @@
--- What a call adds to a trace: a step, a call of a primitive, or the calls of a function.
+-- Adds a call to a trace, as a step, a call of a primitive, or the calls of a function.
 
 local declared = require 'check.declared'
 local shapes = require 'check.shapes'

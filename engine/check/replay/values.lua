@@ -1,4 +1,4 @@
--- What the trace of a step knows about a value: its text, and the calls and variables that it comes from.
+-- A traced value: its text, and the calls and variables that it depends on.
 
 local values = {}
 
