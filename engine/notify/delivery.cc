@@ -170,8 +170,7 @@ Recipient recipient_of(const Profile& profile, std::size_t index, const Notifica
   recipient.name = fmt::format("the {} in notify entry {} of profile {}",
                                target.webhook ? "webhook" : "command", index + 1, profile.name);
   recipient.command = target.command;
-  recipient.body =
-      target.is_slack ? notification_slack(notification) : notification_json(notification);
+  recipient.body = notification_body(notification, target.format);
   if (target.webhook) {
     try {
       recipient.url = boost::algorithm::trim_copy(profile.read_source(*target.webhook, "its URL"));

@@ -74,8 +74,6 @@ bool quotes_output(const Error& error, const Redactor& redactor, const std::stri
   });
 }
 
-}  // namespace
-
 std::string notification_json(const Notification& notification) {
   OrderedJson json;
   json["v"] = 1;
@@ -102,11 +100,11 @@ std::string notification_json(const Notification& notification) {
   return document_line(json);
 }
 
-std::string notification_slack(const Notification& notification) {
-  std::string text = summary_of(notification);
-  const auto add = [&text](std::string_view label, const std::string& value) {
+std::vector<std::string> chat_lines(const Notification& notification) {
+  std::vector<std::string> lines{summary_of(notification)};
+  const auto add = [&lines](std::string_view label, const std::string& value) {
     if (!value.empty()) {
-      text += fmt::format("\n{}: {}", label, one_line(value, kLongestField));
+      lines.push_back(fmt::format("{}: {}", label, one_line(value, kLongestField)));
     }
   };
   if (!notification.run.empty()) {
@@ -126,6 +124,11 @@ std::string notification_slack(const Notification& notification) {
   for (std::size_t i = 0; i < notification.next.size(); ++i) {
     add(i == 0 ? "Next" : "Or", notification.next[i]);
   }
+  return lines;
+}
+
+std::string notification_slack(const Notification& notification) {
+  std::string text = fmt::format("{}", fmt::join(chat_lines(notification), "\n"));
   boost::algorithm::replace_all(text, "&", "&amp;");
   boost::algorithm::replace_all(text, "<", "&lt;");
   boost::algorithm::replace_all(text, ">", "&gt;");
@@ -133,6 +136,30 @@ std::string notification_slack(const Notification& notification) {
   json["text"] = text;
   json["mrkdwn"] = false;  // * and _ in names and commands stay as they are
   return document_line(json);
+}
+
+/// Teams Workflows accept only an Adaptive Card. A TextRun, unlike a TextBlock, is not Markdown.
+std::string notification_teams(const Notification& notification) {
+  OrderedJson card{{"type", "AdaptiveCard"}, {"version", "1.2"}};
+  for (const std::string& line : chat_lines(notification)) {
+    const OrderedJson text{{"type", "TextRun"}, {"text", line}};
+    card["body"].push_back({{"type", "RichTextBlock"}, {"inlines", OrderedJson::array({text})}});
+  }
+  const OrderedJson attachment{{"contentType", "application/vnd.microsoft.card.adaptive"},
+                               {"content", card}};
+  return document_line({{"type", "message"}, {"attachments", OrderedJson::array({attachment})}});
+}
+
+}  // namespace
+
+std::string notification_body(const Notification& notification, const std::string& format) {
+  if (format == "slack") {
+    return notification_slack(notification);
+  }
+  if (format == "teams") {
+    return notification_teams(notification);
+  }
+  return notification_json(notification);
 }
 
 std::string notified_cause(const Error& error, const Redactor& redactor) {

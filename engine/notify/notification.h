@@ -27,10 +27,9 @@ struct Notification {
   bool has_conflict = false;  ///< the run has stopped at a replay conflict
 };
 
-/// Returns the JSON document that webhooks and commands receive. Its fields are only ever added to.
-std::string notification_json(const Notification& notification);
-/// Returns the JSON document for a Slack incoming webhook. Mentions and links in it are escaped.
-std::string notification_slack(const Notification& notification);
+/// Returns the JSON document for a target with this NotificationTarget::format. The fields of the
+/// format `json` are only ever added to. The chat formats show mentions and markup as plain text.
+std::string notification_body(const Notification& notification, const std::string& format);
 
 /// Returns why something failed on one line, without secrets and without the output of a step,
 /// which messages quote from commands, tools and servers.

@@ -117,7 +117,7 @@ NotificationTarget read_target_setting(const Setting& setting) {
     if (!target.webhook) {
       fields.at("format").reject("applies only to a webhook");
     }
-    target.is_slack = fields.at("format").one_of({"json", "slack"}) == "slack";
+    target.format = fields.at("format").one_of({"json", "slack", "teams"});
   }
   if (fields.contains("on")) {
     target.on = read_events_setting(fields.at("on"));

@@ -25,7 +25,7 @@ struct ValueSource {
 /// One entry of `notify`. It has either a webhook or a command.
 struct NotificationTarget {
   std::optional<ValueSource> webhook;  ///< of the URL, which is a secret
-  bool is_slack = false;               ///< format: slack
+  std::string format = "json";         ///< json, slack or teams
   std::vector<std::string> command;
   std::vector<std::string> on;  ///< names of events; the defaults if runbook.yaml lists none
 };

@@ -24,6 +24,7 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/open_conflicts.h"
+#include "engine/journal/submission.h"
 #include "engine/notify/delivery.h"
 #include "engine/step/item_limit.h"
 #include "engine/store/memory_store.h"
@@ -202,6 +203,9 @@ void Notifier::add_run(Notification& notification, Store& store, const std::stri
   }
   const RunPhase phase = phase_now(*state, is_driven);
   notification.state = phase_name(phase);
+  if (runs_on_cluster(*state)) {
+    notification.directory.clear();  // a job's directory is gone when the message is read
+  }
   notification.has_conflict = !unanswered_conflicts(*state).empty();
   for (const std::string& warning : warning_lines(*state)) {
     notification.warnings.push_back(masked(warning));

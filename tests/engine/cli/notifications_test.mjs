@@ -121,6 +121,19 @@ step('<!channel> & co', function() fail(('x'):rep(490) .. p.token) end)`);
   assert.doesNotMatch(texts.join('\n'), /hunter|private output|[<>]|: \/services/);
 });
 
+test('Teams gets an Adaptive Card whose lines are not Markdown', async (t) => {
+  const project = new NightlyProject(t);
+  const hook = await webhook(t, 202);
+  project.env.HOOK_URL = hook.url;
+  project.notify('{ webhook: { env: HOOK_URL }, format: teams }');
+  project.write('r.lua', "step('**a** & b', function() fail 'no' end)");
+  await project.exits(1, 'run', 'r.lua', ...PROD);
+  assert.equal(hook.bodies.length, 1);
+  const { type, attachments: [{ contentType, content }] } = JSON.parse(hook.bodies[0]);
+  assert.deepEqual([type, contentType, content.type], ['message', 'application/vnd.microsoft.card.adaptive', 'AdaptiveCard']);
+  assert.deepEqual(content.body[3], { type: 'RichTextBlock', inlines: [{ type: 'TextRun', text: 'Step: **a** & b' }] });
+});
+
 test('delivery is retried briefly, and its failure is only a warning without the URL', async (t) => {
   const project = new NightlyProject(t);
   const hooks = [await webhook(t, 503, 429), await webhook(t, 404), await webhook(t, 500, 500, 500), await webhook(t)];
