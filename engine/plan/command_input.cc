@@ -9,23 +9,30 @@
 #include <string_view>
 #include <vector>
 
+#include <boost/algorithm/string/case_conv.hpp>
+#include <boost/algorithm/string/predicate.hpp>
+
 #include "engine/base/shown_text.h"
 #include "engine/step/masked_diff.h"
 
 namespace runbook {
 namespace {
 
-std::string lowercase_input(std::string text) {
-  for (char& c : text) {
-    c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  }
-  return text;
+bool input_mentions(const std::string& text, std::initializer_list<std::string_view> words) {
+  return std::ranges::any_of(
+      words, [&text](std::string_view word) { return boost::algorithm::icontains(text, word); });
 }
 
-bool input_mentions(const std::string& text, std::initializer_list<std::string_view> words) {
-  const std::string lower = lowercase_input(text);
-  return std::ranges::any_of(
-      words, [&lower](std::string_view word) { return lower.find(word) != std::string::npos; });
+/// Returns whether the script has `reference`, such as "$DIR", other than as part of a longer name.
+bool has_variable_reference(const std::string& script, const std::string& reference) {
+  for (std::size_t at = script.find(reference); at != std::string::npos;
+       at = script.find(reference, at + 1)) {
+    const auto next = static_cast<unsigned char>(script[at + reference.size()]);
+    if (std::isalnum(next) == 0 && next != '_') {
+      return true;
+    }
+  }
+  return false;
 }
 
 /// A bare password has no key by which the masking could recognise it.
@@ -40,8 +47,8 @@ bool may_be_credential_input(const std::string& command, const std::string& inpu
 bool is_script_argument(const std::string& command, const std::string& name,
                         const std::string& value) {
   constexpr std::size_t kShortestKey = 32;
-  const bool is_expanded = command.find("$" + name) != std::string::npos ||
-                           command.find("${" + name) != std::string::npos;
+  const bool is_expanded =
+      has_variable_reference(command, "$" + name) || has_variable_reference(command, "${" + name);
   return is_expanded && value.size() < kShortestKey &&
          !input_mentions(command, {"pass", "pw", "login", "auth", "secret", "token", "key"});
 }
@@ -52,7 +59,7 @@ bool starts_like_sql(const std::string& input) {
       "insert", "reindex", "revoke",  "select", "set",    "truncate", "update", "vacuum", "with"};
   std::string word;
   std::istringstream(input) >> word;
-  return keywords.contains(lowercase_input(word));
+  return keywords.contains(boost::algorithm::to_lower_copy(word));
 }
 
 /// Masks the text like the content of a new file.

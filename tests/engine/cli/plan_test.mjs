@@ -317,7 +317,7 @@ step('s', function()
     process.run { 'db', stdin = input }
   end
   process.run { 'login', stdin = 'my hunter2', env = { D = 'data', PGPASSWORD = 'hunter2', A = s, B = 'x' .. s } }
-  process.sh { 'rm -r "$D" "$A"', env = { D = 'data', A = s, PK = 'hunter2' } }
+  process.sh { 'rm -r "$D" "$A" "$PKG"', env = { D = 'data', A = s, PK = 'hunter2' } }
 end)`, { S: 'known-hunter2' });
   const short = (await exits(project, 0, 'plan', 'r.lua')).stdout;
   const verbose = (await exits(project, 0, 'plan', 'r.lua', '--verbose')).stdout;
