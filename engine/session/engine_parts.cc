@@ -77,6 +77,9 @@ void connect(EngineParts& parts, RunReporter& reporter) {
     reporter.output(step, line);
   };
   session.notice = [&reporter](const std::string& sentence) { reporter.notice(sentence); };
+  session.warn = [&reporter](const std::string& sentence) {
+    reporter.observer.warning(reporter.observer.redactor->redact(sentence), {});
+  };
   session.warn_of_conflict = [&reporter](const ReplayConflict& conflict) {
     print_conflict_warning(reporter, conflict);
   };

@@ -78,7 +78,7 @@ void warn_of_bypassed_failures(Session& session, const Attempt& attempt) {
   }
   for (const auto& [fingerprint, call] : latest) {
     if (call->end == CallState::End::failed && call->attempt < attempt.number) {
-      session.notice(fmt::format(
+      session.warn(fmt::format(
           "warning: step \"{}\" finished without retrying a call that had failed, and whose work "
           "may be incomplete: {} {}",
           attempt.path, call->primitive, arguments_text(*call)));

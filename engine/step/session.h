@@ -104,7 +104,7 @@ struct Session {
   StepLogs logs;
   const std::shared_ptr<WaitingSteps> waiting = std::make_shared<WaitingSteps>();
 
-  // Set by the recipe runner. Each may be empty, but for `notice`.
+  // Set by the recipe runner. Each may be empty, except `notice` and `warn`.
 
   DryRun* dry_run = nullptr;  ///< null in a real run
   RunLocations locations;     ///< saved in the journal before the first action
@@ -136,6 +136,8 @@ struct Session {
   std::function<void(const ReplayConflict& conflict)> warn_of_conflict;
   /// Receives sentences for the operator. Never empty.
   std::function<void(const std::string& sentence)> notice = [](const std::string& /*sentence*/) {};
+  /// Like `notice`, but also shown with --quiet and with JSON output.
+  std::function<void(const std::string& sentence)> warn = notice;
 
   // What the requests so far have left for those that follow.
 

@@ -103,8 +103,8 @@ Task<void> FileRecorder::record(Session& session, Host& host, std::filesystem::p
   const std::optional<std::string> file = name_in_project(session, host, path);
   if (!file) {
     if (writer.is_key && !lies_below(path, host.run_folder)) {
-      session.notice(unsaved_warning("the generated key " + path.string(),
-                                     "it is outside the project, or its name contains a secret"));
+      session.warn(unsaved_warning("the generated key " + path.string(),
+                                   "it is outside the project, or its name contains a secret"));
     }
     co_return;
   }

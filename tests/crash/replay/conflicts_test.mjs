@@ -205,5 +205,5 @@ test("'repeat' does not retry a caught once call whose fallback used the same pr
 test('a warning names the failed call that a repeated read leads past', async (t) => {
   const project = create(t, { body: `if not fs.exists 'copy' then once 'echo half >copy; test -e online' end` });
   await failAndRepair(project);
-  assert.match((await project.runbook('resume')).output, /finished without retrying a call that had failed.*echo half/);
+  assert.match((await project.runbook('resume', '--output', 'json')).output, /finished without retrying a call that had failed.*echo half/);
 });
