@@ -44,8 +44,9 @@ std::string message_of(const RunState& state) {
 std::string why_interrupted(const RunState& state) {
   if (state.session_open) {
     return fmt::format(
-        "the process that was executing the run (pid {} on {}) exited unexpectedly: it was killed, "
-        "it could not write to the store, or the machine shut down",
+        "the process that was executing the run (pid {} on {}) stopped unexpectedly: it was killed "
+        "or "
+        "suspended, it could not write to the store, or the machine shut down",
         state.session.pid, state.session.host);
   }
   const std::string message = message_of(state);

@@ -88,7 +88,7 @@ test('a running run, the same run after a kill, and after a mark and a rename', 
   running.child.kill('SIGKILL');
   await running.ended;
   const killed = await exits(project, 0, 'report');
-  assert.match(killed, /Interrupted after[^]*exited unexpectedly[^]*runbook resume[^]*no outcome recorded/);
+  assert.match(killed, /Interrupted after[^]*stopped unexpectedly[^]*runbook resume[^]*no outcome recorded/);
   assert.doesNotMatch(killed, /class="(badge )?running"/);
 
   await exits(project, 0, 'mark', '@last', 'migrate', 'done', '--reason', 'checked the table');

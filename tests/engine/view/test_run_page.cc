@@ -103,7 +103,7 @@ TEST_CASE("the status page shows state, reason, steps, open calls, services, hea
   facts.services = {{"anvil", "running  pid 77"}};
   const std::string page = status_page(script.state(), facts);
   CHECK_THAT(page, ContainsSubstring("deploy  run 7f3a-lucky-heron  interrupted\n"));
-  CHECK_THAT(page, ContainsSubstring("exited unexpectedly: it was killed"));
+  CHECK_THAT(page, ContainsSubstring("stopped unexpectedly: it was killed or suspended"));
   CHECK_THAT(page, ContainsSubstring("  interrupted pay  started "));
   CHECK_THAT(page, ContainsSubstring("  process.run in pay  started "));
   CHECK_THAT(page, ContainsSubstring("consumes eth/1/0xabc"));
