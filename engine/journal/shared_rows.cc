@@ -21,11 +21,11 @@ bool is_intent_of(const RunState& state, Sequence call, const std::string& text)
   if (index == state.call_index.end() || !intent.is_object()) {
     return false;
   }
-  if (text.find(R"("raw":"encrypted:)") != std::string::npos) {
+  const std::vector<Json>& recorded = state.calls[index->second].intents;
+  if ((text + dump_json(recorded)).find(R"("raw":"encrypted:)") != std::string::npos) {
     return true;  // cannot be compared without the key: each copy is encrypted differently
   }
   intent.erase("replaced_by");
-  const std::vector<Json>& recorded = state.calls[index->second].intents;
   return intent.empty() || std::ranges::find(recorded, intent) != recorded.end();
 }
 

@@ -24,7 +24,6 @@ struct DatabaseHealth {
   std::optional<Error> schema_error;
   int format = 0;
   std::vector<std::string> denied;    ///< tables and functions that the role needs, but may not use
-  std::vector<std::string> key_ids;   ///< of the keys that the project has used
   std::vector<std::string> projects;  ///< the names of all projects in the database
 };
 

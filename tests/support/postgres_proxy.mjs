@@ -8,7 +8,10 @@
 //   faults.dropAcknowledgement(pattern) forwards the next request that matches (default: a journal append), waits until
 //                                       the server has finished it, and resets the connection instead of responding.
 //                                       Returns a promise that resolves then
+//   faults.holdBefore(pattern)          begins a black hole just before the next request that matches. Returns a promise
+//                                       that resolves then
 //   faults.requests                     the number of statements that the server has finished
+//   faults.bytes                        the number of bytes that the server has sent
 import { connect, createServer } from 'node:net';
 
 const READY_FOR_QUERY = 'Z\0\0\0\x05I';
@@ -16,10 +19,12 @@ const READY_FOR_QUERY = 'Z\0\0\0\x05I';
 export class Proxy {
   latency = 0;
   requests = 0;
+  bytes = 0;
   #listener;
   #sockets = new Set();
   #held = null;
   #drops = [];
+  #hold = null;
 
   constructor(host, port) {
     this.#listener = createServer({ noDelay: true, allowHalfOpen: true }, (client) => {
@@ -52,6 +57,10 @@ export class Proxy {
     return new Promise((resolve) => this.#drops.push({ pattern, resolve }));
   }
 
+  holdBefore(pattern) {
+    return new Promise((resolve) => (this.#hold = { pattern, resolve }));
+  }
+
   close() {
     this.disconnect();
     return new Promise((resolve) => this.#listener.close(resolve));
@@ -66,9 +75,15 @@ export class Proxy {
       const text = this.#drops.length > 0 && !drop ? data.toString('latin1') : '';
       const index = text ? this.#drops.findIndex(({ pattern }) => pattern.test(text)) : -1;
       if (index >= 0) [drop] = this.#drops.splice(index, 1);
+      if (this.#hold?.pattern.test(data.toString('latin1'))) {
+        this.blackHole();
+        this.#hold.resolve();
+        this.#hold = null;
+      }
       toServer(() => server.write(data));
     });
     server.on('data', (data) => {
+      this.bytes += data.length;
       tail = (tail + data.subarray(-READY_FOR_QUERY.length).toString('latin1')).slice(-READY_FOR_QUERY.length);
       const isFinished = tail === READY_FOR_QUERY;
       if (isFinished) this.requests++;

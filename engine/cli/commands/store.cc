@@ -1,4 +1,4 @@
-// runbook store init | move | accept-restore: administers a shared store.
+// runbook store init | move | rekey | accept-restore: administers a shared store.
 
 #include <fmt/format.h>
 
@@ -9,6 +9,7 @@
 #include "engine/cli/commands/store_accept_restore.h"
 #include "engine/cli/commands/store_init.h"
 #include "engine/cli/commands/store_move.h"
+#include "engine/cli/commands/store_rekey.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/state_folder.h"
 
@@ -28,7 +29,7 @@ void refuse_store_options(const Arguments& arguments,
 
 int administer_store(Context& context) {
   if (context.arguments.text("action") == "accept-restore") {
-    refuse_store_options(context.arguments, {"role", "print", "replace-key", "to"});
+    refuse_store_options(context.arguments, {"role", "grant", "print", "replace-key", "to"});
     return store_accept_restore(context);
   }
   if (context.arguments.has("run")) {
@@ -37,8 +38,12 @@ int administer_store(Context& context) {
            "runbook help store");
   }
   if (context.arguments.text("action") == "move") {
-    refuse_store_options(context.arguments, {"role", "print", "replace-key"});
+    refuse_store_options(context.arguments, {"role", "grant", "print", "replace-key"});
     return store_move(context);
+  }
+  if (context.arguments.text("action") == "rekey") {
+    refuse_store_options(context.arguments, {"grant", "role", "print", "replace-key", "to"});
+    return store_rekey(context);
   }
   refuse_store_options(context.arguments, {"to"});
   try {
@@ -61,12 +66,14 @@ Command store_command() {
       "set up a shared store in PostgreSQL, or move the local store there",
       {{"action", "",
         "init: create or migrate the database's schema; move: copy the local store to the "
-        "database, and close it; accept-restore: accept that the database has lost events that "
-        "this checkout has seen",
-        required, "init move accept-restore"},
+        "database, and close it; rekey: re-encrypt with the first key of $RUNBOOK_STATE_KEY, and "
+        "retire the keys that nothing needs; accept-restore: accept that the database has lost "
+        "events that this checkout has seen",
+        required, "init move rekey accept-restore"},
        {"run", "", "accept-restore: a run ID (default: all runs that have lost events)", optional},
        {"--role", "NAME", "init: the group role that may use the store (default: runbook)",
         optional},
+       {"--grant", "ROLE", "init: add this existing login role to the group role", many},
        {"--print", "", "init: print the SQL instead of connecting", optional},
        {"--replace-key", "", "init: replace the project's lost key with $RUNBOOK_STATE_KEY",
         optional},

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "engine/base/error.h"
-#include "engine/base/state_keys.h"
 #include "engine/cli/doctor/doctor.h"
+#include "engine/cli/doctor/doctor_keys.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/state_warnings.h"
 #include "engine/store/database_health.h"
@@ -69,34 +69,6 @@ Finding project_finding(const std::vector<std::string>& projects, const std::str
       "if you mean one of these, correct project: in runbook.yaml, or RUNBOOK_PROJECT"};
 }
 
-Finding key_finding(const std::vector<std::string>& known, const std::string& project) {
-  const std::vector<std::string> own = StateKeys::from_environment().ids();
-  if (own.empty()) {
-    return {Is::remark, "key",
-            "RUNBOOK_STATE_KEY is not set: you can read and approve, but not execute a run that "
-            "keeps secrets or files, or signs transactions",
-            known.empty()
-                ? "export RUNBOOK_STATE_KEY=$(openssl rand -hex 32)"
-                : fmt::format("set it to the key of your team, whose ID is {}", known.back())};
-  }
-  std::vector<std::string> missing = known;
-  std::erase_if(missing,
-                [&own](const std::string& id) { return std::ranges::find(own, id) != own.end(); });
-  if (missing.empty()) {
-    return {Is::ok, "key", fmt::format("key {} encrypts", own.front()), ""};
-  }
-  if (missing.size() == known.size()) {
-    throw Error(Code::state_key_missing,
-                fmt::format("RUNBOOK_STATE_KEY has key {}, but project {} uses key {}",
-                            fmt::join(own, ", "), project, fmt::join(known, ", ")),
-                "use the key of your team. If it is lost: runbook store init --replace-key");
-  }
-  return {Is::remark, "key",
-          fmt::format("project {} has also used key {}; data that it encrypted cannot be read",
-                      project, fmt::join(missing, ", ")),
-          "if you need that data, list all keys: RUNBOOK_STATE_KEY=NEW,OLD"};
-}
-
 void look_at_replaced_store(const Project& project, std::vector<Finding>& findings) {
   std::error_code absent;
   if (!std::filesystem::exists(database_file(project.state), absent)) {
@@ -148,7 +120,7 @@ bool look_at_server(const SharedStoreSettings& settings, std::vector<Finding>& f
   if (!settings.project.empty()) {
     findings.push_back(project_finding(health.projects, settings.project));
   }
-  findings.push_back(key_finding(health.key_ids, settings.project));
+  findings.push_back(key_finding(settings));
   return true;
 }
 

@@ -26,7 +26,7 @@ SELECT ARRAY(
 }  // namespace
 
 DatabaseHealth inspect_database(const SharedStoreSettings& settings) {
-  postgres::Connection connection(settings.url);
+  postgres::Connection connection(settings);
   postgres::Result server = connection.query(kServerFacts);
   server.next();
   DatabaseHealth health;
@@ -50,11 +50,6 @@ DatabaseHealth inspect_database(const SharedStoreSettings& settings) {
   denied.next();
   health.denied = denied.texts(0);
   if (health.denied.empty()) {
-    postgres::Result project =
-        connection.query("SELECT key_ids FROM runbook.project WHERE name = $1", settings.project);
-    if (project.next()) {
-      health.key_ids = project.texts(0);
-    }
     postgres::Result names = connection.query(
         "SELECT ARRAY(SELECT name FROM runbook.project WHERE NOT starts_with(name, '.') ORDER BY "
         "name)");

@@ -97,8 +97,9 @@ void RunFiles::load(Connection& connection) {
   }
 }
 
-std::string RunFiles::context(const std::string& name, std::uint64_t start) const {
-  return fmt::format("file {} {} {}", run_, start, name);
+std::string file_part_context(const std::string& run, const std::string& name,
+                              std::uint64_t start) {
+  return fmt::format("file {} {} {}", run, start, name);
 }
 
 std::string RunFiles::read_stored(Connection& connection, const std::string& name,
@@ -116,8 +117,9 @@ std::string RunFiles::read_stored(Connection& connection, const std::string& nam
       Bytea{name});
   while (parts.next()) {
     const std::optional<std::string> part =
-        file.is_encrypted ? keys_.decrypt(parts.view(0), context(name, content.size()))
-                          : parts.text(0);
+        file.is_encrypted
+            ? keys_.decrypt(parts.view(0), file_part_context(run_, name, content.size()))
+            : parts.text(0);
     if (!part) {
       keys_.reject(parts.view(0), fmt::format("the file {} of run {}", one_line(name), run_));
     }
@@ -225,7 +227,7 @@ void RunFiles::replace(Changes& changes, const std::string& name, const ListedFi
     const std::uint64_t start = has_grown ? stored.size : 0;
     record["start"] = start;
     record["data"] = changes.add_content(
-        file.is_encrypted ? keys_.encrypt(bytes.substr(start), context(name, start))
+        file.is_encrypted ? keys_.encrypt(bytes.substr(start), file_part_context(run_, name, start))
                           : std::string(bytes.substr(start)));
   }
   record.update({{"name", changes.add_content(name)},

@@ -20,6 +20,9 @@
 
 namespace runbook::postgres {
 
+/// Returns the context that the encryption of a file's part authenticates.
+std::string file_part_context(const std::string& run, const std::string& name, std::uint64_t start);
+
 class RunFiles {
  public:
   /// Assumes that the database has no file of the run. `keys` must outlive this.
@@ -61,7 +64,6 @@ class RunFiles {
                           const Stored& file) const;
   void collect_file(Changes& changes, const std::string& name, const ListedFile& listed);
   void collect_once(Changes& changes);
-  std::string context(const std::string& name, std::uint64_t start) const;
 
   std::filesystem::path folder_;
   std::string run_;

@@ -3,12 +3,16 @@ CREATE OR REPLACE FUNCTION runbook.caller_roles()
 RETURNS text[] LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
   SELECT session_user::text || ARRAY(
     SELECT rolname::text FROM pg_catalog.pg_roles
-    WHERE pg_has_role(session_user, oid, 'MEMBER') AND rolname <> session_user AND rolname !~ '^pg_'
+    WHERE rolname <> session_user AND rolname !~ '^pg_'
+      -- From PostgreSQL 16 on, MEMBER also holds for a role's creator, who may only administer it.
+      AND pg_has_role(session_user, oid,
+        CASE WHEN current_setting('server_version_num')::integer < 160000 THEN 'MEMBER' ELSE 'USAGE, SET' END)
     ORDER BY 1)
 $$;
 
 -- Returns the project's ID, or 0 if the project does not exist and is not to be created. The
--- caller's keys must include one that the project knows; the first key is then known, too.
+-- caller's keys must include one that the project knows; the first key is then known, too, unless
+-- it is retired.
 CREATE OR REPLACE FUNCTION runbook.open_project(project_name text, creates boolean, caller_keys text[])
 RETURNS bigint LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -26,6 +30,11 @@ BEGIN
   END IF;
   SELECT * INTO opened FROM runbook.project WHERE name = project_name;
   IF FOUND AND cardinality(caller_keys) > 0 AND caller_keys[1] <> ALL (opened.key_ids) THEN
+    IF EXISTS (SELECT FROM runbook.retired_key WHERE project = opened.id AND id = caller_keys[1]) THEN
+      PERFORM runbook.fail('5010',
+        format('project %s has retired key %s, the first key in RUNBOOK_STATE_KEY', project_name, caller_keys[1]),
+        format('get key %s from your team, and list it first in RUNBOOK_STATE_KEY', opened.key_ids[cardinality(opened.key_ids)]));
+    END IF;
     UPDATE runbook.project SET key_ids = array_remove(key_ids, caller_keys[1]) || caller_keys[1]
       WHERE id = opened.id AND (key_ids = '{}' OR key_ids && caller_keys);
     IF NOT FOUND THEN

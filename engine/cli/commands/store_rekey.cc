@@ -1,0 +1,102 @@
+#include "engine/cli/commands/store_rekey.h"
+
+#include <fmt/format.h>
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "engine/base/error.h"
+#include "engine/cli/shared/cluster_session.h"
+#include "engine/cli/shared/key_needs.h"
+#include "engine/cli/shared/state_folder.h"
+#include "engine/journal/pseudo_run.h"
+#include "engine/recipe/project_store.h"
+#include "engine/store/key_rotation.h"
+
+namespace runbook {
+namespace {
+
+constexpr int kKeyStillNeeded = 12;
+
+/// Prints the outcome. Returns false if the key is still needed.
+bool retire_if_unneeded(Context& context, KeyRotation& rotation, const ProjectKey& key,
+                        KeyNeeds needs, const std::vector<std::string>& executing_runs) {
+  if (!key.is_retired) {
+    for (const std::string& run : executing_runs) {
+      needs.users.push_back(fmt::format("run {} (executing, possibly with this key)", run));
+      needs.remedies.insert("wait until no run is executing");
+    }
+    for (const std::string& schedule : needs.absent_schedules) {
+      context.err.write(
+          fmt::format("warning: schedule {} is not on its cluster. A manifest that was printed for "
+                      "it needs key {}; print it again before you apply it\n",
+                      schedule, key.id));
+    }
+  }
+  if (!needs.users.empty()) {
+    context.out.write(fmt::format(
+        "Key {} is still needed by:\n  {}\nKeep it in {}. Before you repeat this command:\n  {}\n",
+        key.id, fmt::join(needs.users, "\n  "), kStateKeyVariable,
+        fmt::join(needs.remedies, "\n  ")));
+    return false;
+  }
+  if (!key.is_retired && !rotation.retire(key.id)) {
+    context.out.write(fmt::format(
+        "Key {} may still be needed, because a run has started meanwhile. Repeat this command.\n",
+        key.id));
+    return false;
+  }
+  context.out.write(fmt::format(
+      "Key {} is retired. Remove it from {}, but keep a copy for backups and finished runs.\n",
+      key.id, kStateKeyVariable));
+  if (!key.is_retired) {
+    context.out.write(
+        "Jobs must have the new key first, too. Check each cluster: runbook doctor --on NAME\n");
+  }
+  return true;
+}
+
+}  // namespace
+
+int store_rekey(Context& context) {
+  const Project project = project_of(context.arguments);
+  if (!project.shared) {
+    refuse(Code::usage, "store rekey needs a PostgreSQL database, but the store is local",
+           "runbook help store");
+  }
+  const std::vector<std::string> own = StateKeys::from_environment().ids();
+  if (own.empty()) {
+    refuse(Code::state_key_missing, "store rekey needs the new and the old key",
+           "export RUNBOOK_STATE_KEY=NEW,OLD");
+  }
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_write);  // adds the key
+  const std::unique_ptr<KeyRotation> rotation = open_key_rotation(*project.shared);
+  if (rotation->keys().empty()) {
+    refuse(Code::usage, "the database has no project " + project.shared->project,
+           "correct project: in runbook.yaml, or RUNBOOK_PROJECT");
+  }
+  const ReencryptedData done = rotation->reencrypt();
+  context.out.write(fmt::format("Re-encrypted {} file{} and {} signed transaction{} with key {}.\n",
+                                done.files, done.files == 1 ? "" : "s", done.transactions,
+                                done.transactions == 1 ? "" : "s", own.front()));
+  if (!done.damaged_runs.empty()) {
+    refuse(Code::journal_corrupt,
+           fmt::format("no key was retired, because encrypted data of run {} is damaged",
+                       fmt::join(done.damaged_runs, ", ")),
+           "restore the database from a backup, or cancel the run with --force and prune it");
+  }
+  const ClusterContext cluster = cluster_context(context, project, *store);
+  const KeyInventory inventory = rotation->inventory(kScheduleRecipe);
+  int exit = 0;
+  for (const ProjectKey& key : inventory.keys) {
+    if (key.id != own.front() &&
+        !retire_if_unneeded(context, *rotation, key, find_key_needs(cluster, key),
+                            inventory.executing_runs)) {
+      exit = kKeyStillNeeded;
+    }
+  }
+  return exit;
+}
+
+}  // namespace runbook
