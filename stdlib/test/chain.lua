@@ -20,7 +20,8 @@ local transfer_gas, call_gas, deploy_gas = 21000, 60000, 900000
 return function(options)
   options = options or {}
   local ledger = new_ledger(options)
-  local M = {}
+  local deployments = helpers.part 'chain/deployments'(ledger, options.deployments)
+  local M = { deployed = deployments.deployed }
 
   local function check_chain(call)
     if call.chain_id ~= nil and bigint(call.chain_id) ~= ledger.chain_id then
@@ -30,9 +31,9 @@ return function(options)
   end
 
   local function sender_of(call)
-    if not (call.key or call.keystore or call.account) then
-      data.refuse('RB0306', 'no sender: specify the key option, the keystore and password options, or the account '
-        .. 'option')
+    if not (call.key or call.keystore or call.account or call.signer) then
+      data.refuse('RB0306', 'no sender: specify the key option, the keystore and password options, the account '
+        .. 'option, or the signer and sender options')
     end
     local address = call.sender or call.account or options.sender -- a test is not told keys
     return eth.to_checksum_address(address or error('the mock chain cannot derive an address from a secret key: set '
@@ -67,7 +68,7 @@ return function(options)
   end
 
   function M.connect(call)
-    local sends = call.key or call.keystore or call.account
+    local sends = call.key or call.keystore or call.account or call.signer
     return { chain_id = ledger.chain_id, genesis = ledger:block(0).hash, sender = sends and sender_of(call) or nil }
   end
 
@@ -239,13 +240,18 @@ return function(options)
         arguments = select(2, signatures.called(constructor, call.args))
       end
     end
-    return send(call, 'the constructor of ' .. file, {
-      value = call.value,
-      name = artifact.contractName or file:match '([^/]-)%.?%w*$',
-      arguments = arguments,
-      code = artifact.deployedBytecode,
-      gas = deploy_gas,
-    })
+    local name = artifact.contractName or file:match '([^/]-)%.?%w*$'
+    local code = { bytecode = artifact.bytecode, arguments = arguments, libraries = call.libraries }
+    return deployments.deploy(call, code, function(create2)
+      return send(call, 'the constructor of ' .. file, {
+        value = call.value,
+        name = name,
+        arguments = arguments,
+        code = artifact.deployedBytecode,
+        gas = deploy_gas,
+        create2 = create2,
+      })
+    end)
   end
 
   -- Whether an argument is the one that is wanted, or one of a list.

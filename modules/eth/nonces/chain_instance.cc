@@ -12,8 +12,6 @@ namespace runbook::eth {
 
 namespace {
 
-constexpr const char* kNewChain = "new";
-
 /// The URLs whose node has no instance ID. An ID itself is not cached, because a reset changes it.
 struct NodesWithoutInstance {
   std::set<std::string> urls;

@@ -1,6 +1,6 @@
 #pragma once
 // Tells apart chains that have the same chain ID and genesis block, such as the forks or
-// development chains of two colleagues. Only runs in a shared store need this.
+// development chains of two colleagues.
 
 #include <chrono>
 #include <string>
@@ -9,6 +9,8 @@
 #include "modules/eth/chain/client.h"
 
 namespace runbook::eth {
+
+inline constexpr const char* kNewChain = "new";
 
 /// Returns "node ID" for a node that reports an instance ID, as anvil and Hardhat do; otherwise
 /// "block HASH" with the hash of block 1, "new" if the chain has no such block yet, or an empty

@@ -31,4 +31,8 @@ std::uint64_t next_nonce(std::uint64_t counted, const std::set<std::uint64_t>& t
 Task<std::uint64_t> take_nonce(Call& call, KnownChain chain, SenderQueue::Ticket& ticket,
                                std::string sender);
 
+/// Voids the abandoned transactions of the call's sender, and resends its open ones. Releases all
+/// leases of the call.
+Task<void> void_unwanted(Call& call, KnownChain chain);
+
 }  // namespace runbook::eth

@@ -107,6 +107,9 @@ std::string describe_deploy(Call& call) {
   if (call.has("args")) {
     text += fmt::format(" ({})", argument_list(call.options().at("args")));
   }
+  if (call.has("name")) {
+    text += fmt::format(" as \"{}\"", call.text("name"));
+  }
   return fmt::format("eth.deploy {}{}{}", text, value_suffix(call), handle_suffix(call));
 }
 

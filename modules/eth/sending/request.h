@@ -13,6 +13,7 @@ struct TransactionRequest {
   std::string data;     ///< bytes
   std::string subject;  ///< "transfer(…) of 0x…", with which messages begin
   Abi abi;              ///< has the errors of the contract
+  std::string name{};   ///< of a named deployment
 };
 
 }  // namespace runbook::eth

@@ -77,20 +77,6 @@ Task<Funds> read_funds(Call& call, KnownChain chain, std::string to) {
   co_return funds;
 }
 
-/// Takes the nonces of the sender that nobody wants. Gives back what the call has leased.
-Task<void> void_unwanted(Call& call, KnownChain chain) {
-  const Account account = co_await account_of(call);
-  std::string lease = account_resource(chain.identity, account.address);
-  co_await lease_account(call, chain.client, std::move(lease), kReceiverPatience);
-  AccountNonces nonces(call, chain, account.address, account);
-  co_await nonces.read();
-  co_await nonces.void_unwanted(std::nullopt);
-  const std::shared_ptr<SenderQueue> queue = queue_of(call, account.address);
-  co_await nonces.send_again(*queue, std::numeric_limits<std::uint64_t>::max());
-  co_await nonces.fill_old_gap(*queue);
-  call.give_back_leases();
-}
-
 /// What the receiver will have, once it is known what becomes of payments that nobody wants; one
 /// that stays open counts. The receiver is leased then.
 Task<Bigint> funds_to_be(Call& call, KnownChain chain, TopUp wanted) {

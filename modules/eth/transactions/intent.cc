@@ -43,7 +43,8 @@ std::string account_resource(const ChainIdentity& chain, const std::string& addr
 }
 
 bool does_the_same(const TransactionIntent& one, const TransactionIntent& other) {
-  return one.to == other.to && one.value == other.value && one.data == other.data;
+  return one.to == other.to && one.value == other.value && one.data == other.data &&
+         one.name == other.name;
 }
 
 std::string intent_text(const TransactionIntent& intent) {
@@ -97,6 +98,9 @@ Json intent_json(const TransactionIntent& intent) {
   if (!intent.own.empty()) {
     json["own"] = hex_text(intent.own);
   }
+  if (!intent.name.empty()) {
+    json["name"] = intent.name;
+  }
   if (!intent.reason.empty()) {
     json["reason"] = intent.reason;
   }
@@ -121,6 +125,7 @@ TransactionIntent read_intent(const Json& json) {
   intent.gas = json.at("gas").get<std::uint64_t>();
   intent.head = json.at("head").get<std::uint64_t>();
   intent.reason = json.value("reason", "");
+  intent.name = json.value("name", "");
   intent.node = json.value("node", "");
   intent.path = json.value("path", "");
   intent.host = json.value("host", "");

@@ -36,6 +36,7 @@ struct TransactionIntent {
   std::string handle;        ///< name of the eth.chain that made it; empty without one
   std::uint64_t resets = 0;  ///< count_chain_resets() of the node when it was signed
   std::string own;           ///< Call::own_bytes(), so that no other call signs the same
+  std::string name{};        ///< of a named deployment
   /// Only in older stores: transfers of nothing that take lower nonces, which nobody else had.
   std::vector<TransactionIntent> fillers;
 
@@ -44,8 +45,8 @@ struct TransactionIntent {
 };
 
 /// Returns { chain_id, genesis, sender, nonce, to, value, data, gas, head, alternatives, text },
-/// and of { node, path, host, instance, handle, resets, own, reason, fillers } those that are set.
-/// REQUIRES: it is signed.
+/// and of { node, path, host, instance, handle, resets, own, name, reason, fillers } those that are
+/// set. REQUIRES: it is signed.
 Json intent_json(const TransactionIntent& intent);
 /// Returns the intent that intent_json() has written. Throws Error(Code::jsonrpc_invalid) if there
 /// are no alternatives in it: then it is that of another kind of call.
@@ -54,7 +55,7 @@ TransactionIntent read_intent(const Json& json);
 /// Returns the name under which the store keeps the nonces of an account: "eth/<genesis>/<chain
 /// id>/<address in lower case>". `address` has 20 bytes.
 std::string account_resource(const ChainIdentity& chain, const std::string& address);
-/// Returns whether both want the same on the chain: recipient, value and data.
+/// Returns whether both want the same on the chain: recipient, value, data and deployment name.
 bool does_the_same(const TransactionIntent& one, const TransactionIntent& other);
 /// Returns the transaction with these fees, to be signed.
 Transaction transaction_with(const TransactionIntent& intent, const Fees& fees);

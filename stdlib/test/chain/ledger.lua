@@ -90,8 +90,9 @@ local function run(ledger, contract, transaction)
     return done
   end
   done.left = (transaction.to and ledger:account(transaction.to).balance or bigint(0)) + transaction.value
+  local from = transaction.create2 and transaction.create2.factory or transaction.from
   local call = {
-    from = transaction.from and eth.to_checksum_address(transaction.from),
+    from = from and eth.to_checksum_address(from),
     to = transaction.to and eth.to_checksum_address(transaction.to),
     value = transaction.value,
     block = ledger.head + 1,
@@ -164,7 +165,9 @@ function Ledger:mine(transaction)
     to = transaction.to and eth.to_checksum_address(transaction.to),
     logs = data.list(),
   }
-  if not transaction.to then
+  if transaction.create2 then
+    receipt.address = transaction.create2.address
+  elseif not transaction.to then
     receipt.address = eth.create_address { from = transaction.from, nonce = transaction.nonce }
   end
   local there = receipt.to or receipt.address

@@ -12,10 +12,14 @@ export async function rpc(url, method, ...params) {
   return (await response.json()).result;
 }
 
-export async function start(project) {
+/** Returns the path of the program. */
+export function anvil() {
   const packages = join(top, 'examples/node_modules/@foundry-rs');
-  const anvil = join(packages, readdirSync(packages).find((name) => name.startsWith('anvil-')), 'bin/anvil');
-  const address = await project.serve([anvil, '--port', '0'], ({ output }) => /Listening on (\S+)\n/.exec(output)?.[1]);
+  return join(packages, readdirSync(packages).find((name) => name.startsWith('anvil-')), 'bin/anvil');
+}
+
+export async function start(project, ...flags) {
+  const address = await project.serve([anvil(), '--port', '0', ...flags], ({ output }) => /Listening on (\S+)\n/.exec(output)?.[1]);
   return { url: `http://${address}` };
 }
 
