@@ -176,6 +176,9 @@ void note_value(RunState& state, std::string_view path, std::string_view functio
 }
 
 void note_failure(RunState& state, const StepState& step) {
+  if (step.kind == Kind::item) {  // a held failure is recorded again without a new attempt
+    step_at(state, step.path).session = state.sessions;
+  }
   if (!is_ending(step.path)) {
     state.fresh_failures[step.path] = {step.finished, {}};
   }

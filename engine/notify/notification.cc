@@ -20,7 +20,8 @@ constexpr std::size_t kLongestField = 500;
 std::string_view event_words(const Notification& notification) {
   const std::string& event = notification.event;
   if (event == "waiting") {
-    return "is waiting for an operator";
+    return notification.code == code_text(Code::run_suspended) ? "is waiting for a condition"
+                                                               : "is waiting for an operator";
   }
   if (event == "unknown") {
     return notification.has_conflict ? "has stopped at a replay conflict"

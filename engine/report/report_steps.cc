@@ -16,6 +16,7 @@
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/open_conflicts.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/view/excerpt.h"
 #include "engine/view/next_commands.h"
@@ -61,15 +62,13 @@ bool is_failure_state(State state) {
   return state == State::failed || state == State::unknown || state == State::interrupted;
 }
 
-/// A session that ends to wait for an answer records the steps around the question as interrupted.
+/// A session that ends at a question or suspended wait records the steps around it as interrupted.
 bool waits_for_inner_question(const RunState& state, const StepState& step) {
   if (step.state != State::interrupted || state.phase != RunPhase::waiting ||
       step.session != state.sessions) {
     return false;
   }
-  const auto question = state.questions.lower_bound(step.path + "/");
-  return question != state.questions.end() && is_under(question->first, step.path) &&
-         state.open_calls_of(step.path).empty();
+  return contains_question_or_wait(state, step.path) && state.open_calls_of(step.path).empty();
 }
 
 std::string log_tail(const ReportSource& source, const RunHistory::Attempt& attempt,
@@ -77,7 +76,9 @@ std::string log_tail(const ReportSource& source, const RunHistory::Attempt& atte
   if (source.logs.empty()) {
     return {};
   }
-  std::vector<std::string> lines = last_log_lines((source.logs / attempt.log).string(), count + 1);
+  std::vector<std::string> lines =
+      source.read_log_tail ? last_lines_in_log(source.read_log_tail(attempt.log), count + 1)
+                           : last_log_lines((source.logs / attempt.log).string(), count + 1);
   for (std::string& line : lines) {
     line = source.text.line(line, kLogLineBytes);
   }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <memory>
 #include <set>
 
@@ -12,6 +13,7 @@
 #include "engine/base/normal_form.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/open_requests.h"
 #include "engine/journal/signed_nonce.h"
 #include "engine/journal/submission.h"
 #include "engine/session/admission.h"
@@ -103,11 +105,15 @@ std::vector<std::string> open_call_warnings(Store& store, const Project& project
   std::size_t examined = 0;
   for (const RunRow* row = runs.next(); row != nullptr && examined < kMostExaminedRuns;
        row = runs.next()) {
-    if (is_submitted(*row) || store.driver_of(row->id).pid != 0 || !recipe.contains(*row)) {
+    if (row->id == by.run || row->head == 0 || !recipe.contains(*row)) {
       continue;
     }
     ++examined;
     const RunState other = read_intact_run_state(store, row->id).value_or(RunState());
+    std::ranges::move(open_request_warnings(other, row->id), std::back_inserter(warnings));
+    if (is_submitted(*row) || store.driver_of(row->id).pid != 0) {
+      continue;
+    }
     for (const std::uint32_t index : other.open_calls) {
       const CallState& call = other.calls[index];
       if (call.resource.empty() || !row->is_own) {

@@ -24,7 +24,7 @@ std::vector<std::string> replace_runs(Store& store, const Project& project, cons
 
 /// Returns a warning for each open call of the recipe's 20 newest unfinished runs that no process
 /// drives. Its command may still be running on another machine. The caller's own payments are
-/// omitted, because replace_runs() handles them.
+/// omitted, because replace_runs() handles them. Also warns of open requests, even in running runs.
 std::vector<std::string> open_call_warnings(Store& store, const Project& project,
                                             const Replacement& by);
 

@@ -5,16 +5,15 @@
 #include <utility>
 
 #include "engine/journal/submission.h"
-#include "engine/journal/tolerated_items.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/session_end.h"
 #include "engine/operator/cancelling.h"
 #include "engine/operator/conflict_prompt.h"
-#include "engine/operator/prompts.h"
 #include "engine/operator/undoing.h"
 #include "engine/operator/unknown_outcome.h"
 #include "engine/runner/replaced_runs.h"
 #include "engine/runner/resumption.h"
+#include "engine/runner/waiting_report.h"
 #include "engine/session/conflict_report.h"
 #include "engine/session/context/capture.h"
 #include "engine/session/endings.h"
@@ -33,16 +32,6 @@ namespace {
 bool is_final(const RunReport& report) {
   return report.phase == RunPhase::failed && report.error && report.error->detail.is_object() &&
          report.error->detail.value("final", Json()) == true;
-}
-
-/// Returns a step that has failed in this session although the recipe goes on beside it; null if
-/// there is none. Its exit code outranks that of a question or of --until.
-const StepState* find_failure(const RunState& state) {
-  const auto failed = std::ranges::find_if(state.steps, [&state](const StepState& step) {
-    return step.state == State::failed && !step.handled && !step.marked &&
-           step.session == state.sessions && !is_tolerated(state, step);
-  });
-  return failed == state.steps.end() ? nullptr : &*failed;
 }
 
 }  // namespace
@@ -127,6 +116,9 @@ Task<void> RunningSession::do_purpose() {
     report = failed(error, parts_.journal.state());
   } catch (const SessionStop& stop) {
     report = stopped(stop);
+    if (stop.phase == RunPhase::failed) {
+      report = postponed_check_report(parts_, stop.error).value_or(report);
+    }
   } catch (const Cancelled&) {
     report = dialog_->ending().value_or(stops_->ending());
   }
@@ -144,7 +136,11 @@ Task<void> RunningSession::drive_recipe() {
     co_await parts_.journal.durable();  // the screen has the run's beginning first
   }
   for (const std::string& sentence : replaced) {
-    context_.reporter.notice(sentence);
+    if (sentence.starts_with("warning: ")) {  // every output format shows it
+      context_.reporter.observer.warning(context_.reporter.observer.redactor->redact(sentence), {});
+    } else {
+      context_.reporter.notice(sentence);
+    }
   }
   former_results_ = record_reruns(parts_, std::exchange(options_.rerun, {}));
   if (options_.retry_failed) {
@@ -179,7 +175,8 @@ Task<void> RunningSession::run_recipe() {
     }
     check_items_done(parts_);
   } catch (const Error& error) {
-    result_.report = failed(error, parts_.journal.state());
+    result_.report =
+        postponed_check_report(parts_, error).value_or(failed(error, parts_.journal.state()));
   }
 }
 
@@ -280,7 +277,6 @@ void RunningSession::on_idle() {
     return;
   }
   const RunState& state = parts_.journal.state();
-  const StepState* failure = find_failure(state);
   RunReport report{.phase = RunPhase::interrupted, .exit = 0, .error = std::nullopt};
   if (confirmation_->is_until_reached()) {
     report.error = confirmation_->missed_until();
@@ -289,20 +285,15 @@ void RunningSession::on_idle() {
     } else {
       context_.reporter.notice("stopped after " + options_.until + " (--until)");
     }
-    if (failure != nullptr) {
+    if (const StepState* failure = find_failure(state)) {
       report.error = Error::from_json(parts_.vault.from_references(failure->value.parse()));
       report.error->path = failure->path;
       report.exit = 1;
     }
+  } else if (std::optional<RunReport> waiting = waiting_report(parts_)) {
+    report = std::move(*waiting);
   } else {
-    Error error = input_needed(state, parts_.run_id, parts_.loop.clock().now());
-    if (error.path.empty()) {
-      return;  // it expires this very moment
-    }
-    error.message += context_.reporter.observer.can_ask() ? "" : ", but input is not interactive";
-    report = {.phase = RunPhase::waiting,
-              .exit = failure != nullptr ? 1 : code_info(error.code).exit,
-              .error = std::move(error)};
+    return;
   }
   dialog_->stop(std::move(report), StopLevel::none);
 }

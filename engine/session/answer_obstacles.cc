@@ -9,6 +9,7 @@
 #include "engine/journal/failures.h"
 #include "engine/journal/next_action.h"
 #include "engine/journal/submission.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/journal/undo_order.h"
 #include "engine/journal/working_directories.h"
 
@@ -25,11 +26,13 @@ bool is_origin_of_failure(const StepState& step) {
 }
 
 /// A failure in an earlier session does not count: an operator has resumed the run since, and the
-/// recipe may no longer have the step. A denied question is only asked again.
+/// recipe may no longer have the step. A denied question is only asked again. A failure that was
+/// held has started in an earlier session.
 bool would_repeat_failure(const RunState& state, const StepState& step) {
   return step.state == State::failed && step.session == state.sessions &&
          !state.questions.contains(step.path) && !is_under(step.path, "on_fail") &&
-         !is_kept_on_resume(state, step.path) && is_origin_of_failure(step);
+         !is_kept_on_resume(state, step.path) &&
+         (is_origin_of_failure(step) || step.started < state.starts.back());
 }
 
 }  // namespace
@@ -42,10 +45,12 @@ std::vector<std::string> answer_obstacles(const RunState& state, const AnswerSes
     }
   }
   const bool runs_only_endings = state.cancel || is_being_undone(state);
+  const auto held = held_failures(state);
   std::size_t failed = 0;
   for (const StepState& step : state.steps) {
     const bool is_marked = !session.marked.empty() && is_under(step.path, session.marked);
-    if (is_marked || (runs_only_endings && !is_ending(step.path))) {
+    if (is_marked || is_in_held_failure(held, step.path) ||
+        (runs_only_endings && !is_ending(step.path))) {
       continue;
     }
     if (would_repeat_failure(state, step) && ++failed <= kNamedFailedSteps) {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/journal/submission.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/lua/source.h"
 #include "engine/recipe/profile.h"
 #include "engine/session/conflict_report.h"
@@ -39,6 +40,7 @@ SessionSettings settings_of(const RunOptions& options, const std::filesystem::pa
   settings.collect_undos = options.purpose == Purpose::undo;
   settings.accept_new = options.accept_new;
   settings.grace = options.grace;
+  settings.once_for = options.once_for;
   settings.run_folder = run_folder;
   if (resumed) {
     settings.reuse = options.reuse;
@@ -153,6 +155,10 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
       options.is_attended || context.reporter.observer.can_ask() ||
       (string_field(journal.state().error, "code") == code_text(Code::replay_conflict) &&
        !unanswered_conflicts(journal.state()).empty());
+  session.settings.has_terminal = context.reporter.observer.can_ask();
+  if (!options.retry_failed) {
+    session.held_failures = held_failures(journal.state());
+  }
   host.answers = options.call_answers;
   host.shared_store = journal.shared_store();
   if (host.shared_store != nullptr) {

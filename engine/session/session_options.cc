@@ -35,7 +35,8 @@ std::span<const SessionOption> session_option_table() {
       {"--limit", &RunOptions::limit, "limit", if_rejected, kLasting, "PATTERN",
        "in loops with the option limit, run only the items that match, such as 'web*,!web3'"},
       {"--retry-failed", &RunOptions::retry_failed, "retry_failed", if_rejected, kOneSession, "",
-       "retry the items whose failure a loop has tolerated (max_failures)"},
+       "retry the items whose failure a loop has tolerated (max_failures), or that failed next to "
+       "a suspended wait"},
       {"--accept-new", &RunOptions::accept_new, "accept_new", always, kLasting, "",
        "treat steps that appear to be renamed as new steps"},
       {"--host-gone", &RunOptions::host_gone, "host_gone", if_rejected, kOneSession, "",

@@ -10,6 +10,7 @@
 #include "engine/base/secrets/secret.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/step/attempt_replay.h"
 #include "engine/step/dry_run.h"
 #include "engine/step/examination.h"
@@ -247,10 +248,11 @@ AttemptEnd AttemptRunner::end_by(std::exception_ptr thrown, bool timed_out) cons
 }
 
 // Interrupted, as after a crash, if a once call is in flight or the session is being stopped; else
-// cancelled. A question stays open when the session stops: whoever answers it needs no session.
+// cancelled. A question or a suspended wait stays open when the session stops.
 void AttemptRunner::end_cut_off(CancelReason reason) const {
   const StepState& step = *session.state().find_step(path);
-  if (reason == CancelReason::stop && step.state == State::waiting && is_question(step.kind)) {
+  if (reason == CancelReason::stop && step.state == State::waiting &&
+      (is_question(step.kind) || suspension_of(session.state(), step))) {
     return;
   }
   const bool has_open_call = !session.state().open_calls_of(path).empty();

@@ -191,7 +191,9 @@ Task<void> FanOut::work() {
     if (!admits_all && session.settings.resumed && spec.jobs != 1) {
       may_run = co_await admission.admit(path, items[index].body);
     }
-    if (may_run && !halted) {
+    if ((spec.keep_going || spec.rollout) && is_held_failure(session, path)) {
+      fail(recorded_error(session, *session.state().find_step(path)), path, index);
+    } else if (may_run && !halted) {
       co_await run_item(index, path);
     }
     admission.release(path);
@@ -252,6 +254,8 @@ void FanOut::fail(const Error& error, const std::string& path, std::size_t index
   }
   if (!spec.rollout) {
     halt();
+  } else if (is_held_failure(session, path)) {
+    admission.close();                             // the suspended items must still be checked
   } else if (step == nullptr || !step->handled) {  // a replay must see all recorded failures
     halted = true;
   }
@@ -375,6 +379,7 @@ Task<std::vector<RawJson>> run_items(Session& session, Scope& outer, FanOutSpec 
     throw RecordEnds();
   }
   if (!all.failures.empty()) {
+    release_held_failures(session, scope.path);
     const Error error = loop_failure(all);
     trace_nested_failure(session, outer, scope.path, error);
     throw error;

@@ -13,15 +13,6 @@
 namespace runbook {
 namespace {
 
-/// Returns the error as the recipe got it when the step failed: secrets in it are placeholders.
-Error recorded_error(const Session& session, const StepState& step) {
-  Error error = Error::from_json(session.vault.from_references(step.value.parse()));
-  if (error.path.empty()) {
-    error.path = step.path;
-  }
-  return error;
-}
-
 /// Returns whether the step's inputs have this fingerprint, here or at an earlier location.
 bool has_inputs(const Session& session, const StepSpec& spec, const std::string& recorded) {
   return recorded == inputs_fingerprint(session, spec) ||
@@ -46,6 +37,14 @@ void note_changes(Session& session, const StepState& step, const StepSpec& spec)
 }
 
 }  // namespace
+
+Error recorded_error(const Session& session, const StepState& step) {
+  Error error = Error::from_json(session.vault.from_references(step.value.parse()));
+  if (error.path.empty()) {
+    error.path = step.path;
+  }
+  return error;
+}
 
 RawJson recorded_end(Session& session, const StepState& step, const StepSpec& spec) {
   session.view.requested.insert(&step, step.path);
@@ -117,6 +116,26 @@ Task<Json> recorded_result(Session& session, const Scope& scope, const CallState
   }
   result = session.locations.result_of(session.state(), call, std::move(result));
   co_return session.vault.from_references(result);
+}
+
+bool is_held_failure(const Session& session, const std::string& path) {
+  if (!session.held_failures.contains(path) || session.settings.replay_only) {
+    return false;
+  }
+  const RunState& state = session.state();
+  const StepState* item = state.find_step(path);
+  return item != nullptr && item->state == State::failed && item->session < state.sessions &&
+         !has_recorded_end(state, *item);
+}
+
+void release_held_failures(Session& session, std::string_view loop) {
+  for (const std::string& path : session.held_failures) {
+    if (is_under(path, loop) && is_held_failure(session, path)) {
+      const StepState& item = *session.state().find_step(path);
+      session.journal.append(event::StepFinished{.state = State::failed, .value = item.value}, path,
+                             item.attempts);
+    }
+  }
 }
 
 }  // namespace runbook

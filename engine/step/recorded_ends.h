@@ -29,4 +29,12 @@ Error failure_above(const Session& session, std::string_view path);
 /// Throws SessionStop if the store has lost it. REQUIRES: it succeeded.
 Task<Json> recorded_result(Session& session, const Scope& scope, const CallState& call);
 
+/// Returns the error as the recipe got it when the step failed: secrets in it are placeholders.
+Error recorded_error(const Session& session, const StepState& step);
+/// Returns whether this session raises the item's recorded failure instead of retrying it.
+bool is_held_failure(const Session& session, const std::string& path);
+/// Records the held failures under `loop` (empty: all) again, so that they count as failures of
+/// this session: the recipe can handle them, and a later attempt retries them.
+void release_held_failures(Session& session, std::string_view loop);
+
 }  // namespace runbook

@@ -7,6 +7,7 @@
 
 #include "engine/base/path.h"
 #include "engine/journal/records/replay_warning.h"
+#include "engine/journal/suspended_waits.h"
 
 namespace runbook {
 namespace {
@@ -16,10 +17,10 @@ std::string subject_of_call(const CallState& call) {
 }
 
 bool has_waited_since(const RunState& state, const std::string& step, Sequence sequence) {
-  return std::ranges::any_of(state.questions, [&](const auto& question) {
-    const StepState* gate = state.find_step(question.first);
-    return is_under(question.first, step) && gate != nullptr && gate->started > sequence &&
-           gate->state == State::waiting;
+  return std::ranges::any_of(state.steps, [&](const StepState& inner) {
+    return inner.state == State::waiting && inner.started > sequence &&
+           is_under(inner.path, step) &&
+           (state.questions.contains(inner.path) || suspension_of(state, inner));
   });
 }
 
@@ -55,7 +56,8 @@ void ReplayConflicts::load_answers(const replay::Trace& trace) {
   answers_ = trace.answers;
   const bool has_ended =
       !trace.attempts.empty() && trace.attempts.back().has_ended && !attempt_.is_retry;
-  if (has_ended || has_waited_since(state, attempt_.path, answers_.sequence)) {
+  if (!answers_.by_subject.empty() &&
+      (has_ended || has_waited_since(state, attempt_.path, answers_.sequence))) {
     answers_.by_subject.clear();
   }
   if (const OnReplay answer = take_flag(); answer != OnReplay::unset) {

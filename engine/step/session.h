@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_set>
 #include <vector>
@@ -54,7 +55,9 @@ struct SessionSettings {
   std::filesystem::path root{};       ///< of the project
   std::vector<std::string> reuse{};   ///< the steps named by --reuse
   std::vector<std::string> repeat{};  ///< the steps named by --repeat
-  bool is_attended = false;  ///< an operator is asked about conflicts in steps without on_replay
+  bool is_attended = false;   ///< an operator is asked about conflicts in steps without on_replay
+  bool has_terminal = false;  ///< a wait with `suspend` polls instead of ending the session
+  std::string once_for{};     ///< for a lock function, which runs before the run is recorded
 };
 
 /// What a resumed session has replayed so far, for the table that it shows before it acts.
@@ -151,6 +154,7 @@ struct Session {
   std::unordered_set<std::string> answered_steps;  ///< that have taken --reuse or --repeat
   std::deque<bool> used_fields;  ///< the flags of WatchedField, which Lua may set at any time
   std::unordered_set<std::string> matched_globs;  ///< of --limit, in the loops so far
+  std::set<std::string> held_failures;            ///< see journal/suspended_waits.h
   MovedCalls moved_calls;
   RelocatedCalls relocated_calls;
   std::optional<ItemNames> item_names;                ///< once there are items

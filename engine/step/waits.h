@@ -12,8 +12,12 @@ namespace runbook {
 
 struct WaitSpec {
   std::chrono::milliseconds every{5'000};
-  std::chrono::milliseconds timeout{600'000};
+  std::optional<std::chrono::milliseconds> timeout =
+      std::chrono::minutes(10);                        ///< empty only with `suspend`
   std::function<Task<std::string>(Scope& scope)> why;  ///< says what is missing; need not be set
+  std::string text{};                                  ///< a fixed message, in place of `why`
+  bool suspend = false;              ///< without a terminal, checks once in each session
+  Json shown = Json::value_t::null;  ///< with `suspend`: values for the operator
 };
 /// Looks once. Returns a value, or nullopt for "not yet".
 using Look = std::function<Task<std::optional<Json>>(Scope& scope)>;
@@ -29,8 +33,9 @@ Task<RawJson> wait_until(Session& session, Scope& outer, StepSpec spec, WaitSpec
 Task<RawJson> sleep_step(Session& session, Scope& outer, StepSpec spec,
                          std::chrono::milliseconds duration);
 
-/// Waits for a time within a step; returns early if a person ends the step. Throws Cancelled.
-Task<void> pause_step(Session& session, std::string path, std::chrono::milliseconds duration,
-                      CancelPtr cancel);
+/// Waits within a step, indefinitely without a duration; returns early if a person ends the step.
+/// Throws Cancelled.
+Task<void> pause_step(Session& session, std::string path,
+                      std::optional<std::chrono::milliseconds> duration, CancelPtr cancel);
 
 }  // namespace runbook

@@ -170,6 +170,7 @@ RunOptions options_of(const Json& told, Store& store) {
   options.files = told.at("files").get<std::string>();
   options.inbox_every = std::chrono::milliseconds{0};
   options.beside_others = told.value("fresh", false);
+  options.once_for = told.value("once_for", "");
   options.limit = told.value("limit", "");
   options.retry_failed = told.value("retry_failed", false);
   options.reuse = told.value("reuse", std::vector<std::string>());
@@ -240,6 +241,9 @@ Json ending(const RunReport& report, Store& store, const RunOptions& options, Cl
     for (const char* part : {"state", "outputs", "steps"}) {
       told[part] = status.at(part);
     }
+    for (const char* part : {"waits", "open_requests"}) {
+      told[part] = status.value(part, Json::array());
+    }
     told["kept"] = Json(state.state_puts);
     told["events"] = state.last;
     told["open_calls"] = Json::object();
@@ -291,7 +295,8 @@ int tested_main(const std::vector<std::string>& arguments, const ModuleList& mod
   Link link(arguments.at(0));
   link.say({{"pid", ::getpid()}});
   const Json told = link.hear();
-  PassingClock clock(told.at("at").get<Timestamp>());
+  PassingClock clock(told.at("at").get<Timestamp>() +
+                     parse_duration(told.value("later", "0s")).count());
   LinkedAnswers answers(link, clock, told);
   const std::unique_ptr<Store> store =
       open_store(told.at("state").get<std::string>(), OpenMode::create);

@@ -17,6 +17,7 @@ namespace runbook {
 /// - recipe, root, state, files; at: the time; params: texts by name; params_files
 /// - run: the one to go on with, if it has begun; else a new one begins, and with `fresh` also
 ///   beside an unfinished one; purpose: run, cancel or undo; timeout: of the session, if it has one
+/// - later: a duration to add to `at`
 /// - limit, retry_failed: as the flags --limit and --retry-failed
 /// - reuse, repeat: lists of steps, as the flags --reuse and --repeat; mark: { step, outcome },
 ///   what an operator says of the step's open call before the session

@@ -7,6 +7,7 @@
 #include "engine/journal/earlier_decisions.h"
 #include "engine/journal/loop_progress.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/view/diff_colors.h"
 #include "engine/view/wording.h"
 
@@ -136,6 +137,28 @@ void add_question(Card& card, const CardFacts& facts, const StepState& step,
   add_fields(card, question.asked.fields);
 }
 
+void add_suspended_waits(Card& card, const CardFacts& facts) {
+  const std::vector<SuspendedWait> waits = suspended_waits(facts.state);
+  for (const auto& [step, record] : waits) {
+    card.exact("step", step->path);
+    card.block("waiting", one_line(step->waiting_for.text(), kLongestValue));
+    card.block("since", date_and_time(record.since) + until(step->waiting_until, facts.now));
+    std::string_view name = "shows";
+    for (const std::string& line : value_outline(record.shown)) {
+      card.block(name, line);
+      name = {};
+    }
+  }
+  if (!waits.empty()) {
+    for (const std::string& line : stalled_step_lines(facts.state)) {
+      card.block("warning", line);
+    }
+  }
+  if (const std::string why = string_field(facts.error.detail, "not_checked"); !why.empty()) {
+    card.block("warning", "could not check: " + why);
+  }
+}
+
 }  // namespace
 
 std::string unknown_card(const CardFacts& facts, const Style& style) {
@@ -169,8 +192,9 @@ std::string unknown_card(const CardFacts& facts, const Style& style) {
 std::string waiting_card(const CardFacts& facts, const Style& style) {
   Card card(style, facts.state_option);
   card.head(facts.error.code, Color::wait);
+  const bool is_suspended = facts.error.code == Code::run_suspended;
   // That somebody is asked is no news: what follows says what. An answer that was refused is.
-  if (facts.error.code != Code::input_needed) {
+  if (facts.error.code != Code::input_needed && !is_suspended) {
     card.block("why", facts.error.message);
   }
   const LoopsByPath loops = loop_progress(facts.state);
@@ -181,10 +205,14 @@ std::string waiting_card(const CardFacts& facts, const Style& style) {
       add_question(card, facts, step, question->second, loops);
     }
   }
-  if (!facts.error.hint.empty()) {
+  add_suspended_waits(card, facts);
+  if (!facts.error.hint.empty() && !is_suspended) {
     card.block("hint", facts.state_option.put_into(facts.error.hint));
   }
-  card.say("The run is saved, so you can close this terminal and answer later from any terminal.");
+  card.say(
+      is_suspended
+          ? "The run is saved. Nothing checks the condition until you resume it."
+          : "The run is saved, so you can close this terminal and answer later from any terminal.");
   card.next(next_steps(facts.state, facts.run, facts.phase, facts.now));
   return card.take();
 }

@@ -4,6 +4,7 @@
 
 #include "engine/base/shown_text.h"
 #include "engine/journal/kept_options.h"
+#include "engine/journal/open_requests.h"
 #include "engine/view/conflict_card.h"
 #include "engine/view/decision_cards.h"
 #include "engine/view/failure_card.h"
@@ -21,7 +22,7 @@ std::string reason_of(const event::CancelRequested& cancel) {
 /// work that is left.
 std::string remaining_text(const RunState& state, bool has_omissions) {
   if (state.open_calls.empty()) {
-    return has_omissions ? "" : " Nothing is left to do.";
+    return has_omissions || !open_requests(state).empty() ? "" : " Nothing is left to do.";
   }
   const CallState& first = state.calls[state.open_calls.front()];
   const std::size_t others = state.open_calls.size() - 1;
@@ -71,6 +72,10 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
     const std::string remainder = undo_remainder_text(state, run_, false);
     failure_ = fmt::format("Undone.{}\n{}", remaining_text(state, !remainder.empty()),
                            output_.state_option.put_into(remainder));
+  }
+  if (ended->state == RunPhase::ok || ended->state == RunPhase::cancelled ||
+      ended->state == RunPhase::undone) {
+    failure_ += open_request_lines(state, run_);
   }
 }
 

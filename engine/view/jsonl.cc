@@ -2,6 +2,7 @@
 
 #include "engine/base/shown_text.h"
 #include "engine/journal/event_line.h"
+#include "engine/journal/open_requests.h"
 #include "engine/view/ending.h"
 #include "engine/view/prompt_line.h"
 
@@ -17,9 +18,12 @@ class JsonLinesView final : public View {
       : View(output.can_ask), out_(output.out), err_(output.err), ending_(std::move(output)) {}
   void begun(const std::string& run) override { ending_.begun(run); }
   void event(const Event& event, const RunState& state) override {
-    out_.write(to_json_line(event, ending_.run())
-                   .dump(-1, ' ', false, OrderedJson::error_handler_t::replace) +
-               "\n");
+    OrderedJson line = to_json_line(event, ending_.run());
+    if (std::holds_alternative<event::SessionEnded>(event.payload) &&
+        !open_requests(state).empty()) {
+      line["open_requests"] = OrderedJson(open_requests_json(state));
+    }
+    out_.write(line.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) + "\n");
     ending_.event(event, state);
   }
   void warning(const std::string& text, const std::string& details) override {

@@ -12,6 +12,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/journal/kept_options.h"
 #include "engine/journal/submission.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/journal/undo_order.h"
 #include "engine/view/after_failure.h"
 #include "engine/view/conflict_card.h"
@@ -151,7 +152,13 @@ std::vector<NextStep> steps_for_waiting(const RunState& state, const std::string
       steps.push_back({command_text("deny", {run, step->path}), "denies the gate: the step fails"});
     }
   }
-  if (steps.empty() || !runs_on_cluster(state)) {  // a job cannot prompt
+  if (!suspended_waits(state).empty()) {
+    steps.push_back({continue_command(state, run), "checks again, and continues if possible"});
+    if (!held_failures(state).empty()) {
+      steps.push_back(
+          {continue_command(state, run, "--retry-failed"), "also retries the failed items"});
+    }
+  } else if (steps.empty() || !runs_on_cluster(state)) {  // a job cannot prompt
     steps.push_back({continue_command(state, run), "continues, and prompts again if necessary"});
   }
   return steps;

@@ -3,9 +3,11 @@
 #include "engine/base/shown_text.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/open_conflicts.h"
+#include "engine/journal/open_requests.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/submission.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/view/next_commands.h"
 
@@ -111,6 +113,17 @@ OrderedJson run_head_json(const RunState& state, const RunFacts& facts) {
   }
   if (runs_on_cluster(state)) {
     json["submission"] = submission_json(*state.submission, facts.job);
+  }
+  for (const auto& [step, record] : suspended_waits(state)) {
+    json["waits"].push_back({{"step", step->path},
+                             {"why", step->waiting_for.text()},
+                             {"shown", OrderedJson(record.shown)},
+                             {"since", time_or_null(record.since)},
+                             {"checked", time_or_null(step->started_time)},
+                             {"until", time_or_null(step->waiting_until)}});
+  }
+  if (const Json requests = open_requests_json(state); !requests.empty()) {
+    json["open_requests"] = OrderedJson(requests);
   }
   return json;
 }

@@ -14,12 +14,15 @@
 #include "engine/journal/earlier_decisions.h"
 #include "engine/journal/loop_progress.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/open_requests.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/journal/submission.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/view/answered_question.h"
 #include "engine/view/context_rows.h"
 #include "engine/view/next_commands.h"
+#include "engine/view/schedule_table.h"
 #include "engine/view/stop_reason.h"
 #include "engine/view/transitions.h"
 #include "engine/view/wording.h"
@@ -55,14 +58,16 @@ std::string step_remark(const RunState& run, const StepState& step, State state)
 
 std::string step_line(const RunState& run, const StepState& step, const RunFacts& facts) {
   const State state = step_state_now(step, facts.driver != 0);
+  const auto suspension = suspension_of(run, step);
+  const Timestamp started = suspension ? suspension->since : step.started_time;
   std::string time;
   if (step.finished_time != 0 && step.started_time != 0) {
-    time = format_duration(std::chrono::milliseconds(step.finished_time - step.started_time));
+    time = format_duration(std::chrono::milliseconds(step.finished_time - started));
   } else if (state == State::running || state == State::waiting) {
-    time = format_duration(std::chrono::milliseconds(facts.now - step.started_time));
+    time = format_duration(std::chrono::milliseconds(facts.now - started));
   }
   std::string line = fmt::format("  {:<11} {}", state_name(state), step.path);
-  if (step.attempts > 1 && step.kind != Kind::gate) {
+  if (step.attempts > 1 && step.kind != Kind::gate && !suspension) {
     line += fmt::format("  attempt {}", step.attempts);
   }
   line += time.empty() ? "" : "  " + time;
@@ -174,6 +179,24 @@ void add_open_questions(std::string& page, const RunState& state) {
     }
     add_section(page, "Question: " + path, lines);
   }
+}
+
+void add_waits_and_requests(std::string& page, const RunState& state, Timestamp now) {
+  for (const auto& [step, record] : suspended_waits(state)) {
+    std::string lines = state.phase == RunPhase::waiting
+                            ? fmt::format("  last checked {}; only a resume checks again\n",
+                                          ago(step->started_time, now))
+                            : "";
+    for (const std::string& line : value_outline(record.shown)) {
+      lines += "  " + line + "\n";
+    }
+    add_section(page, "Wait: " + step->path, lines);
+  }
+  std::string requests;
+  for (const auto& request : open_requests(state)) {
+    requests += "  " + one_line(request.second, 2000) + "\n";
+  }
+  add_section(page, "Open requests", requests);
 }
 
 std::string silent_host_text(const SilentHost& host, Timestamp now) {
@@ -296,16 +319,20 @@ std::string step_outline(const RunState& state) {
 
 std::string status_page(const RunState& state, const RunFacts& facts) {
   const RunPhase phase = phase_now(state, facts.driver != 0);
-  std::string page = fmt::format("{}  run {}  {}\n", state.created.name, facts.row.id,
-                                 shown_phase(state, facts.driver != 0));
+  std::string page =
+      fmt::format("{}  run {}  {}\n", state.created.name, facts.row.id,
+                  facts.schedule_state.empty() ? std::string(shown_phase(state, facts.driver != 0))
+                                               : facts.schedule_state);
   page += head_lines(state, facts, phase);
   add_section(page, "Context", aligned(context_rows(state), "  "));
   add_section(page, "Steps", step_lines(state, facts));
   add_open_questions(page, state);
+  add_waits_and_requests(page, state, facts.now);
   std::string warnings;
   for (const std::string& line : warning_lines(state)) {
     warnings += "  " + line + "\n";
   }
+  add_section(page, "Ticks that this run has blocked", tick_lines(facts.blocked_ticks));
   add_section(page, "Warnings", warnings);
   add_section(page, "Open calls (no outcome recorded)", open_call_lines(state, facts.now));
   std::string services;

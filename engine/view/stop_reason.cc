@@ -6,6 +6,9 @@
 
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
+#include "engine/base/tick_key.h"
+#include "engine/journal/submission.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/store/driver_text.h"
 #include "engine/view/after_failure.h"
 #include "engine/view/answered_question.h"
@@ -27,8 +30,9 @@ std::string busy_steps(const RunState& state, Timestamp now) {
       text += fmt::format("{}{}: {}", text.empty() ? "" : "; ", step->path, answered);
       continue;
     }
+    const auto suspension = suspension_of(state, *step);
     text += fmt::format("{}{} since {}", text.empty() ? "" : "; ", step->path,
-                        ago(step->started_time, now));
+                        ago(suspension ? suspension->since : step->started_time, now));
     if (!step->waiting_for.empty()) {
       text += ", waiting: " + one_line(step->waiting_for.text());
     }
@@ -39,6 +43,12 @@ std::string busy_steps(const RunState& state, Timestamp now) {
 /// Returns the message of the error that ended the last session, or an empty string.
 std::string message_of(const RunState& state) {
   return state.error.is_object() ? one_line(Error::from_json(state.error).message, 400) : "";
+}
+
+std::string why_not_checked(const RunState& state) {
+  const std::string why =
+      state.error.contains("detail") ? string_field(state.error.at("detail"), "not_checked") : "";
+  return why.empty() ? "" : "; the last resume could not check: " + one_line(why);
 }
 
 std::string why_interrupted(const RunState& state) {
@@ -74,7 +84,7 @@ std::string why_not_moving(const RunState& state, RunPhase phase, int driver, Ti
     case RunPhase::interrupted:
       return why_interrupted(state);
     case RunPhase::waiting:
-      return busy_steps(state, now);
+      return busy_steps(state, now) + why_not_checked(state);
     case RunPhase::failed:
     case RunPhase::unknown:
       return why_failed(state);
@@ -103,6 +113,15 @@ bool is_cancelled_by_failure(const RunState& state) {
          reason == "it was interrupted" || reason == "it was cut off" ||
          reason == "it failed again" || reason.starts_with("it failed (") ||
          reason.starts_with("its recipe ended it: ");
+}
+
+std::string indirect_failure(const RunState& state) {
+  if (is_cancelled_by_failure(state)) {
+    return one_line(state.cancel->reason);
+  }
+  const bool is_unstarted_tick = awaits_first_session(state) && !state.finished &&
+                                 !tick_scope(value_text(state.created.once_for)).empty();
+  return is_unstarted_tick ? one_line(string_field(state.submission->error, "message")) : "";
 }
 
 }  // namespace runbook

@@ -335,7 +335,7 @@ end
 --- A step that polls until its function returns a value other than nil or false. Errors from external systems
 --- (an HTTP status, an exit code, a missing file) count as "not ready yet". The wait ends with an error if the
 --- function calls `fail`, has a programming error, or uses credentials that are rejected.
---- Errors: RB1201 · RB1202 · RB1206 · RB1214 · any error that ends the wait
+--- Errors: RB1201 · RB1202 · RB1206 · RB1214 · RB1232 · any error that ends the wait
 --- ```lua
 --- local http = require 'http'
 --- wait_until('the page is there', { timeout = '5m', every = '2s' }, function()
@@ -352,9 +352,11 @@ function G.wait_until(name, options, fn)
 end
 
 --- @class wait_until.Options: step.Options
---- @field timeout? string duration that the whole wait may take (default: '10m')
+--- @field timeout? string duration that the whole wait may take (default: '10m'; with `suspend`, unlimited)
 --- @field every? string duration between polls (default: '5s')
---- @field why? fun(): string returns a status message to show while waiting
+--- @field why? string|function a status message to show while waiting, or a function that returns one
+--- @field suspend? boolean without a terminal, check once and exit with code 10; each resume checks again
+--- @field show? table|string with `suspend`: values for the operator; shown in full, one field or item per line
 
 --- An approval gate: a step that waits until an operator approves or denies it.
 --- Errors: RB1218 · RB1219 · RB0119
@@ -463,7 +465,12 @@ G.attach = host.attach
 --- note 'The *old* servers stay until Friday.'
 --- ```
 --- @param markdown string|number|boolean
+--- @param options? note.Options only inside a step
 G.note = host.note
+
+--- @class note.Options
+--- @field opens? string ID of a request that can take effect without the run; cancel and rewind then show the note
+--- @field closes? string ID of a request that can no longer take effect
 
 --- Writes a line to stderr and to the step's log. The line is not repeated on resume.
 --- ```lua
@@ -579,6 +586,7 @@ G.situation = host.situation
 --- @field failure? { code: string, message: string, hint: string, path: string? } the error of the run or attempt
 --- @field ended? 'ok'|'cancelled'|'undone' in `finally`: how the run ended
 --- @field dry_run? boolean true everywhere in a dry run; for modules whose reads must behave differently there
+--- @field fork? boolean true in a dry run with --fork
 
 --- Returns the recipe's directory, relative to the project root. To locate a file in it, use `recipe_file`.
 --- ```lua
@@ -613,6 +621,14 @@ G.run_id = host.run_id
 --- @param name? string
 --- @return number
 G.now = host.now
+
+--- Returns the Unix time in seconds for which the run was scheduled, or nil if it was not. It is equal in all sessions.
+--- Without a schedule, set it with `--once-for 2030-01-01T02:30:00Z`.
+--- ```lua
+--- local day = require('time').format(scheduled_time() or now(), '%Y-%m-%d')
+--- ```
+--- @return number?
+G.scheduled_time = host.scheduled_time
 
 --- Returns a random number and records it. random() returns a number in [0, 1), random(n) an integer from 1 to n, and
 --- random(low, high) an integer from low to high.

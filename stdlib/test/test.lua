@@ -61,6 +61,9 @@ function M.run(recipe, options)
   if (options or {}).retry_failed then
     error('a new run has no failed items; use run:resume { retry_failed = true }', 2)
   end
+  if (options or {}).later then
+    error("a new run has no earlier session; use run:resume { later = '3d' }", 2)
+  end
   if options and (options.reuse or options['repeat']) then
     error("a new run has no conflicts; pass reuse or ['repeat'] to run:resume", 2)
   end
@@ -90,8 +93,10 @@ end
 ---   environment and mocks carry over; mocks given in `calls` take precedence
 --- @field fresh? boolean start even if the recipe has an unfinished run in the `after` directory, like --fresh
 --- @field timeout? string|false stop each session after this duration, like --timeout
+--- @field scheduled_time? string the result of `scheduled_time()`, as a timestamp: '2030-01-01T02:30:00Z'
 --- @field limit? string select the items of loops that have the option `limit`, like --limit: 'web*,!web3'
 --- @field retry_failed? boolean for one `resume`: retry the items whose failure was tolerated, like --retry-failed
+--- @field later? string for one `resume`: first advance the clock by this duration, such as '3d'
 --- @field reuse? string|string[] for one `resume`: steps whose conflicts get the earlier result, like --reuse
 --- @field repeat? string|string[] for one `resume`: steps whose conflicting calls are made again, like --repeat
 --- @field calls? table mocks, by call name: { ['process.run'] = { stdout = 'v1' } }
@@ -115,6 +120,8 @@ end
 --- @field steps table by path: { state, result, error, attempts }
 --- @field calls table[] { name, step, options, result } of each external call, in order
 --- @field conflicts table[] { kind, step, call, text, asked } of each conflict that the run has warned or asked about
+--- @field waits table[] { step, why, shown, since, checked, until } of each suspended wait
+--- @field open_requests table[] { id, text } of each request that `note` has opened and not closed
 --- @field log string[] lines that the recipe logged
 --- @field folder string the run's working directory
 --- @field resume fun(self: test.Run, options?: test.Options): test.Run continues the run, like runbook resume
@@ -211,6 +218,7 @@ end
 --- @field accounts? table<string, string|bigint> balances by address: '10 ether'
 --- @field contracts? table<string, table<string, function>> mock contracts, by address or by the name of the artifact
 ---   passed to eth.deploy: { balanceOf = function(state, call, account) return state[account] or 0 end }
+--- @field deployments? table<string, string> addresses of existing named deployments, for eth.deployed
 --- @field storage? table<string, table<string, string>> 32-byte words by address and slot, both in hex
 --- @field sender? string the sender address for calls that pass a private key without using an eth.chain handle
 --- @field gas_price? string|bigint default: 1 gwei

@@ -1,6 +1,7 @@
 -- One run under test: its process is started, answered, killed where a crash test wants it, and started again.
 local raw, answers, failure, recording, may_ask, operator = ...
 local data, fs, json, process = require 'data', require 'fs', require 'json', require 'process'
+local time = require 'time'
 
 local M = {}
 
@@ -200,6 +201,7 @@ local function drive(run, decisions)
   local told = {
     recipe = run.recipe, root = run.root, state = run.home .. '/state', files = run.folder, at = project.at,
     run = run.id, purpose = run.purpose, fresh = options.fresh, timeout = options.timeout or nil,
+    once_for = options.scheduled_time and time.format(time.parse(options.scheduled_time)) or nil,
     params = texts(options.params),
     params_files = parameter_files(run),
     approve = data.array {}, deny = data.array {}, answer = data.array {}, answered = answers.answered(run.answers),
@@ -255,7 +257,7 @@ local function tell(run)
         .. '--fresh)' or ''), 0)
   end
   run.status, run.exit, run.error, run.outputs = ended.state, ended.exit, ended.error, ended.outputs or {}
-  run.at = ended.at
+  run.at, run.waits, run.open_requests = ended.at, ended.waits, ended.open_requests
   run.steps = {}
   for _, step in ipairs(ended.steps) do
     run.steps[step.path] = step
@@ -354,6 +356,9 @@ local function go_on(run, purpose, options)
   run.answers = answers.of(run.options.calls or {}, run.before and run.before.answers)
   put_files(run, (options or {}).files)
   local decisions = {}
+  if run.options.later then -- with `at`, a session that is repeated after a crash does not add it twice
+    decisions.at, decisions.later, run.options.later = run.project.at, tostring(run.options.later), nil
+  end
   for _, name in ipairs { 'reuse', 'repeat' } do -- they apply to one session
     local steps = run.options[name]
     decisions[name], run.options[name] = steps and data.array(type(steps) == 'table' and steps or { steps }), nil

@@ -8,6 +8,8 @@
 #include "engine/base/error.h"
 #include "engine/cli/shared/steering_command.h"
 #include "engine/journal/load.h"
+#include "engine/journal/suspended_waits.h"
+#include "engine/view/next_commands.h"
 
 namespace runbook {
 
@@ -27,7 +29,10 @@ void select_open_question(SteeringCommand& command, Timestamp now) {
   }
   if (open.empty()) {
     throw Error(Code::nothing_asked,
-                fmt::format("run {} is not waiting for an answer", command.row.id));
+                fmt::format("run {} is not waiting for an answer", command.row.id),
+                suspended_waits(state).empty() ? ""
+                                               : "it waits for a condition; to check again: " +
+                                                     continue_command(state, command.row.id));
   }
   if (open.size() > 1) {
     throw Error(Code::usage,

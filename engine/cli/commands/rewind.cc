@@ -21,6 +21,7 @@
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/steering_command.h"
 #include "engine/journal/load.h"
+#include "engine/journal/open_requests.h"
 #include "engine/journal/undo_order.h"
 #include "engine/operator/typed_secrets.h"
 #include "engine/session/mocked_run.h"
@@ -120,6 +121,7 @@ int rewind(Context& context) {
   refuse_open(calls, row.id);
   show_secret_names(context, project, row.id, state);
   context.err.write(plan_text(state, rewound.to, rewound.forgotten, calls));
+  context.err.write(open_request_lines(state, row.id));
   if (!is_confirmed(context, "Rewind?")) {
     context.err.write("Nothing was changed.\n");
     return kNotConfirmed;

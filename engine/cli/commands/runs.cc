@@ -13,13 +13,17 @@
 #include "engine/base/suggestion.h"
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/run_facts.h"
+#include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/terminal.h"
+#include "engine/cluster/schedule_history.h"
 #include "engine/journal/damaged_run.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/session/run_search.h"
 #include "engine/store/lost_events.h"
 #include "engine/store/run_cursor.h"
 #include "engine/view/answered_question.h"
 #include "engine/view/run_json.h"
+#include "engine/view/schedule_table.h"
 #include "engine/view/stop_reason.h"
 
 namespace runbook {
@@ -38,29 +42,25 @@ constexpr std::array<std::pair<const char*, RunPhase>, 4> kStates = {
      {"unknown", RunPhase::unknown},
      {"running", RunPhase::running}}};
 
-/// Returns why a cancelled run ended by an error; empty if a person cancelled it.
-std::string failure_of_cancelled(Store& store, const RunRow& row) {
-  if (static_cast<RunPhase>(row.state) != RunPhase::cancelled) {
-    return {};
-  }
-  const std::optional<RunState> state = read_intact_run_state(store, row.id);
-  return state && is_cancelled_by_failure(*state) ? one_line(state->cancel->reason) : std::string();
-}
-
 /// Returns what the line of a run adds to its state; usually nothing.
-std::string remark_on(const Arguments& arguments, Store& store, const RunEntry& listed) {
+std::string remark_on(const Arguments& arguments, const Project& project, Store& store,
+                      const RunEntry& listed) {
   if (row_phase(listed.row, listed.driver) != RunPhase::waiting) {
-    return arguments.has("failed") ? failure_of_cancelled(store, listed.row) : std::string();
+    return arguments.has("failed") ? listed_failure(store, listed.row) : std::string();
   }
   const RunState state = read_intact_run_state(store, listed.row.id).value_or(RunState());
-  std::string remark;
+  std::string waits = waits_summary(suspended_waits(state));
+  if (!waits.empty()) {
+    waits = secret_name_redactor(project, listed.row.id, state)->redact(waits);
+  }
+  std::string remark = waits;
   for (const auto& [path, question] : state.questions) {
     const StepState* step = state.find_step(path);
     if (step == nullptr || step->state != State::waiting) {
       continue;
     }
     if (!question.answer) {
-      return {};  // it still waits for a person
+      return waits;  // it still waits for a person
     }
     remark = answered_text(state, *step);
   }
@@ -71,7 +71,7 @@ std::string remark_on(const Arguments& arguments, Store& store, const RunEntry& 
 
 /// In one of the states that were asked for; in any, if none was.
 bool has_wanted_state(const Arguments& arguments, Store& store, const RunEntry& listed) {
-  if (arguments.has("failed") && !failure_of_cancelled(store, listed.row).empty()) {
+  if (arguments.has("failed") && !listed_failure(store, listed.row).empty()) {
     return true;
   }
   bool any = true;
@@ -96,6 +96,7 @@ std::vector<int> candidate_states(const Arguments& arguments) {
   }
   if (arguments.has("failed")) {
     states.push_back(static_cast<int>(RunPhase::cancelled));
+    states.push_back(static_cast<int>(RunPhase::running));  // a rejected tick
   }
   return states;
 }
@@ -119,6 +120,29 @@ void check_recipe(Store& store, const Project& project, const std::string& recip
                                                did_you_mean(recipe, known)));
 }
 
+Timestamp listed_since(const Context& context) {
+  const Arguments& arguments = context.arguments;
+  return arguments.has("since")
+             ? context.clock.now() - parse_duration(arguments.text("since")).count()
+             : 0;
+}
+
+/// For --failed: the ticks that were skipped, or failed before they had a run.
+std::string missed_tick_section(const Context& context, Store& store, const Project& project) {
+  const Arguments& arguments = context.arguments;
+  if (!arguments.has("failed")) {
+    return {};
+  }
+  std::vector<Tick> ticks = ticks_without_run(store, {}, context.clock.now());
+  std::erase_if(ticks, [&](const Tick& tick) {
+    RunRow row;
+    row.recipe = tick.recipe;
+    return tick.state == "queued" || tick.time < listed_since(context) ||
+           (arguments.has("recipe") && !is_of_recipe(project, row, arguments.text("recipe")));
+  });
+  return ticks.empty() ? "" : "Ticks without a run\n" + tick_lines(ticks_json(ticks));
+}
+
 /// Calls `visit` for each wanted run, the newest first, until stdout is closed.
 void visit_wanted_runs(Context& context, Store& store, const Project& project,
                        const std::function<void(const RunEntry&)>& visit) {
@@ -128,9 +152,7 @@ void visit_wanted_runs(Context& context, Store& store, const Project& project,
     check_recipe(store, project, recipe);
   }
   const auto is_meant = recipe_name_test(project, recipe);
-  const Timestamp since =
-      arguments.has("since") ? context.clock.now() - parse_duration(arguments.text("since")).count()
-                             : 0;
+  const Timestamp since = listed_since(context);
   RunCursor rows(store, {.states = candidate_states(arguments)});
   for (const RunRow* row = rows.next(); row != nullptr && context.out.failure() == 0;
        row = rows.next()) {
@@ -175,20 +197,24 @@ int runs(Context& context) {
   const OutputFormat format = output_format(context.arguments, false);
   const Project project = existing_project(context.arguments);
   const std::unique_ptr<Store> store = open_store(project, OpenMode::read_only);
+  const std::string missed = missed_tick_section(context, *store, project);
   if (format == OutputFormat::json) {
     context.out.write(as_json(context, *store, project));
+    context.err.write(missed);  // scripts expect only runs in the list
     return 0;
   }
   bool has_runs = false;
   visit_wanted_runs(context, *store, project, [&](const RunEntry& listed) {
     has_runs = true;
     std::string line = run_line(listed.row, listed.driver, context.clock.now(), "");
-    if (const std::string remark = remark_on(context.arguments, *store, listed); !remark.empty()) {
+    if (const std::string remark = remark_on(context.arguments, project, *store, listed);
+        !remark.empty()) {
       line.insert(line.size() - 1, fmt::format("  ({})", remark));
     }
     context.out.write(line);
   });
-  if (!has_runs) {
+  context.out.write(missed);
+  if (!has_runs && missed.empty()) {
     context.err.write("no matching runs\n");
   }
   return 0;
@@ -202,8 +228,10 @@ Command runs_command() {
       "Inspect",
       "runs",
       "list the project's runs",
-      {{"--failed", "", "only failed runs, including runs cancelled because of an error", optional},
-       {"--waiting", "", "only runs that are waiting for operator input", optional},
+      {{"--failed", "",
+        "only failed runs, including runs cancelled because of an error, and skipped ticks",
+        optional},
+       {"--waiting", "", "only runs that are waiting for operator input or a condition", optional},
        {"--unknown", "", "only runs with an unknown outcome", optional},
        {"--running", "", "only runs that are currently executing", optional},
        {"--recipe", "RECIPE", "only runs of this recipe", optional},

@@ -16,6 +16,7 @@
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/steering_command.h"
 #include "engine/journal/load.h"
+#include "engine/journal/open_requests.h"
 #include "engine/journal/undo_order.h"
 #include "engine/session/mocked_run.h"
 #include "engine/session/run_options.h"
@@ -95,7 +96,8 @@ int undo_notifying(Context& context, Notifier& notifier) {
       undo_remainder_text(state, row.id, options.include_failed || undo_includes_failed(state)));
   const std::string nothing = why_nothing_to_undo(row, state, options);
   context.err.write((nothing.empty() ? plan_text(state, options) : nothing) + remainder +
-                    repeated_by_reruns(state, options.rerun));
+                    (options.rerun.empty() ? open_request_lines(state, row.id)
+                                           : repeated_by_reruns(state, options.rerun)));
   if (!nothing.empty() && !is_dry_run) {
     return 0;
   }

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
-#include <cstdint>
 #include <exception>
 #include <filesystem>
 #include <functional>
@@ -14,17 +13,18 @@
 #include <vector>
 
 #include "engine/base/command_text.h"
-#include "engine/base/file.h"
 #include "engine/base/id.h"
 #include "engine/base/identity.h"
 #include "engine/base/library_error.h"
 #include "engine/base/shown_text.h"
 #include "engine/cli/shared/profile.h"
+#include "engine/cli/shared/send_once.h"
 #include "engine/cli/shared/state_folder.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/open_conflicts.h"
 #include "engine/journal/submission.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/notify/delivery.h"
 #include "engine/step/item_limit.h"
 #include "engine/store/memory_store.h"
@@ -75,6 +75,7 @@ std::string blocking_run(const Error& error, const std::string& own) {
     case Code::outcome_unknown:
     case Code::replay_conflict:
     case Code::input_needed:
+    case Code::run_suspended:
       return std::string(string_field(error.detail, "run"));
     default:
       return {};
@@ -104,23 +105,6 @@ std::vector<std::string> hint_lines(const Error& error) {
     hint.erase(0, end + 1);
   }
   return lines;
-}
-
-/// Calls `send` unless any host has done so successfully. A named lease is the record, because the
-/// run's files can only be changed with the run's lock.
-void send_once(Store& store, Clock& clock, const std::string& id,
-               const std::function<bool()>& send) {
-  constexpr std::int64_t kWhileSending = 300'000;
-  constexpr std::int64_t kTenYears = 315'360'000'000;
-  const std::string name = "notified:" + id;
-  const std::string holder = new_uuid();
-  if (const auto lease = store.acquire_lease(name, holder, clock.now(), kWhileSending)) {
-    if (send()) {
-      store.acquire_lease(name, holder, clock.now(), kTenYears);
-    } else {
-      store.release_lease(*lease);
-    }
-  }
 }
 
 }  // namespace
@@ -294,23 +278,16 @@ void Notifier::report_crash(Store& store, const std::string& run) {
     if (state->created.profile.is_string() && state->created.profile != Json(profile_->name)) {
       return;  // the targets of its own profile are told
     }
-    const std::filesystem::path marker = run_folder(project_of(context_.arguments), run) /
-                                         fmt::format("crash-{}.notified", state->sessions);
-    if (std::filesystem::exists(marker) || !crashes_.insert(run).second) {
+    if (!crashes_.insert(run).second) {
       return;
     }
     Notification notification = new_notification("crashed");
-    notification.id = fmt::format("{}-crash-{}", run, state->sessions);
+    const std::string key = fmt::format("crash-{}", state->sessions);
+    notification.id = run + "-" + key;
     add_run(notification, store, run);
     notification.cause = why_not_moving(*state, RunPhase::interrupted, 0, context_.clock.now());
     notification.next = {command_text("status", {run})};  // this command may still repair it
-    if (store.shared() != nullptr) {
-      const std::string id = notification.id;
-      send_once(store, context_.clock, id, [&] { return send(std::move(notification)); });
-    } else if (send(std::move(notification))) {  // else the next start tries again
-      make_private_directory(marker.parent_path());
-      write_file_atomically(marker, "");
-    }
+    send_once(context_, store, run, key, [&] { return send(std::move(notification)); });
   });
 }
 
@@ -336,8 +313,31 @@ void Notifier::report_end(Store& store, const RunReport& report) {
     } else if (report.phase == RunPhase::interrupted) {
       notification.cause = "the run was stopped by a signal";
     }
-    send(std::move(notification));
+    if (report.phase == RunPhase::waiting) {
+      send_waiting(store, std::move(notification));
+    } else {
+      send(std::move(notification));
+    }
   });
+}
+
+/// The checks of a suspended wait do not repeat the message.
+void Notifier::send_waiting(Store& store, Notification notification) {
+  const RunState state = read_intact_run_state(store, notification.run).value_or(RunState());
+  const std::vector<SuspendedWait> waits = suspended_waits(state);
+  if (waits.empty()) {
+    send(std::move(notification));
+    return;
+  }
+  const bool has_question = state.questions.contains(notification.step);
+  notification.cause =
+      (has_question ? notification.cause + "; " : "") + masked(waits_summary(waits));
+  for (const std::string& line : stalled_step_lines(state)) {
+    notification.warnings.push_back(masked(line));
+  }
+  const std::string key = "wait-" + suspension_key(state);
+  notification.id = notification.run + "-" + key;
+  send_once(context_, store, notification.run, key, [&] { return send(notification); });
 }
 
 void Notifier::report_blocked(Store& store, const RunReport& earlier) {

@@ -51,6 +51,7 @@ class Notifier {
   void add_run(Notification& notification, Store& store, const std::string& run) const;
   Notification refusal(Store* store, const Error& error) const;
   bool send(Notification notification);
+  void send_waiting(Store& store, Notification notification);
 
   Context& context_;
   std::shared_ptr<Profile> profile_;

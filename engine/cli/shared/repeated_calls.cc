@@ -6,6 +6,7 @@
 
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/terminal.h"
+#include "engine/journal/open_requests.h"
 #include "engine/journal/rewind.h"
 #include "engine/session/omitted_work.h"
 #include "engine/view/wording.h"
@@ -63,7 +64,7 @@ std::string repeated_by_reruns(const RunState& state, const std::vector<std::str
     const auto again = calls_made_again(state, step, forgotten_by_rerun(state, step));
     calls.insert(calls.end(), again.begin(), again.end());
   }
-  return repeated_calls(state, calls);
+  return repeated_calls(state, calls) + (steps.empty() ? "" : open_request_lines(state, ""));
 }
 
 bool confirm_reruns(Context& context, const RunState& state,
@@ -76,7 +77,7 @@ bool confirm_reruns(Context& context, const RunState& state,
   if (text.empty() || !can_ask(context.arguments)) {
     return true;
   }
-  if (is_confirmed(context, "Repeat these calls?")) {
+  if (is_confirmed(context, open_requests(state).empty() ? "Repeat these calls?" : "Rerun?")) {
     return true;
   }
   context.err.write("Nothing was changed.\n");

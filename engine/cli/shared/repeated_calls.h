@@ -13,7 +13,8 @@ namespace runbook {
 /// will be skipped because what they create is there. Empty if there are none.
 std::string repeated_calls(const RunState& state, const std::vector<const CallState*>& calls);
 
-/// Returns the same for a --rerun of these steps. Throws Error(step_not_found).
+/// Returns the same for a --rerun of these steps, and warns of open requests. Throws
+/// Error(step_not_found).
 std::string repeated_by_reruns(const RunState& state, const std::vector<std::string>& steps);
 
 /// Prints that list on stderr, and asks whether it is wanted. Returns false for a no; true for a

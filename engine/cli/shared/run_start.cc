@@ -20,6 +20,7 @@
 #include "engine/journal/open_call.h"
 #include "engine/journal/open_conflicts.h"
 #include "engine/journal/submission.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/journal/unattended.h"
 #include "engine/operator/cancelling.h"
 #include "engine/session/admission.h"
@@ -75,6 +76,11 @@ void refuse_to_end(const RunState& state, const std::string& run) {
                     "on_unknown = \"fail\" or \"rerun\" (the option does not apply to payments)",
                     command_text("status", {run}), continue_command(state, run)),
         Json{{"run", run}});
+  }
+  if (const auto waits = suspended_waits(state); !waits.empty() && phase != RunPhase::failed) {
+    throw Error(Code::run_suspended,
+                fmt::format("run {} is waiting: {}", run, waits_summary(waits)),
+                "to check again, run: " + continue_command(state, run), Json{{"run", run}});
   }
   if (phase == RunPhase::waiting) {
     throw Error(Code::input_needed, fmt::format("run {} is waiting for operator input", run),
@@ -194,7 +200,8 @@ int RunStart::conclude(const RunReport& report) {
 /// the new one can start; else the exit code.
 std::optional<int> RunStart::finish(const RunRow& row) {
   const RunState state = read_run_state(store_, row.id);
-  const bool has_failed = !is_submitted(state) && unanswered_conflicts(state).empty();
+  const bool has_failed =
+      !is_submitted(state) && unanswered_conflicts(state).empty() && suspended_waits(state).empty();
   if (is_cancelled(state) || (ends_by_failure(state) && has_failed)) {
     return cancel(row, "it was interrupted");
   }

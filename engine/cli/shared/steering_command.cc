@@ -9,6 +9,7 @@
 #include "engine/cli/shared/chosen_run.h"
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/journal/load.h"
+#include "engine/journal/open_requests.h"
 #include "engine/journal/submission.h"
 #include "engine/store/lost_events.h"
 #include "engine/store/shared_store.h"
@@ -33,7 +34,9 @@ SteeringCommand begin_steering(const Context& context, Instruction::Kind kind) {
   command.project = existing_project(arguments);
   command.store = open_store(command.project, OpenMode::read_write);
   command.row = choose_run_to_change(*command.store, command.project, text_of(arguments, "run"));
-  make_private_directory(run_folder(command.project, command.row.id));
+  if (!command.project.shared) {  // a shared store creates the directory, with its marker
+    make_private_directory(run_folder(command.project, command.row.id));
+  }
   Instruction& instruction = command.instruction;
   instruction.kind = kind;
   instruction.run = command.row.id;
@@ -55,6 +58,13 @@ InstructionResult give_instruction(const Context& context, const SteeringCommand
   }
   InstructionResult done = instruct(with, command.instruction);
   context.err.write(done.sentence + "\n");
+  const Instruction::Kind kind = command.instruction.kind;
+  const bool is_answer = kind == Instruction::Kind::approve || kind == Instruction::Kind::answer;
+  // Without a driver, the session that cancels the run prints these warnings.
+  if (kind == Instruction::Kind::cancel ? done.by_driver : !is_answer) {
+    context.err.write(
+        open_request_lines(read_run_state(*command.store, command.row.id), command.row.id));
+  }
   if (!done.by_driver && command.instruction.kind != Instruction::Kind::cancel) {
     if (const auto lost = find_lost_events(*command.store, command.row.id)) {
       const Error error = lost->error();

@@ -69,4 +69,14 @@ void from_json(const Json& json, FileWriter& value) {
   value.creates = json.value("creates", false);
 }
 
+void to_json(Json& json, const Suspension& value) {
+  json = {{"since", value.since}, {"opened", value.opened}, {"shown", value.shown}};
+}
+
+void from_json(const Json& json, Suspension& value) {
+  json.at("since").get_to(value.since);
+  json.at("opened").get_to(value.opened);
+  value.shown = json.at("shown");
+}
+
 }  // namespace runbook::records

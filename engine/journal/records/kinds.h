@@ -29,6 +29,7 @@ inline constexpr RunRecord<std::string> kNullFields{"language", "null fields"};
 inline constexpr RunRecord<Json> kParameter{"parameter"};
 // Released versions would count a new function as progress, and the last failure as handled.
 inline constexpr RunRecord<Json> kGitAtEnd{"later sources", "git"};
+inline constexpr RunRecord<std::string> kOpenRequest{"later sources", "request "};
 inline constexpr RunRecord<bool> kMayChange{"may_change"};
 inline constexpr RunRecord<Json> kLocations{"locations"};
 inline constexpr RunRecord<bool> kUndoIncludesFailed{"undo", "include failed"};
@@ -77,6 +78,16 @@ inline constexpr ScopedRecord<bool> kDroppedCall{"dropped call"};
 inline constexpr ScopedRecord<std::uint32_t> kMovedCall{"moved call"};
 inline constexpr ScopedRecord<bool> kUnattended{"unattended"};
 inline constexpr ScopedRecord<Warning> kReplayWarning{"replay warning"};
+
+struct Suspension {
+  Timestamp since = 0;  ///< of the first check
+  Sequence opened = 0;  ///< the start of that check's attempt
+  Json shown = Json::value_t::null;
+};
+void to_json(Json& json, const Suspension& value);
+void from_json(const Json& json, Suspension& value);
+
+inline constexpr ScopedRecord<Suspension> kSuspension{"suspension"};
 
 // Loops
 

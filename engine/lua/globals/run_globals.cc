@@ -8,6 +8,7 @@
 
 #include "engine/base/file.h"
 #include "engine/lua/globals/child_globals.h"
+#include "engine/lua/globals/note_options.h"
 #include "engine/lua/globals/targets.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/state.h"
@@ -231,6 +232,9 @@ int global_attach(Globals& globals, lua_State* L) {
 int global_note(Globals& globals, lua_State* L) {
   const std::string text =
       globals.session.vault.conceal(std::string_view(told_argument(L, 1, "note")));
+  if (lua_istable(L, 2) && !apply_note_options(globals, to_json(L, 2, "note"), text)) {
+    return globals.scheduler.at_once(L, [](lua_State*) { return 0; });
+  }
   return globals.scheduler.at_once(L, [&](lua_State*) {
     const std::vector<std::string>& notes = globals.session.state().notes;
     const auto times = static_cast<std::size_t>(std::count(notes.begin(), notes.end(), text));
@@ -351,6 +355,8 @@ int global_situation(Globals& globals, lua_State* L) {
     if (globals.session.dry_run != nullptr) {
       lua_pushboolean(state, 1);
       lua_setfield(state, -2, "dry_run");
+      lua_pushboolean(state, globals.session.dry_run->simulation.forks ? 1 : 0);
+      lua_setfield(state, -2, "fork");
     }
     return 1;
   });

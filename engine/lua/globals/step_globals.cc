@@ -235,19 +235,33 @@ int global_fan_out(Globals& globals, lua_State* L) {
       });
 }
 
+WaitSpec read_wait_options(const StepSpec& spec, const Json& options) {
+  WaitSpec wait;
+  const Json suspend = options.value("suspend", Json(false));
+  if (!suspend.is_boolean()) {
+    refuse(Code::option_invalid, "suspend must be true or false");
+  }
+  wait.suspend = suspend.get<bool>();
+  if (wait.suspend || spec.options.timeout) {
+    wait.timeout = spec.options.timeout;
+  }
+  if (options.contains("every")) {
+    const Json& every = options.at("every");
+    wait.every = parse_duration(every.is_string() ? every.get<std::string>() : every.dump());
+  }
+  wait.text = string_field(options, "why");
+  wait.shown = options.value("show", Json());
+  if (options.contains("show") && (wait.shown.is_null() || !options.contains("suspend"))) {
+    refuse(Code::option_invalid, "show must be a table or a string, and needs the option suspend");
+  }
+  return wait;
+}
+
 int global_wait_until(Globals& globals, lua_State* L) {
   require_function(L, 3, "wait_until");
   Json data;
-  StepSpec spec = read_step(globals, L, 1, 2, 3, {"every", "why"}, data);
-  WaitSpec wait;
-  const auto read = [&](const char* name, std::chrono::milliseconds& into) {
-    if (data.is_object() && data.contains(name)) {
-      into = parse_duration(data[name].is_string() ? data[name].get<std::string>()
-                                                   : data[name].dump());
-    }
-  };
-  read("every", wait.every);
-  read("timeout", wait.timeout);
+  StepSpec spec = read_step(globals, L, 1, 2, 3, {"every", "why", "suspend", "show"}, data);
+  WaitSpec wait = data.is_object() ? read_wait_options(spec, data) : WaitSpec();
   spec.options.timeout.reset();  // the wait's own deadline says what it last saw
   if (lua_istable(L, 2)) {
     lua_getfield(L, 2, "why");

@@ -14,8 +14,8 @@
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/first_event.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/session/opened_run.h"
-#include "engine/store/memory_store.h"
 #include "engine/view/job_status.h"
 #include "engine/view/stop_reason.h"
 #include "engine/web/http/message.h"
@@ -71,7 +71,7 @@ std::string status_detail(const LiveRun& run, const std::string& shown) {
       return fmt::format("{}: needs {}", step->path, step->waiting_for.text());
     }
     const StepState* step = waiting_step(state, true);
-    return step == nullptr ? ""
+    return step == nullptr ? waits_summary(suspended_waits(state))
                            : fmt::format("{}: {}, waiting for a resume", step->path,
                                          state.questions.at(step->path).answer->verdict);
   }
@@ -93,26 +93,19 @@ void Runs::locked(const std::function<void()>& use) {
   if (!lock.owns_lock()) {
     reject(503, "the store is not responding", "check it with runbook doctor");
   }
-  if (must_reopen_) {
-    store_.reset();
-    store_ = has_store(site_.project) ? open_store(site_.project, OpenMode::read_only)
-                                      : make_memory_store();
-    must_reopen_ = store_->select_runs({.limit = 1}).empty();  // the first run creates the project
-  }
-  try {
-    use();
-  } catch (const Error& error) {
-    if (error.code == Code::store_unreachable || error.code == Code::store_unreadable) {
-      must_reopen_ = true;
-    }
-    throw;
+  connection_.use(use);
+}
+
+void Runs::require_database() {
+  if (site_.project.shared) {
+    locked([this] { store().select_runs({.limit = 1}); });
   }
 }
 
 LiveRun& Runs::updated(const std::string& id) {
   auto known = followed_.extract(id);  // an error discards it
   auto run = known.empty() ? std::make_unique<LiveRun>(site_, id) : std::move(known.mapped().run);
-  run->update(*store_);
+  run->update(store());
   Sequence events = 0;
   for (const auto& entry : followed_) {
     events += entry.second.run->state().last;
@@ -135,7 +128,7 @@ LiveRun& Runs::recent(const std::string& id) {
 }
 
 const RunView& Runs::current(const std::string& id) {
-  return updated(id).view(*store_);
+  return updated(id).view(store());
 }
 
 RunStatus Runs::status(const RunRow& row) {
@@ -143,7 +136,7 @@ RunStatus Runs::status(const RunRow& row) {
   if (is_for_good(phase) && phase != RunPhase::cancelled) {
     return {std::string(phase_name(phase)), ""};
   }
-  const bool driven = phase == RunPhase::running && store_->driver_of(row.id).pid != 0;
+  const bool driven = phase == RunPhase::running && store().driver_of(row.id).pid != 0;
   const std::string key = fmt::format("{} {} {}", row.id, row.head, driven);
   if (const auto found = statuses_.find(key); found != statuses_.end()) {
     return found->second;
@@ -174,7 +167,7 @@ RunOrigin Runs::origin(const RunRow& row) {
   }
   Json created;
   try {
-    created = read_first_event(*store_, row.id);
+    created = read_first_event(store(), row.id);
   } catch (const Error& error) {  // a damaged run is still listed, and its page has the error
     if (error.code != Code::journal_corrupt) {
       throw;

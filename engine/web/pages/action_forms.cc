@@ -5,7 +5,9 @@
 
 #include "engine/base/error.h"
 #include "engine/journal/open_call.h"
+#include "engine/journal/open_requests.h"
 #include "engine/journal/submission.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/operator/typed_answer.h"
 #include "engine/web/actions/action.h"
@@ -72,6 +74,7 @@ DialogParts repair_dialog(const RunView& run, const StepState& step, const std::
         choice("failed", "The step has failed.", "It will not run again, and raises an error.");
     body += html("<fieldset><legend>What happened?</legend>{}</fieldset>", {choices});
   }
+  body += open_requests_html(run);
   body += text_field("reason", "Reason", "Recorded in the journal with your name.", true);
   body += text_field("result", "Result", "Optional: the JSON value that the recipe receives.");
   const std::string verb = action == "skip" ? "Skip" : "Mark";
@@ -85,7 +88,9 @@ DialogParts resume_dialog(const Site& site, Store& store, const RunView& run, co
   const ResumeNeeds needs = resume_needs(site, store, run);
   Html body = html("{}{}", {resume_preview(run), hidden_field("sources", needs.sources)});
   body += conflict_fields(site, store, run, query);
-  if (const std::size_t count = tolerated_items(run.state).size(); count > 0) {
+  if (!held_failures(run.state).empty()) {
+    body += checkbox_field("retry-failed", "Also retry the failed items");
+  } else if (const std::size_t count = tolerated_items(run.state).size(); count > 0) {
     body += checkbox_field("retry-failed",
                            "Also retry the " + report_count(count, "tolerated failure"));
   }
@@ -113,8 +118,8 @@ DialogParts stop_dialog(const RunView& run) {
 DialogParts cancel_dialog(const Site& site, Store& store, const RunView& run) {
   Html body = html(
       "<p>This ends the run <b>permanently</b>. Its finally steps run, and finished steps are not "
-      "undone.</p>{}",
-      {text_field("reason", "Reason")});
+      "undone.</p>{}{}",
+      {open_requests_html(run), text_field("reason", "Reason")});
   if (!run.driven) {
     body += session_fields(site, run, resume_needs(site, store, run));
     body += checkbox_field("force", "Force: do not run the finally steps");
@@ -195,6 +200,15 @@ Html open_calls_html(const RunView& run, const StepState& step) {
                   {run.text.line(open_call_text(*call)), run.text.value(call->arguments, 1000)});
   }
   return html_if("<p>This call may or may not have taken effect:</p>{}", calls);
+}
+
+Html open_requests_html(const RunView& run) {
+  Html notices;
+  for (const auto& request : open_requests(run.state)) {
+    notices +=
+        html(R"(<p class="notice">Open request: {}</p>)", {run.text.line(request.second, 2000)});
+  }
+  return notices;
 }
 
 }  // namespace runbook::web

@@ -23,5 +23,7 @@ Html question_content(const RunView& run, const Question& question);
 Html question_review(const RunView& run, const StepState& step, const Question& question);
 /// Returns the step's calls that have no recorded outcome.
 Html open_calls_html(const RunView& run, const StepState& step);
+/// Returns a notice for each request that can still take effect without the run.
+Html open_requests_html(const RunView& run);
 
 }  // namespace runbook::web

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -10,6 +11,7 @@
 #include "engine/journal/next_action.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/open_conflicts.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/session/answer_obstacles.h"
 
@@ -43,11 +45,17 @@ Html preview_row(const char* style, const char* verdict, const Html& steps, cons
       {style, verdict, steps, why});
 }
 
-Html unfinished_row(const RunView& run, const StepState& step) {
+Html unfinished_row(const RunView& run, const StepState& step, const std::set<std::string>& held) {
   const std::string path = run.text.line(step.path);
   if (is_tolerated(run.state, step)) {
     return preview_row("tolerated", "failed", path,
                        "Runs again only if you retry the tolerated failures.");
+  }
+  if (is_in_held_failure(held, step.path)) {
+    return preview_row("failed", "failed", path, "Runs again only if you retry the failed items.");
+  }
+  if (suspension_of(run.state, step)) {
+    return preview_row("waiting", "check", path, "Checks its condition again.");
   }
   if (const auto open = run.state.open_calls_of(step.path); !open.empty()) {
     return preview_row("unknown", "check", path,
@@ -80,6 +88,7 @@ Html resume_preview(const RunView& run) {
   if (run.state.cancel) {
     return html("<p>The run is being cancelled. Only its finally steps will run.</p>");
   }
+  const std::set<std::string> held = held_failures(run.state);
   Html names;
   Html rows;
   std::size_t kept = 0;
@@ -89,7 +98,7 @@ Html resume_preview(const RunView& run) {
       continue;
     }
     if (is_tolerated(run.state, step) || !is_kept_on_resume(run.state, step.path)) {
-      rows += ++others <= kListedOtherSteps ? unfinished_row(run, step) : Html();
+      rows += ++others <= kListedOtherSteps ? unfinished_row(run, step, held) : Html();
     } else if (!is_in_tolerated_item(run.state, step.path) && ++kept <= kListedKeptSteps) {
       names += (kept > 1 ? ", " : "") + run.text.line(step.path) +
                (step.state == State::ok ? "" : " (" + report_step_state(run.source, step) + ")");

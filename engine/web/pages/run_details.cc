@@ -9,6 +9,7 @@
 
 #include "engine/journal/open_call.h"
 #include "engine/journal/self_approval.h"
+#include "engine/journal/suspended_waits.h"
 #include "engine/journal/undo_order.h"
 #include "engine/report/html_report.h"
 #include "engine/report/html_text.h"
@@ -16,6 +17,7 @@
 #include "engine/web/actions/action.h"
 #include "engine/web/pages/action_forms.h"
 #include "engine/web/pages/conflict_forms.h"
+#include "engine/web/pages/rich_text.h"
 #include "engine/web/pages/run_context.h"
 #include "engine/web/pages/session_forms.h"
 #include "engine/web/pages/step_panel.h"
@@ -184,6 +186,32 @@ Html question_alerts(const Site& site, Store& store, const RunView& run, const U
   return alerts;
 }
 
+Html wait_alerts(const RunView& run, const User& user) {
+  Html alerts;
+  auto waits = suspended_waits(run.state);
+  waits.resize(std::min(waits.size(), kShownQuestions));
+  for (const auto& [step, record] : waits) {
+    Html body = html("<p>{}</p>", {run.text.line(step->waiting_for.text())});
+    if (!record.shown.is_null()) {
+      body += outline_html(run.text.value(record.shown, std::string::npos));
+    }
+    if (run.report.state == "waiting") {
+      body += html(R"(<p class="muted">Last checked {}. Only a resume checks again.</p>)",
+                   {zoned_time(step->started_time)});
+    }
+    if (user.may_operate && can_be_resumed(run)) {
+      body += html(R"(<div class="buttons">{}</div>)",
+                   {action_button(run, nullptr, "resume", "Check again", "primary")});
+    }
+    const Html title =
+        html(R"({} <span class="muted">waiting since {}{}</span>)",
+             {run.text.line(step->path), zoned_time(record.since),
+              step->waiting_until == 0 ? "" : ", until " + zoned_time(step->waiting_until)});
+    alerts += alert_box("waiting", title, body);
+  }
+  return alerts;
+}
+
 Html repair_alerts(const RunView& run, const std::string& refusal) {
   Html alerts;
   for (const RunHistory::Decision& repair : run.history.repairs) {
@@ -230,6 +258,7 @@ Html attention(const Site& site, Store& store, const RunView& run, const User& u
                const std::string& refusal) {
   Html alerts = error_alerts(run, user);
   alerts += question_alerts(site, store, run, user, refusal);
+  alerts += wait_alerts(run, user);
   alerts += repair_alerts(run, refusal);
   Html notices;
   if (!run.driven && (run.report.state != "waiting" || alerts.empty())) {
@@ -247,6 +276,7 @@ Html attention(const Site& site, Store& store, const RunView& run, const User& u
     notices = html(R"(<p class="notice">The run is ready to be resumed.</p>)");
   }
   notices += alerts;
+  notices += open_requests_html(run);
   notices += progress_box(run);
   notices += box("Warnings", Html::trusted(html_paragraphs(run.report.warnings)));
   if (run.state.finished) {
@@ -309,7 +339,7 @@ Page run_details_page(const Site& site, Store& store, const RunView& run, const 
   body += next_steps_html(run);
   body += record_boxes(run);
   return {fmt::format("{} · {} {}", state, run.report.name, run.id), body,
-          run.state.finished ? 5000 : 1000};
+          run.state.finished ? 2000 : 1000};
 }
 
 }  // namespace runbook::web

@@ -25,6 +25,26 @@ describe('submissions', () => {
   const waitFor = (team, file) => `wait_until('release', { every = '50ms' }, function() return fs.exists '${team.node.path(file)}' end)`;
   const engineOf = ({ child }) => Number(fs.readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, 'utf8').split(' ')[0]);
 
+  test('a job ends at a suspended wait, each resume checks again, and only the first job notifies', async (t) => {
+    const team = cluster.team(t);
+    const notify = [{ command: ['sh', '-c', `cat >>${team.node.path('messages')}`], on: ['waiting'] }];
+    const alice = await team.checkout(`effect 'propose'
+      wait_until('signed', { suspend = true }, function() return fs.exists '${team.node.path('signed')}' end)
+      effect 'deploy'`, { profiles: { live: { notify } } });
+    const run = await alice.submit('--profile', 'live');
+    const first = team.job(run, 1);
+    await expectExit(first(), 10, /RB1232/);
+    assert.match((await first().ended).output, NOTHING);
+    for (const [number, code] of [[2, 10], [3, 0]]) {
+      assert.equal((await alice.status(run)).waits[0].step, 'signed');
+      await expectExit(alice.runbook('resume', run, '--on', 'prod', '--detach'), 0);
+      await expectExit(team.job(run, number)(), code);
+      team.node.write('signed', '');
+    }
+    await expectExit(alice.runbook('resume', run, '--on', 'prod', '--detach'), 0);
+    assert.deepEqual([team.effects(), team.node.lines('messages').length], [['propose', 'deploy'], 1]);
+  });
+
   test("a follower shows a job's replay conflict, and the next job gets the answer", async (t) => {
     const team = cluster.team(t);
     team.node.write('count', 'pristine');

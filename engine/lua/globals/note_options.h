@@ -1,0 +1,14 @@
+#pragma once
+// The options `opens` and `closes` of note(); see engine/journal/open_requests.h.
+
+#include <string>
+
+#include "engine/lua/globals/globals.h"
+
+namespace runbook::lua {
+
+/// Opens or closes the request. Returns false if that changes nothing, so that the note can be
+/// omitted. `text` has its secrets concealed. Throws Error(option_invalid | wrong_place).
+bool apply_note_options(Globals& globals, const Json& options, const std::string& text);
+
+}  // namespace runbook::lua
