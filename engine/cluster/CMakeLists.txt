@@ -1,9 +1,10 @@
 file(GLOB_RECURSE launchers CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/stdlib/cluster/*.lua)
 runbook_embed(launcher_source launcher_files ${CMAKE_SOURCE_DIR}/stdlib ${launchers})
 runbook_library(runbook_cluster
-  SOURCES file_archive.cc file_download.cc file_selection.cc implicit_files.cc missing_inputs.cc
+  SOURCES check_job.cc file_archive.cc file_download.cc file_selection.cc implicit_files.cc missing_inputs.cc
           follower.cc job.cc job_request.cc job_supervisor.cc launcher.cc run_draft.cc
-          schedule.cc session_messages.cc submit.cc volumes.cc workspace.cc ${launcher_source}
+          schedule.cc schedule_history.cc schedule_list.cc schedule_tick.cc
+          session_messages.cc submit.cc volumes.cc workspace.cc ${launcher_source}
   LINK runbook_runner runbook_view)
 target_link_libraries(runbook_cluster PRIVATE dependency_zlib)
 target_compile_definitions(runbook_cluster PRIVATE RUNBOOK_VERSION="${PROJECT_VERSION}")

@@ -19,6 +19,7 @@ struct RunDraft {
   event::RunCreated created;
   std::string lock;  ///< empty if the recipe has none, or only the job can compute it
   bool is_fresh = false;
+  bool is_tick = false;
   Json paths = Json::object();                     ///< Inputs::paths
   std::map<std::string, std::string> url_secrets;  ///< Inputs::url_secrets
   std::string fresh_command;                       ///< to suggest if another run blocks this one

@@ -2,15 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
-#include <chrono>
-#include <cstdint>
+#include <cstddef>
 #include <filesystem>
 #include <iterator>
 #include <sstream>
 #include <string_view>
-#include <thread>
-#include <utility>
 
 #include "engine/base/error.h"
 #include "engine/base/hash.h"
@@ -22,9 +18,7 @@
 #include "engine/journal/pseudo_run.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/recipe/profile.h"
-#include "engine/session/admission.h"
 #include "engine/session/context/git_state.h"
-#include "engine/store/unused_run_id.h"
 
 namespace runbook {
 namespace {
@@ -82,31 +76,24 @@ std::string schedule_digest(const StateKeys& keys, Json schedule, const Json& pa
   return to_hex(sha256(keys.digest(dump_json({schedule, flags}) + packed))).substr(0, 16);
 }
 
-RunDraft scheduled_draft(Store& store, const Json& schedule, const std::string& once_for) {
-  return {.id = unused_run_id(store),
-          .created = {.recipe = schedule.at("recipe"),
-                      .name = schedule.at("name"),
-                      .root = schedule.at("root"),
-                      .parameters = schedule.at("parameters"),
-                      .sources = schedule.at("sources"),
-                      .secrets = Json::object(),
-                      .user = schedule.at("user"),
-                      .host = schedule.at("host"),
-                      .profile = schedule.at("profile"),
-                      .once_for = once_for,
-                      .item_limit = schedule.at("limit")},
-          .lock = schedule.at("lock"),
-          .is_fresh = schedule.at("fresh"),
-          .fresh_command = "create the schedule with --fresh"};
+void check_schedule_name(const std::string& name) {
+  constexpr std::size_t kLongestName = 63;
+  if (name.empty() || name.size() > kLongestName || name.starts_with('-') ||
+      name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") != std::string::npos) {
+    refuse(Code::usage, fmt::format("\"{}\" is not a valid schedule name", one_line(name)),
+           "use up to 63 lowercase letters, digits, - and _, such as orders-backup");
+  }
 }
 
 }  // namespace
 
 Json record_schedule(const ClusterContext& context, const ClusterLauncher& launcher,
-                     const RunOptions& options, const std::string& cron,
-                     const std::string& time_zone) {
+                     const RunOptions& options, const ScheduleSettings& settings) {
   const ClusterSettings& cluster = launcher.settings();
-  check_schedule_syntax(cluster.platform, cron, time_zone);
+  check_schedule_syntax(cluster.platform, settings.cron, settings.time_zone);
+  if (settings.name) {
+    check_schedule_name(*settings.name);
+  }
   const RunDraft draft = draft_run(context, cluster, options);
   if (!draft.url_secrets.empty()) {
     refuse(Code::parameters_invalid,
@@ -117,17 +104,23 @@ Json record_schedule(const ClusterContext& context, const ClusterLauncher& launc
                        cluster.name));
   }
   const event::RunCreated& created = draft.created;
-  const std::string scope = cluster.name + (options.profile ? "/" + options.profile->name : "");
+  const std::string& project = context.project.shared->project;
+  const std::string profile = options.profile ? "/" + options.profile->name : "";
+  const std::string scope = cluster.name + (settings.name ? ":" + *settings.name : profile);
   const std::string name =
-      "runbook-" + dns_label(options.recipe.stem().string() + "-" + scope,
-                             dump_json({context.project.shared->project, created.recipe, scope}));
+      "runbook-" + (settings.name
+                        ? dns_label(*settings.name + "-" + cluster.name, project + " " + scope)
+                        : dns_label(options.recipe.stem().string() + "-" + scope,
+                                    dump_json({project, created.recipe, scope})));
   JobRequest request{.paths = draft.paths, .settings = setting_fingerprints(cluster)};
   if (is_on_volume(cluster.workspace)) {
     request.workspace = JobWorkspace::schedule;
     request.volume = name;
   }
   Json schedule{{"job", name},
-                {"cron", fmt::format("{} ({})", cron, time_zone)},
+                {"cron", fmt::format("{} ({})", settings.cron, settings.time_zone)},
+                {"label", settings.name.value_or(name)},
+                {"wait", settings.wait.count()},
                 {"scope", scope},
                 {"cluster", cluster.name},
                 {"place", launcher.place()},
@@ -149,7 +142,7 @@ Json record_schedule(const ClusterContext& context, const ClusterLauncher& launc
   const std::string& id = existing.empty() ? draft.id : existing;
 
   Json job = launcher.describe_job(name, {id}, request.volume);
-  job["schedule"] = {{"cron", cron}, {"time_zone", time_zone}};
+  job["schedule"] = {{"cron", settings.cron}, {"time_zone", settings.time_zone}};
   launcher.call("render", job);  // rejects an invalid schedule before anything is recorded
   if (existing.empty()) {
     const std::string archive = encrypt_archive(context.keys(), packed);
@@ -166,16 +159,21 @@ Json record_schedule(const ClusterContext& context, const ClusterLauncher& launc
   return job;
 }
 
-Json submit_schedule(const ClusterLauncher& launcher, const Json& job) {
+Json change_schedule(const ClusterLauncher& launcher, std::string_view function, const Json& job) {
   try {
-    return launcher.call("submit", job);
-  } catch (Error& error) {
-    error.hint = render_suggestions(error.hint, {.continuation = Continuation::repeat_command});
-    if (error.code == Code::nomad_job_invalid) {
-      error.hint = "check --schedule, and " + error.hint;
-    }
-    throw;
+    return launcher.call(function, job);
+  } catch (const Error& error) {
+    throw schedule_error(error, launcher.settings().name);
   }
+}
+
+Error schedule_error(Error error, const std::string& cluster) {
+  error.message = fmt::format("cluster {}: {}", cluster, error.message);
+  error.hint = render_suggestions(error.hint, {.continuation = Continuation::repeat_command});
+  if (error.code == Code::nomad_job_invalid) {
+    error.hint = "check --schedule, and " + error.hint;
+  }
+  return error;
 }
 
 bool is_schedule_record(const RunRow& row) {
@@ -197,60 +195,15 @@ Json read_schedule(Store& store, const std::string& id) {
   return *schedule;
 }
 
-std::string scheduled_time(const std::string& schedule_name, const std::string& job) {
-  constexpr Timestamp kEarliest = 1'600'000'000'000;  // 2020: "NAME-1" is a manual job
-  constexpr Timestamp kLatest = 4'100'000'000'000;    // 2099
-  // Kubernetes appends minutes since 1970, and Nomad seconds.
-  for (const auto& [separator, unit] : {std::pair{"-", 60'000}, std::pair{"/periodic-", 1000}}) {
-    const std::string prefix = schedule_name + separator;
-    const char* end = job.data() + job.size();
-    std::uint32_t count = 0;
-    if (job.starts_with(prefix) &&
-        std::from_chars(job.data() + prefix.size(), end, count).ptr == end &&
-        Timestamp{count} * unit > kEarliest && Timestamp{count} * unit < kLatest) {
-      const std::string time = format_timestamp(Timestamp{count} * unit);
-      return time.substr(0, time.find('.')) + "Z";
-    }
-  }
-  return job;
+std::string schedule_name(const Json& schedule) {
+  return schedule.value("label", string_field(schedule, "job"));
 }
 
-std::optional<std::string> start_scheduled_run(const ClusterContext& context, const Json& schedule,
-                                               const std::string& job) {
-  Store& store = context.store;
-  const std::string once_for =
-      scheduled_time(schedule.at("job"), job) + " " + string_field(schedule, "scope");
-  const auto find = [&] {
-    return find_once_for(store, context.project, schedule.at("recipe"), once_for, false);
-  };
-  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(500))) {
-    if (const std::optional<OnceForRun> found = find()) {
-      const std::optional<RunRow> row = store.find_run(found->run.id);
-      if (row && row->head == 0) {
-        continue;  // another process is recording it, or has died doing so
-      }
-      const auto submission = row ? read_run_state(store, row->id).submission : std::nullopt;
-      if (submission && submission->job == job) {
-        return row->id;
-      }
-      context.print(fmt::format("Nothing to do: run {} exists for {}.", found->run.id, once_for));
-      return std::nullopt;
-    }
-    const RunDraft draft = scheduled_draft(store, schedule, once_for);
-    try {
-      record_submitted_run(context, draft,
-                           {.number = 1,
-                            .cluster = schedule.at("cluster"),
-                            .job = job,
-                            .place = schedule.at("place"),
-                            .request = schedule.at("request")},
-                           {});
-      return draft.id;
-    } catch (const Error&) {
-      if (!find()) {
-        throw;
-      }
-    }
+void warn_of_missing_tick_table(const ClusterContext& context) {
+  if (!context.store.shared()->list_ticks({.job = "-"})) {  // no job has this name
+    context.print(
+        "warning: skipped ticks are not recorded until the database's owner runs: runbook store "
+        "init");
   }
 }
 

@@ -2,9 +2,12 @@
 // Scheduled runs. The cluster keeps the time. The store keeps the recipe's files, parameters and
 // flags in a schedule record: a finished run of the recipe "(schedule)", which prune never removes.
 
+#include <chrono>
 #include <optional>
 #include <string>
+#include <string_view>
 
+#include "engine/base/error.h"
 #include "engine/base/json.h"
 #include "engine/cluster/cluster_context.h"
 #include "engine/cluster/launcher.h"
@@ -12,28 +15,32 @@
 
 namespace runbook {
 
-/// Writes the schedule record, unless an equal one exists, and returns the launcher's description
-/// of the recurring job. A recipe has one such job for each cluster and profile. Throws the errors
-/// of draft_run() and select_files().
-Json record_schedule(const ClusterContext& context, const ClusterLauncher& launcher,
-                     const RunOptions& options, const std::string& cron,
-                     const std::string& time_zone);
+inline constexpr std::chrono::milliseconds kDefaultTickWait = std::chrono::hours(1);
 
-/// Creates or updates that job, and returns the launcher's result.
-Json submit_schedule(const ClusterLauncher& launcher, const Json& job);
+struct ScheduleSettings {
+  std::string cron;
+  std::string time_zone = "UTC";
+  std::optional<std::string> name{};
+  std::chrono::milliseconds wait = kDefaultTickWait;  ///< for a conflicting run that is executing
+};
+
+/// Writes the schedule record, unless an equal one exists, and returns the launcher's description
+/// of the recurring job. The cluster and the name identify that job; without a name, the cluster,
+/// the recipe and the profile do. Throws the errors of draft_run() and select_files().
+Json record_schedule(const ClusterContext& context, const ClusterLauncher& launcher,
+                     const RunOptions& options, const ScheduleSettings& settings);
+
+/// Calls the launcher, and throws its errors as schedule_error().
+Json change_schedule(const ClusterLauncher& launcher, std::string_view function, const Json& job);
+/// Adds the cluster to a launcher's error, and adapts its hint to a command that has no run.
+Error schedule_error(Error error, const std::string& cluster);
 
 bool is_schedule_record(const RunRow& row);
 /// Throws Error(run_not_found) if `id` is not a schedule record.
 Json read_schedule(Store& store, const std::string& id);
+/// Returns the record's --schedule-name, or else the name of its job.
+std::string schedule_name(const Json& schedule);
 
-/// Returns the scheduled time in the name of a schedule's job, such as "2026-03-01T02:30:00Z". For
-/// a job that was started manually, returns its name.
-std::string scheduled_time(const std::string& schedule_name, const std::string& job);
-
-/// Records the run for the scheduled time of `job`, with `job` as its first submission. Returns the
-/// run's ID, also if an earlier attempt of the job has recorded it; nullopt if another job has.
-/// Throws Error(unfinished_run | lock_held) if an earlier run blocks it.
-std::optional<std::string> start_scheduled_run(const ClusterContext& context, const Json& schedule,
-                                               const std::string& job);
+void warn_of_missing_tick_table(const ClusterContext& context);
 
 }  // namespace runbook

@@ -273,9 +273,11 @@ void record_submitted_run(const ClusterContext& context, const RunDraft& draft,
                                    : draft.created.once_for.get<std::string>()};
   const std::filesystem::path directory = context.project.state / "runs" / row.id;
   std::unique_ptr<RunLock> lock = store.lock_run(row.id, actor_name());
-  if (const std::optional<Rival> rival =
-          admit(store, context.project,
-                {.run = row, .alone_of_recipe = !draft.is_fresh, .is_new = true})) {
+  if (const std::optional<Rival> rival = admit(store, context.project,
+                                               {.run = row,
+                                                .alone_of_recipe = !draft.is_fresh,
+                                                .is_new = true,
+                                                .is_tick = draft.is_tick})) {
     lock.reset();
     std::filesystem::remove_all(directory);
     throw rival->refusal(draft.fresh_command);

@@ -5,11 +5,13 @@
 #include <algorithm>
 #include <cstddef>
 #include <filesystem>
+#include <map>
 #include <system_error>
 #include <utility>
 
 #include "engine/base/command_text.h"
 #include "engine/base/shown_text.h"
+#include "engine/base/tick_key.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/kept_options.h"
 #include "engine/journal/load.h"
@@ -55,9 +57,11 @@ std::vector<PrefixChange> root_replacements(const Project& project, const std::s
 class RivalSearch {
  public:
   /// `filter` restricts the runs that count.
-  RivalSearch(Store& store, const Project& project, const RunRow& asked, RunFilter filter)
+  RivalSearch(Store& store, const Project& project, const RunRow& asked, RunFilter filter,
+              bool is_tick = false)
       : store_(store),
         asked_(asked),
+        is_tick_(is_tick),
         locks_(locks_of(row_for_store(store, project, asked))),
         root_(project.root.string()),
         recipe_(project, store, asked.recipe),
@@ -92,7 +96,8 @@ class RivalSearch {
       if (std::optional<Rival> rival = as_rival(*other)) {
         return rival;
       }
-      if (locks_.empty() && filter.states.size() > 1 && is_superseded(*other)) {
+      if (locks_.empty() && filter.states.size() > 1 && is_superseded(*other) &&
+          newer_by_scope_.contains("")) {
         filter.states = states_of({RunPhase::running});  // older runs only count while they execute
         filter.after = {other->created, other->number};
         runs.emplace(store_, filter);
@@ -119,7 +124,8 @@ class RivalSearch {
         return std::nullopt;
       }
       const RunState state = read_run_state(store_, other.id);
-      if (state.steps.empty() && !owner.silent) {
+      if ((state.steps.empty() || (lock.empty() && is_independent(other, state))) &&
+          !owner.silent) {
         return std::nullopt;
       }
       if (state.last == 0) {
@@ -134,6 +140,13 @@ class RivalSearch {
     return found;
   }
 
+  /// Returns whether the asked run is a tick, and `other` belongs to another schedule. For version
+  /// 0.1.0, the tick's run would supersede `other`, and unblock that schedule.
+  bool is_independent(const RunRow& other, const RunState& state) const {
+    return is_tick_ && are_of_different_schedules(asked_.once_for, other.once_for) &&
+           state.submission && string_field(state.submission->request, "version") != "0.1.0";
+  }
+
   /// A lock that contains a path in the project counts as the same lock in another checkout.
   bool has_other_lock(const RunRow& other) {
     if (locks_.empty() || other.lock.empty() || !shared_lock(other, locks_).empty()) {
@@ -145,35 +158,42 @@ class RivalSearch {
            lock.replace(start, root_.size(), recorded_root(store_, other.id)) != other.lock;
   }
 
-  /// Returns whether a newer run of the recipe has ended permanently.
+  /// Returns whether a newer run of the recipe supersedes `other`. REQUIRES: calls go from newer to
+  /// older runs.
   bool is_superseded(const RunRow& other) {
     if (!finished_runs_) {
       finished_runs_.emplace(store_, recipe_.narrowed({.states = finished_states()}));
       finished_ = finished_runs_->next();
     }
-    for (; finished_ != nullptr && supersedes(*finished_, other);
+    const auto is_found = [&] {
+      return std::ranges::any_of(
+          newer_by_scope_, [&](const auto& newer) { return supersedes(newer.second, other); });
+    };
+    for (; !is_found() && finished_ != nullptr && is_newer_run(*finished_, other);
          finished_ = finished_runs_->next()) {
       if (finished_->id != asked_.id && recipe_.contains(*finished_)) {
-        return true;
+        newer_by_scope_.try_emplace(std::string(tick_scope(finished_->once_for)), *finished_);
       }
     }
-    return false;
+    return is_found();
   }
 
   Store& store_;
   const RunRow& asked_;
+  const bool is_tick_;
   const std::vector<std::string> locks_;
   const std::string root_;
   RecipeRuns recipe_;
   RunFilter filter_;
   std::optional<RunCursor> finished_runs_;
-  const RunRow* finished_ = nullptr;  ///< the newest finished run that may be of the recipe
+  const RunRow* finished_ = nullptr;  ///< the next finished run that may be of the recipe
+  std::map<std::string, RunRow> newer_by_scope_;  ///< the newest one read, by tick_scope()
 };
 
 std::optional<Rival> search_rival(Store& store, const Project& project, const Admission& asked,
                                   RunFilter filter) {
   const bool is_lock_enough = store.shared() != nullptr && !asked.run.lock.empty();
-  return RivalSearch(store, project, asked.run, std::move(filter))
+  return RivalSearch(store, project, asked.run, std::move(filter), asked.is_tick)
       .among_all(asked.alone_of_recipe && !is_lock_enough);
 }
 

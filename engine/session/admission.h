@@ -41,6 +41,7 @@ struct Admission {
   RunRow run;                    ///< with its lock, if any
   bool alone_of_recipe = false;  ///< no other unfinished run of its recipe may be there
   bool is_new = false;           ///< so its RunRow::once_for must be unused
+  bool is_tick = false;          ///< a stopped run of another schedule blocks it only by a lock
 };
 
 /// The run that a recipe already has for a value of --once-for.

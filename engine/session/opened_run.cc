@@ -95,17 +95,6 @@ void let_in(const RunContext& context, const RunOptions& options, OpenedRun& run
   }
 }
 
-/// Returns the parameters of a recipe; none if it is broken.
-std::vector<Parameter> declared_parameters(const ModuleList& modules, const RunOptions& options) {
-  try {
-    return read_recipe_file(options.root, options.recipe, modules)
-        .header.value_or(Header())
-        .parameters;
-  } catch (const Error&) {
-    return {};
-  }
-}
-
 OpenedRun opened(const RunContext& context, std::string id, RecipeFile file) {
   OpenedRun run{.id = std::move(id), .file = std::move(file)};
   run.vault = std::make_unique<SecretVault>(run.id, *context.reporter.observer.redactor);
@@ -248,6 +237,16 @@ OpenedRun open_record(const RunContext& context, const RunOptions& options,
     throw;
   }
   return run;
+}
+
+std::vector<Parameter> declared_parameters(const ModuleList& modules, const RunOptions& options) {
+  try {
+    return read_recipe_file(options.root, options.recipe, modules)
+        .header.value_or(Header())
+        .parameters;
+  } catch (const Error&) {
+    return {};
+  }
 }
 
 RunRow new_row(Clock& clock, const OpenedRun& run, const RunOptions& options) {

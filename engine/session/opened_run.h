@@ -81,4 +81,7 @@ std::optional<RunReport> finished_run(Store& store, const RunOptions& options);
 /// Returns whether a run in this phase has ended for good: ok, cancelled, undone.
 bool is_for_good(RunPhase phase);
 
+/// Returns the parameters of a recipe; none if it is broken.
+std::vector<Parameter> declared_parameters(const ModuleList& modules, const RunOptions& options);
+
 }  // namespace runbook

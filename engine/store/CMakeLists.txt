@@ -11,8 +11,8 @@ set(empty ${CMAKE_CURRENT_BINARY_DIR}/empty.db)
 add_custom_command(OUTPUT ${empty} COMMAND write_empty_database ${empty} DEPENDS write_empty_database VERBATIM)
 runbook_embed(new_store_source new_store_files ${CMAKE_CURRENT_BINARY_DIR} ${empty})
 
-# Later files use the tables and functions of the first three.
-set(first_sql tables.sql leases.sql runs.sql)
+# Later files use the tables and functions of the first four.
+set(first_sql tables.sql leases.sql runs.sql prune.sql)
 file(GLOB other_sql CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/postgres/sql postgres/sql/*.sql)
 list(REMOVE_ITEM other_sql ${first_sql})
 list(TRANSFORM first_sql PREPEND postgres/sql/)
@@ -28,8 +28,9 @@ runbook_library(runbook_postgres
   SOURCES postgres/changes.cc postgres/event_batch.cc postgres/connection.cc postgres/file_listing.cc postgres/libpq.cc postgres/open_project.cc
     postgres/postgres_store.cc postgres/run_directory.cc postgres/run_files.cc postgres/run_lease.cc postgres/run_logs.cc
     postgres/schema.cc postgres/shared_tables.cc postgres/signed_transactions.cc postgres/values.cc
+    postgres/job_certificate.cc postgres/login.cc postgres/password_command.cc
     postgres/health.cc postgres/setup.cc postgres/shared_pruner.cc postgres/staging.cc postgres/store_move.cc
-    postgres/merged_runs.cc postgres/seen_events.cc ${postgres_schema_source}
+    postgres/key_rotation.cc postgres/merged_runs.cc postgres/seen_events.cc postgres/tick_table.cc ${postgres_schema_source}
   LINK runbook_store)
-target_link_libraries(runbook_postgres PRIVATE dependency_libpq)
+target_link_libraries(runbook_postgres PRIVATE dependency_libpq runbook_io)
 target_link_libraries(runbook_store PUBLIC runbook_postgres)

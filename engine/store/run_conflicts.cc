@@ -1,8 +1,10 @@
 #include "engine/store/run_conflicts.h"
 
+#include <string_view>
 #include <utility>
 
 #include "engine/base/normal_form.h"
+#include "engine/base/tick_key.h"
 
 namespace runbook {
 namespace {
@@ -12,11 +14,17 @@ constexpr int kCancelledRun = 6;
 constexpr int kSucceededRun = 7;
 constexpr int kUndoneRun = 8;
 
-bool is_newer_run(const RunRow& run, const RunRow& other) {
-  return std::pair(run.created, run.number) > std::pair(other.created, other.number);
+void keep_newer_run(const RunRow*& newest, const RunRow& run) {
+  if (newest == nullptr || is_newer_run(run, *newest)) {
+    newest = &run;
+  }
 }
 
 }  // namespace
+
+bool is_newer_run(const RunRow& run, const RunRow& other) {
+  return std::pair(run.created, run.number) > std::pair(other.created, other.number);
+}
 
 bool has_ended_permanently(const RunRow& run) {
   return run.state == kCancelledRun || run.state == kSucceededRun || run.state == kUndoneRun;
@@ -46,26 +54,33 @@ bool reserves_once_for(const RunRow& run) {
 }
 
 bool supersedes(const RunRow& run, const RunRow& unfinished) {
-  return has_ended_permanently(run) && is_newer_run(run, unfinished);
+  return has_ended_permanently(run) && is_newer_run(run, unfinished) &&
+         !are_of_different_schedules(run.once_for, unfinished.once_for);
 }
 
 std::map<std::string, std::string> superseded_runs(
     const std::vector<RunRow>& runs, const std::function<std::string(const RunRow&)>& root_of) {
-  std::map<std::pair<std::string, std::string>, const RunRow*> by_recipe;
-  const auto newest_finished = [&](const RunRow& run) -> const RunRow*& {
+  using NewestByScope = std::map<std::string_view, const RunRow*>;
+  std::map<std::pair<std::string, std::string>, NewestByScope> by_recipe;
+  const auto newest_finished = [&](const RunRow& run) -> NewestByScope& {
     return by_recipe[{root_of ? root_of(run) : "", run.recipe}];
   };
   for (const RunRow& run : runs) {
-    const RunRow*& newest = newest_finished(run);
-    if (has_ended_permanently(run) && (newest == nullptr || is_newer_run(run, *newest))) {
-      newest = &run;
+    if (has_ended_permanently(run)) {
+      keep_newer_run(newest_finished(run)[tick_scope(run.once_for)], run);
     }
   }
   std::map<std::string, std::string> superseded;
   for (const RunRow& run : runs) {
-    const RunRow* newest = has_ended_permanently(run) ? nullptr : newest_finished(run);
-    if (newest != nullptr && supersedes(*newest, run)) {
-      superseded[run.id] = newest->id;
+    if (has_ended_permanently(run)) {
+      continue;
+    }
+    const RunRow* newest = nullptr;
+    for (const auto& [scope, finished] : newest_finished(run)) {
+      if (supersedes(*finished, run)) {
+        keep_newer_run(newest, *finished);
+        superseded[run.id] = newest->id;
+      }
     }
   }
   return superseded;

@@ -10,6 +10,7 @@
 
 namespace runbook {
 
+bool is_newer_run(const RunRow& run, const RunRow& other);
 /// Returns whether the run has succeeded, or was cancelled or undone.
 bool has_ended_permanently(const RunRow& run);
 
@@ -24,6 +25,7 @@ std::string shared_lock(const RunRow& other, const std::vector<std::string>& wan
 bool reserves_once_for(const RunRow& run);
 
 /// Returns whether `run` stops an unfinished run of the same recipe from blocking that recipe.
+/// The run of one schedule never supersedes that of another.
 bool supersedes(const RunRow& run, const RunRow& unfinished);
 /// Maps the ID of each superseded run to that of the newest run that supersedes it. `root_of` tells
 /// projects apart if they share the store.

@@ -34,8 +34,11 @@ struct RunFacts {
   std::string item_limit{};   ///< the --limit pattern in effect; empty if there is none
   std::string driver_host{};  ///< set if the run is executed on another host
   std::vector<SilentHost> silent_hosts{};
-  JobStatus job{};            ///< of an open submission, if the cluster was asked
-  std::string lost_events{};  ///< describes events that a restored database lacks
+  JobStatus job{};                     ///< of an open submission, if the cluster was asked
+  std::string lost_events{};           ///< describes events that a restored database lacks
+  Json blocked_ticks = Json::array();  ///< ticks_json() of those that this run has blocked
+  std::string
+      schedule_state{};  ///< of a schedule record: active, paused, replaced, removed, unknown
 };
 
 /// Returns the profile, --once-for value and --limit pattern as labelled rows, omitting unset ones.

@@ -15,5 +15,8 @@ std::string why_not_moving(const RunState& state, RunPhase phase, int driver, Ti
 
 /// Returns whether the run was cancelled because of an error, and not by a person.
 bool is_cancelled_by_failure(const RunState& state);
+/// Returns the error of a run that has failed without being in that state: the error has cancelled
+/// it, or the job of its schedule has rejected it. Otherwise returns an empty string.
+std::string indirect_failure(const RunState& state);
 
 }  // namespace runbook

@@ -19,6 +19,7 @@
 #include "engine/cli/shared/session.h"
 #include "engine/cluster/job_supervisor.h"
 #include "engine/cluster/schedule.h"
+#include "engine/cluster/schedule_tick.h"
 #include "engine/cluster/session_messages.h"
 #include "engine/cluster/volumes.h"
 #include "engine/cluster/workspace.h"
@@ -40,8 +41,9 @@ std::string job_variable(const char* name) {
 
 /// The store's settings come from the environment, because the files are in the store.
 Project job_project(const std::filesystem::path& root) {
-  return {root, root / ".runbook",
-          shared_store_settings(root / ".runbook", job_variable("RUNBOOK_STATE"))};
+  return waiting_for_database(
+      {root, root / ".runbook",
+       shared_store_settings(root / ".runbook", job_variable("RUNBOOK_STATE"))});
 }
 
 /// The cluster retries all codes from kExitToRetry on, except that of --timeout.
@@ -108,20 +110,46 @@ void notify_blocked_schedule(Context& context, const Project& project, Store& st
   notifier.report_refusal(error);
 }
 
-std::optional<std::string> scheduled_run(Context& context, const std::string& id) {
+/// Records and notifies a tick that has no run. Returns the exit code.
+int report_missed_tick(Context& context, const ClusterContext& cluster, const Json& schedule,
+                       const Tick& tick, const Error& cause) {
+  context.err.write(error_lines(cause, {}));
+  const bool is_reported = record_missed_tick(cluster, tick, cause);
+  try {
+    if (schedule.at("profile").is_string()) {
+      notify_blocked_schedule(context, cluster.project, cluster.store, schedule, cause);
+    }
+  } catch (const Error& error) {
+    cluster.print("warning: no notification was sent: " + error.message);
+  }
+  // Each retry would send the notification again.
+  return is_reported && context.arguments.has("exit-zero")
+             ? 0
+             : exit_without_retry(code_info(cause.code).exit);
+}
+
+int execute_tick(Context& context, const std::string& id) {
   const TemporaryDirectory directory("runbook-schedule");
   const Project project = job_project(std::filesystem::canonical(directory.path()));
-  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_write);
-  const Json schedule = read_schedule(*store, id);
+  // A reader can record the tick's failure even if the project rejects the job's key.
+  std::unique_ptr<Store> reader = open_store(project, OpenMode::read_only);
+  const Json schedule = read_schedule(*reader, id);
+  const std::string job = job_variable("RUNBOOK_JOB");
+  const char* uid = std::getenv("RUNBOOK_JOB_UID");
+  const Tick tick = tick_of_job(schedule, job, uid == nullptr ? "" : uid, context.clock.now());
+  std::optional<std::string> run;
   try {
-    return start_scheduled_run(cluster_context(context, project, *store), schedule,
-                               job_variable("RUNBOOK_JOB"));
+    const std::unique_ptr<Store> store = open_store(project, OpenMode::read_write);
+    run = start_scheduled_run(cluster_context(context, project, *store), schedule, tick, job);
   } catch (const Error& error) {
-    if (!is_retried(error) && schedule.at("profile").is_string()) {
-      notify_blocked_schedule(context, project, *store, schedule, error);
+    if (is_retried(error)) {
+      throw;
     }
-    throw;
+    return report_missed_tick(context, cluster_context(context, project, *reader), schedule, tick,
+                              error);
   }
+  reader.reset();
+  return run ? execute_job(context, *run, 1) : 0;
 }
 
 std::uint32_t submission_number(const std::string& text) {
@@ -142,14 +170,9 @@ int cluster_job(Context& context) {
       return execute_job(context, arguments.text("run"),
                          submission_number(arguments.text("number")));
     }
-    const std::optional<std::string> run = scheduled_run(context, arguments.text("run"));
-    return run ? execute_job(context, *run, 1) : 0;
+    return execute_tick(context, arguments.text("run"));
   } catch (const Error& error) {
     context.err.write(error_lines(error, {}));
-    const bool is_blocked = error.code == Code::unfinished_run || error.code == Code::lock_held;
-    if (is_blocked && arguments.has("exit-zero")) {
-      return 0;  // each retry would send the notification again
-    }
     return is_retried(error) ? kExitToRetry : exit_without_retry(code_info(error.code).exit);
   }
 }

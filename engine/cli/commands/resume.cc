@@ -27,11 +27,14 @@
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/load.h"
 #include "engine/journal/submission.h"
+#include "engine/recipe/parameters.h"
 #include "engine/session/admission.h"
 #include "engine/session/mocked_run.h"
+#include "engine/session/opened_run.h"
 #include "engine/session/run_options.h"
 #include "engine/session/run_search.h"
 #include "engine/session/stale_view.h"
+#include "engine/session/start_command.h"
 #include "engine/store/run_cursor.h"
 #include "engine/view/wording.h"
 
@@ -145,15 +148,39 @@ bool confirm_older(Context& context, const Project& project, Store& store, const
   return false;
 }
 
+/// Returns the command that starts a new run with the inputs of an ended one.
+std::string restart_command(const Context& context, const Project& project, Store& store,
+                            const RunRow& row) {
+  const RunState state = read_intact_run_state(store, row.id).value_or(RunState());
+  const event::RunCreated& created = state.created;
+  RunOptions options;
+  options.state_folder = project.state;
+  options.root = place_of(project, store, row).root;
+  options.recipe = place_of(project, store, row).recipe;
+  options.limit = created.item_limit.is_string() ? value_text(created.item_limit) : "";
+  std::vector<Parameter> declared = declared_parameters(context.modules, options);
+  std::erase_if(declared,
+                [](const Parameter& parameter) { return parameter.type == ParameterType::secret; });
+  std::string flags = row.once_for.empty() ? "" : " --fresh --once-for " + shell_word(row.once_for);
+  if (created.profile.is_string()) {
+    flags += " --profile " + shell_word(value_text(created.profile));
+    for (Parameter& parameter : declared) {
+      parameter.fallback = nullptr;  // the profile may override a default
+    }
+  }
+  if (runs_on_cluster(state)) {
+    flags += " --on " + state.submission->cluster;
+  }
+  return start_command(options, declared, created.parameters) + flags;
+}
+
 /// Nothing is left to do: says so, and gives the results again.
 int say_finished(Context& context, const Project& project, Store& store, const RunRow& row) {
   if (static_cast<RunPhase>(row.state) != RunPhase::ok) {
-    const RunState state = read_intact_run_state(store, row.id).value_or(RunState());
-    const std::string on = runs_on_cluster(state) ? "--on " + state.submission->cluster : "";
     throw Error(Code::run_finished,
                 fmt::format("run {} has already ended: {}", row.id,
                             phase_name(static_cast<RunPhase>(row.state))),
-                "start a new run: " + command_text("run", {row.recipe}, on));
+                "start a new run: " + restart_command(context, project, store, row));
   }
   context.err.write(fmt::format("Nothing left to do: run {} of {} is done.\n", row.id, row.recipe));
   print_recorded_results(context, project, store, row.id);

@@ -25,6 +25,7 @@
 #include "engine/cli/shared/typed_steps.h"
 #include "engine/journal/load.h"
 #include "engine/journal/open_call.h"
+#include "engine/recipe/project_store.h"
 #include "engine/session/admission.h"
 #include "engine/view/next_commands.h"
 #include "engine/view/wording.h"
@@ -123,7 +124,10 @@ int run_notifying(Context& context, Notifier& notifier) {
   if (arguments.has("dry-run")) {
     return plan_new_run(context);
   }
-  const Project project = project_of(arguments);
+  const bool is_unattended =
+      (arguments.has("continue") || arguments.has("once-for")) && !can_ask(arguments);
+  const Project project =
+      is_unattended ? waiting_for_database(project_of(arguments)) : project_of(arguments);
   RunOptions options = session_options(arguments, project);
   options.recipe = find_recipe(project, std::filesystem::current_path(), arguments.text("recipe"),
                                context.modules);
@@ -174,6 +178,8 @@ Command run_command() {
                 optional},
                kOnceForParameter,
                kScheduleParameter,
+               kScheduleNameParameter,
+               kScheduleWaitParameter,
                kTimeZoneParameter,
                kPrintParameter}),
           run};

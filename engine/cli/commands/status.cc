@@ -6,6 +6,8 @@
 #include "engine/cli/shared/secret_names.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cluster/launcher.h"
+#include "engine/cluster/schedule.h"
+#include "engine/cluster/schedule_list.h"
 #include "engine/journal/load.h"
 #include "engine/journal/submission.h"
 #include "engine/step/item_limit.h"
@@ -14,6 +16,22 @@
 namespace runbook {
 
 namespace {
+
+std::string state_of_schedule_record(const ClusterContext& cluster, const RunRow& record) {
+  const ScheduleList list = list_schedules(cluster);
+  for (const ListedSchedule& schedule : list.schedules) {
+    if (schedule.record == record.id) {
+      return schedule.is_paused ? "paused" : "active";
+    }
+    if (schedule.job == record.name) {
+      return "replaced";
+    }
+  }
+  for (const Error& error : list.errors) {
+    cluster.print("warning: " + error.message);
+  }
+  return list.unchecked.contains(record.id) ? "unknown" : "removed";
+}
 
 int status(Context& context) {
   const Arguments& arguments = context.arguments;
@@ -29,8 +47,18 @@ int status(Context& context) {
   if (is_submitted(state) && facts.driver == 0) {
     facts.job = inspect_job(cluster_context(context, project, *store), *state.submission);
   }
+  if (is_schedule_record(row)) {
+    facts.schedule_state = state_of_schedule_record(cluster_context(context, project, *store), row);
+  }
   if (format == OutputFormat::json) {
-    context.out.write(status_json(state, facts).dump() + "\n");
+    OrderedJson json = status_json(state, facts);
+    if (!facts.blocked_ticks.empty()) {
+      json["blocked_ticks"] = OrderedJson(facts.blocked_ticks);
+    }
+    if (!facts.schedule_state.empty()) {
+      json["schedule_state"] = facts.schedule_state;
+    }
+    context.out.write(json.dump() + "\n");
   } else {
     show_secret_names(context, project, row.id, state);
     context.out.write(status_page(state, facts));

@@ -13,6 +13,8 @@
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/suggestion.h"
+#include "engine/base/tick_key.h"
+#include "engine/cli/shared/run_facts.h"
 #include "engine/cli/shared/state_warnings.h"
 #include "engine/journal/pseudo_run.h"
 #include "engine/lua/module.h"
@@ -78,7 +80,23 @@ RunRow own_failed_run(Store& store) {
     refuse_colleagues_run("failed runs", *theirs);
   }
   require_any_run(store);
-  throw Error(Code::run_not_found, "there are no failed runs");
+  throw Error(Code::run_not_found, "there are no failed runs",
+              "to include runs that an error has cancelled: runbook runs --failed");
+}
+
+/// For commands that only read: the newest of the caller's and the schedules' runs that
+/// `runs --failed` lists. Returns nullopt if own_failed_run() has a result.
+std::optional<RunRow> other_failed_run(Store& store) {
+  if (find_newest_run(store, {.states = states_of({RunPhase::failed}), .only_own = true})) {
+    return std::nullopt;
+  }
+  const RunFilter filter{.states =
+                             states_of({RunPhase::failed, RunPhase::cancelled, RunPhase::running})};
+  return find_newest_run(store, filter, [&store](const RunRow& row) {
+    return (row.is_own || !tick_scope(row.once_for).empty()) &&
+           (static_cast<RunPhase>(row.state) == RunPhase::failed ||
+            !listed_failure(store, row).empty());
+  });
 }
 
 /// Calls `test` once for each recipe and name, because it accesses the file system.
@@ -225,6 +243,9 @@ std::optional<RunRow> newest_run_of(Store& store, const Project& project, const 
 
 RunRow choose_run_or_recipe(Store& store, const Project& project, const std::string& text) {
   reject_unmoved_latest_run(store, project, text);
+  if (std::optional<RunRow> row = text == "@failed" ? other_failed_run(store) : std::nullopt) {
+    return *std::move(row);
+  }
   if (!text.empty() && !names_a_run(store, text)) {
     if (std::optional<RunRow> row = newest_run_of(store, project, text)) {
       return *std::move(row);

@@ -38,8 +38,10 @@ void check_cluster_options(const Arguments& arguments) {
                   hint);
     }
   }
-  for (const auto& [option, needed] : {std::pair{"schedule", "on"}, std::pair{"print", "schedule"},
-                                       std::pair{"time-zone", "schedule"}}) {
+  for (const auto& [option, needed] :
+       {std::pair{"schedule", "on"}, std::pair{"print", "schedule"},
+        std::pair{"time-zone", "schedule"}, std::pair{"schedule-name", "schedule"},
+        std::pair{"schedule-wait", "schedule"}}) {
     if (arguments.has(option) && !arguments.has(needed)) {
       throw Error(Code::usage, fmt::format("--{} requires --{}", option, needed),
                   "runbook run RECIPE --on CLUSTER --schedule '30 2 * * *'");

@@ -16,6 +16,11 @@ inline constexpr CommandParameter kUpdateParameter{
 inline constexpr CommandParameter kScheduleParameter{
     "--schedule", "CRON",
     "with --on: create or update a recurring job, such as '30 2 * * *', instead of a run"};
+inline constexpr CommandParameter kScheduleNameParameter{
+    "--schedule-name", "NAME", "name of the schedule, so that a recipe can have several"};
+inline constexpr CommandParameter kScheduleWaitParameter{
+    "--schedule-wait", "DURATION",
+    "how long a tick waits for a conflicting run that is executing (default: 1h)"};
 inline constexpr CommandParameter kTimeZoneParameter{
     "--time-zone", "TEXT", "time zone of --schedule, such as Europe/Berlin (default: UTC)"};
 inline constexpr CommandParameter kPrintParameter{

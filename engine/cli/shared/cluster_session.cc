@@ -9,10 +9,10 @@
 #include "engine/base/error.h"
 #include "engine/base/identity.h"
 #include "engine/base/shown_text.h"
+#include "engine/cli/shared/schedule_creation.h"
 #include "engine/cli/shared/session.h"
 #include "engine/cli/shared/terminal.h"
 #include "engine/cluster/follower.h"
-#include "engine/cluster/schedule.h"
 #include "engine/cluster/submit.h"
 #include "engine/cluster/volumes.h"
 #include "engine/journal/event_line.h"
@@ -237,29 +237,8 @@ void continue_on_cluster(const Context& context, const Project& project, Store& 
 
 void create_schedule(Context& context, const Project& project, Store& store,
                      const RunOptions& options) {
-  const Arguments& arguments = context.arguments;
-  reject_local_options(arguments);
-  const ClusterContext cluster = cluster_context(context, project, store);
-  const ClusterLauncher launcher(cluster, arguments.text("on"));
-  const std::string& cron = arguments.text("schedule");
-  const std::string time_zone = arguments.has("time-zone") ? arguments.text("time-zone") : "UTC";
-  const Json job = record_schedule(cluster, launcher, options, cron, time_zone);
-  if (arguments.has("print")) {
-    context.out.write(string_field(launcher.call("render", job), "text"));
-    return;
-  }
-  const Json created = submit_schedule(launcher, job);
-  cluster.print(
-      fmt::format("Scheduled {} on {} ({}) as {}: {} ({}).\n{}To change its files, parameters or "
-                  "time, repeat this "
-                  "command.\nTo remove it:  {}",
-                  options.recorded_recipe(), launcher.settings().name, launcher.place(),
-                  string_field(job, "name"), cron, time_zone,
-                  options.cancel_on_failure || options.beside_others
-                      ? ""
-                      : "A failed run blocks later ones until you resume or cancel it; see "
-                        "--cancel-on-failure.\n",
-                  string_field(created, "remove_command")));
+  reject_local_options(context.arguments);
+  apply_schedule(context, cluster_context(context, project, store), options);
 }
 
 }  // namespace runbook

@@ -27,7 +27,8 @@ std::vector<OptionTopic> option_topics() {
             "--add-mask"}},
           {"Dry runs", {"--exit-code", "--fork", "--verbose"}},
           {"Clusters",
-           {"--on", "--detach", "--here", "--update", "--schedule", "--time-zone", "--print"}},
+           {"--on", "--detach", "--here", "--update", "--schedule", "--schedule-name",
+            "--schedule-wait", "--time-zone", "--print"}},
           {"Confirmations (an error names the one that you need)",
            {"--same", "--new", "--accept-new", "--accept-changes", "--accept-files", "--paths",
             "--host-gone", "--allow-unknown-step"}}};

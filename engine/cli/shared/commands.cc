@@ -40,20 +40,21 @@ Command report_command();
 Command files_command();
 Command prune_command();
 Command store_command();
+Command schedule_command();
 Command job_command();
 
 const std::vector<Command>& all_commands() {
   static const std::vector<Command> commands = {
-      run_command(),     resume_command(),  stop_command(),      plan_command(),
-      status_command(),  logs_command(),    approve_command(),   deny_command(),
-      answer_command(),  list_command(),    new_command(),       check_command(),
-      test_command(),    mark_command(),    skip_command(),      rewind_command(),
-      cancel_command(),  undo_command(),    show_command(),      report_command(),
-      files_command(),   runs_command(),    services_command(),  state_command(),
-      explain_command(), tools_command(),   reference_command(), doctor_command(),
-      prune_command(),   store_command(),   meta_command(),      completion_command(),
-      man_command(),     version_command(), serve_command(),     demo_command(),
-      job_command()};
+      run_command(),        resume_command(), stop_command(),      plan_command(),
+      status_command(),     logs_command(),   approve_command(),   deny_command(),
+      answer_command(),     list_command(),   new_command(),       check_command(),
+      test_command(),       mark_command(),   skip_command(),      rewind_command(),
+      cancel_command(),     undo_command(),   show_command(),      report_command(),
+      files_command(),      runs_command(),   services_command(),  state_command(),
+      explain_command(),    tools_command(),  reference_command(), doctor_command(),
+      prune_command(),      store_command(),  schedule_command(),  meta_command(),
+      completion_command(), man_command(),    version_command(),   serve_command(),
+      demo_command(),       job_command()};
   return commands;
 }
 

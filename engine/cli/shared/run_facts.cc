@@ -6,14 +6,20 @@
 
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
+#include "engine/base/tick_key.h"
 #include "engine/cli/shared/chosen_run.h"
+#include "engine/cluster/schedule_history.h"
 #include "engine/io/loop.h"
+#include "engine/journal/damaged_run.h"
 #include "engine/journal/lost_work.h"
+#include "engine/journal/pseudo_run.h"
 #include "engine/journal/submission.h"
 #include "engine/service/service.h"
 #include "engine/store/driver_text.h"
 #include "engine/store/lost_events.h"
 #include "engine/store/shared_store.h"
+#include "engine/view/schedule_table.h"
+#include "engine/view/stop_reason.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -90,14 +96,23 @@ RunPhase row_phase(const RunRow& row, int driver) {
   return phase == RunPhase::running ? RunPhase::interrupted : phase;
 }
 
+std::string listed_failure(Store& store, const RunRow& row) {
+  if (static_cast<RunPhase>(row.state) != RunPhase::cancelled && tick_scope(row.once_for).empty()) {
+    return {};
+  }
+  const std::optional<RunState> state = read_intact_run_state(store, row.id);
+  return state ? indirect_failure(*state) : std::string();
+}
+
 std::string run_line(const RunRow& row, int driver, Timestamp now, std::string_view indent) {
   const std::string file = std::filesystem::path(row.recipe).stem().string();
-  return fmt::format(
-      "{}{:<22} {:<11} {:>11}  {}{}{}{}\n", indent, row.id,
-      driver == 0 && is_submitted(row) ? "submitted" : phase_name(row_phase(row, driver)),
-      ago(row.updated, now), row.name == file ? "" : row.name + "  ", row.recipe,
-      row.once_for.empty() ? "" : "  for " + one_line(row.once_for),
-      row.started_by.empty() ? "" : "  by " + one_line(row.started_by));
+  const std::string_view state =
+      driver == 0 && is_submitted(row) ? "submitted" : phase_name(row_phase(row, driver));
+  return fmt::format("{}{:<22} {:<11} {:>11}  {}{}{}{}\n", indent, row.id,
+                     row.recipe == kScheduleRecipe ? "recorded" : state, ago(row.updated, now),
+                     row.name == file ? "" : row.name + "  ", row.recipe,
+                     row.once_for.empty() ? "" : "  for " + one_line(row.once_for),
+                     row.started_by.empty() ? "" : "  by " + one_line(row.started_by));
 }
 
 std::vector<ServiceLine> service_lines(Context& context, const Project& project,
@@ -130,6 +145,7 @@ RunFacts run_facts(Context& context, const Project& project, Store& store, const
   facts.state_option = context.state_option.for_run(row.id);
   facts.services = service_lines(context, project, row.id, state);
   facts.silent_hosts = silent_hosts(store, row, state, facts.now);
+  facts.blocked_ticks = ticks_json(ticks_without_run(store, {.blocked_by = row.id}, facts.now));
   if (const auto lost = find_lost_events(store, row.id)) {
     facts.lost_events = lost->error().message;
   }

@@ -10,7 +10,9 @@
 #include "engine/base/id.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/secrets/secret_name.h"
+#include "engine/base/shown_text.h"
 #include "engine/base/text_file.h"
+#include "engine/base/tick_key.h"
 #include "engine/base/valid_text.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/lua/calls/resumed_secrets.h"
@@ -223,6 +225,21 @@ int global_secret(Globals& globals, lua_State* L) {
   });
 }
 
+int global_scheduled_time(Globals& globals, lua_State* L) {
+  return globals.scheduler.at_once(L, [&globals](lua_State* state) {
+    const RunState& run = globals.session.journal.state();
+    const std::string once_for = run.created.once_for.is_string()
+                                     ? value_text(run.created.once_for)
+                                     : globals.session.settings.once_for;
+    if (const auto time = tick_time(once_for, run.created_time)) {
+      lua_pushinteger(state, *time / 1000);
+    } else {
+      lua_pushnil(state);
+    }
+    return 1;
+  });
+}
+
 }  // namespace
 
 std::string declare_secret(Globals& globals, const Scope& scope, const std::string& given,
@@ -270,11 +287,9 @@ std::string declare_secret(Globals& globals, const Scope& scope, const std::stri
 }
 
 std::vector<HostFunction> value_functions() {
-  return {{"now", global_now},
-          {"random", global_random},
-          {"uuid", global_uuid},
-          {"env", global_env},
-          {"secret", global_secret}};
+  return {{"now", global_now},   {"random", global_random},
+          {"uuid", global_uuid}, {"scheduled_time", global_scheduled_time},
+          {"env", global_env},   {"secret", global_secret}};
 }
 
 }  // namespace runbook::lua

@@ -35,7 +35,8 @@ TEST_CASE("runs --failed lists runs that an error cancelled, but not those that 
   const Json listed =
       Json::parse(run_runbook({"runs", "--failed", "--output", "json"}, folder.path()).out);
   CHECK(listed.at(0).at("state") == "cancelled");
-  CHECK_THAT(run_runbook({"status", "@failed"}, folder.path()).err,
+  CHECK_THAT(run_runbook({"status", "@failed"}, folder.path()).out, ContainsSubstring("night.lua"));
+  CHECK_THAT(run_runbook({"resume", "@failed"}, folder.path()).err,
              ContainsSubstring("there are no failed runs"));
 }
 

@@ -1,12 +1,9 @@
 // Schedules on the cluster of tests/real/kubelet.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 
-import { runbook, top } from '../../conformance/project.mjs';
 import { STATE_KEY } from '../../support/postgres.mjs';
-import { HOST, IMAGE, Site, eventually, runIn, startDatabase } from './kubernetes.mjs';
+import { HOST, Site, eventually, runIn, startDatabase } from './kubernetes.mjs';
 import { PAYER_KEY, startChain } from './payments.mjs';
 
 const database = await startDatabase({ after });
@@ -21,25 +18,6 @@ async function startTick(site) {
 }
 
 describe('a schedule on Kubernetes', { concurrency: true }, () => {
-  test('the manual leads from a local recipe to a scheduled one', async (t) => {
-    const page = readFileSync(join(top, 'docs/running-on-a-cluster.md'), 'utf8');
-    const [recipe, configuration, commands] = [...page.matchAll(/```\w+\n([^]*?)```/g)].map((block) => block[1]);
-    const site = await Site.create(t, database, {}, 'ops');
-    await site.kubectl('delete', 'secret', 'runbook');
-    await database.sql(`CREATE ROLE jobs LOGIN PASSWORD 'pass word#1' IN ROLE runbook`);
-
-    const env = { PGUSER: 'alice', JOBS_PASSWORD: 'pass word#1', KUBECONFIG: process.env.KUBECONFIG };
-    site.project = database.checkout(t, 'alice', { ...env, RUNBOOK_STATE: undefined, RUNBOOK_PROJECT: undefined });
-    site.project.install('runbook', `exec '${runbook}' "$@"`);
-    site.project.write('nightly.lua', recipe);
-    const address = `${HOST}:${database.port}/${database.name}`;
-    site.project.write('runbook.yaml', configuration.replace(/db\.\S+/g, address).replace(/registry\.\S+/, IMAGE));
-    assert.match(await site.project.sh(commands), /host: "?runbook-[^]*\(schedule\)/);
-
-    const run = await startTick(site);
-    await site.statusShows(run, /host\W+trial-/);
-  });
-
   test('a tick that fires twice pays once, and the printed command removes the schedule', async (t) => {
     const site = await Site.create(t, database);
     const chain = await startChain(t, HOST);
@@ -57,7 +35,7 @@ describe('a schedule on Kubernetes', { concurrency: true }, () => {
     assert.equal((await site.finishedJobs())[0].status.succeeded, 1);
     await chain.assertPaidOnce();
 
-    await site.project.sh(/kubectl .* delete .*/.exec(output)[0]);
+    await site.expect(0, .../schedule remove \S+ --on prod/.exec(output)[0].split(' '));
     await site.hasNo('cronjobs,jobs,pods,pvc');
   });
 

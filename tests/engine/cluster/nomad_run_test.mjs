@@ -125,7 +125,7 @@ describe('a run on Nomad', { concurrency: 3 }, () => {
     const tick = new Date(Date.now() + 80_000);
     const cron = `${tick.getUTCMinutes()} ${(tick.getUTCHours() + 9) % 24} * * *`;
     const output = await site.exits(0, 'run', 'payments.lua', ...site.chain.batch(), '--on', 'prod', '--schedule', cron, '--time-zone', 'Asia/Tokyo');
-    const [removal, name] = /nomad job stop -purge -namespace=ops ([\w-]+)/.exec(output) ?? assert.fail(output);
+    const [removal, name] = /runbook schedule remove ([\w-]+) --on prod/.exec(output) ?? assert.fail(output);
     const { JobID } = await waitForAllocation(`${name}/periodic-`, 0, 'complete');
     await site.chain.assertPaidOnce();
 

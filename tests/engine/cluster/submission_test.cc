@@ -8,7 +8,7 @@
 
 #include "engine/base/hash.h"
 #include "engine/cluster/job_request.h"
-#include "engine/cluster/schedule.h"
+#include "engine/cluster/schedule_tick.h"
 #include "engine/journal/load.h"
 #include "engine/journal/records/kinds.h"
 #include "engine/store/memory_store.h"

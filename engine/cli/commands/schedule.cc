@@ -1,0 +1,259 @@
+// runbook schedule list | pause | resume | trigger | remove
+
+#include "engine/cluster/schedule.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "engine/base/command_text.h"
+#include "engine/base/error.h"
+#include "engine/base/suggestion.h"
+#include "engine/cli/shared/chosen_run.h"
+#include "engine/cli/shared/cluster_session.h"
+#include "engine/cli/shared/state_folder.h"
+#include "engine/cli/shared/terminal.h"
+#include "engine/cluster/schedule_history.h"
+#include "engine/cluster/schedule_list.h"
+#include "engine/session/run_search.h"
+#include "engine/view/failure_card.h"
+#include "engine/view/schedule_table.h"
+#include "engine/view/wording.h"
+
+namespace runbook {
+namespace {
+
+constexpr std::size_t kTicksInOverview = 20;
+constexpr std::size_t kTicksOfOneSchedule = 100;
+
+std::vector<ListedSchedule> schedules_named(std::vector<ListedSchedule> schedules,
+                                            const std::string& name) {
+  std::erase_if(schedules, [&](const ListedSchedule& schedule) {
+    return schedule.name() != name && schedule.job != name;
+  });
+  return schedules;
+}
+
+/// The name of a removed schedule never selects another one by its recipe, so that repeating
+/// `remove` is safe.
+std::vector<ListedSchedule> select_schedules(const Project& project, const ScheduleList& list,
+                                             const std::string& text) {
+  std::vector<ListedSchedule> selected = schedules_named(list.schedules, text);
+  if (!selected.empty() || !schedules_named(list.removed, text).empty()) {
+    return selected;
+  }
+  for (const ListedSchedule& schedule : list.schedules) {
+    RunRow row;
+    row.recipe = string_field(schedule.definition, "recipe");
+    row.name = string_field(schedule.definition, "name");
+    if (is_of_recipe(project, row, text)) {
+      selected.push_back(schedule);
+    }
+  }
+  return selected;
+}
+
+[[noreturn]] void reject_unknown_schedule(const ScheduleList& list, const std::string& text) {
+  std::vector<std::string> names;
+  names.reserve(list.schedules.size());
+  for (const ListedSchedule& schedule : list.schedules) {
+    names.push_back(schedule.name());
+  }
+  refuse(Code::schedule_not_found,
+         fmt::format("no schedule matches \"{}\"{}", one_line(text), did_you_mean(text, names)));
+}
+
+ListedSchedule schedule_to_change(const Project& project, const ScheduleList& list,
+                                  const std::string& action, const std::string& text) {
+  if (!list.errors.empty()) {  // the name may mean a schedule of that cluster
+    Error error = list.errors.front();
+    error.hint += list.schedules.empty() ? "" : "\nor select another cluster with --on";
+    throw Error(error);
+  }
+  std::vector<ListedSchedule> selected = select_schedules(project, list, text);
+  if (selected.empty() && action == "remove") {
+    selected = schedules_named(list.removed, text);  // its volume may be left
+  }
+  if (selected.empty()) {
+    reject_unknown_schedule(list, text);
+  }
+  if (selected.size() > 1) {
+    std::string hint = "choose one:";
+    for (const ListedSchedule& schedule : selected) {
+      hint += "\n" + command_text("schedule", {action, schedule.job});
+    }
+    refuse(Code::schedule_not_found,
+           fmt::format("\"{}\" matches several schedules", one_line(text)), hint);
+  }
+  return selected.front();
+}
+
+std::string schedule_page(const Json& schedules, bool with_ticks) {
+  std::vector<std::string> blocks;
+  for (const Json& schedule : schedules) {
+    auto fields = schedule_fields(schedule);
+    std::erase_if(fields, [](const auto& field) { return field.second.empty(); });
+    blocks.push_back(aligned(fields, ""));
+    if (with_ticks && !schedule.at("ticks").empty()) {
+      blocks.push_back("Ticks\n" + tick_lines(schedule.at("ticks")));
+    }
+  }
+  return plain_text(fmt::format("{}", fmt::join(blocks, "\n")));
+}
+
+int print_schedules(Context& context, const ClusterContext& cluster, const ScheduleList& list,
+                    bool is_json) {
+  const bool is_selected = context.arguments.has("name");
+  const auto selected =
+      is_selected ? select_schedules(cluster.project, list, context.arguments.text("name"))
+                  : list.schedules;
+  if (selected.empty() && list.errors.empty()) {
+    if (is_selected) {
+      reject_unknown_schedule(list, context.arguments.text("name"));
+    }
+    cluster.print("no schedules on the clusters of runbook.yaml");
+  }
+  Json result{{"v", 1}, {"schedules", Json::array()}, {"errors", Json::array()}};
+  for (const ListedSchedule& schedule : selected) {
+    result["schedules"].push_back(
+        schedule_json(cluster, schedule, is_selected ? kTicksOfOneSchedule : kTicksInOverview));
+    if (schedule.version() == "0.1.0") {
+      cluster.print(
+          fmt::format("note: {} was created by runbook 0.1.0; an image with that version does not "
+                      "record skipped ticks",
+                      schedule.name()));
+    }
+  }
+  for (const Error& error : list.errors) {
+    result["errors"].push_back(
+        {{"code", code_text(error.code)}, {"message", error.message}, {"hint", error.hint}});
+    context.err.write(error_lines(error, context.state_option));
+  }
+  warn_of_missing_tick_table(cluster);
+  context.out.write(is_json ? dump_json(result) + "\n"
+                            : schedule_page(result.at("schedules"), is_selected));
+  return list.errors.empty() ? 0 : code_info(list.errors.front().code).exit;
+}
+
+std::string schedule_command_text(const std::string& action, const ListedSchedule& schedule) {
+  return command_text("schedule", {action, schedule.name()}, "--on " + schedule.cluster);
+}
+
+Json trigger_schedule(const ClusterContext& cluster, const ClusterLauncher& launcher,
+                      const ListedSchedule& schedule) {
+  if (schedule.is_paused) {
+    refuse(Code::usage, fmt::format("schedule {} is paused", schedule.name()),
+           "resume it first: " + schedule_command_text("resume", schedule));
+  }
+  const std::string job =
+      change_schedule(launcher, "trigger_schedule", {{"name", schedule.job}}).at("job");
+  cluster.print(fmt::format("Triggered {} on {} as job {}.\nCheck it:  {}", schedule.name(),
+                            schedule.cluster, job, schedule_command_text("list", schedule)));
+  return {{"state", "active"}, {"triggered", job}};
+}
+
+Json remove_schedule(const ClusterContext& cluster, const ClusterLauncher& launcher,
+                     const ListedSchedule& schedule) {
+  // Ticks are read first, because a queued tick becomes a run.
+  const bool is_queued = std::ranges::any_of(
+      ticks_without_run(cluster.store, {.job = schedule.job}, cluster.clock.now()),
+      [](const Tick& tick) { return tick.state == "queued"; });
+  std::vector<std::string> unfinished;
+  for (const RunRow& row :
+       schedule_runs(cluster.store, schedule, unfinished_states(), kTicksOfOneSchedule)) {
+    unfinished.push_back(row.id);
+  }
+  const Json removed =
+      change_schedule(launcher, "remove_schedule",
+                      {{"name", schedule.job}, {"is_in_use", is_queued || !unfinished.empty()}});
+  cluster.print(fmt::format("Removed {} from {}.", schedule.name(), schedule.cluster));
+  if (is_queued) {
+    cluster.print("warning: a queued tick can still start its run");
+  }
+  if (!unfinished.empty()) {
+    cluster.print(fmt::format("Its unfinished runs remain: {}", fmt::join(unfinished, ", ")));
+  }
+  if (removed.contains("kept_volume")) {
+    cluster.print("Its volume is kept until its runs have ended. Then delete it:  " +
+                  schedule_command_text("remove", schedule));
+  }
+  return {{"state", "removed"}, {"unfinished", unfinished}};
+}
+
+Json apply_schedule_action(const ClusterContext& cluster, const ListedSchedule& schedule,
+                           const std::string& action) {
+  const ClusterLauncher launcher(cluster, schedule.cluster);
+  if (action == "trigger") {
+    return trigger_schedule(cluster, launcher, schedule);
+  }
+  if (action == "remove") {
+    return remove_schedule(cluster, launcher, schedule);
+  }
+  const bool pauses = action == "pause";
+  const Json changed =
+      change_schedule(launcher, "pause_schedule", {{"name", schedule.job}, {"paused", pauses}});
+  cluster.print(fmt::format("{} {} on {}.{}", pauses ? "Paused" : "Resumed", schedule.name(),
+                            schedule.cluster,
+                            pauses ? " A tick that has already started continues." : ""));
+  if (changed.contains("catches_up") && changed.at("catches_up") == true) {
+    cluster.print("warning: a tick was due within the last hour, and Kubernetes starts it now");
+  }
+  return {{"state", pauses ? "paused" : "active"}};
+}
+
+int manage_schedules(Context& context) {
+  const Arguments& arguments = context.arguments;
+  const std::string& action = arguments.text("action");
+  const bool is_json = output_format(arguments, false) == OutputFormat::json;
+  if (action != "list" && !arguments.has("name")) {
+    refuse(Code::usage, fmt::format("schedule {} needs the name of a schedule", action),
+           "runbook schedule list");
+  }
+  const Project project = project_of(arguments);
+  if (!project.shared) {
+    refuse(Code::cluster_invalid, "schedules need a PostgreSQL store",
+           "set state: and project: in runbook.yaml; for an example, run: runbook explain RB3701");
+  }
+  const std::unique_ptr<Store> store = open_store(project, OpenMode::read_only);
+  const ClusterContext cluster = cluster_context(context, project, *store);
+  // The launcher rejects an unknown cluster.
+  const ScheduleList list = list_schedules(
+      cluster,
+      arguments.has("on") ? ClusterLauncher(cluster, arguments.text("on")).settings().name : "");
+  if (action == "list") {
+    return print_schedules(context, cluster, list, is_json);
+  }
+  const ListedSchedule schedule = schedule_to_change(project, list, action, arguments.text("name"));
+  Json result{
+      {"v", 1}, {"name", schedule.name()}, {"job", schedule.job}, {"cluster", schedule.cluster}};
+  result.update(apply_schedule_action(cluster, schedule, action));
+  if (is_json) {
+    context.out.write(dump_json(result) + "\n");
+  }
+  return 0;
+}
+
+}  // namespace
+
+Command schedule_command() {
+  using enum CommandParameter::Count;
+  return {"Housekeeping",
+          "schedule",
+          "list, pause, resume, trigger or remove schedules on a cluster",
+          {{"action", "",
+            "list, pause, resume, trigger (start a tick now) or remove; to create a schedule, use "
+            "run --schedule",
+            required, "list pause resume trigger remove"},
+           {"name", "NAME", "name of a schedule, or its recipe; with list, also shows its ticks",
+            optional},
+           {"--on", "CLUSTER", "only schedules on this cluster of runbook.yaml", optional},
+           kOutputParameter,
+           kStateParameter},
+          manage_schedules};
+}
+
+}  // namespace runbook

@@ -1,0 +1,100 @@
+#include "engine/cli/shared/schedule_creation.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <string>
+
+#include "engine/base/command_text.h"
+#include "engine/base/duration.h"
+#include "engine/cluster/schedule.h"
+#include "engine/cluster/schedule_history.h"
+#include "engine/cluster/schedule_list.h"
+#include "engine/view/schedule_table.h"
+
+namespace runbook {
+namespace {
+
+ScheduleSettings schedule_settings(const Arguments& arguments) {
+  ScheduleSettings settings{.cron = arguments.text("schedule")};
+  if (arguments.has("time-zone")) {
+    settings.time_zone = arguments.text("time-zone");
+  }
+  if (arguments.has("schedule-name")) {
+    settings.name = arguments.text("schedule-name");
+  }
+  if (arguments.has("schedule-wait")) {
+    settings.wait = parse_duration(arguments.text("schedule-wait"));
+  }
+  return settings;
+}
+
+void print_other_schedules(const ClusterContext& cluster, const ScheduleList& list,
+                           const Json& created) {
+  std::string lines;
+  for (const ListedSchedule& other : list.schedules) {
+    const auto has_same = [&](const char* key) {
+      return other.definition.at(key) == created.at(key);
+    };
+    if (!has_same("job")) {
+      if (has_same("name") && has_same("profile") && has_same("parameters")) {
+        cluster.print(
+            fmt::format("warning: {} has the same recipe name, profile and parameters. If the new "
+                        "schedule replaces it:  {}",
+                        other.name(), command_text("schedule", {"remove", other.job})));
+      }
+      lines += fmt::format("\n  {}{}: {}", other.name(), other.is_paused ? " (paused)" : "",
+                           schedule_summary(schedule_json(cluster, other, 0)));
+    }
+  }
+  if (!lines.empty()) {
+    cluster.print("The project's other schedules on this cluster:" + lines);
+  }
+}
+
+}  // namespace
+
+void apply_schedule(Context& context, const ClusterContext& cluster, const RunOptions& options) {
+  const ScheduleSettings settings = schedule_settings(context.arguments);
+  const std::string& on = context.arguments.text("on");
+  const ClusterLauncher launcher(cluster, on);
+  Json job = record_schedule(cluster, launcher, options, settings);
+  const std::string job_name = job.at("name");
+  const std::string record = job.at("arguments").back();
+  warn_of_missing_tick_table(cluster);
+  if (context.arguments.has("print")) {
+    context.out.write(string_field(launcher.call("render", job), "text"));
+    return;
+  }
+  const ScheduleList before = list_schedules(cluster, on);
+  if (!before.errors.empty()) {
+    throw Error(before.errors.front());
+  }
+  const auto old = std::ranges::find(before.schedules, job_name, &ListedSchedule::job);
+  const bool is_paused = old != before.schedules.end() && old->is_paused;
+  job["schedule"]["paused"] = is_paused;
+  change_schedule(launcher, "submit", job);
+
+  const std::string name = settings.name.value_or(job_name);
+  if (old != before.schedules.end() && record != old->record) {
+    cluster.print(fmt::format(
+        "Replaced {}.{}", schedule_summary(schedule_json(cluster, *old, 0)),
+        settings.name ? ""
+                      : "\nTo keep several schedules of a recipe, give each a --schedule-name."));
+  }
+  cluster.print(fmt::format("Scheduled {} on {} ({}) as {}: {} ({}).", options.recorded_recipe(),
+                            on, launcher.place(), name, settings.cron, settings.time_zone));
+  if (!options.cancel_on_failure && !options.beside_others) {
+    cluster.print(
+        "A failed run blocks later ones until you resume or cancel it; see --cancel-on-failure.");
+  }
+  cluster.print("To change its files, parameters or time, repeat this command.\nTo remove it:  " +
+                command_text("schedule", {"remove", name}, "--on " + on));
+  print_other_schedules(cluster, before, read_schedule(cluster.store, record));
+  if (is_paused) {
+    cluster.print("warning: the schedule is still paused. To resume it:  " +
+                  command_text("schedule", {"resume", name}, "--on " + on));
+  }
+}
+
+}  // namespace runbook

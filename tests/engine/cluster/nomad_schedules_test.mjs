@@ -1,0 +1,115 @@
+// Three schedules on Nomad through a failure, a gate, a pause, a database restart and a key rotation.
+import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { STATE_KEY } from '../../support/postgres.mjs';
+import { isFormat2Release, releasedProgram } from '../../support/released.mjs';
+import { expectExit } from './manual_cluster.mjs';
+import { api, eventually, putVariable } from './nomad.mjs';
+import { Site } from './nomad_site.mjs';
+
+const DISTANT = '0 0 1 1 * 2099';
+const NEW_KEY = 'c4'.repeat(32);
+const RECIPE = `local p = recipe { params = { db = param.string {}, out = param.string {} } }
+local function has(file) return require('fs').exists(p.out .. '/' .. file .. '-' .. p.db) end
+if step('check', function() if has 'broken' then fail 'disk full' end return has 'gated' end) then gate 'go' end
+step('dump', function()
+  local script = 'echo "$1" >>$0/done; while [ -e $0/hold ]; do sleep 0.1; done'
+  require('process').run { 'sh', '-c', script, p.out, ('%s %d'):format(p.db, scheduled_time()) }
+end)`;
+
+const json = async (project, ...args) => JSON.parse((await expectExit(project.runbook('schedule', ...args, '-o', 'json'), 0)).stdout);
+const children = async (job = 'runbook-') => (await api('GET', `jobs?prefix=${job}`)).filter(({ ParentID }) => ParentID);
+const idle = () => eventually('a job is still active', async () => (await api('GET', 'jobs')).every((job) => job.Periodic || job.Status === 'dead'));
+
+test('each of twenty ticks of three schedules runs once, or is listed with its reason', async (t) => {
+  const settings = { secrets: { RUNBOOK_STATE_KEY: 'runbook/rotated/key' }, resources: { cpu: 100, memory: 256 } };
+  const site = await Site.create(t, { settings, files: { 'dump.lua': RECIPE, 'report.lua': RECIPE } });
+  const { alice, bob } = site;
+  const giveJobs = (key) => putVariable('runbook/rotated', { key });
+  const create = (name, cron = DISTANT) => site.exits(0, 'run', name === 'report' ? 'report.lua' : 'dump.lua', '--on', 'prod',
+    '--schedule', cron, '--schedule-name', name, '-p', `db=${name}`, '-p', `out=${bob.root}`);
+  const trigger = (...names) => Promise.all(names.map((name) => json(bob, 'trigger', name)));
+  const night = (...names) => trigger(...names).then(idle);
+  const all = ['orders', 'report', 'users'];
+
+  await giveJobs(STATE_KEY);
+  for (const name of all) await create(name);
+  await night(...all);
+
+  bob.write('broken-orders', '');
+  await night('orders', 'users');
+  bob.write('gated-users', '');
+  await night('orders', 'users');
+  await night('users');
+  const [orders, , users] = (await json(bob, 'list')).schedules;
+  assert.equal(orders.next, '2099-01-01T00:00:00.000Z');
+  assert.deepEqual([orders.ticks[1].state, users.ticks[1].state], ['failed', 'waiting']);
+  assert.match(orders.ticks[1].reason, /disk full/);
+  for (const file of ['broken-orders', 'gated-users']) rmSync(bob.path(file));
+  await site.exits(0, 'resume', orders.last.blocked_by);
+  await site.exits(0, 'approve', users.last.blocked_by, 'go');
+  await idle();
+
+  // Nomad's own clock fires these ticks.
+  await json(bob, 'pause', 'report');
+  assert.match(await create('report', '*/3 * * * * * *'), /Replaced report.lua.*still paused/);
+  await sleep(4000);
+  assert.equal((await children('runbook-report')).length, 1);
+  await json(bob, 'resume', 'report');
+  await eventually('the schedule does not fire', async () => (await children('runbook-report')).length >= 4);
+  await create('report');
+  await idle();
+
+  const before = bob.lines('done').length;
+  bob.write('hold', '');
+  await trigger('orders', 'users');
+  await eventually('no tick is executing', () => bob.lines('done').length > before);
+  await site.database.restart('immediate');
+  rmSync(bob.path('hold'));
+  await idle();
+
+  alice.env.RUNBOOK_STATE_KEY = `${NEW_KEY},${STATE_KEY}`;
+  await giveJobs(alice.env.RUNBOOK_STATE_KEY);
+  assert.match((await alice.runbook('store', 'rekey')).output, /schedule.*orders/);
+  await night(...all);
+  await giveJobs(NEW_KEY); // too early: the schedules still need the old key
+  await night('orders');
+  for (const name of all) await create(name);
+  assert.match(await site.exits(0, 'store', 'rekey'), /retired/i);
+  await night(...all);
+
+  const ran = [];
+  const missed = [];
+  for (const name of all) {
+    const [{ job, ticks }] = (await json(bob, 'list', name)).schedules;
+    const fired = (await children(job)).map(({ ID }) => Number(ID.split('-').at(-1)));
+    assert.deepEqual(ticks.map(({ time }) => Date.parse(time) / 1000), fired.reverse());
+    ticks.forEach(({ state, reason }, i) => (state === 'ok' ? ran.push(`${name} ${fired[i]}`) : missed.push(`${name} ${state} ${/RB\d+/.exec(reason)}`)));
+  }
+  assert.deepEqual(bob.lines('done').sort(), ran.sort());
+  assert.deepEqual(missed, ['orders failed RB5010', 'orders skipped RB0106', 'users skipped RB0106']);
+  assert.ok(ran.length + missed.length >= 20);
+  t.diagnostic(`${ran.length} ticks ran once, and ${missed.length} are listed with a reason`);
+});
+
+test('a stopped schedule of the released version can be managed', { skip: isFormat2Release && 'this release has no schedules' }, async (t) => {
+  const { alice } = await Site.create(t, { files: { 'old.lua': 'output { a = 1 }' } });
+  await expectExit(alice.start(releasedProgram, 'run', 'old.lua', '--on', 'prod', '--schedule', DISTANT), 0);
+  const listed = async () => (await json(alice, 'list')).schedules[0];
+  const { job } = await listed();
+  const { TaskGroups } = await api('GET', `job/${job}`);
+  await api('DELETE', `job/${job}`);
+  assert.equal((await listed()).state, 'paused');
+  await json(alice, 'pause', 'old');
+  await api('PUT', 'system/gc');
+  await json(alice, 'resume', 'old');
+  assert.deepEqual((await api('GET', `job/${job}`)).TaskGroups, TaskGroups);
+  await json(alice, 'trigger', 'old');
+  await idle();
+  assert.equal((await listed()).last.state, 'ok');
+  await json(alice, 'remove', 'old');
+  assert.equal(await listed(), undefined);
+});
