@@ -45,7 +45,8 @@ runbook_extended_test("everyday operations through crashes" runbook test --crash
   examples/27_rolling_change_test.lua examples/28_download_test.lua examples/29_parent_test.lua examples/30_nightly_test.lua)
 recipe_test("a tool of one's own through crashes" --crash --cuts 6 examples/25_own_tool_test.lua)
 runbook_extended_test("releases, infrastructure, jobs and hosts through crashes" runbook test --crash --cuts 3
-  examples/21_helm_test.lua examples/22_terraform_test.lua examples/23_nomad_test.lua examples/24_ssh_test.lua)
+  examples/21_helm_test.lua examples/22_terraform_test.lua examples/23_nomad_test.lua examples/24_ssh_test.lua
+  examples/31_contract_release_test.lua)
 # A crash test reports conflicts without failing, but the examples must have none.
 set_tests_properties("recipes: a release through crashes" "slow: everyday operations through crashes"
   "recipes: a tool of one's own through crashes" "slow: releases, infrastructure, jobs and hosts through crashes"
@@ -91,7 +92,7 @@ foreach(suite elsewhere resumed_secrets replay)
   runbook_command_test("conformance: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${suite}_test.mjs)
 endforeach()
 
-foreach(suite modules/chainlink/node_behavior modules/devspace/messages engine/cli/absent_secrets)
+foreach(suite modules/chainlink/node_behavior modules/devspace/messages modules/safe/module engine/cli/absent_secrets)
   runbook_command_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
 
@@ -105,10 +106,13 @@ foreach(suite modules/local_plan modules/devspace/plan modules/git/plan
 endforeach()
 
 foreach(suite modules/eth/node_signer modules/diff_masking modules/download_encoding modules/git/push
-    modules/download modules/download_ranges engine/cluster/kubernetes_manifest engine/store/prune
+    modules/download modules/download_ranges engine/cluster/doctor engine/cluster/kubernetes_manifest engine/cluster/scheduled_time engine/store/prune
     engine/cli/gate_values engine/web/approvers engine/web/access engine/web/actions engine/web/answers engine/web/pages engine/web/review)
   runbook_command_test("${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.mjs)
 endforeach()
+
+runbook_sampled_test("modules/eth/deployments" node ${CMAKE_CURRENT_SOURCE_DIR}/modules/eth/deployments_test.mjs)
+runbook_sampled_test("modules/eth/signer" node ${CMAKE_CURRENT_SOURCE_DIR}/modules/eth/signer_test.mjs)
 
 # The manual.
 foreach(suite configuration examples links modules reference)

@@ -29,9 +29,12 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool is_in_git_checkout(const fs::path& directory) {
-  return fs::exists(directory / ".git") ||
-         (directory.has_relative_path() && is_in_git_checkout(directory.parent_path()));
+/// Returns an empty path outside a Git checkout.
+fs::path enclosing_checkout(const fs::path& directory) {
+  if (fs::exists(directory / ".git")) {
+    return directory;
+  }
+  return directory.has_relative_path() ? enclosing_checkout(directory.parent_path()) : fs::path();
 }
 
 Task<void> await_git_listing(Processes& processes, ProcessSpec spec, ProcessResult& result) {
@@ -44,7 +47,7 @@ class FileSelection {
       : context_(context), cluster_(cluster), root_(context.project.root) {}
 
   void add_tracked() {
-    if (!is_in_git_checkout(root_)) {
+    if (enclosing_checkout(root_).empty()) {
       context_.print(
           "note: the project is not a Git checkout, so the job gets only the recipe's sources and "
           "the files listed in include:");
@@ -57,7 +60,7 @@ class FileSelection {
 
   /// Names the files that are neither selected nor ignored, because `git add` is easy to forget.
   void note_untracked(const FileArchive& files) const {
-    if (!is_in_git_checkout(root_)) {
+    if (enclosing_checkout(root_).empty()) {
       return;
     }
     std::vector<std::string> names = list_with_git({"--others", "--exclude-standard"});
@@ -115,8 +118,15 @@ class FileSelection {
     ProcessResult result;
     loop.spawn(await_git_listing(processes, {.argv = arguments, .cwd = root_}, result));
     loop.run();
+    if (result.exit != 0 && result.err.find("safe.directory") != std::string::npos) {
+      refuse(Code::cluster_files,
+             "Git does not list the files of a checkout that belongs to another user",
+             "if you trust it: git config --global --add safe.directory " +
+                 shell_word(enclosing_checkout(root_).string()));
+    }
     if (result.exit != 0) {
-      refuse(Code::cluster_files, "git ls-files failed: " + one_line(result.err));
+      refuse(Code::cluster_files, "git ls-files failed: " + one_line(result.err),
+             "repair the checkout; for Git's full message, run: git ls-files --recurse-submodules");
     }
     std::vector<std::string> names;
     std::istringstream listing(result.out);

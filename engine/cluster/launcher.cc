@@ -15,10 +15,12 @@
 #include "engine/base/error.h"
 #include "engine/base/hash.h"
 #include "engine/base/shown_text.h"
+#include "engine/base/store_variables.h"
 #include "engine/base/suggestion.h"
 #include "engine/base/temporary_directory.h"
 #include "engine/recipe/configuration.h"
 #include "engine/runner/runner.h"
+#include "engine/store/job_certificate.h"
 #include "engine/store/memory_store.h"
 
 namespace runbook {
@@ -104,7 +106,13 @@ Json call_launcher(const ClusterContext& context, const std::string& platform,
 
 ClusterLauncher::ClusterLauncher(const ClusterContext& context, const std::string& name)
     : context_(context), settings_(find_cluster(context.project, name)) {
-  place_ = call("check", {}).at("place");
+  const Json checked = call("check", {});
+  place_ = checked.at("place");
+  warning_ = string_field(checked, "warning");
+  url_ = settings_.state.empty() ? context.project.shared->url : settings_.state;
+  if (!settings_.secrets.contains(kStateCaVariable)) {
+    certificate_ = job_certificate(context.project.root, url_, settings_.env);
+  }
   if (!settings_.secrets.contains(kStateKeyVariable) && !settings_.entry.contains("patch")) {
     refuse(Code::cluster_invalid,
            fmt::format("clusters.{}.secrets has no {}, which a job needs to read the run's files",
@@ -126,12 +134,18 @@ ClusterLauncher::ClusterLauncher(const ClusterContext& context, const Submission
 
 Json ClusterLauncher::describe_job(const std::string& name, std::vector<std::string> arguments,
                                    const std::string& volume) const {
+  if (!warning_.empty()) {
+    context_.print("warning: " + warning_);
+  }
   const SharedStoreSettings& store = *context_.project.shared;
-  Json env{{"RUNBOOK_STATE", settings_.state.empty() ? store.url : settings_.state},
+  Json env{{"RUNBOOK_STATE", url_},
            {"RUNBOOK_PROJECT", store.project},
            {"RUNBOOK_LEASE_DURATION", fmt::format("{}ms", store.lease.duration.count())},
            {"RUNBOOK_LEASE_OUTAGE", fmt::format("{}ms", store.lease.outage.count())},
            {"RUNBOOK_LEASE_GRACE", fmt::format("{}ms", store.lease.grace.count())}};
+  if (!certificate_.empty()) {
+    env[kStateCaVariable] = certificate_;
+  }
   env.update(Json(settings_.env));
   arguments.insert(arguments.begin(), "job");
   Json job{{"name", name}, {"arguments", arguments}, {"env", env}};
@@ -152,18 +166,22 @@ Json ClusterLauncher::call(std::string_view function, Json job) const {
   return call_launcher(context_, settings_.platform, function, cluster, job);
 }
 
+JobStatus job_status_of(const Json& found) {
+  return {.state = string_field(found, "state"),
+          .node = string_field(found, "node"),
+          .reason = string_field(found, "reason"),
+          .hint = string_field(found, "hint"),
+          .output = string_field(found, "output")};
+}
+
 JobStatus inspect_job(const ClusterContext& context, const Submission& submission) {
   try {
     const ClusterLauncher launcher(context, submission);
-    const Json found = launcher.call("inspect", {{"name", submission.job}});
-    return {.state = string_field(found, "state"),
-            .node = string_field(found, "node"),
-            .reason = string_field(found, "reason"),
-            .hint = string_field(found, "hint"),
-            .output = string_field(found, "output"),
-            .deadline = submission.sessions > 0
-                            ? 0
-                            : submission.time + launcher.settings().start_timeout.count()};
+    JobStatus status = job_status_of(launcher.call("inspect", {{"name", submission.job}}));
+    if (submission.sessions == 0) {
+      status.deadline = submission.time + launcher.settings().start_timeout.count();
+    }
+    return status;
   } catch (const Error& error) {
     return {.state = "unknown", .reason = error.message};
   }

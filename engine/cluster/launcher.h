@@ -29,6 +29,8 @@ class ClusterLauncher {
 
   const ClusterSettings& settings() const { return settings_; }
   const std::string& place() const { return place_; }
+  /// Returns a likely mistake in the settings, or an empty string. describe_job() prints it.
+  const std::string& warning() const { return warning_; }
 
   /// Returns the description of a job that runs `runbook job ARGUMENTS`. `volume` may be empty.
   Json describe_job(const std::string& name, std::vector<std::string> arguments,
@@ -40,8 +42,13 @@ class ClusterLauncher {
   const ClusterContext& context_;
   ClusterSettings settings_;
   std::string place_;
+  std::string warning_;
+  std::string url_;          ///< of the database, for jobs
+  std::string certificate_;  ///< see job_certificate()
 };
 
+/// Reads a result of the launcher's `inspect`.
+JobStatus job_status_of(const Json& found);
 /// Asks the cluster about the submission's job. An error becomes the state "unknown".
 JobStatus inspect_job(const ClusterContext& context, const Submission& submission);
 /// Removes the submission's job. A failure is only a warning, because a job whose submission is no

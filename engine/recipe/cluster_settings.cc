@@ -7,6 +7,7 @@
 
 #include "engine/base/hash.h"
 #include "engine/base/secrets/secret_name.h"
+#include "engine/base/store_variables.h"
 #include "engine/recipe/parameter_value.h"
 #include "engine/recipe/project_store.h"
 #include "engine/recipe/setting.h"
@@ -20,7 +21,9 @@ void check_variable_name(const Setting& entry) {
     entry.reject("is not the name of an environment variable");
   }
   if (name == "RUNBOOK_STATE") {
-    entry.reject("is set by runbook; use the cluster's state: key, and PGPASSWORD under secrets");
+    entry.reject(
+        "is set by runbook; use the cluster's state: key, and RUNBOOK_STATE_PASSWORD under "
+        "secrets");
   }
   if (name == "RUNBOOK_PROJECT" || name == "RUNBOOK_WORKSPACE" || name == "RUNBOOK_JOB") {
     entry.reject("is set by runbook");
@@ -29,7 +32,9 @@ void check_variable_name(const Setting& entry) {
 
 bool looks_like_credentials(const std::string& name, const std::string& value) {
   const bool is_reference = value.starts_with('/') || name.ends_with("_FILE") ||
-                            name.ends_with("_ADDRESS") || name.ends_with("_NAME");
+                            name.ends_with("_ADDRESS") || name.ends_with("_NAME") ||
+                            name == kStatePasswordCommandVariable ||
+                            name == kStatePasswordTimeoutVariable;
   const Parameter url{.name = name, .type = ParameterType::url};
   const ParameterReading reading = read_parameter_text(url, value, {});
   if (reading.problem.empty()) {

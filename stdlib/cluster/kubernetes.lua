@@ -5,10 +5,18 @@ local fs = require 'fs'
 local http = require 'http'
 local kubernetes_client = require 'cluster.kubernetes.client'
 local manifests = require 'cluster.kubernetes.manifests'
+local policy = require 'cluster.kubernetes.policy'
+local remedies = require 'cluster.remedies'
+local schedules = require 'cluster.kubernetes.schedules'
 local settings = require 'cluster.kubernetes.settings'
 local yaml = require 'yaml'
 
-local M = {}
+local M = {
+  schedules = schedules.list,
+  pause_schedule = schedules.pause,
+  trigger_schedule = schedules.trigger,
+  remove_schedule = schedules.remove,
+}
 
 local SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount/'
 
@@ -39,14 +47,32 @@ local function expire(client, job)
   if not ok and problem.code ~= 'RB3104' then error(problem) end -- RB3104: it has expired in the meantime
 end
 
+local function sidecar_warning(cluster, job)
+  for _, container in ipairs(job.spec.template.spec.containers) do
+    if container.name ~= manifests.CONTAINER then
+      return ('clusters.%s.patch adds the container %s, and a Job neither ends nor retries while that runs; '
+        .. 'list it under initContainers, with restartPolicy: Always'):format(cluster.name, container.name)
+    end
+  end
+  return nil
+end
+
 --- Validates the settings, without contacting the cluster.
 --- @param cluster table
---- @return { place: string }
+--- @return { place: string, warning: string? }
 function M.check(cluster)
   settings.check(cluster)
-  manifests.workload(cluster, { name = 'runbook-check', arguments = {}, env = {} })
-  local place = cluster.kubernetes
-  return { place = ('Kubernetes context %s, namespace %s'):format(place.context, place.namespace) }
+  local job = manifests.workload(cluster, { name = 'runbook-check', arguments = {}, env = {} })
+  local place = ('Kubernetes context %s, namespace %s'):format(cluster.kubernetes.context, cluster.kubernetes.namespace)
+  return { place = place, warning = sidecar_warning(cluster, job) }
+end
+
+--- Returns the RBAC objects for operators or for jobs.
+--- @param cluster table
+--- @param query { holder: 'operators'|'jobs' }
+--- @return { text: string }
+function M.policy(cluster, query)
+  return { text = policy.text(cluster, query.holder) }
 end
 
 --- Returns the manifests that `submit` would apply.
@@ -63,7 +89,7 @@ end
 --- Creates the claim if it is missing, and applies the Job or CronJob.
 --- @param cluster table
 --- @param job table
---- @return { remove_command: string? }
+--- @return table
 function M.submit(cluster, job)
   local client = client_for(cluster)
   if job.volume then
@@ -72,11 +98,7 @@ function M.submit(cluster, job)
     client:get('jobs', job.name) -- fails sooner than apply if the cluster is unreachable
   end
   client:call('apply', { objects = { manifests.workload(cluster, job) } })
-  if not job.schedule then return {} end
-
-  local objects = { 'cronjob/' .. job.name }
-  if job.volume then table.insert(objects, 'pvc/' .. job.volume) end
-  return { remove_command = client:command('delete', unpack(objects)) }
+  return {}
 end
 
 --- Returns the state of a Job, and the reason if it is not running.
@@ -84,7 +106,7 @@ end
 --- @param job { name: string }
 --- @return table
 function M.inspect(cluster, job)
-  return diagnosis.inspect(client_for(cluster), job.name)
+  return remedies.add(cluster, diagnosis.inspect(client_for(cluster), job.name))
 end
 
 --- Deletes a Job, without waiting for its pods to stop.

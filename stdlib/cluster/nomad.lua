@@ -3,9 +3,17 @@ local diagnosis = require 'cluster.nomad.diagnosis'
 local json = require 'json'
 local nomad_client = require 'cluster.nomad.client'
 local nomad_settings = require 'cluster.nomad.settings'
+local policy = require 'cluster.nomad.policy'
+local remedies = require 'cluster.remedies'
+local schedules = require 'cluster.nomad.schedules'
 local specification = require 'cluster.nomad.specification'
 
-local M = {}
+local M = {
+  schedules = schedules.list,
+  pause_schedule = schedules.pause,
+  trigger_schedule = schedules.trigger,
+  remove_schedule = schedules.remove,
+}
 
 local function connect(cluster)
   return nomad_client.connect(cluster, nomad_settings.read(cluster))
@@ -26,6 +34,14 @@ function M.check(cluster)
   return { place = place .. ', namespace ' .. settings.namespace }
 end
 
+--- Returns the ACL policy for operators or for jobs.
+--- @param cluster table
+--- @param query { holder: 'operators'|'jobs' }
+--- @return { text: string }
+function M.policy(cluster, query)
+  return { text = policy.text(cluster, query.holder) }
+end
+
 --- Returns the job that `submit` would register, for `nomad job run -json`.
 --- @param cluster table
 --- @param job table
@@ -38,15 +54,14 @@ end
 --- Registers a batch job unless it exists, or registers or updates a periodic job.
 --- @param cluster table
 --- @param job table
---- @return { remove_command: string? }
+--- @return table
 function M.submit(cluster, job)
   local client = connect(cluster)
   -- Reading first also detects an unreachable cluster sooner, because writes have a longer timeout.
   if not client:find_job(job.name) or job.schedule then
     client:request('POST', job.name, '', registration(cluster, job))
   end
-  if not job.schedule then return {} end
-  return { remove_command = client:command('job stop -purge', job.name) }
+  return {}
 end
 
 --- Returns the state of a job, and the reason if it is not running.
@@ -54,7 +69,7 @@ end
 --- @param job { name: string }
 --- @return table
 function M.inspect(cluster, job)
-  return diagnosis.inspect(connect(cluster), job.name)
+  return remedies.add(cluster, diagnosis.inspect(connect(cluster), job.name))
 end
 
 --- Stops a job, without waiting for its task. Its logs remain until Nomad's garbage collection.

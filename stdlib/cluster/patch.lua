@@ -7,29 +7,34 @@ local function is_object(value)
   return type(value) == 'table' and not data.is_array(value)
 end
 
--- Kubernetes names list items with `name`, and Nomad with `Name`.
-local function name_of(item)
+-- The fields that identify a list item, by precedence. The `name` of a mount is that of its volume, and is not unique.
+local KEYS = { 'mountPath', 'DestPath', 'name', 'Name', 'target' }
+
+local function key_of(item)
   if not is_object(item) then return nil end
-  return item.name or item.Name
+  for _, key in ipairs(KEYS) do
+    if item[key] ~= nil then return key end
+  end
+  return nil
 end
 
-local function is_named_list(value)
+local function is_keyed_list(value)
   if not data.is_array(value) or #value == 0 then return false end
   for _, item in ipairs(value) do
-    if name_of(item) == nil then return false end
+    if not key_of(item) then return false end
   end
   return true
 end
 
 local function merge_lists(base, patch)
-  local merged, positions = {}, {}
-  for position, item in ipairs(base) do
-    merged[position] = item
-    positions[name_of(item)] = position
-  end
+  local merged = { unpack(base) }
   for _, item in ipairs(patch) do
-    local position = positions[name_of(item)] or #merged + 1
-    merged[position] = M.merge(merged[position], item)
+    local key, position = key_of(item), #merged + 1
+    for index, old in ipairs(base) do
+      if old[key] == item[key] then position = index end
+    end
+    -- The fields of a Docker mount depend on its type, so none is kept.
+    merged[position] = M.merge(key ~= 'target' and merged[position] or nil, item)
   end
   return merged
 end
@@ -50,14 +55,14 @@ local function merge_objects(base, patch)
 end
 
 --- Returns `base` with `patch` applied, and changes neither. Objects merge recursively, and null deletes a key. Two
---- lists whose items all have a name merge by name, with new items last. Any other value replaces the old one.
+--- lists whose items all have one of KEYS merge by it, with new items last. Any other value replaces the old one.
 --- @param base any
 --- @param patch any nil changes nothing
 --- @return any
 function M.merge(base, patch)
   if data.is_null(patch) then return base end
   if is_object(patch) then return merge_objects(base, patch) end
-  if is_named_list(base) and is_named_list(patch) then return merge_lists(base, patch) end
+  if is_keyed_list(base) and is_keyed_list(patch) then return merge_lists(base, patch) end
   return patch
 end
 

@@ -9,8 +9,12 @@
 
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
+#include "engine/cli/doctor/doctor_cluster.h"
+#include "engine/cli/doctor/doctor_job.h"
+#include "engine/cli/doctor/doctor_keys.h"
 #include "engine/cli/shared/columns.h"
 #include "engine/cli/shared/terminal.h"
+#include "engine/cluster/check_job.h"
 #include "engine/lua/module.h"
 
 namespace runbook {
@@ -51,20 +55,56 @@ void print_json(Context& context, const std::vector<Finding>& findings, std::ptr
   context.out.write(json_line(json));
 }
 
-int doctor(Context& context) {
-  const OutputFormat format = output_format(context.arguments, false);
-  const Project project = project_of(context.arguments);
+std::vector<Finding> check_installation(Context& context, const Project& project) {
   std::vector<Finding> findings;
   look_at_state(project, findings);
   if (!project.shared || look_at_database(project, findings)) {
+    look_at_key_needs(context, project, findings);
     look_at_store(project, findings);
   }
   look_at_host(context.arguments, findings);
   const std::vector<Module>& modules = context.modules.all();
-  context.arguments.has("recipe")
-      ? look_at_recipe(modules, project, context.arguments.text("recipe"),
-                       context.arguments.all("param"), findings)
-      : look_at_tools(modules, project, findings);
+  if (context.arguments.has("recipe")) {
+    look_at_recipe(modules, project, context.arguments.text("recipe"),
+                   context.arguments.all("param"), findings);
+  } else {
+    check_cluster_entries(context, project, findings);
+    look_at_tools(modules, project, findings);
+  }
+  return findings;
+}
+
+void check_doctor_options(const Arguments& arguments, OutputFormat format) {
+  if (arguments.has("on") && (arguments.has("recipe") || arguments.has("param"))) {
+    refuse(Code::usage, "doctor --on checks a cluster, and takes no recipe or parameters",
+           "runbook doctor --on CLUSTER");
+  }
+  if (arguments.has("print") && (!arguments.has("on") || format == OutputFormat::json)) {
+    refuse(Code::usage, "doctor --print needs --on, and has no JSON output",
+           "runbook doctor --on CLUSTER --print");
+  }
+  if (arguments.has("for") && !arguments.has("print")) {
+    refuse(Code::usage, "doctor --for needs --print",
+           "runbook doctor --on CLUSTER --print --for jobs");
+  }
+}
+
+int doctor(Context& context) {
+  const Arguments& arguments = context.arguments;
+  const OutputFormat format = output_format(arguments, false);
+  check_doctor_options(arguments, format);
+  const Project project = project_of(arguments);
+  if (arguments.has("print")) {
+    context.out.write(cluster_policy(context, project));
+    return 0;
+  }
+  if (arguments.has("in-job")) {
+    const Json request = parse_json(arguments.text("in-job"), "--in-job");
+    send_check_report(check_inside_job(project, request.get<JobExpectations>()));
+    return 0;
+  }
+  std::vector<Finding> findings =
+      arguments.has("on") ? check_cluster(context, project) : check_installation(context, project);
   for (Finding& finding : findings) {
     finding.hint = context.state_option.put_into(finding.hint);
   }
@@ -116,6 +156,13 @@ Command doctor_command() {
             optional},
            {"-p,--param", "NAME=VALUE", "set a recipe parameter to the value that the run will use",
             many},
+           {"--on", "CLUSTER",
+            "check the image, database, TLS, key and secrets with a short job on this cluster",
+            optional},
+           {"--print", "", "with --on: print the RBAC or ACL policy instead", optional},
+           {"--for", "HOLDER", "with --print: the policy for operators (default) or jobs", optional,
+            "operators jobs"},
+           {"--in-job", "JSON", "run the checks of --on (used by its job)", optional, "", true},
            kOutputParameter,
            kStateParameter},
           doctor};

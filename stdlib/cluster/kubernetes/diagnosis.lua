@@ -75,6 +75,7 @@ end
 local function why_unbound(client, pod)
   for _, volume in ipairs(pod.spec.volumes) do
     local source = volume.persistentVolumeClaim
+    if volume.ephemeral then source = { claimName = pod.metadata.name .. '-' .. volume.name } end
     local claim = source and client:get('persistentvolumeclaims', source.claimName)
     if claim and claim.status.phase == 'Pending' then
       local cause = last_failure(client, claim)
@@ -113,6 +114,20 @@ local function why_pending(client, pod)
   return 'the pod is starting'
 end
 
+-- Kubernetes stops a native sidecar when runbook exits, but waits for an ordinary container.
+local function of_exited_pod(client, pod)
+  local result = { state = 'pending', node = pod.spec.nodeName, reason = why_failed(pod) }
+  for _, other in ipairs(pod.status.containerStatuses) do
+    if not other.state.terminated and not pod.metadata.deletionTimestamp then
+      result.state, result.hint = 'ended', client:command('delete', 'job', pod.metadata.labels[manifests.JOB_LABEL])
+      local exit = result.reason:gsub('^the pod', 'runbook')
+      result.reason = ('%s, but the container %s keeps the pod running'):format(exit, other.name)
+      break
+    end
+  end
+  return result
+end
+
 local function of_active_pod(client, pod)
   local node = pod.spec.nodeName
   if is_on_lost_node(pod) then
@@ -120,6 +135,7 @@ local function of_active_pod(client, pod)
       .. 'tainted as out of service'
     return { state = 'lost', node = node, reason = reason:format(node), hint = client:command('get', 'node', node) }
   end
+  if container_state(pod).terminated then return of_exited_pod(client, pod) end
   if pod.status.phase == 'Running' then return { state = 'running', node = node } end
   local hint = client:command('describe', 'pod', pod.metadata.name)
   return { state = 'pending', node = node, reason = why_pending(client, pod), hint = hint }
@@ -167,7 +183,7 @@ function M.inspect(client, name)
   else
     result = of_idle_job(client, name, finished)
   end
-  local exit = finished and container_state(finished).terminated
+  local exit = (active and container_state(active).terminated) or (finished and container_state(finished).terminated)
   if exit and exit.reason ~= 'StartError' then result.output = exit.message end
   return result
 end

@@ -36,10 +36,17 @@ local function environment(cluster, job)
   local variables = { HOME = { value = HOME } }
   for name, value in pairs(job.env) do variables[name] = { value = literal(value) } end
   for name in pairs(cluster.secrets or {}) do
-    variables[name] = { valueFrom = { secretKeyRef = settings.secret_reference(cluster, name) } }
+    local reference = settings.secret_reference(cluster, name)
+    reference.optional = job.is_check
+    variables[name] = { valueFrom = { secretKeyRef = reference } }
   end
+  if job.is_check then variables.RUNBOOK_CHECK_REPORT = { value = '/dev/termination-log' } end
   variables.RUNBOOK_WORKSPACE = { value = WORKSPACE }
   variables.RUNBOOK_JOB = { valueFrom = { fieldRef = { fieldPath = ("metadata.labels['%s']"):format(M.JOB_LABEL) } } }
+  if job.schedule then
+    local path = "metadata.labels['batch.kubernetes.io/controller-uid']"
+    variables.RUNBOOK_JOB_UID = { valueFrom = { fieldRef = { fieldPath = path } } }
+  end
 
   local list = {}
   for name, variable in pairs(variables) do
@@ -82,7 +89,18 @@ local function container(cluster, job)
   }
 end
 
-local function workspace(job)
+local function claim_spec(cluster)
+  return {
+    accessModes = { 'ReadWriteOnce' },
+    storageClassName = cluster.kubernetes.storage_class,
+    resources = { requests = { storage = cluster.kubernetes.volume_size or '10Gi' } },
+  }
+end
+
+local function workspace(cluster, job)
+  if job.is_check and cluster.workspace == 'volume' then -- this claim is deleted with its pod
+    return { name = 'workspace', ephemeral = { volumeClaimTemplate = { spec = claim_spec(cluster) } } }
+  end
   if not job.volume then return { name = 'workspace', emptyDir = {} } end
   return { name = 'workspace', persistentVolumeClaim = { claimName = job.volume } }
 end
@@ -104,7 +122,7 @@ local function pod_spec(cluster, job)
       seccompProfile = { type = 'RuntimeDefault' },
     },
     containers = { container(cluster, job) },
-    volumes = { workspace(job), { name = 'tmp', emptyDir = {} } },
+    volumes = { workspace(cluster, job), { name = 'tmp', emptyDir = {} } },
   }
 end
 
@@ -131,6 +149,10 @@ local function job_spec(cluster, job)
   if job.schedule then
     spec.ttlSecondsAfterFinished = 72 * HOUR -- a job that cannot reach the database leaves no other record
     spec.activeDeadlineSeconds = 24 * HOUR -- a job that never starts would block all later ones
+  end
+  if job.is_check then
+    spec.backoffLimit, spec.activeDeadlineSeconds = 0, HOUR
+    spec.template.spec.terminationGracePeriodSeconds = 1
   end
   return spec
 end
@@ -185,11 +207,7 @@ function M.claim(cluster, job)
     apiVersion = 'v1',
     kind = 'PersistentVolumeClaim',
     metadata = metadata(cluster, job, job.volume),
-    spec = {
-      accessModes = { 'ReadWriteOnce' },
-      storageClassName = cluster.kubernetes.storage_class,
-      resources = { requests = { storage = cluster.kubernetes.volume_size or '10Gi' } },
-    },
+    spec = claim_spec(cluster),
   }
 end
 

@@ -36,7 +36,7 @@ local RESOURCES = {
 --- Returns the Secret and the key that fill an environment variable.
 --- @param cluster table
 --- @param variable string
---- @return { name: string, key: string }
+--- @return { name: string, key: string, optional: boolean? }
 function M.secret_reference(cluster, variable)
   local name, key = tostring(cluster.secrets[variable]):match '^([^/]+)/([%w._-]+)$'
   if not is_name(name) then

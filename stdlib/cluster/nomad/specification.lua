@@ -13,7 +13,8 @@ local SECOND = 1e9
 
 -- Nomad renders a missing item as an empty string, so the template checks for it.
 local SECRET_LINE = '{{ with nomadVar "$path" }}{{ with index . "$item" }}{{ if .Key }}$name={{ .Value | toJSON }}'
-  .. '{{ else }}{{ sprig_fail "the variable $path has no item $item" }}{{ end }}{{ end }}{{ end }}\n'
+  .. '{{ else }}%s{{ end }}{{ end }}{{ end }}\n'
+local MISSING_ITEM = '{{ sprig_fail "the variable $path has no item $item" }}'
 
 -- Returns the task's Env, and the text of a template with the remaining environment variables.
 local function environment(cluster, job)
@@ -31,9 +32,10 @@ local function environment(cluster, job)
       variables[name] = value
     end
   end
+  local line = SECRET_LINE:format(job.is_check and '' or MISSING_ITEM)
   for name in pairs(cluster.secrets or {}) do
     local path, item = nomad_settings.secret_reference(cluster, name)
-    template = template .. SECRET_LINE:gsub('%$(%l+)', { name = name, path = path, item = item })
+    template = template .. line:gsub('%$(%l+)', { name = name, path = path, item = item })
   end
   return variables, template
 end
@@ -41,7 +43,7 @@ end
 local function driver_config(cluster, driver, job)
   -- Nomad reschedules after every exit code but 0.
   local arguments = { unpack(job.arguments) }
-  table.insert(arguments, '--exit-zero')
+  if not job.is_check then table.insert(arguments, '--exit-zero') end
   if driver == 'raw_exec' then return { command = 'runbook', args = arguments } end
   if driver == 'exec' then
     -- This driver replaces the HOME of Env with that of the user nobody, which does not exist.
@@ -142,12 +144,14 @@ function M.build(cluster, settings, job)
   }
   if job.schedule then
     specification.Periodic = {
+      Enabled = not job.schedule.paused,
       SpecType = 'cron',
       Specs = { job.schedule.cron },
       TimeZone = job.schedule.time_zone,
       ProhibitOverlap = true,
     }
   end
+  if job.is_check then specification.TaskGroups[1].ReschedulePolicy.Attempts = 0 end
   return apply_patch(cluster, specification)
 end
 

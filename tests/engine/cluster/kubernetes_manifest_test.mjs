@@ -43,6 +43,24 @@ test('a patch merges objects and named lists, replaces other values, and leaves 
   }
 });
 
+test('a patch that adds mounts or templates keeps those of runbook', async (t) => {
+  const volumeMounts = [{ name: 'tmp', mountPath: '/var/tmp' }, { name: 'workspace', mountPath: '/cache' }];
+  const [, job] = await render(t, { patch: { spec: { template: { spec: { containers: [{ name: 'runbook', volumeMounts }] } } } } });
+  assert.deepEqual(job.spec.template.spec.containers[0].volumeMounts.map(({ mountPath }) => mountPath),
+    ['/workspace', '/home/runbook', '/tmp', '/var/tmp', '/cache']);
+
+  const patchedTask = async (task) => {
+    const patch = { TaskGroups: [{ Name: 'runbook', Tasks: [{ Name: 'runbook', ...task }] }] };
+    const cluster = { ...CLUSTER, nomad: { address: 'http://127.0.0.1:1' }, secrets: { A: 'runbook/a' }, patch };
+    return JSON.parse(await evaluate(t, `require('cluster.nomad').render(unpack(input)).text`, [cluster, JOB])).Job.TaskGroups[0].Tasks[0];
+  };
+  const { Templates, Config } = await patchedTask({ Templates: [{ DestPath: 'local/ca.pem' }], Config: { mount: [{ target: '/cache' }] } });
+  assert.deepEqual(Templates.map(({ DestPath }) => DestPath), ['secrets/runbook.env', 'local/ca.pem']);
+  assert.deepEqual(Config.mount.map(({ target }) => target), ['/tmp', '/cache']);
+  const mount = [{ type: 'tmpfs', target: '/tmp' }];
+  assert.deepEqual((await patchedTask({ Config: { mount } })).Config.mount, mount);
+});
+
 test('the settings reach the claim and the Job', async (t) => {
   const [claim, job] = await render(t, {
     kubernetes: { ...CLUSTER.kubernetes, service_account: 'deployer', storage_class: 'gp3', volume_size: '1Gi' },

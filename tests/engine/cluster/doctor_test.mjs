@@ -1,0 +1,54 @@
+// What `runbook doctor` reports about clusters without a cluster or a database.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+
+import { Project } from '../../conformance/project.mjs';
+import { offlineConfiguration, printedPolicy } from './policy.mjs';
+
+const kubernetes = { context: 'prod', namespace: 'ops' };
+
+function projectWith(t, entry) {
+  const project = new Project(t, { PATH: '/nonexistent' });
+  project.write('runbook.yaml', offlineConfiguration(entry));
+  project.write('empty.pem', 'nothing');
+  return project;
+}
+
+test('doctor validates the entries of clusters', async (t) => {
+  for (const [entry, state, text] of [
+    [{ kubernetes }, 'ok', /^prod: Kubernetes context prod, namespace ops/],
+    [{ kubernetes, resources: { memory: 512 } }, 'wrong', /clusters.prod.resources.memory must be/],
+    [{ kubernetes, secrets: {} }, 'wrong', /has no RUNBOOK_STATE_KEY/],
+    [{ kubernetes, state: 'postgres:///ops?sslrootcert=empty.pem' }, 'wrong', /empty.pem/],
+    [{ kubernetes, patch: { spec: { template: { spec: { containers: [{ name: 'proxy' }] } } } } }, 'note', /proxy.*initContainers/],
+    [{ nomad: { namespace: 'ops' } }, 'note', /nomad.address must be set/],
+  ]) {
+    const { stdout, output } = await projectWith(t, entry).runbook('doctor', '-o', 'json');
+    const finding = JSON.parse(stdout).checks.find(({ check }) => check === 'cluster');
+    assert.equal(finding.state, state, output);
+    assert.match(finding.text, text);
+  }
+});
+
+test("Nomad's policy for jobs names each variable under secrets once", () => {
+  const secrets = { RUNBOOK_STATE_KEY: 'runbook/key', A: 'runbook/a', B: 'team/github/token' };
+  const policy = printedPolicy({ nomad: { address: 'http://127.0.0.1:1', namespace: 'night' }, secrets }, 'jobs');
+  assert.deepEqual(policy.match(/\w+ "\S+"(?= \{)/g), ['namespace "night"', 'path "runbook"', 'path "team/github"']);
+});
+
+test('doctor rejects options that do not apply', async (t) => {
+  const project = projectWith(t, { kubernetes });
+  for (const [options, message] of [
+    ['--print', /needs --on/],
+    ['--on prod --for jobs', /needs --print/],
+    ['r.lua --on prod', /takes no recipe/],
+    ['--on prd', /cluster "prd" not found/],
+    ['--on prod --state .runbook', /needs a PostgreSQL store/],
+    ['--on prod --print --for jobs', /service_account is not set/],
+    ['--in-job {}', /is for cluster jobs/],
+  ]) {
+    const { code, stdout, output } = await project.runbook('doctor', ...options.split(' '));
+    assert.deepEqual([code, stdout], [2, ''], output);
+    assert.match(output, message);
+  }
+});
