@@ -49,12 +49,14 @@ prove_conformance() {
 prove_campaign() {
   RUNBOOK_CAMPAIGN_SECONDS=$((240 * RUNBOOK_SHARE / 100)) program modules/eth/campaign/test_campaign '[.campaign]'
 }
+prove_cast() { offline node --test tests/modules/eth/cast_test.mjs; }
 prove_browser() { node --test tests/engine/report/report_test.mjs; }
 prove_cluster_files() { offline node --test tests/engine/cluster/project_files_test.mjs; }
+prove_schedules() { offline node --test tests/engine/cluster/schedules_test.mjs; }
 prove_submissions() { offline node --test tests/engine/cluster/submissions_test.mjs; }
 prove_continuations() { offline node --test tests/engine/cluster/continuation_test.mjs; }
 prove_web_ui() {
-  for file in browser nginx postgres; do node "tests/engine/web/${file}_test.mjs" || return; done
+  for file in browser nginx outage postgres; do node "tests/engine/web/${file}_test.mjs" || return; done
   offline node tests/engine/web/cluster_test.mjs
 }
 prove_web_benchmarks() { node tests/bench/web/bench.mjs; }
@@ -91,6 +93,9 @@ prove_terraform() {
     offline build/tests/modules/terraform/test_modules_terraform '[.terraform]' && plans terraform &&
     offline node --test tests/modules/terraform/checkouts_test.mjs tests/modules/terraform/copied_project_test.mjs
 }
+prove_deployment_kills() { node tests/modules/eth/deployment_kills_test.mjs; }
+prove_safe() { node --test tests/modules/safe/versions_test.mjs tests/modules/safe/proposals_test.mjs; }
+prove_contract_release() { offline node tests/modules/safe/release_test.mjs; }
 prove_geth() { program modules/test_chains '[.geth]'; }
 # From a git URL, too, is a build of its own: packages.sh git.
 prove_packages() { sh tests/real/packages.sh deb tarball container; }
@@ -118,6 +123,7 @@ prove_kubernetes_runs() {
   [ "$RUNBOOK_SHARE" = 100 ] || set -- "$(one_of "$@")"
   RUNBOOK_SHARE=10 on_kubelets "$@"
 }
+prove_kubernetes_setup() { on_kubelets kubernetes_setup; }
 prove_kubernetes_campaign() { on_kubelets kubernetes_campaign; }
 prove_ansible() { offline node tests/modules/ssh/ansible_test.mjs; }
 prove_ssh() {
@@ -169,6 +175,7 @@ prove_teranode_release() { apart tests/recipes/teranode/release_test.mjs .; }
 prove_upgrade_bitte() {
   apart tests/recipes/bitte/upgrade_test.mjs . && node --test tests/recipes/bitte/overrides_test.mjs
 }
+prove_key_rotation() { offline node --test tests/engine/cluster/key_rotation_test.mjs; }
 prove_upgrade_cluster() { offline node --test tests/engine/cluster/upgrade_test.mjs; }
 prove_upgrade_coophive() {
   node --test tests/recipes/coophive/upgrade_test.mjs &&
@@ -186,6 +193,8 @@ on_nomad() {
   for subject in "$@"; do sh tests/real/nomad/cluster.sh node --test "tests/engine/cluster/nomad_${subject}_test.mjs" || return; done
 }
 prove_nomad_runs() { on_nomad launcher run recovery files; }
+prove_nomad_setup() { on_nomad setup; }
+prove_nomad_schedules() { on_nomad schedules; }
 prove_nomad_campaign() { on_nomad campaign; }
 prove_cluster_database_cost() { on_nomad database_cost; }
 prove_nomad_oldest() {

@@ -12,8 +12,8 @@ set -eu
 top=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd)
 cache=${RUNBOOK_REAL_CACHE:-${HOME:?}/.cache/runbook-real}
 geth_version=1.14.12
-all='age ansible arm64 aws aws1 aws_provider browser cfssl clang compose consul crane cue cue016 debian docker docker_cli geth git hardhat hardhat3 helm helm3
-keystone_contracts kubernetes linters nginx nix nomad nomad16 containerd kubelet postgres provider pyinfra registry released sops ssh
+all='age ansible arm64 aws aws1 aws_provider browser cast cfssl clang compose consul crane cue cue016 debian debian_image docker docker_cli geth git hardhat hardhat3 helm helm3
+keystone_contracts kubernetes linters nginx nix nomad nomad16 containerd kubelet postgres provider pyinfra registry released safe sops ssh
 terraform terraform012 terraform15 terraform012_providers tofu vault'
 
 say() { printf 'setup: %s\n' "$*" >&2; }
@@ -91,6 +91,16 @@ fetch_hardhat() { fetch_npm_packages hardhat package.json; }
 
 have_hardhat3() { have_npm_packages hardhat3 hardhat3/package.json; }
 fetch_hardhat3() { (PATH=$cache/conda/node22/bin:$PATH && fetch_npm_packages hardhat3 hardhat3/package.json); }
+
+have_cast() { have_npm_packages cast cast/package.json && [ -x "$cache/bin/cast" ]; }
+fetch_cast() {
+  fetch_npm_packages cast cast/package.json
+  (cd "$cache/bin" && set -- ../cast/node_modules/@foundry-rs/cast-*/bin/cast && chmod +x "$1" && ln -sf "$1" cast) ||
+    lack cast 'npm installed no program for this platform'
+}
+
+have_safe() { have_npm_packages safe safe/package.json; }
+fetch_safe() { fetch_npm_packages safe safe/package.json; }
 
 have_eslint() { have_npm_packages eslint eslint/package.json; }
 fetch_eslint() { fetch_npm_packages eslint eslint/package.json; }
@@ -179,6 +189,20 @@ fetch_containerd() {
 # An empty Debian 12, for packages.sh to copy.
 have_debian() { [ -d "$cache/debian/12" ]; }
 fetch_debian() { sh "$top/tests/real/debian_root.sh" create 12 "$cache/debian/12" || lack debian 'debootstrap failed'; }
+
+# A substitute for the image debian:12, on which runbook's image builds without a network. Needs `debian`.
+have_debian_image() { [ -f "$cache/debian/image.tar" ] && command -v dpkg-shlibdeps >/dev/null && command -v file >/dev/null; }
+fetch_debian_image() {
+  sh "$top/examples/setup.sh" packages
+  there=$cache/debian/image
+  # shellcheck disable=SC2016  # the inner shell expands them
+  unshare --mount sh -ec 'mount --mkdir -t tmpfs image "$1"
+    cp -a "$1/../12/." "$1"
+    sh "$2" run "$1" sh -ec "apt-get update -qq; apt-get install -qq --no-install-recommends ca-certificates libcurl4 libpq5" >&2
+    tar -C "$1" -cf "$1.partial" --exclude ./etc/apt/sources.list --exclude "./var/cache/apt/*" --exclude "./var/lib/apt/lists/*" \
+      --exclude "./usr/share/locale/*" .
+    mv "$1.partial" "$1.tar"' sh "$there" "$top/tests/real/debian_root.sh" || lack debian_image 'apt does not install its packages'
+}
 
 # busybox and tcsh are login shells for the tests.
 have_ssh() { [ -f "$cache/debian/ssh/complete" ] && [ -x "$cache/debian/ssh/bin/tcsh" ]; }
@@ -319,9 +343,9 @@ fetch_keystone_contracts() {
 seconds_for() {
   case $1 in
     age | cfssl | cgroup_v1 | nginx | nix | registry | ssh) echo 5 ;;
-    containerd | docker | eslint | hardhat3 | postgres) echo 20 ;;
-    ansible | clang | cue | keystone_contracts | pyinfra) echo 40 ;;
-    arm64 | browser | debian | hardhat) echo 60 ;;
+    cast | containerd | docker | eslint | hardhat3 | postgres) echo 20 ;;
+    ansible | clang | cue | keystone_contracts | pyinfra | safe) echo 40 ;;
+    arm64 | browser | debian | debian_image | hardhat) echo 60 ;;
     aws_provider | provider | terraform012_providers) echo 70 ;;
     aws1 | geth | kwok) echo 100 ;;
     consul) echo 220 ;;

@@ -10,6 +10,7 @@ import { promisify } from 'node:util';
 import { top } from '../../conformance/project.mjs';
 import { STATE_KEY, startPostgres } from '../../support/postgres.mjs';
 import { PAYER_KEY, PAYMENTS } from './payments.mjs';
+import { printedPolicy } from './policy.mjs';
 
 export const HOST = '10.99.0.1';
 export const IMAGE = 'localhost/runbook:1';
@@ -17,6 +18,9 @@ export const CLUSTER = process.env.RUNBOOK_TEST_CLUSTER;
 assert.ok(CLUSTER, 'run this file with: sh tests/real/kubelet/cluster.sh node FILE');
 
 const SHORT_LEASE = { RUNBOOK_LEASE_DURATION: '10s', RUNBOOK_LEASE_OUTAGE: '15s', RUNBOOK_LEASE_GRACE: '2s' };
+
+const ENTRY = { kubernetes: { context: 'prod', namespace: 'ops', service_account: 'runbook' } };
+const ROLES = `${printedPolicy(ENTRY, 'operators')}---\n${printedPolicy(ENTRY, 'jobs')}`;
 
 /** Returns the YAML block of docs/kubernetes.md that contains `text`. */
 export function fromManual(text) {
@@ -50,7 +54,7 @@ export function startDatabase(t) {
   return startPostgres(t, { listen: HOST, roles: ['alice', 'bob', 'pod'], hba });
 }
 
-/** A `restricted` namespace with the manual's roles, and a project whose user has only the operator's role. */
+/** A `restricted` namespace with the printed roles, and a project whose user has only the operator's role. */
 export class Site {
   static async create(t, database, settings = {}, namespace = `test-${randomBytes(4).toString('hex')}`) {
     const site = Object.assign(new Site(), { database, namespace });
@@ -60,8 +64,8 @@ export class Site {
       { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace, labels } },
       { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'runbook' }, stringData },
     );
-    const roles = `${fromManual('runbook-operator')}---\n${fromManual('runbook-job')}`;
-    await kubectl(['create', '-f', '-'], roles.replaceAll('namespace: ops', `namespace: ${namespace}`));
+    await kubectl(['create', '-f', '-'], ROLES.replaceAll('"ops"', namespace));
+    await site.kubectl('create', 'rolebinding', 'runbook-operator', '--role=runbook-operator', '--group=operators');
     t.after(() => site.kubectl('delete', 'cronjobs,jobs', '--all', '--wait=false'));
     site.project = await site.checkout(t, 'alice', 'operators');
     site.configure(settings);

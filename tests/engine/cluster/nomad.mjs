@@ -1,8 +1,7 @@
 // Access to the cluster of tests/real/nomad/cluster.sh, inside which the Nomad tests run:
 //   sh tests/real/nomad/cluster.sh node --test tests/engine/cluster/nomad_recovery_test.mjs
-// Importing this file applies the manual's namespace and ACL policies.
+// Importing this file creates the namespace ops and its ACL policies.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
 import { request } from 'node:https';
@@ -10,8 +9,9 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { top, waitUntil } from '../../conformance/project.mjs';
+import { waitUntil } from '../../conformance/project.mjs';
 import { STATE_KEY } from '../../support/postgres.mjs';
+import { printedPolicy } from './policy.mjs';
 
 const { NOMAD_ADDR, NOMAD_CACERT, NOMAD_CLIENT_CERT, NOMAD_CLIENT_KEY, NOMAD_TOKEN, RUNBOOK_TEST_CLUSTER } = process.env;
 assert.ok(RUNBOOK_TEST_CLUSTER && NOMAD_CACERT?.startsWith(RUNBOOK_TEST_CLUSTER), 'run this test with tests/real/nomad/cluster.sh');
@@ -76,14 +76,18 @@ export function taskPatch(task, group = {}) {
   return { TaskGroups: [{ Name: 'runbook', ...group, Tasks: [{ Name: 'runbook', ...task }] }] };
 }
 
-async function applyManual() {
+async function createNamespace() {
   if ((await api('GET', 'namespaces')).some(({ Name }) => Name === 'ops')) return;
-  const [, commands] = /^```sh\n(nomad namespace apply.*?)^```/ms.exec(fs.readFileSync(join(top, 'docs/nomad.md'), 'utf8'));
-  execFileSync('sh', ['-ec', commands], { env: { ...process.env, RUNBOOK_STATE_KEY: STATE_KEY }, stdio: 'pipe' });
+  await api('POST', 'namespace/ops', { Name: 'ops' });
+  const operators = printedPolicy({ nomad: { address: NOMAD_ADDR, namespace: 'ops' } }, 'operators');
+  await api('POST', 'acl/policy/runbook-operators', { Name: 'runbook-operators', Rules: operators });
+  const jobs = 'namespace "ops" { variables { path "runbook*" { capabilities = ["read"] } } }';
+  await api('POST', 'acl/policy/runbook-jobs', { Name: 'runbook-jobs', Rules: jobs, JobACL: { Namespace: 'ops' } });
+  await putVariable('runbook', { state_key: STATE_KEY });
 }
 
-await applyManual();
+await createNamespace();
 const token = await api('POST', 'acl/token', { Name: 'operator', Type: 'client', Policies: ['runbook-operators'] });
 
-/** The environment of a user who has only the manual's policy for operators. */
+/** The environment of a user who has only the printed policy for operators. */
 export const OPERATOR = { NOMAD_ADDR, NOMAD_CACERT, NOMAD_CLIENT_CERT, NOMAD_CLIENT_KEY, NOMAD_TOKEN: token.SecretID };

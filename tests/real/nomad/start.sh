@@ -31,10 +31,13 @@ wait_for() {
 }
 
 start_docker() {
+  mount --mkdir -t tmpfs images docker
+  ip link add tasks address 02:00:00:00:00:01 type bridge  # by default, the address changes as containers come and go
+  ip address add 10.88.0.1/16 dev tasks
   printf '{"deprecated-key-path": "%s"}\n' "$directory/docker-key.json" >docker.json
   start docker env LD_LIBRARY_PATH="$(printf '%s:' "$docker"/usr/lib/*-linux-gnu "$docker"/lib/*-linux-gnu)" \
-    dockerd --host "$DOCKER_HOST" --config-file docker.json --data-root "$directory/docker" --storage-driver vfs \
-    --bridge none --iptables=false --default-ulimit nofile=20000:20000
+    dockerd --host "$DOCKER_HOST" --config-file docker.json --data-root "$directory/docker" --storage-driver overlay2 \
+    --bridge tasks --iptables=false --default-ulimit nofile=20000:20000
   wait_for docker version
   tar -C image -c . | docker import --change 'ENTRYPOINT ["runbook"]' - runbook:1 >/dev/null
 }
