@@ -40,7 +40,7 @@ void check_actor(const Instruction& said, std::string_view step,
   }
   throw Error(Code::may_not_answer, fmt::format("{} (role {})", message, said.roles.front()),
               "ask someone who is named in the message, or connect as a member of that role: "
-              "set PGUSER");
+              "set RUNBOOK_STATE_USER");
 }
 
 void check_self_approval(const RunState& state, const Instruction& said, std::string_view step,

@@ -114,7 +114,7 @@ std::string database_url_problem(std::string_view url) {
     return "must be a URL that starts with postgres:// or postgresql://";
   }
   if (url_has_password(url)) {
-    return "must not contain a password; put it into PGPASSWORD or ~/.pgpass";
+    return "must not contain a password; put it into RUNBOOK_STATE_PASSWORD or ~/.pgpass";
   }
   if (url.ends_with(' ') || url.find_first_of("\t\r\n") != std::string_view::npos) {
     return "must not end with a space, or contain a tab or a newline";
@@ -178,14 +178,18 @@ std::shared_ptr<const SharedStoreSettings> shared_store_settings(const std::file
   } else if (settings.url.empty()) {
     return nullptr;
   }
+  settings.root = root;
   apply_store_environment(settings);
   return std::make_shared<const SharedStoreSettings>(std::move(settings));
 }
 
-std::string database_url(const std::filesystem::path& start, const std::string& state_option,
-                         const std::string& state_environment) {
-  const Project project = find_project(start, state_option, state_environment);
-  return project.shared ? project.shared->url : std::string();
+Project waiting_for_database(Project project, std::chrono::milliseconds limit) {
+  if (project.shared) {
+    auto settings = std::make_shared<SharedStoreSettings>(*project.shared);
+    settings->startup_wait = std::min(limit, settings->lease.outage);
+    project.shared = std::move(settings);
+  }
+  return project;
 }
 
 void require_project_name(const Project& project) {

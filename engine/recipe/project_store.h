@@ -27,11 +27,11 @@ bool mentions_database(const std::filesystem::path& path);
 std::shared_ptr<const SharedStoreSettings> shared_store_settings(const std::filesystem::path& root,
                                                                  const std::string& url);
 
-/// Returns the URL of the store that find_project() selects; empty if that store is local.
-std::string database_url(const std::filesystem::path& start, const std::string& state_option,
-                         const std::string& state_environment);
-
 struct Project;
+/// For an unattended start: returns the project with settings that wait for an unavailable
+/// database, for `limit` or lease.outage, whichever is shorter.
+Project waiting_for_database(Project project,
+                             std::chrono::milliseconds limit = std::chrono::minutes(1));
 /// Throws Error(configuration_invalid) if the project has no name. REQUIRES: its store is shared.
 void require_project_name(const Project& project);
 

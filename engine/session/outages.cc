@@ -34,9 +34,11 @@ Task<void> watch_outages(EngineParts& parts, RunReporter& reporter) {
     const auto left = std::chrono::ceil<std::chrono::seconds>(
         parts.journal.shared_store()->lease_of(parts.run_id)->time_left());
     if (left.count() > 0) {
+      const std::string cause = parts.journal.shared_store()->lease_failure(parts.run_id);
       tell_outage(reporter,
-                  fmt::format("warning: the database is not responding. Retrying for {}; running "
-                              "commands continue until then, and nothing new starts",
+                  fmt::format("warning: {}\nRetrying for {}; running commands continue until then, "
+                              "and nothing new starts",
+                              cause.empty() ? "the database is not responding" : cause,
                               format_duration(left)));
     }
     co_await wait_for_validity(parts, true);

@@ -4,10 +4,20 @@
 #include <string_view>
 
 #include "engine/base/secrets/secret_forms.h"
-#include "engine/base/state_keys.h"
+#include "engine/base/store_variables.h"
+#include "engine/base/text_file.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {
+namespace {
+
+/// Masking such a word would hide nothing, and would reject every argument that contains it.
+bool is_default_password(const SharedStore& store, std::string_view password) {
+  return password == "postgres" || password == "password" || password == "runbook" ||
+         password == store.roles().front();
+}
+
+}  // namespace
 
 std::vector<std::pair<std::string, std::string>> store_secrets(const SharedStore* store) {
   std::vector<std::pair<std::string, std::string>> secrets;
@@ -17,9 +27,12 @@ std::vector<std::pair<std::string, std::string>> store_secrets(const SharedStore
   for (const std::string& key : store->keys().spellings()) {
     secrets.emplace_back(kStateKeyVariable, key);
   }
-  const char* password = std::getenv("PGPASSWORD");
-  if (password != nullptr && std::string_view(password).size() >= kShortestSecret) {
-    secrets.emplace_back("PGPASSWORD", password);
+  for (const char* name : {kStatePasswordVariable, "PGPASSWORD"}) {
+    const char* value = std::getenv(name);
+    const std::string password = value == nullptr ? "" : without_line_end(value);
+    if (password.size() >= kShortestSecret && !is_default_password(*store, password)) {
+      secrets.emplace_back(name, password);
+    }
   }
   return secrets;
 }

@@ -13,8 +13,8 @@ namespace runbook {
 
 class SharedStore;
 
-/// Returns their names and values; nothing if `store` is null. A password that is too short to mask
-/// is left out.
+/// Returns their names and values; nothing if `store` is null. A password that is too short to
+/// mask, or a well-known default, is left out.
 std::vector<std::pair<std::string, std::string>> store_secrets(const SharedStore* store);
 
 /// Makes the vault conceal them. `redactor` is the vault's.

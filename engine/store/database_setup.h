@@ -10,7 +10,7 @@
 namespace runbook {
 
 /// Returns the SQL that init_database() executes. Throws Error(usage) for an invalid role name.
-std::string init_database_sql(const std::string& role);
+std::string init_database_sql(const std::string& role, const std::vector<std::string>& members);
 
 struct InitOutcome {
   std::string database;
@@ -19,8 +19,10 @@ struct InitOutcome {
 };
 
 /// Creates or migrates the schema in one transaction, and grants it to the group `role`, which is
-/// created if necessary. Throws Error(store_unreachable | store_not_initialized | store_too_new).
-InitOutcome init_database(const std::string& url, const std::string& role);
+/// created if necessary and gains the `members`.
+/// Throws Error(store_unreachable | store_not_initialized | store_too_new).
+InitOutcome init_database(const SharedStoreSettings& settings, const std::string& role,
+                          const std::vector<std::string>& members);
 
 /// The keys that a project has used, and the data that is encrypted with them.
 struct KeyUsage {

@@ -19,6 +19,7 @@
 #include "engine/store/lost_events.h"
 #include "engine/store/lost_session.h"
 #include "engine/store/store.h"
+#include "engine/store/tick.h"
 
 namespace runbook {
 
@@ -33,8 +34,14 @@ struct LeaseTimes {
 
 struct SharedStoreSettings {
   std::string url;  ///< has no password
-  std::string project;
+  std::string project{};
   LeaseTimes lease{};
+  /// The base of relative paths in `url`, and the directory of the password command.
+  std::filesystem::path root{};
+  /// The first connection is retried for this time while the server is unavailable.
+  std::chrono::milliseconds startup_wait{0};
+  /// If set, a statement fails when the server is silent for this time, and is never retried.
+  std::optional<std::chrono::milliseconds> fail_after{};
 };
 
 class SharedStore {
@@ -51,6 +58,11 @@ class SharedStore {
 
   /// Downloads the parts of the run's step logs that its local directory lacks.
   virtual void fetch_logs(const std::string& run) = 0;
+  /// Returns how many bytes the database has of the log with this file name.
+  virtual std::uint64_t log_size(const std::string& run, const std::string& name) = 0;
+  /// Returns its bytes between two offsets. REQUIRES: from <= to <= log_size().
+  virtual std::string read_log(const std::string& run, const std::string& name, std::uint64_t from,
+                               std::uint64_t to) = 0;
   /// Updates the other files in the run's local directory. If this process has the run's lock, each
   /// later append() also uploads the files that have changed. Returns the names of the directories
   /// and files that exceeded the size limit on another host and are missing here. Throws
@@ -69,6 +81,12 @@ class SharedStore {
       const std::string& run,
       const std::map<std::string, std::optional<std::string>>& contents) = 0;
 
+  /// Adds or updates a tick, also if the store is open for reading. Returns false if the database
+  /// needs `store init` for that.
+  virtual bool put_tick(const Tick& tick) = 0;
+  /// Returns the ticks that still have no run, the newest first; nullopt likewise.
+  virtual std::optional<std::vector<Tick>> list_ticks(const TickFilter& filter) = 0;
+
   // See lost_events.h.
   virtual std::optional<LostEvents> find_lost_events(const std::string& run) = 0;
   virtual std::vector<LostEvents> list_lost_events(const std::string& once_for) = 0;
@@ -78,6 +96,8 @@ class SharedStore {
   /// Returns false if this process has taken the run's lock and cannot be sure that it still has
   /// it.
   virtual bool is_lease_valid(const std::string& run) const = 0;
+  /// Returns why the last renewal of the run's lease failed; empty if none has failed.
+  virtual std::string lease_failure(const std::string& run) const = 0;
   /// Waits until is_lease_valid(). Throws Error(lease_lost) if the lease cannot be renewed any
   /// more.
   virtual void wait_for_lease(const std::string& run) = 0;

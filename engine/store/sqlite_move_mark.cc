@@ -71,9 +71,9 @@ Error moved_store_error(const std::string& path, const MoveMark& mark) {
   }
   return {Code::store_moved,
           fmt::format("{} has been moved to project {} at {}", path, mark.project, mark.url),
-          fmt::format(
-              "add \"state: {}\" and \"project: {}\" to runbook.yaml, and name your role in PGUSER",
-              url_without_role(mark.url), mark.project),
+          fmt::format("add \"state: {}\" and \"project: {}\" to runbook.yaml, and name your role "
+                      "in RUNBOOK_STATE_USER",
+                      url_without_role(mark.url), mark.project),
           detail};
 }
 

@@ -112,7 +112,7 @@ void measure_sqlite_runs(std::vector<Figure>& figures) {
 void measure_postgres_runs(std::vector<Figure>& figures) {
   const PostgresServer server;
   const RunsProject large(server.url);
-  postgres::Connection owner(server.owner_url);
+  postgres::Connection owner(SharedStoreSettings{.url = server.owner_url});
   owner.policy.timeout *= 10;
   owner.execute_script(fmt::format(fmt::runtime(kCopyInPostgres), many_runs()));
   owner.execute_script("CHECKPOINT");

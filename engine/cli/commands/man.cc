@@ -47,6 +47,15 @@ Projects can share a state directory: each run resumes in its own project.
 .B RUNBOOK_STATE_KEY
 The team's key, which encrypts secrets in a shared store.
 .TP
+.B RUNBOOK_STATE_USER, RUNBOOK_STATE_PASSWORD
+The role and password for a shared store. Commands do not inherit them.
+.TP
+.B RUNBOOK_STATE_PASSWORD_COMMAND, RUNBOOK_STATE_PASSWORD_TIMEOUT
+A shell command that prints the password for each new connection, and its time limit (default: 30s).
+.TP
+.B RUNBOOK_STATE_CA
+The CA certificates of a shared store, as a path or as PEM text; it overrides sslrootcert in the URL.
+.TP
 .B RUNBOOK_PROJECT
 The project's name in a shared store; it overrides project: in runbook.yaml.
 .TP

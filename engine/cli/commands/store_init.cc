@@ -13,6 +13,7 @@
 #include "engine/base/state_keys.h"
 #include "engine/cli/shared/confirmation.h"
 #include "engine/cli/shared/state_folder.h"
+#include "engine/recipe/configuration.h"
 #include "engine/recipe/project_store.h"
 #include "engine/store/database_setup.h"
 #include "engine/store/database_url.h"
@@ -26,32 +27,40 @@ namespace {
          fmt::format("runbook {} --state postgres://HOST/DATABASE", command));
 }
 
-std::string init_summary(const InitOutcome& outcome, const std::string& url,
-                         const std::string& role) {
+/// Lists the steps of the setup that are not done yet.
+std::string remaining_setup(const Project& project) {
+  std::string steps;
+  if (std::getenv(kStateKeyVariable) == nullptr) {
+    steps +=
+        "- Create the team key once, and share it through your secret manager:\n"
+        "    export RUNBOOK_STATE_KEY=$(openssl rand -hex 32)\n";
+  }
+  if (!mentions_database(project.root / kConfigurationFile)) {
+    steps += fmt::format(
+        "- Add to runbook.yaml (each user names their role in RUNBOOK_STATE_USER):\n"
+        "    version: 1\n    state: {}\n    project: NAME\n",
+        url_without_role(project.shared->url));
+  }
+  if (has_store(project.state)) {
+    steps += "- Move the runs in .runbook to the database:\n    runbook store move\n";
+  }
+  return steps.empty() ? "" : "\nNext steps:\n" + steps;
+}
+
+std::string init_summary(const InitOutcome& outcome, const std::string& role,
+                         const std::vector<std::string>& members) {
   const bool is_bare = std::ranges::all_of(role, [](char c) { return c >= 'a' && c <= 'z'; });
   const std::string quoted_role = is_bare ? role : fmt::format("\"{}\"", role);
   std::string text =
       outcome.had_schema
           ? fmt::format("The schema runbook in database {} is up to date.\n", outcome.database)
           : fmt::format("Created the schema runbook in database {}.\n", outcome.database);
-  text +=
-      fmt::format("Members of the {}role {} can use it.\n", outcome.had_role ? "" : "new ", role);
-  if (outcome.had_schema) {
-    return text + fmt::format("To add a colleague, run in psql: GRANT {} TO NAME;\n", quoted_role);
-  }
-  return text + fmt::format(
-                    "\nNext steps:\n"
-                    "1. Give each colleague and CI job access, in psql:\n"
-                    "     GRANT {} TO NAME;\n"
-                    "2. Create the team key once, and share it through your secret manager:\n"
-                    "     export RUNBOOK_STATE_KEY=$(openssl rand -hex 32)\n"
-                    "3. Add to runbook.yaml (each user names their role in PGUSER):\n"
-                    "     version: 1\n"
-                    "     state: {}\n"
-                    "     project: NAME\n"
-                    "4. If the project already has runs in .runbook, move them:\n"
-                    "     runbook store move\n",
-                    quoted_role, url_without_role(url));
+  text += fmt::format("Members of the {}role {} can use it{}{}.\n", outcome.had_role ? "" : "new ",
+                      role, members.empty() ? "" : ", including ", fmt::join(members, ", "));
+  return text +
+         fmt::format(
+             "To add one, repeat this command with --grant NAME, or run: GRANT {} TO NAME;\n",
+             quoted_role);
 }
 
 std::string key_loss_text(const KeyUsage& usage) {
@@ -107,25 +116,25 @@ int replace_lost_key(Context& context) {
 int store_init(Context& context) {
   const Arguments& arguments = context.arguments;
   if (arguments.has("replace-key")) {
-    if (arguments.has("print") || arguments.has("role")) {
-      refuse(Code::usage, "--replace-key cannot be combined with --print or --role",
+    if (arguments.has("print") || arguments.has("role") || arguments.has("grant")) {
+      refuse(Code::usage, "--replace-key cannot be combined with --print, --role or --grant",
              "runbook store init --replace-key");
     }
     return replace_lost_key(context);
   }
   const std::string role = arguments.has("role") ? arguments.text("role") : "runbook";
+  const std::vector<std::string> members = arguments.all("grant");
   if (arguments.has("print")) {
-    context.out.write(init_database_sql(role));
+    context.out.write(init_database_sql(role, members));
     return 0;
   }
-  const char* variable = std::getenv("RUNBOOK_STATE");
-  const std::string url = database_url(std::filesystem::current_path(),
-                                       arguments.has("state") ? arguments.text("state") : "",
-                                       variable == nullptr ? "" : variable);
-  if (url.empty()) {
+  const Project project = project_of(arguments);
+  if (!project.shared) {
     refuse_local_store("store init");
   }
-  context.out.write(init_summary(init_database(url, role), url, role));
+  const InitOutcome outcome = init_database(*project.shared, role, members);
+  context.out.write(init_summary(outcome, role, members) +
+                    (outcome.had_schema ? "" : remaining_setup(project)));
   return 0;
 }
 

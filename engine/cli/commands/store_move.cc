@@ -187,7 +187,7 @@ int store_move(Context& context) {
   if (!current.shared) {
     context.out.write(
         fmt::format("\nTo use the database, add to runbook.yaml (each user names their role in "
-                    "PGUSER):\n  version: 1\n  state: {}\n  project: {}\n",
+                    "RUNBOOK_STATE_USER):\n  version: 1\n  state: {}\n  project: {}\n",
                     url_without_role(settings.url), settings.project));
   }
   return 0;

@@ -13,7 +13,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/shown_text.h"
-#include "engine/base/state_keys.h"
+#include "engine/base/store_variables.h"
 #include "engine/base/utf8.h"
 #include "engine/io/process/boost_process.h"
 #include "engine/io/process/process.h"
@@ -108,7 +108,9 @@ Environment Environment::inherited() {
   }
   // The debug log of a nested runbook would displace the error in its step's output.
   environment.unset("RUNBOOK_LOG");
-  environment.unset(kStateKeyVariable);
+  for (const char* name : kStoreVariables) {
+    environment.unset(name);
+  }
   return environment;
 }
 

@@ -4,8 +4,6 @@
 #include <poll.h>
 
 #include <algorithm>
-#include <array>
-#include <cstdlib>
 #include <sstream>
 #include <thread>
 #include <utility>
@@ -17,6 +15,7 @@
 #include "engine/base/log.h"
 #include "engine/store/lock_holder.h"
 #include "engine/store/postgres/libpq.h"
+#include "engine/store/postgres/login.h"
 
 namespace runbook::postgres {
 namespace {
@@ -50,18 +49,6 @@ Failure failure_of(const PGresult* result) {
       .hint = single_line(libpq().PQresultErrorField(result, PG_DIAG_MESSAGE_HINT))};
 }
 
-/// libpq gives no SQLSTATE for a failed login. Returns an empty string for the default hint.
-std::string login_hint(const std::string& message) {
-  const auto has = [&message](const char* text) { return message.find(text) != std::string::npos; };
-  if (has("too many c") || has("connection slots")) {
-    return "an executing run needs two connections: raise the limit, or connect through PgBouncer";
-  }
-  if (has("password") || has("role \"")) {
-    return "set PGUSER to your role, and put its password into PGPASSWORD or ~/.pgpass (mode 0600)";
-  }
-  return {};
-}
-
 Error error_of(const Failure& failure, const std::string& url) {
   const std::string& state = failure.state;
   if (state.starts_with('R')) {
@@ -74,8 +61,7 @@ Error error_of(const Failure& failure, const std::string& url) {
             "hosts, add target_session_attrs=read-write"};
   }
   if (is_transient(failure)) {
-    return {Code::store_unreachable, fmt::format("cannot reach {}: {}", url, failure.message),
-            login_hint(failure.message)};
+    return connection_error(failure, url);
   }
   const Json detail{{"sqlstate", state}};
   if (state == "3F000" || state == "42P01" || state == "42883") {
@@ -110,7 +96,7 @@ bool is_transient(const Failure& failure) {
 
 /// One established connection. Its functions throw Failure.
 struct Connection::Socket {
-  Socket(const std::string& url, milliseconds limit);
+  Socket(const SharedStoreSettings& settings, const std::string& password, milliseconds limit);
 
   [[noreturn]] void fail() const {
     throw Failure{.state = "", .message = single_line(libpq().PQerrorMessage(handle.get()))};
@@ -122,16 +108,9 @@ struct Connection::Socket {
   std::unique_ptr<PGconn, void (*)(PGconn*)> handle{nullptr, libpq().PQfinish};
 };
 
-Connection::Socket::Socket(const std::string& url, milliseconds limit) {
-  // An empty value is ignored, and the URL overrides the keywords before it.
-  const std::string seconds =
-      std::getenv("PGCONNECT_TIMEOUT") != nullptr
-          ? ""
-          : std::to_string(std::clamp<std::int64_t>(limit.count() / 1'000, 2, 10));
-  const std::array<const char*, 5> keywords{"connect_timeout", "fallback_application_name",
-                                            "dbname", "client_encoding", nullptr};
-  const std::array<const char*, 5> values{seconds.c_str(), "runbook", url.c_str(), "UTF8", nullptr};
-  handle.reset(libpq().PQconnectdbParams(keywords.data(), values.data(), 1));
+Connection::Socket::Socket(const SharedStoreSettings& settings, const std::string& password,
+                           milliseconds limit) {
+  handle.reset(log_in(settings, password, limit));
   if (libpq().PQstatus(handle.get()) != CONNECTION_OK ||
       libpq().PQsetnonblocking(handle.get(), 1) != 0) {
     fail();
@@ -184,7 +163,7 @@ Result Connection::Socket::finish(milliseconds limit,
   return last;
 }
 
-Connection::Connection(std::string url) : url_(std::move(url)) {}
+Connection::Connection(SharedStoreSettings settings) : settings_(std::move(settings)) {}
 Connection::~Connection() = default;
 
 Result Connection::execute(const char* sql, const Arguments& arguments) {
@@ -205,7 +184,7 @@ Result Connection::execute(const char* sql, const Arguments& arguments) {
                                   1) == 0) {
       socket_->fail();
     }
-    return socket_->finish(policy.timeout + milliseconds(size / kBytesPerMillisecond),
+    return socket_->finish(timeout() + milliseconds(size / kBytesPerMillisecond),
                            policy.is_abandoned);
   });
 }
@@ -215,8 +194,27 @@ void Connection::execute_script(const std::string& sql) {
     if (libpq().PQsendQuery(socket_->handle.get(), sql.c_str()) == 0) {
       socket_->fail();
     }
-    return socket_->finish(policy.timeout, policy.is_abandoned);
+    return socket_->finish(timeout(), policy.is_abandoned);
   });
+}
+
+// An outage must not run the password command for each attempt, but may outlast its token.
+void Connection::connect() {
+  while (!socket_) {
+    const std::optional<std::string> earlier = std::exchange(unused_password_, std::nullopt);
+    const std::string password = earlier ? *earlier : read_store_password(settings_.root);
+    try {
+      socket_ = std::make_unique<Socket>(settings_, password, policy.timeout);
+      has_connected_ = true;
+    } catch (const Failure& failure) {
+      if (is_unavailable(failure)) {
+        unused_password_ = password;
+      }
+      if (unused_password_ || !earlier) {
+        throw;
+      }
+    }
+  }
 }
 
 Result Connection::with_retries(const std::function<Result()>& attempt) {
@@ -226,14 +224,11 @@ Result Connection::with_retries(const std::function<Result()>& attempt) {
   has_warned_ = false;
   for (milliseconds pause = kFirstRetryPause;; pause = std::min(pause * 2, kLongestRetryPause)) {
     try {
-      if (!socket_) {
-        socket_ = std::make_unique<Socket>(url_, policy.timeout);
-        has_connected_ = true;
-      }
+      connect();
       return attempt();
     } catch (const Failure& failure) {
       if (!is_transient(failure)) {
-        throw error_of(failure, url_);
+        throw error_of(failure, url());
       }
       if (!failure.state.starts_with("40")) {
         socket_.reset();
@@ -241,7 +236,7 @@ Result Connection::with_retries(const std::function<Result()>& attempt) {
       log_debug("database: " + failure.message);
       if (!may_retry(failure,
                      std::chrono::duration_cast<milliseconds>(steady_clock::now() - start))) {
-        throw error_of(failure, url_);
+        throw error_of(failure, url());
       }
     }
     has_retried_ = true;
@@ -256,13 +251,16 @@ bool Connection::may_retry(const Failure& failure, milliseconds elapsed) {
     return *decision;
   }
   // A few new connections may find the primary after a failover. A replica stays read-only.
-  const milliseconds limit = failure.state == kReadOnlyState ? kSilentRetryTime : kDefaultRetryTime;
-  if (!has_connected_ || elapsed >= limit) {
+  milliseconds limit = failure.state == kReadOnlyState ? kSilentRetryTime : kDefaultRetryTime;
+  if (!has_connected_) {
+    limit = is_unavailable(failure) ? settings_.startup_wait : milliseconds(0);
+  }
+  if (settings_.fail_after || elapsed >= limit) {
     return false;
   }
   if (elapsed >= kSilentRetryTime && !std::exchange(has_warned_, true)) {
-    say_on_stderr(fmt::format("warning: cannot reach {}, retrying for up to {}: {}", url_,
-                              format_duration(limit), failure.message));
+    say_on_stderr(fmt::format("warning: retrying for up to {}: {}", format_duration(limit),
+                              error_of(failure, url()).message));
   }
   return true;
 }

@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "engine/store/postgres/values.h"
+#include "engine/store/shared_store.h"
 
 namespace runbook::postgres {
 
@@ -20,6 +21,7 @@ struct Failure {
   std::string state;  ///< SQLSTATE; empty if the connection failed
   std::string message;
   std::string hint{};
+  bool lacks_password = false;  ///< the password command has failed
 };
 
 /// Returns whether a retry may succeed: the connection failed, or the server is restarting.
@@ -29,8 +31,8 @@ struct RetryPolicy {
   /// A statement fails if the server is silent for this time.
   std::chrono::milliseconds timeout{20'000};
   /// Decides whether to retry after a transient failure, and may throw instead. If it is empty or
-  /// returns nullopt, the first connection is not retried, and later failures are retried for 60 s
-  /// with a warning.
+  /// returns nullopt, the first connection is retried for SharedStoreSettings::startup_wait, and
+  /// later failures for 60 s, with a warning.
   std::function<std::optional<bool>(const Failure& failure, std::chrono::milliseconds elapsed)>
       should_retry{};
   /// Polled while the server is silent. If it returns true, the attempt fails at once.
@@ -39,8 +41,8 @@ struct RetryPolicy {
 
 class Connection {
  public:
-  /// Connects when the first statement is executed. `url` has no password.
-  explicit Connection(std::string url);
+  /// Connects when the first statement is executed.
+  explicit Connection(SharedStoreSettings settings);
   ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
@@ -65,18 +67,23 @@ class Connection {
   bool is_encrypted() const;
   /// Returns the host name, address or socket directory. REQUIRES: a statement has been executed.
   std::string host() const;
-  const std::string& url() const { return url_; }
+  const std::string& url() const { return settings_.url; }
 
   RetryPolicy policy;
 
  private:
   struct Socket;
+  void connect();
   Result with_retries(const std::function<Result()>& attempt);
+  std::chrono::milliseconds timeout() const {
+    return settings_.fail_after.value_or(policy.timeout);
+  }
   bool may_retry(const Failure& failure, std::chrono::milliseconds elapsed);
 
   std::mutex mutex_;  ///< held while a statement executes
-  std::string url_;
+  const SharedStoreSettings settings_;
   std::unique_ptr<Socket> socket_;
+  std::optional<std::string> unused_password_;  ///< read, but the server was unavailable
   bool has_connected_ = false;
   bool has_retried_ = false;
   bool has_warned_ = false;  ///< about the retries of the current statement

@@ -33,6 +33,8 @@ Libpq open_libpq() {
   }
   Libpq functions;
   find_function(library, "PQconnectdbParams", functions.PQconnectdbParams);
+  find_function(library, "PQconninfoParse", functions.PQconninfoParse);
+  find_function(library, "PQconninfoFree", functions.PQconninfoFree);
   find_function(library, "PQstatus", functions.PQstatus);
   find_function(library, "PQerrorMessage", functions.PQerrorMessage);
   find_function(library, "PQfinish", functions.PQfinish);

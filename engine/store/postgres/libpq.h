@@ -8,6 +8,8 @@ namespace runbook::postgres {
 
 struct Libpq {
   decltype(&::PQconnectdbParams) PQconnectdbParams = nullptr;
+  decltype(&::PQconninfoParse) PQconninfoParse = nullptr;
+  decltype(&::PQconninfoFree) PQconninfoFree = nullptr;
   decltype(&::PQstatus) PQstatus = nullptr;
   decltype(&::PQerrorMessage) PQerrorMessage = nullptr;
   decltype(&::PQfinish) PQfinish = nullptr;

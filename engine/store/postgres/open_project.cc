@@ -113,14 +113,13 @@ OpenProject::OpenProject(std::shared_ptr<Connection> connection, SharedStoreSett
       mode_(mode),
       connection_(std::move(connection)) {
   require_schema(*connection_);
-  Array key_ids = Array::of_texts();
   if (mode != OpenMode::read_only) {
     for (const std::string& key : keys_.ids()) {
-      key_ids.add(key);
+      key_ids_.add(key);
     }
   }
   Result row = connection_->query("SELECT runbook.open_project($1, $2, $3), runbook.caller_roles()",
-                                  settings_.project, mode == OpenMode::create, key_ids);
+                                  settings_.project, mode == OpenMode::create, key_ids_);
   row.next();
   id_ = row.integer(0);
   roles_ = row.texts(1);
@@ -221,16 +220,19 @@ std::shared_ptr<RunLease> OpenProject::take_lease(const std::string& run, const 
   std::optional<std::int64_t> first_expiry;
   for (std::string shown;;) {
     const milliseconds requested = time_since_boot();
-    Result taken = connection_->query("SELECT runbook.take_run($1, $2, $3, $4, $5, $6, $7, $8, $9)",
-                                      run, owner, Bytea{name}, Bytea{host_name()}, machine_boot(),
-                                      directory, getpid(), times.duration.count(),
-                                      (times.duration + times.outage + times.grace).count());
+    // The key may have been retired since the store was opened.
+    Result taken = connection_->query(
+        "SELECT runbook.take_run($1, $2, $3, $4, $5, $6, $7, $8, $9),"
+        " runbook.open_project($10, false, $11)",
+        run, owner, Bytea{name}, Bytea{host_name()}, machine_boot(), directory, getpid(),
+        times.duration.count(), (times.duration + times.outage + times.grace).count(),
+        settings_.project, key_ids_);
     taken.next();
     const auto token = static_cast<std::uint64_t>(taken.integer(0));
     if (token != 0 && time_since_boot() < requested + times.duration) {
       return std::make_shared<RunLease>(
-          LeaseGrant{settings_.url, id_, run, token, folder_of(run), times}, requested,
-          connection_);
+          LeaseGrant{settings_.url, id_, run, token, folder_of(run), times, settings_.root},
+          requested, connection_);
     }
     const std::optional<LiveLease> other =
         token == 0 ? read_live_lease(*connection_, run) : std::nullopt;

@@ -15,7 +15,9 @@
 #include "engine/store/postgres/changes.h"
 #include "engine/store/postgres/connection.h"
 #include "engine/store/postgres/run_lease.h"
+#include "engine/store/postgres/run_logs.h"
 #include "engine/store/postgres/seen_events.h"
+#include "engine/store/postgres/tick_table.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook::postgres {
@@ -54,6 +56,13 @@ class OpenProject final : public SharedStore {
   const std::vector<std::string>& roles() const override { return roles_; }
   const StateKeys& keys() const override { return keys_; }
   void fetch_logs(const std::string& run) override;
+  std::uint64_t log_size(const std::string& run, const std::string& name) override {
+    return stored_log_size(connection(), run, name);
+  }
+  std::string read_log(const std::string& run, const std::string& name, std::uint64_t from,
+                       std::uint64_t to) override {
+    return read_stored_log(connection(), run, name, from, to);
+  }
   std::vector<std::string> fetch_files(const std::string& run) override;
   std::optional<std::string> read_stored_file(const std::string& run,
                                               const std::string& name) override;
@@ -62,6 +71,10 @@ class OpenProject final : public SharedStore {
   void write_stored_files(
       const std::string& run,
       const std::map<std::string, std::optional<std::string>>& contents) override;
+  bool put_tick(const Tick& tick) override { return write_tick(connection(), id_, tick); }
+  std::optional<std::vector<Tick>> list_ticks(const TickFilter& filter) override {
+    return read_ticks(connection(), id_, filter);
+  }
   std::optional<LostEvents> find_lost_events(const std::string& run) override {
     return seen_events_->find_lost(run);
   }
@@ -70,6 +83,10 @@ class OpenProject final : public SharedStore {
   }
   void accept_lost_events(const std::string& run) override;
   bool is_lease_valid(const std::string& run) const override;
+  std::string lease_failure(const std::string& run) const override {
+    const std::shared_ptr<RunLease> lease = held_lease(run);
+    return lease ? lease->last_failure() : "";
+  }
   void wait_for_lease(const std::string& run) override;
   std::shared_ptr<SharedLease> lease_of(const std::string& run) const override;
   std::vector<LostSession> lost_sessions(const std::string& run) override;
@@ -85,6 +102,7 @@ class OpenProject final : public SharedStore {
   const std::filesystem::path state_folder_;
   const OpenMode mode_;
   const StateKeys keys_ = StateKeys::from_environment();
+  Array key_ids_ = Array::of_texts();  ///< empty if the store is open for reading
   const std::shared_ptr<Connection> connection_;
   std::int64_t id_ = 0;
   std::vector<std::string> roles_;

@@ -336,7 +336,7 @@ std::unique_ptr<Store> open_store_on(std::shared_ptr<Connection> connection,
 
 std::unique_ptr<Store> open_shared_store(const SharedStoreSettings& settings,
                                          const std::filesystem::path& state_folder, OpenMode mode) {
-  return postgres::open_store_on(std::make_shared<postgres::Connection>(settings.url), settings,
+  return postgres::open_store_on(std::make_shared<postgres::Connection>(settings), settings,
                                  state_folder, mode);
 }
 

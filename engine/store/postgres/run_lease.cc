@@ -31,9 +31,9 @@ constexpr milliseconds kClosingTime{3'000};  // of retries, when the lease is re
 
 // Paths need not be valid UTF-8.
 std::string LeaseGrant::to_text() const {
-  return dump_json(
-      Json::array({to_hex(url), project, run, token, to_hex(folder.string()),
-                   times.duration.count(), times.outage.count(), times.grace.count()}));
+  return dump_json(Json::array({to_hex(url), project, run, token, to_hex(folder.string()),
+                                times.duration.count(), times.outage.count(), times.grace.count(),
+                                to_hex(root.string())}));
 }
 
 LeaseGrant LeaseGrant::from_text(const std::string& text) {
@@ -46,7 +46,8 @@ LeaseGrant LeaseGrant::from_text(const std::string& text) {
           .run = values.at(2).get<std::string>(),
           .token = values.at(3).get<std::uint64_t>(),
           .folder = from_hex(values.at(4).get<std::string>()),
-          .times = {.duration = time(5), .outage = time(6), .grace = time(7)}};
+          .times = {.duration = time(5), .outage = time(6), .grace = time(7)},
+          .root = from_hex(values.at(8).get<std::string>())};
 }
 
 RunLease::RunLease(LeaseGrant grant, milliseconds requested,
@@ -86,6 +87,11 @@ void RunLease::start() {
 
 bool RunLease::is_valid() const {
   return time_since_boot() < valid_until_.load() && !shared_->is_overdue();
+}
+
+std::string RunLease::last_failure() const {
+  const std::lock_guard lock(mutex_);
+  return failure_;
 }
 
 void RunLease::require() const {

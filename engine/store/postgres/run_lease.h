@@ -32,6 +32,7 @@ struct LeaseGrant {
   std::uint64_t token = 0;
   std::filesystem::path folder;  ///< the run's local directory
   LeaseTimes times;
+  std::filesystem::path root;  ///< SharedStoreSettings::root
 
   std::string to_text() const;
   static LeaseGrant from_text(const std::string& text);
@@ -52,8 +53,10 @@ class RunLease {
   const LeaseGrant& grant() const { return grant_; }
   const std::shared_ptr<SharedLease>& shared() const { return shared_; }
 
-  // These four are thread-safe.
+  // These five are thread-safe.
   bool is_valid() const;
+  /// See SharedStore::lease_failure().
+  std::string last_failure() const;
   /// Throws Error(lease_lost) if the lease can never be valid again.
   void require() const;
   /// Waits until is_valid(). Throws as require() does.
@@ -105,7 +108,7 @@ class RunLease {
   bool is_settled_ = false;
 
   // Used by the lease's thread.
-  Connection connection_{grant_.url};
+  Connection connection_{SharedStoreSettings{.url = grant_.url, .root = grant_.root}};
   std::optional<LogUpload> logs_;
   Changes unsent_logs_;
   bool has_more_logs_ = false;

@@ -126,4 +126,32 @@ std::int64_t download_logs(Connection& connection, const std::filesystem::path& 
   return after;
 }
 
+std::uint64_t stored_log_size(Connection& connection, const std::string& run,
+                              const std::string& name) {
+  Result last = connection.query(
+      "SELECT start + length(data) FROM runbook.log_part WHERE run = $1 AND name = $2"
+      " ORDER BY start DESC LIMIT 1",
+      run, Bytea{name});
+  return last.next() ? static_cast<std::uint64_t>(last.integer(0)) : 0;
+}
+
+std::string read_stored_log(Connection& connection, const std::string& run, const std::string& name,
+                            std::uint64_t from, std::uint64_t to) {
+  // substr() clips a range that starts before a part's first byte.
+  Result parts = connection.query(
+      "SELECT substr(data, ($3 - start + 1)::integer, ($4 - $3)::integer) FROM runbook.log_part"
+      " WHERE run = $1 AND name = $2 AND start < $4 AND start >= (SELECT max(start)"
+      "  FROM runbook.log_part WHERE run = $1 AND name = $2 AND start <= $3) ORDER BY start",
+      run, Bytea{name}, from, to);
+  std::string bytes;
+  while (parts.next()) {
+    bytes += parts.view(0);
+  }
+  if (bytes.size() != to - from) {
+    throw Error(Code::file_unreadable,
+                fmt::format("the database lacks a part of the log {} of run {}", name, run));
+  }
+  return bytes;
+}
+
 }  // namespace runbook::postgres

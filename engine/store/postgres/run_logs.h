@@ -32,4 +32,10 @@ class LogUpload {
 std::int64_t download_logs(Connection& connection, const std::filesystem::path& folder,
                            const std::string& run, std::int64_t after);
 
+// See SharedStore::log_size() and read_log().
+std::uint64_t stored_log_size(Connection& connection, const std::string& run,
+                              const std::string& name);
+std::string read_stored_log(Connection& connection, const std::string& run, const std::string& name,
+                            std::uint64_t from, std::uint64_t to);
+
 }  // namespace runbook::postgres

@@ -26,14 +26,16 @@ DECLARE
   tables text;
   found_format integer;
 BEGIN
-  IF NOT has_database_privilege(current_database(), 'CREATE') THEN
-    RAISE EXCEPTION USING ERRCODE = 'R5008',
-      MESSAGE = format('role %s may not create a schema in database %s', current_user, current_database()),
-      HINT = 'connect as the owner of the database, or give an administrator the output of: runbook store init --print';
-  END IF;
   BEGIN
-    CREATE SCHEMA IF NOT EXISTS runbook;
-  EXCEPTION WHEN unique_violation OR duplicate_schema THEN  -- another init was faster
+    IF to_regnamespace('runbook') IS NULL THEN
+      CREATE SCHEMA runbook;
+    END IF;
+  EXCEPTION
+    WHEN unique_violation OR duplicate_schema THEN  -- another init was faster
+    WHEN insufficient_privilege THEN
+      RAISE EXCEPTION USING ERRCODE = 'R5008',
+        MESSAGE = format('role %s may not create a schema in database %s', current_user, current_database()),
+        HINT = 'connect as the owner of the database, or give an administrator the output of: runbook store init --print';
   END;
   SELECT nspowner INTO schema_owner FROM pg_catalog.pg_namespace WHERE nspname = 'runbook';
   IF NOT pg_has_role(schema_owner, 'USAGE') THEN
@@ -84,8 +86,8 @@ BEGIN
       WHEN insufficient_privilege THEN
         RAISE EXCEPTION USING ERRCODE = 'R5008',
           MESSAGE = format('the group role {role} does not exist, and role %s may not create it', current_user),
-          HINT = format('ask an administrator to run CREATE ROLE %I NOLOGIN, or name an existing role: '
-            'runbook store init --role %s', '{role}', current_user);
+          HINT = format('ask an administrator to run CREATE ROLE %I NOLOGIN ADMIN %I, or name an existing role: '
+            'runbook store init --role %s', '{role}', current_user, current_user);
     END;
   END IF;
   GRANT USAGE ON SCHEMA runbook TO "{role}";
@@ -109,6 +111,23 @@ FROM runbook.project p LEFT JOIN runbook.run r ON r.project = p.id
   LEFT JOIN (SELECT run, count(*) FROM runbook.nonce GROUP BY run) n ON n.run = r.id
 WHERE p.name = $1 GROUP BY p.id)sql";
 
+constexpr const char* kGrantMember = R"sql(
+DO $$
+BEGIN
+  IF NOT pg_has_role('{member}', '{role}', 'USAGE') THEN
+    GRANT "{role}" TO "{member}";
+  END IF;
+EXCEPTION
+  WHEN undefined_object THEN
+    RAISE EXCEPTION USING ERRCODE = 'R5008', MESSAGE = 'role {member} does not exist',
+      HINT = 'correct --grant, or create the role: createuser --pwprompt {member}';
+  WHEN insufficient_privilege THEN
+    RAISE EXCEPTION USING ERRCODE = 'R5008',
+      MESSAGE = format('role %s may not add members to role {role}', current_user),
+      HINT = format('ask an administrator to run GRANT %I TO %I', '{role}', '{member}');
+END $$;
+)sql";
+
 /// The name is written into SQL, as a string and as an identifier.
 void require_role_name(const std::string& role) {
   constexpr std::size_t kLongestName = 63;
@@ -121,26 +140,33 @@ void require_role_name(const std::string& role) {
   }
   if (role == "public" || role == "none" || role.starts_with("pg_")) {
     refuse(Code::usage, fmt::format("the role name \"{}\" is reserved by PostgreSQL", role),
-           "name a group role of your own, or omit --role");
+           "name a role of your own");
   }
 }
 
-std::string init_statements(const std::string& role) {
+std::string init_statements(const std::string& role, const std::vector<std::string>& members) {
   require_role_name(role);
+  std::string grants;
+  for (const std::string& member : members) {
+    require_role_name(member);
+    grants +=
+        fmt::format(fmt::runtime(kGrantMember), fmt::arg("role", role), fmt::arg("member", member));
+  }
   return fmt::format(fmt::runtime(kBeforeSchema), fmt::arg("format", postgres::kSchemaFormat)) +
          postgres::schema_statements() +
-         fmt::format(fmt::runtime(kAfterSchema), fmt::arg("role", role));
+         fmt::format(fmt::runtime(kAfterSchema), fmt::arg("role", role)) + grants;
 }
 
 }  // namespace
 
-std::string init_database_sql(const std::string& role) {
-  return "BEGIN;\n" + init_statements(role) + "COMMIT;\n";
+std::string init_database_sql(const std::string& role, const std::vector<std::string>& members) {
+  return "BEGIN;\n" + init_statements(role, members) + "COMMIT;\n";
 }
 
-InitOutcome init_database(const std::string& url, const std::string& role) {
-  const std::string statements = init_statements(role);
-  postgres::Connection connection(url);
+InitOutcome init_database(const SharedStoreSettings& settings, const std::string& role,
+                          const std::vector<std::string>& members) {
+  const std::string statements = init_statements(role, members);
+  postgres::Connection connection(settings);
   postgres::Result before = connection.query(
       "SELECT current_database(),"
       " EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'runbook'),"
@@ -152,7 +178,7 @@ InitOutcome init_database(const std::string& url, const std::string& role) {
 }
 
 KeyUsage read_key_usage(const SharedStoreSettings& settings) {
-  postgres::Connection connection(settings.url);
+  postgres::Connection connection(settings);
   postgres::require_schema(connection);
   postgres::Result usage = connection.query(kKeyUsage, settings.project);
   if (!usage.next()) {
@@ -162,7 +188,7 @@ KeyUsage read_key_usage(const SharedStoreSettings& settings) {
 }
 
 void replace_project_key(const SharedStoreSettings& settings, const std::string& key_id) {
-  postgres::Connection connection(settings.url);
+  postgres::Connection connection(settings);
   postgres::require_schema(connection);
   connection.query("SELECT runbook.replace_key($1, $2)", settings.project, key_id);
 }

@@ -40,7 +40,7 @@ SELECT runbook.idle_stamp($1), ARRAY(
 
 class PostgresPruner final : public SharedPruner {
  public:
-  explicit PostgresPruner(const SharedStoreSettings& settings) : connection_(settings.url) {
+  explicit PostgresPruner(const SharedStoreSettings& settings) : connection_(settings) {
     postgres::require_schema(connection_);
     project_ = number("SELECT runbook.open_project($1, false, '{}')", settings.project);
     connection_.policy.timeout =

@@ -18,7 +18,7 @@ class StoreMove {
  public:
   StoreMove(const std::filesystem::path& folder, const SharedStoreSettings& target,
             ChainFunction chain)
-      : source_(folder), target_(target), chain_(chain), connection_(target.url) {}
+      : source_(folder), target_(target), chain_(chain), connection_(target) {}
 
   MoveOutcome run() {
     postgres::require_schema(connection_);

@@ -29,7 +29,7 @@ test('a password in the URL is rejected, and never printed', async (t) => {
     ...['password', 'sslpassword', '%70assword'].map((name) => `${project.url}&${name}=hunter22`),
   ];
   for (const url of urls) {
-    assert.doesNotMatch(await assertRejected(project, ['--state', url], 2, /RB0101.*password.*PGPASSWORD/), /hunter22/);
+    assert.doesNotMatch(await assertRejected(project, ['--state', url], 2, /RB0101.*password.*RUNBOOK_STATE_PASSWORD/), /hunter22/);
   }
   for (const url of urls) {
     project.write('runbook.yaml', `version: 1\nstate: "${url}"\n`);

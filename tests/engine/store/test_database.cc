@@ -30,7 +30,8 @@ std::string url_from(const char* variable) {
 }
 
 postgres::Connection& owner_connection() {
-  static postgres::Connection connection(url_from("RUNBOOK_TEST_POSTGRES_OWNER"));
+  static postgres::Connection connection(
+      SharedStoreSettings{.url = url_from("RUNBOOK_TEST_POSTGRES_OWNER")});
   return connection;
 }
 
@@ -41,7 +42,8 @@ std::shared_ptr<postgres::Connection> idle_connection() {
       return connection;
     }
   }
-  return pool.emplace_back(std::make_shared<postgres::Connection>(TestDatabase::url()));
+  return pool.emplace_back(
+      std::make_shared<postgres::Connection>(SharedStoreSettings{.url = TestDatabase::url()}));
 }
 
 const std::vector<std::string>& data_tables() {

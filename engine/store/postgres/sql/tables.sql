@@ -1,8 +1,6 @@
 -- The tables of format 1. Users' text is bytea, because it may contain NUL or invalid UTF-8 and is
 -- covered by hashes. Times that runbook records are milliseconds since 1970.
 
-CREATE SCHEMA IF NOT EXISTS runbook;
-
 CREATE TABLE IF NOT EXISTS runbook.version (format integer PRIMARY KEY);
 INSERT INTO runbook.version SELECT 1 WHERE NOT EXISTS (SELECT FROM runbook.version);
 

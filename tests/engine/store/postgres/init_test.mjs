@@ -1,7 +1,9 @@
 // `runbook store init`, and `runbook doctor` with a shared store.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { runbook, waitUntil } from '../../../conformance/project.mjs';
+import { runbook, top, waitUntil } from '../../../conformance/project.mjs';
 import { STATE_KEY, startPostgres } from '../../../support/postgres.mjs';
 import { JOB, PruneProject } from '../prune_project.mjs';
 import { doctor, listRuns, localProject, sharedProject } from './administered_project.mjs';
@@ -52,6 +54,22 @@ test('the owner of a database sets it up, and only members of the group role can
   assert.match(await bob.exits(50, 'store', 'init'), /RB5008.*belongs to role alice/);
   await db.sql('UPDATE runbook.version SET format = 99');
   assert.match(await bare.exits(50, ...init), /RB5003.*format 99/);
+});
+
+test('a role without privileges sets up a schema and a group role that an administrator has created', async (t) => {
+  const db = await server.database('prepared');
+  const manual = readFileSync(join(top, 'docs/shared-state.md'), 'utf8');
+  for (const [, statement] of manual.matchAll(/An administrator first runs `(.*?)`/g)) {
+    await db.sql(statement.replace('ROLE runbook', 'ROLE prepared').replace('owner_name', 'alice'));
+  }
+  const [alice, bob] = ['alice', 'bob'].map((role) => sharedProject(t, db, 'site', role));
+  const init = (code, role, ...members) => alice.exits(code, 'store', 'init', '--role', role, ...members.flatMap((name) => ['--grant', name]));
+  assert.match(await init(50, 'prepared', 'bob', 'bbo'), /role bbo does not exist/);
+  assert.match(await init(50, 'carol', 'bob'), /alice may not add members[^]*GRANT carol TO bob/);
+  assert.match(await init(2, 'prepared', "o'hara"), /not a valid role name/);
+  await bob.exits(50, 'runs');
+  assert.match(await init(0, 'prepared', 'alice', 'bob'), /including alice, bob/);
+  await bob.exits(0, 'runs');
 });
 
 test('--print needs no database, and psql can execute its output', async (t) => {

@@ -22,7 +22,7 @@ test('one job waits at the gate, and a later job resumes the run', async (t) => 
   const db = await startPostgres(t, { roles: ['ci'] });
   const outside = db.checkout(t, 'ci');
   const runJob = (command) => {
-    const env = { RUNBOOK_STATE: undefined, RUNBOOK_PROJECT: undefined, PGUSER: 'ci', EFFECTS: outside.path('effects') };
+    const env = { RUNBOOK_STATE: undefined, RUNBOOK_PROJECT: undefined, RUNBOOK_STATE_USER: 'ci', EFFECTS: outside.path('effects') };
     const runner = db.checkout(t, 'ci', { ...env, CI: 'true', GITHUB_ACTIONS: 'true', GITHUB_RUN_ID: '4711' });
     const url = `postgres://${db.host}:${db.port}/${db.name}`;
     runner.write('runbook.yaml', configuration.replace(/^ +/gm, '').replace(/postgres:\S+/, url));

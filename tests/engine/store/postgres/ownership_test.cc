@@ -215,7 +215,7 @@ TEST_CASE("Commits are synchronous even if the role turns that off", "[.postgres
   TestDatabase::execute("DROP SCHEMA commits CASCADE");
 
   // The role's setting is in effect, and is unchanged in both connections of a pool.
-  postgres::Connection member(database.settings.url);
+  postgres::Connection member(database.settings);
   for (int connection = 0; connection < 2; ++connection) {
     postgres::Result setting = member.query("SELECT current_setting('synchronous_commit')");
     REQUIRE(setting.next());
