@@ -2,6 +2,7 @@
 // The steps and the errors of a report, and the choice of the steps that are shown in detail.
 
 #include <filesystem>
+#include <functional>
 #include <string>
 
 #include "engine/journal/run_state.h"
@@ -19,6 +20,8 @@ struct ReportSource {
   const ReportText& text;
   std::filesystem::path logs;  ///< empty: include no command output
   bool driven = false;
+  /// Returns the end of a log, by its file name. If empty, the file in `logs` is read.
+  std::function<std::string(const std::string& name)> read_log_tail{};
 };
 
 /// Returns the name of the step's state, "tolerated" or "handled".

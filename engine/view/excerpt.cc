@@ -48,7 +48,11 @@ std::string without_columns(std::string line) {
 }  // namespace
 
 std::vector<std::string> last_log_lines(const std::string& path, std::size_t count) {
-  const std::string text = plain_text(read_tail(path));
+  return last_lines_in_log(read_tail(path), count);
+}
+
+std::vector<std::string> last_lines_in_log(const std::string& tail, std::size_t count) {
+  const std::string text = plain_text(tail);
   std::vector<std::string> lines;
   for (std::size_t begin = 0; begin < text.size();) {
     const std::size_t end = std::min(text.find('\n', begin), text.size());

@@ -29,6 +29,7 @@
 #include "engine/web/pages/rich_text.h"
 #include "engine/web/pages/run_details.h"
 #include "engine/web/pages/run_list.h"
+#include "engine/web/pages/schedules_page.h"
 
 namespace runbook {
 std::span<const EmbeddedFile> web_assets();  // generated from assets/
@@ -46,16 +47,20 @@ Response json_response(const Json& body, int status = 200) {
 
 Response error_response(const Error& error) {
   int status = 500;
+  const char* summary = "";
   if (error.code == Code::request_rejected) {
     status = error.detail.at("status").get<int>();
   } else if (error.code == Code::run_not_found) {
     status = 404;
   } else if (error.code == Code::run_changed) {
     status = 409;
+  } else if (error.code == Code::store_unreachable) {
+    status = 503;
+    summary = "The database is not available.\n";
   }
   return json_response(
-      {{"error", displayable_text(fmt::format("error {}: {}\nhint: {}", code_text(error.code),
-                                              error.message, error.hint))}},
+      {{"error", displayable_text(fmt::format("{}error {}: {}\nhint: {}", summary,
+                                              code_text(error.code), error.message, error.hint))}},
       status);
 }
 
@@ -89,14 +94,15 @@ std::string without_overwritten_text(std::string_view text) {
   return kept;
 }
 
-Response log_response(const RunView& run, const Fields& query) {
+Response log_response(Store& store, const RunView& run, const Fields& query) {
   const auto& attempts = run.history.attempts[run.step(query.number("step")).index];
   const std::uint64_t attempt = query.number("attempt");
   if (attempt == 0 || attempt > attempts.size()) {
     reject(404, "the step has no such attempt", "check the link");
   }
-  const LogWindow window = read_log_window(run.source.logs / attempts[attempt - 1].log,
-                                           query.number("after"), query.number("before"));
+  const LogWindow window =
+      read_log_window(store, run.id, run.source.logs / attempts[attempt - 1].log,
+                      query.number("after"), query.number("before"));
   return json_response({{"from", window.from},
                         {"to", window.to},
                         {"lines", run.text.cleaned(without_overwritten_text(window.lines))},
@@ -195,7 +201,7 @@ Response Application::route(const Request& request) {
 Response Application::run_resource(const std::string& path, const User& user, const Fields& query) {
   const std::string& id = query.text("run");
   if (path == "/api/log") {
-    return log_response(runs_.recent(id).view(runs_.store()), query);
+    return log_response(runs_.store(), runs_.recent(id).view(runs_.store()), query);
   }
   if (path == "/api/attachment") {
     return attachment_response(runs_.store(), runs_.recent(id).state(), query.number("index"));
@@ -227,6 +233,10 @@ Response Application::page(const User& user, Fields query) {
   if (query.text("view") == "recipes") {
     return {.body = page_json(recipe_list_page(site_, query), user, "")};
   }
+  if (query.text("view") == "schedules") {
+    runs_.require_database();
+    return {.body = page_json(schedules_page(site_, schedules_), user, "")};
+  }
   Response response{.body = "{}"};
   runs_.locked([&] {
     if (!query.has("run")) {
@@ -254,6 +264,7 @@ Response Application::page(const User& user, Fields query) {
 }
 
 Response Application::perform(const User& user, const Fields& form) {
+  runs_.require_database();
   const Action action = read_action(site_, runs_, user, form);
   if (!action.problems.empty()) {
     return json_response({{"error", "Nothing was changed. Correct the marked fields."},

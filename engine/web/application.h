@@ -7,6 +7,7 @@
 
 #include "engine/web/actions/action.h"
 #include "engine/web/actions/action_queue.h"
+#include "engine/web/actions/schedule_cache.h"
 #include "engine/web/pages/html.h"
 
 namespace runbook::web {
@@ -14,7 +15,7 @@ namespace runbook::web {
 class Application {
  public:
   Application(const Site& site, AccessPolicy policy)
-      : site_(site), access_(std::move(policy)), runs_(site) {}
+      : site_(site), access_(std::move(policy)), runs_(site), schedules_(site) {}
 
   /// Thread-safe. Errors become responses.
   Response handle(const Request& request);
@@ -30,6 +31,7 @@ class Application {
   const Site& site_;
   const Access access_;
   Runs runs_;
+  ScheduleCache schedules_;
   /// Why an answer did not continue its run, by run and head. Guarded by the lock of `runs_`.
   std::map<std::pair<std::string, Sequence>, std::string> refusals_;
   ActionQueue actions_;

@@ -92,8 +92,8 @@ int serve_web_ui(Context& context) {
   web::AccessPolicy policy = arguments.has("proxy-secret-file") ? proxy_policy(arguments, project)
                                                                 : token_policy(arguments);
   policy.is_read_only = arguments.has("read-only");
-  if (has_store(project)) {
-    open_store(project, OpenMode::read_only);  // reports an unusable store now
+  if (!project.shared && has_store(project)) {
+    open_store(project, OpenMode::read_only);  // reports an unusable local store now
   }
   web::Listener listener(arguments.has("listen") ? arguments.text("listen") : "7420",
                          policy.has_proxy);

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -22,8 +21,9 @@
 #include "engine/base/error.h"
 #include "engine/base/file.h"
 #include "engine/base/identity.h"
+#include "engine/base/memory_file.h"
 #include "engine/base/shown_text.h"
-#include "engine/base/state_keys.h"
+#include "engine/base/store_variables.h"
 #include "engine/io/process/launcher.h"
 #include "engine/io/process/program.h"
 #include "engine/session/answer_obstacles.h"
@@ -33,16 +33,6 @@ namespace runbook::web {
 namespace {
 
 constexpr std::size_t kOutputBytes = std::size_t{32} << 20U;
-
-/// Unlike a pipe, it never blocks its writer, whatever happens to the server.
-FileDescriptor memory_file(std::string_view content) {
-  FileDescriptor file(::memfd_create("runbook", MFD_CLOEXEC));
-  if (!file.valid() || ::pwrite(file.get(), content.data(), content.size(), 0) !=
-                           static_cast<ssize_t>(content.size())) {
-    throw_spawn_failed("runbook", "cannot create a memory file", errno);
-  }
-  return file;
-}
 
 /// Appends to `text`. Returns false at the end of the input, or at the size limit.
 bool read_more(int fd, std::string& text) {
@@ -98,8 +88,10 @@ CommandProcess start_command_process(const Site& site, const User& user,
   CommandProcess process{0, FileDescriptor(pipe[0]), memory_file("")};
   Environment environment = Environment::inherited();
   environment.unset("CREDENTIALS_DIRECTORY");  // systemd keeps the proxy's secret there
-  if (const char* key = std::getenv(kStateKeyVariable)) {
-    environment.set(kStateKeyVariable, key);  // inherited() withholds it from other programs
+  for (const char* name : kStoreVariables) {
+    if (const char* value = std::getenv(name)) {
+      environment.set(name, value);  // inherited() withholds it from other programs
+    }
   }
   const std::array<const char*, 5> argv{"runbook", "__web", invocation.command.c_str(),
                                         invocation.follows_answer ? kAfterAnswerArgument : nullptr,
@@ -134,7 +126,9 @@ CommandResult reap(const Site& site, const CommandProcess& process, const Invoca
   result.errors = plain_text(redactor.redact(read_to_end(process.errors.get())));
   const std::string ending = fmt::format("runbook {} (pid {}) exited with code {}",
                                          invocation.command, process.pid, result.exit);
-  site.log(ending + "\n" + result.errors);
+  if (invocation.is_logged) {
+    site.log(ending + "\n" + result.errors);
+  }
   if (WIFSIGNALED(status)) {
     result.errors += ending;
   }
@@ -185,8 +179,10 @@ std::string Invocation::text() const {
 CommandResult execute_command(const Site& site, const User& user, Invocation invocation) {
   invocation.add_option("--state", site.state);
   CommandProcess process = start_command_process(site, user, invocation);
-  site.log(fmt::format("{} started runbook {} (pid {})\n", one_line(user.name), invocation.command,
-                       process.pid));
+  if (invocation.is_logged) {
+    site.log(fmt::format("{} started runbook {} (pid {})\n", one_line(user.name),
+                         invocation.command, process.pid));
+  }
   std::string run;
   std::string output = invocation.is_plan ? read_to_end(process.output.get()) : "";
   const bool has_session =

@@ -19,7 +19,8 @@ class Invocation {
   std::string command;
   std::map<std::string, std::string> variables;
   std::vector<std::pair<std::string, std::string>> secrets;  ///< names and values, to mask output
-  bool is_plan = false;
+  bool is_plan = false;  ///< or another command that only reads, and whose output is needed
+  bool is_logged = true;
   bool follows_answer = false;  ///< RunOptions::follows_answer
 
   /// Adds a positional argument. It is displayed as `shown`, unless that is empty.

@@ -55,7 +55,8 @@ function render(page) {
   setText('#project', page.project);
   setText('#user', page.user);
   $('#nav-runs').ariaCurrent = subject.startsWith('run');
-  $('#nav-recipes').ariaCurrent = !subject.startsWith('run');
+  $('#nav-recipes').ariaCurrent = /^(view )?recipe/.test(subject);
+  $('#nav-schedules').ariaCurrent = subject === 'view schedules';
   main.querySelectorAll('form').forEach(showCommand);
 }
 

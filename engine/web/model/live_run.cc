@@ -16,9 +16,9 @@
 #include "engine/journal/submission.h"
 #include "engine/report/build_report.h"
 #include "engine/store/encrypted_event.h"
-#include "engine/store/shared_store.h"
 #include "engine/view/next_commands.h"
 #include "engine/web/http/message.h"
+#include "engine/web/model/log_window.h"
 
 namespace runbook::web {
 
@@ -68,7 +68,14 @@ RunView::RunView(const Site& site, Store& store, const RunRow& row, const RunHis
   if (!driven) {
     facts.driver = 0;  // a command such as approve may have the lock for a moment
   }
-  report = report_overview(source, facts);
+  ReportSource overview = source;  // `source` may outlive this connection to the store
+  if (store.shared() != nullptr) {
+    overview.read_log_tail = [&](const std::string& name) {
+      const LogWindow end = read_log_window(store, id, source.logs / name, 0, 0);
+      return end.lines + end.partial;
+    };
+  }
+  report = report_overview(overview, facts);
   if (driven || state.finished || report.state == "submitted") {
     history.repairs.clear();
   }
@@ -145,8 +152,6 @@ void LiveRun::update(Store& store) {
     version_ = std::move(version);
     view_.reset();
     rendered.clear();
-  } else if (view_ && store.shared() != nullptr) {
-    store.shared()->fetch_logs(id_);  // their upload can lag behind the events
   }
 }
 
@@ -160,9 +165,6 @@ std::string LiveRun::repair_status() const {
 
 const RunView& LiveRun::view(Store& store) {
   if (!view_) {
-    if (SharedStore* shared = store.shared()) {
-      shared->fetch_logs(id_);
-    }
     if (!expected_) {
       expected_ = state().finished ? ExpectedSteps() : expected_steps(store, state());
     }

@@ -9,6 +9,7 @@
 #include <system_error>
 
 #include "engine/base/error.h"
+#include "engine/store/shared_store.h"
 
 namespace runbook::web {
 
@@ -26,24 +27,38 @@ std::size_t partial_start(std::string_view bytes) {
   return count;
 }
 
+std::string read_local_log(const std::filesystem::path& file, std::uint64_t from,
+                           std::uint64_t to) {
+  std::string bytes(to - from, '\0');
+  std::ifstream stream(file, std::ios::binary);
+  stream.seekg(static_cast<std::streamoff>(from));
+  if (!stream.read(bytes.data(), static_cast<std::streamsize>(bytes.size()))) {
+    throw Error(Code::file_unreadable, "cannot read " + file.string());
+  }
+  return bytes;
+}
+
 }  // namespace
 
-LogWindow read_log_window(const std::filesystem::path& file, std::uint64_t after,
-                          std::uint64_t before) {
+LogWindow read_log_window(Store& store, const std::string& run, const std::filesystem::path& file,
+                          std::uint64_t after, std::uint64_t before) {
+  SharedStore* shared = store.shared();
+  const std::uint64_t stored = shared == nullptr ? 0 : shared->log_size(run, file.filename());
   std::error_code failure;
-  const std::uint64_t size = std::filesystem::file_size(file, failure);
+  std::uint64_t local = std::filesystem::file_size(file, failure);
   if (failure == std::errc::no_such_file_or_directory) {
-    return {};
+    local = 0;
   }
+  const std::uint64_t size = std::max(stored, local);
   LogWindow window;
   window.to = before == 0 ? size : std::min(before, size);
   window.from = std::clamp(after, window.to - std::min(window.to, kLogWindowBytes), window.to);
-  window.lines.resize(window.to - window.from);
-  std::ifstream stream(file, std::ios::binary);
-  stream.seekg(static_cast<std::streamoff>(window.from));
-  if (!stream.read(window.lines.data(), static_cast<std::streamsize>(window.lines.size()))) {
-    throw Error(Code::file_unreadable, "cannot read " + file.string());
+  if (window.from == window.to) {
+    return window;
   }
+  window.lines = shared != nullptr && stored > local
+                     ? shared->read_log(run, file.filename(), window.from, window.to)
+                     : read_local_log(file, window.from, window.to);
   if (window.from > after) {
     const std::size_t skipped = partial_start(window.lines);
     window.lines.erase(0, skipped);

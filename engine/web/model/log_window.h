@@ -5,6 +5,8 @@
 #include <filesystem>
 #include <string>
 
+#include "engine/store/store.h"
+
 namespace runbook::web {
 
 struct LogWindow {
@@ -15,9 +17,10 @@ struct LogWindow {
 
 inline constexpr std::uint64_t kLogWindowBytes = 64U << 10U;
 
-/// Returns the last window between the offsets. `before` 0 means the end of the file. A missing
-/// file is empty. Throws Error(file_unreadable).
-LogWindow read_log_window(const std::filesystem::path& file, std::uint64_t after,
-                          std::uint64_t before);
+/// Returns the last window between the offsets. `before` 0 means the end of the log. Reads from a
+/// shared store if that has more than the local `file`. A missing log is empty. Throws
+/// Error(file_unreadable), and as the store does.
+LogWindow read_log_window(Store& store, const std::string& run, const std::filesystem::path& file,
+                          std::uint64_t after, std::uint64_t before);
 
 }  // namespace runbook::web

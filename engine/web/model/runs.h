@@ -9,6 +9,7 @@
 #include <string>
 
 #include "engine/web/model/live_run.h"
+#include "engine/web/model/store_connection.h"
 
 namespace runbook::web {
 
@@ -26,14 +27,17 @@ struct RunOrigin {
 
 class Runs {
  public:
-  explicit Runs(const Site& site) : site_(site) {}
+  explicit Runs(const Site& site) : site_(site), connection_(site.project) {}
 
-  /// Calls `use` with exclusive access. All other functions, and their results, may only be used
-  /// in there. Rejects the request if the store stays busy for 10 seconds.
+  /// Throws Error(store_unreachable) during an outage.
+  void require_database();
+  /// Calls `use` with exclusive access, as StoreConnection::use() does. The functions below, and
+  /// their results, may only be used in there. Rejects the request if the store stays busy for 10
+  /// seconds.
   void locked(const std::function<void()>& use);
 
   /// Returns an empty store until the project has one.
-  Store& store() { return *store_; }
+  Store& store() { return connection_.store(); }
   /// Returns a run that may be a moment old, so that many pages cost no more than one.
   LiveRun& recent(const std::string& id);
   /// Returns the run as it is now.
@@ -51,8 +55,7 @@ class Runs {
 
   const Site& site_;
   std::timed_mutex mutex_;
-  std::unique_ptr<Store> store_;
-  bool must_reopen_ = true;
+  StoreConnection connection_;
   std::map<std::string, Followed> followed_;
   std::map<std::string, RunStatus> statuses_;  ///< by ID, head and liveness
   std::map<std::string, RunOrigin> origins_;   ///< by ID

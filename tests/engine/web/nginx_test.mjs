@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs from 'node:fs';
+import http from 'node:http';
 import net from 'node:net';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
@@ -10,8 +11,8 @@ import { cache, Project, runbook, top } from '../../conformance/project.mjs';
 import { launchChromium } from '../report/chromium.mjs';
 import { Client, serve, startJob } from './server.mjs';
 
-function manualBlock(project, language) {
-  const block = fs.readFileSync(join(top, 'docs/web-ui.md'), 'utf8').split(`\`\`\`${language}\n`)[1].split('```')[0];
+function manualBlock(project, language, number = 1) {
+  const block = fs.readFileSync(join(top, 'docs/web-ui.md'), 'utf8').split(`\`\`\`${language}\n`)[number].split('```')[0];
   return block.replace(/\/etc\/(runbook|nginx)/g, project.root);
 }
 
@@ -21,6 +22,12 @@ async function freePort() {
   const { port } = socket.address();
   await once(socket.close(), 'close');
   return port;
+}
+
+async function startNginx(project, site) {
+  const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path tmp;`).join(' ');
+  project.write('nginx.conf', `daemon off; user ${userInfo().username}; pid nginx.pid; events {} http { access_log off; ${temporary} ${site} }`);
+  await project.serve([join(cache, 'debian/nginx/usr/sbin/nginx'), '-p', project.root, '-c', 'nginx.conf', '-e', 'stderr'], () => project.exists('nginx.pid'));
 }
 
 for (const path of ['/', '/runbook/']) {
@@ -35,9 +42,7 @@ for (const path of ['/', '/runbook/']) {
     project.write('runbook.htpasswd', 'ada:{PLAIN}one\nbob:{PLAIN}two\n');
     const server = await serve(project, '--proxy-secret-file', 'proxy-secret', '--operators', '@sre');
     const site = manualBlock(project, 'nginx').replace('443', address).replace('http://127.0.0.1:7420/', server.base).replace('location /', `location ${path}`);
-    const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path tmp;`).join(' ');
-    project.write('nginx.conf', `daemon off; user ${userInfo().username}; pid nginx.pid; events {} http { access_log off; ${temporary} ${site} }`);
-    await project.serve([join(cache, 'debian/nginx/usr/sbin/nginx'), '-p', project.root, '-c', 'nginx.conf', '-e', 'stderr'], () => project.exists('nginx.pid'));
+    await startNginx(project, site);
 
     const forged = { origin: `https://${address}`, 'x-runbook-token': 'none', 'x-forwarded-user': 'ada', 'x-forwarded-groups': 'release,sre' };
     const anonymous = new Client(url, forged, { ca: project.read('certificate.pem') });
@@ -58,6 +63,33 @@ for (const path of ['/', '/runbook/']) {
     await bob.shows(run, /Succeeded[^]*ada@web/);
   });
 }
+
+test('single sign-on names users by their email address', async (t) => {
+  const project = new Project(t);
+  const run = await startJob(project, 10, "gate('go', { by = { 'ada@example.com' } })");
+  // A mock of oauth2-proxy, whose cookie is the user's name.
+  const login = http.createServer(({ url, headers: { cookie } }, response) => {
+    if (url !== '/oauth2/auth') return response.end('Sign in');
+    if (cookie === 'ada') response.setHeader('X-Auth-Request-Groups', 'dev,sre');
+    response.writeHead(cookie ? 202 : 401, { 'X-Auth-Request-User': '10473', 'X-Auth-Request-Email': `${cookie}@example.com` }).end();
+  }).listen(0, '127.0.0.1');
+  t.after(() => login.close());
+  await once(login, 'listening');
+  await project.sh(manualBlock(project, 'sh'));
+  const address = `127.0.0.1:${await freePort()}`;
+  project.write('runbook.yaml', `version: 1\nweb: { url: "http://${address}" }`);
+  const server = await serve(project, '--proxy-secret-file', 'proxy-secret', '--operators', '@sre');
+  const locations = manualBlock(project, 'nginx', 2).replace('4180', login.address().port).replace('http://127.0.0.1:7420/', server.base);
+  await startNginx(project, `server { listen ${address}; ${locations} }`);
+
+  const anonymous = new Client(`http://${address}/`, { origin: `http://${address}`, 'x-runbook-token': 'none', 'x-forwarded-groups': 'sre' });
+  assert.equal((await anonymous.get('page')).body, 'Sign in');
+  const [ada, bob] = ['ada', 'bob'].map((cookie) => anonymous.with({ cookie }));
+  assert.equal((await ada.get('page')).user, 'ada@example.com · operator');
+  assert.equal((await bob.get('page')).user, 'bob@example.com · approver');
+  assert.match((await bob.submit((await bob.form(run, 'approve', 1)).fields)).error, /not by bob/);
+  await ada.act(run, 'approve', 1);
+});
 
 test('systemd accepts the unit', async (t) => {
   const project = new Project(t);

@@ -24,6 +24,24 @@ test('runs of a colleague', async (t) => {
     await as('ada').shows(run, /Succeeded[^]*ada@web \(role bob\)/);
   });
 
+  await t.test('have their logs read from the database one window at a time', async (t) => {
+    const [laptop] = checkouts('logs', t);
+    const run = await startJob(laptop, 1, `step('a', function() sh "seq -f 'line %0200g' 10000; false" end)`);
+    const proxy = await db.proxy();
+    const host = proxy.checkout(t, 'bob', { RUNBOOK_PROJECT: 'logs' });
+    const server = await serve(host);
+    await server.get('page');
+    const before = proxy.faults.bytes;
+    await server.shows(run, /<pre>[^<]*line 0+9999\nline 0+10000/);
+    const read = (offsets) => server.get('log', { run, step: 1, attempt: 1, ...offsets });
+    const windows = [await read()];
+    assert.ok(proxy.faults.bytes - before < 400_000, `${proxy.faults.bytes - before} bytes`);
+    while (windows[0].from > 0) windows.unshift(await read({ before: windows[0].from }));
+    assert.ok(windows.map(({ lines }) => lines).join('') === laptop.read(`.runbook/runs/${run}/logs/0001-a.1.log`));
+    assert.equal((await read({ after: windows.at(-1).to })).lines, '');
+    assert.ok(!host.exists(`.runbook/runs/${run}/logs`));
+  });
+
   await t.test('continue after an approval only from the same commit and tracked files', async (t) => {
     const [ci, host] = checkouts('commits', t);
     const recipe = "gate 'go live' step('deploy', function() sh 'cp app.yaml live.yaml' end)";
