@@ -10,6 +10,7 @@
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/key_needs.h"
 #include "engine/cli/shared/state_folder.h"
+#include "engine/cluster/schedule_history.h"
 #include "engine/journal/pseudo_run.h"
 #include "engine/recipe/project_store.h"
 #include "engine/store/key_rotation.h"
@@ -19,13 +20,29 @@ namespace {
 
 constexpr int kKeyStillNeeded = 12;
 
+/// Describes the processes whose keys are unknown. A queued tick may use a replaced record.
+std::vector<std::string> possible_key_users(const ClusterContext& cluster,
+                                            const KeyInventory& inventory) {
+  std::vector<std::string> users;
+  users.reserve(inventory.executing_runs.size());
+  for (const std::string& run : inventory.executing_runs) {
+    users.push_back(fmt::format("run {} (executing, possibly with this key)", run));
+  }
+  for (const Tick& tick : ticks_without_run(cluster.store, {}, cluster.clock.now())) {
+    if (tick.state == "queued") {
+      users.push_back(fmt::format("a tick of {} (queued, possibly with this key)", tick.schedule));
+    }
+  }
+  return users;
+}
+
 /// Prints the outcome. Returns false if the key is still needed.
 bool retire_if_unneeded(Context& context, KeyRotation& rotation, const ProjectKey& key,
-                        KeyNeeds needs, const std::vector<std::string>& executing_runs) {
+                        KeyNeeds needs, const std::vector<std::string>& possible_users) {
   if (!key.is_retired) {
-    for (const std::string& run : executing_runs) {
-      needs.users.push_back(fmt::format("run {} (executing, possibly with this key)", run));
-      needs.remedies.insert("wait until no run is executing");
+    for (const std::string& user : possible_users) {
+      needs.users.push_back(user);
+      needs.remedies.insert("wait until no run is executing or queued");
     }
     for (const std::string& schedule : needs.absent_schedules) {
       context.err.write(
@@ -92,7 +109,7 @@ int store_rekey(Context& context) {
   for (const ProjectKey& key : inventory.keys) {
     if (key.id != own.front() &&
         !retire_if_unneeded(context, *rotation, key, find_key_needs(cluster, key),
-                            inventory.executing_runs)) {
+                            possible_key_users(cluster, inventory))) {
       exit = kKeyStillNeeded;
     }
   }

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { runbook } from '../../conformance/project.mjs';
+import { runbook, waitUntil } from '../../conformance/project.mjs';
 import { STATE_KEY as OLD } from '../../support/postgres.mjs';
 import { isFormat2Release, releasedProgram } from '../../support/released.mjs';
 import { expectExit, startManualCluster } from './manual_cluster.mjs';
@@ -67,6 +67,22 @@ test('key rotation on a cluster', async (t) => {
     team.secrets['state-key'] = NEW;
     await expectExit(tick(team, 'sync'), 0);
     assert.deepEqual(team.effects(), ['a']);
+  });
+
+  await t.test('a queued tick needs the key of a schedule that has been replaced', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout("gate 'go'");
+    const create = () => expectExit(alice.runbook('run', 'r.lua', ...NIGHTLY, '--schedule-name', 'sync'), 0);
+    await create();
+    alice.env.RUNBOOK_STATE_KEY = team.secrets['state-key'] = BOTH;
+    const blocker = (await expectExit(alice.runbook('run', 'r.lua', '--on', 'prod', '--detach'), 0)).stdout.trim();
+    const queued = tick(team, 'sync');
+    assert.ok(await waitUntil(() => queued.output.includes('Waiting up to')), queued.output);
+    await create();
+    await expectExit(alice.runbook('store', 'rekey'), 12, /still needed by:\s+a tick of sync \(queued/);
+    await expectExit(alice.runbook('cancel', blocker, '--force'), 0);
+    await expectExit(queued, 10);
+    await expectExit(alice.runbook('store', 'rekey'), 12, /still needed by:\s+run .*project files/);
   });
 
   const skip = isFormat2Release && 'this release has no cluster jobs';
