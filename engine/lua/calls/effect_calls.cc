@@ -30,8 +30,10 @@ namespace {
 constexpr const char* kToken = "call";
 constexpr const char* kProbed = "probed";  // whether its primitive has a probe
 
+/// The intent of a real call may have a field named like kToken, as helm's does.
 std::string token_in(const std::vector<Json>& intents) {
-  const bool has_token = !intents.empty() && intents.front().contains(kToken);
+  const bool has_token =
+      !intents.empty() && intents.front().contains(kToken) && intents.front().contains(kProbed);
   return has_token ? intents.front().at(kToken).get<std::string>() : std::string();
 }
 
