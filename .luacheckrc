@@ -29,10 +29,12 @@ files['stdlib/test'] = { read_globals = { 'bigint', 'each', 'now' } }
 files['stdlib/cluster'] = { std = 'recipe' }
 files['modules'] = { read_globals = { 'bigint', 'log', 'outcome', 'situation', 'target', 'uuid' } }
 files['modules/eth/eth.lua'] = { read_globals = { 'log' } }
+files['modules/safe'] = { std = 'recipe' }
 files['modules/*/examples'] = { std = 'recipe', ignore = { '211' } } -- what an example gets, its reader uses
 files['examples'] = { std = 'recipe' }
 files['recipes'] = { std = 'recipe' }
 files['tests/crash/recipes'] = { std = 'recipe' }
+files['tests/modules/safe'] = { std = 'recipe' }
 files['tests/recipes'] = { std = 'recipe' }
 files['tests/engine/cluster'] = { std = 'recipe' }
 files['tests/engine/stdlib'] = { std = 'recipe' }

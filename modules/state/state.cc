@@ -51,6 +51,29 @@ Task<Json> put(Call& call) {
   co_return call.options().at("value");
 }
 
+std::int64_t revision_of(const Json& value) {
+  const auto revision = value.find("revision");
+  return revision != value.end() && revision->is_number_integer() ? revision->get<std::int64_t>()
+                                                                  : 0;
+}
+
+// Unlike state_get(), state_list() sees what other runs have saved since this run's last put.
+Task<Json> put_revision(Call& call) {
+  const std::string key = call.text("key");
+  const std::string lease = "state/" + key;
+  co_await call.lease(lease, std::chrono::minutes(1));
+  const std::vector<StateEntry> entries = co_await call.state_list(key);
+  const auto entry = std::ranges::find(entries, key, &StateEntry::key);
+  const std::int64_t current =
+      entry == entries.end() ? 0 : revision_of(parse_json(entry->value, "project state"));
+  const Json& value = call.options().at("value");
+  const bool is_next = revision_of(value) == current + 1;
+  if (is_next) {
+    call.state_put(key, value);
+  }
+  co_return is_next;
+}
+
 std::string describe_put(Call& call) {
   return "save " + call.text("key") + " in the project state";
 }
@@ -130,6 +153,17 @@ Module state_module() {
                .describe = describe_put,
                .preview = preview_put,
                .replay = {.key = "key"}},
+           Function{.name = "put_revision",
+                    .effect = Effect::idempotent,
+                    .summary = "Internal: an atomic compare-and-set. Saves a table only if its "
+                               "field revision is one higher than that of the current value.",
+                    .options = {kKey, positional({"value", Type::table, Required::yes,
+                                                  "the new value; the first has revision 1"})},
+                    .returns = {"boolean", "whether the value was saved"},
+                    .errors = {Code::journal_unwritable, Code::value_not_data, Code::lock_held},
+                    .takes_tagged = true,
+                    .run = put_revision,
+                    .describe = describe_put},
            Function{.name = "list",
                     .effect = Effect::read,
                     .summary = "Reads all values whose key begins with a prefix.",

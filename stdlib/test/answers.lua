@@ -123,6 +123,12 @@ local usual = {
   ['eth.verify'] = function()
     return true
   end,
+  ['safe.reserve'] = function()
+    return {}
+  end,
+  ['safe.status'] = function()
+    return {}
+  end,
   ['crypto.random'] = function(call)
     return require('crypto').random { bytes = call.bytes, encoding = call.encoding }
   end,
@@ -325,6 +331,8 @@ local function whole(name, call, answer)
     return response(call, answer, name)
   elseif name == 'terraform.output' then
     return outputs(answer)
+  elseif name == 'safe.status' and not known[name].own then
+    return filled({ state = 'executed', receipt = example_result 'eth.wait' }, answer)
   elseif is_command(name) and not (known[name] and known[name].own) then
     answer = command(name, call, answer)
     if module == 'process' or failure.of(answer) then

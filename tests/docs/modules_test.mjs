@@ -9,7 +9,7 @@ import { runbook, top } from '../conformance/project.mjs';
 import { modulePage, modules, output } from './declared.mjs';
 import { emptyProject, markdownFiles, parse, read, updating, write } from './pages.mjs';
 
-const INTERNAL = ['eth.verify', 'service.wait'];
+const INTERNAL = ['eth.verify', 'safe.propose', 'safe.reserve', 'safe.status', 'service.wait', 'state.put_revision'];
 
 const all = modules();
 const sections = all.flatMap(({ text }) => text.split(/^## /m).slice(1)).map((text) => ({ name: text.split('\n')[0], text }));

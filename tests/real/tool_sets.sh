@@ -8,7 +8,7 @@ members_of() {
     clusters)
       echo aws aws1 aws_provider cfssl consul cue docker nix nomad provider sops ssh terraform012 terraform012_providers tofu vault
       ;;
-    conformance) echo aws aws1 compose control_plane docker hardhat helm kwok nix nomad ssh terraform vault ;;
+    conformance) echo aws aws1 compose control_plane docker hardhat helm kwok nix nomad safe ssh terraform vault ;;
     containers) echo docker compose docker_cli ;;
     deployments)
       echo age aws_provider cue cue016 docker nix nomad provider sops ssh terraform terraform012 terraform012_providers vault
@@ -17,6 +17,7 @@ members_of() {
     hardhat3) echo node22 hardhat3 ;;
     hosts) echo compose docker hardhat nginx ssh ;;
     infrastructure) echo terraform terraform15 tofu provider terraform012 terraform012_providers ;;
+    kms) echo aws1 cast ;;
     kubernetes) echo control_plane kwok ;;
     web_ui) echo browser control_plane nginx postgres ;;
     peers) echo hardhat postgres pyinfra ssh ;;

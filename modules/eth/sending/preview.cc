@@ -64,6 +64,11 @@ Task<Fees> price_transaction(Call& call, ChainClient& client, TransactionIntent&
                              const TransactionRequest& request) {
   const FeeLimits limits = read_fee_limits(call.options().value("fees", Json()));
   intent.gas = co_await gas_for(call, client, intent, request);
+  if (uses_fork(call) && call.flag("free_gas")) {
+    Fees none;
+    none.gas_price = Bigint();
+    co_return none;
+  }
   const FeeData market = co_await real_client_of(call).fee_data(call.cancel());
   co_return first_fees(market, Bigint(static_cast<std::int64_t>(intent.gas)), limits);
 }
@@ -166,7 +171,8 @@ Task<std::uint64_t> next_fork_nonce(Call& call, ChainClient& client, std::string
 Task<Json> mine_on_fork(Call& call, ChainClient& client, Json transaction, std::string subject) {
   ChainFork& fork = fork_of(call);
   const FeeData market = co_await real_client_of(call).fee_data(call.cancel());
-  Json base_fee = Json::array({market.base_fee.value_or(Bigint()).hex()});
+  const Bigint price = call.flag("free_gas") ? Bigint() : market.base_fee.value_or(Bigint());
+  Json base_fee = Json::array({price.hex()});
   co_await fork.execute("anvil_setNextBlockBaseFeePerGas", std::move(base_fee), call.cancel());
   Json params = Json::array({std::move(transaction)});
   Json hash;

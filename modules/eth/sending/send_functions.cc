@@ -84,12 +84,15 @@ Function send_declared() {
               "its hash and its nonce are recorded before sending, so a resumed run looks up the "
               "outcome or resends the identical transaction. A function call is rejected if there "
               "is no contract at the address.",
-          .options = joined(
-              joined(contract_call_options(),
-                     {to_option("address of the contract or account"),
-                      {"value", Type::data, Required::no,
-                       "wei to send: a number, a decimal string, \"0.5 ether\" or a bigint"}}),
-              sending_options()),
+          .options =
+              joined(joined(contract_call_options(),
+                            {to_option("address of the contract or account"),
+                             {"value", Type::data, Required::no,
+                              "wei to send: a number, a decimal string, \"0.5 ether\" or a bigint"},
+                             {"free_gas", Type::boolean, Required::no,
+                              "true: plan --fork charges no gas, as for a contract account whose "
+                              "transactions others pay for; a real run ignores it"}}),
+                     sending_options()),
           .returns = sent(),
           .errors = sending_errors({Code::abi_invalid, Code::abi_entry_unclear,
                                     Code::abi_value_invalid, Code::artifact_invalid}),

@@ -1,0 +1,217 @@
+--- Proposes transactions to a Safe multisig, and waits until its owners have executed them.
+--- @class safe
+local M, handles = ...
+local eth = require 'runbook.eth'
+local calls, execution = require 'runbook.safe.calls', require 'runbook.safe.execution'
+local publication, reservation = require 'runbook.safe.publication', require 'runbook.safe.reservation'
+local service, steps = require 'runbook.safe.service', require 'runbook.safe.steps'
+
+--- @diagnostic disable: duplicate-doc-field, duplicate-set-field -- runbook meta repeats these definitions
+
+M.preview, M.probe = {}, {}
+
+-- The options of a primitive must be data, so they refer to a handle by its name.
+local accounts = {}
+
+local function account_of(options)
+  return accounts[options.account] or handles.refuse('RB0306', ('unknown Safe handle "%s"'):format(options.account),
+    'create a handle with safe.account, and call its propose method')
+end
+
+--- @class safe.Proposal
+--- @field safe string address of the Safe
+--- @field chain_id integer
+--- @field genesis? string
+--- @field calls table[] the encoded calls
+--- @field id string hash of the calls
+--- @field run string the run that reserved the proposal
+--- @field token? string identifies the step that reserved the proposal
+--- @field block integer the latest block at that time
+--- @field first_nonce integer the Safe's nonce after that block
+--- @field safe_tx_gas integer
+--- @field multi_send? string address of MultiSendCallOnly, for a batch
+--- @field file? string the Transaction Builder file; such a proposal has no nonce and no hashes
+--- @field nonce? integer
+--- @field hash? string
+--- @field domain_hash? string
+--- @field message_hash? string
+
+--- @class safe.reserve.Options
+--- @field account string name of the handle
+--- @field calls table[] list of { signature, args, abi, to, value, data }
+--- @field token string identifies the calling step in all its attempts
+--- @field file? string the Transaction Builder file
+--- @field safe_tx_gas? integer gas limit of the inner call
+--- @field nonce? integer the Safe nonce to use
+
+--- Internal: records a proposal in the project state, or adopts the open one that has the same calls.
+--- Effect: idempotent
+--- Dry run: execute
+--- Errors: RB0306 · RB1071 · RB1072 · RB2002
+--- @param options safe.reserve.Options
+--- @return safe.Proposal
+function M.reserve(options)
+  return reservation.reserve(account_of(options), options)
+end
+
+--- @class safe.propose.Options
+--- @field account string name of the handle
+--- @field name string name of the proposal
+--- @field proposal table the result of safe.reserve
+--- @field calls? table[] the calls before encoding, for mocks
+
+--- Internal: publishes a reserved proposal. Recipes call the propose method of safe.account.
+--- Effect: once
+--- Errors: RB1018 · RB1019 · RB1072
+--- @param options safe.propose.Options
+function M.propose(options)
+  publication.publish(account_of(options), options.proposal, options.name)
+end
+
+--- Evidence: remote
+function M.probe.propose(call)
+  return service.probe(call)
+end
+
+function M.preview.propose(options)
+  return {
+    changes = publication.is_needed(account_of(options), options.proposal),
+    text = 'safe.propose ' .. options.name, note = publication.review(options.proposal),
+  }
+end
+
+--- @class safe.status.Options
+--- @field account string name of the handle
+--- @field proposal table the result of safe.reserve
+--- @field reviewed? integer for a file: the operator has reviewed the transactions below this nonce
+--- @field accepted? string for a file: the transaction that made the calls, according to the operator
+
+--- @class safe.Status
+--- @field state string open, executed, rejected, failed, replaced, or unclear (only for a file)
+--- @field why? string what delays an open proposal
+--- @field transaction? string hash of the transaction that used the nonce
+--- @field receipt? table
+--- @field executions? integer more than 1 if a file was executed repeatedly
+--- @field others? string[] the transactions that make the state unclear
+--- @field next_nonce? integer the Safe's nonce after those transactions
+
+--- Internal: reads the outcome of a proposal from the chain.
+--- Effect: read
+--- Errors: RB0701 · RB0702 · RB0711
+--- @param options safe.status.Options
+--- @return safe.Status
+function M.status(options)
+  return execution.status(account_of(options), options)
+end
+
+-- `types` has the Lua type of each option. A type that ends with ? is optional.
+local function check_options(subject, options, types)
+  for name in pairs(handles.over(types, options)) do
+    local wanted, found = types[name], type(options[name])
+    if not wanted then
+      handles.refuse('RB0307', ('%s: unknown option "%s"'):format(subject, name))
+    elseif found ~= wanted:match '%a+' and not (found == 'nil' and wanted:find '%?$') then
+      handles.refuse('RB0306', ('%s: option "%s" must be a %s'):format(subject, name, wanted:match '%a+'))
+    end
+  end
+end
+
+--- @class safe.AccountOptions
+--- @field chain table a handle from eth.chain; its sender signs the proposals for the service
+--- @field address string address of the Safe
+--- @field service? table { url, key }: the Transaction Service's URL, and its API key (a secret)
+--- @field file? string Transaction Builder file to write; an alternative to the service option
+--- @field approve? boolean true: the sender may be an owner, whose signature counts as an approval
+--- @field multi_send? string address of MultiSendCallOnly; default: the standard address for the Safe's version
+
+--- A handle for a Safe.
+--- @class safe.Account
+--- @field name string
+--- @field address string checksummed address of the Safe
+--- @field chain table the chain handle
+--- @field options table the options of safe.account
+--- @field executed table[] the proposals that are checked again before the run succeeds
+local Account = {}
+Account.__index = Account
+
+--- @class safe.ProposeOptions
+--- @field timeout? string how long to wait for the owners, over all sessions; default: no limit
+--- @field every? string polling interval at a terminal; default: 15s
+--- @field file? string Transaction Builder file for this proposal; overrides the handle's service or file
+--- @field safe_tx_gas? integer gas limit of the inner call. If it is set, a revert uses up the nonce
+--- @field nonce? integer the Safe nonce, to compete with a queued transaction; default: the end of the queue
+
+--- Proposes one call or an atomic batch, and waits until the chain has executed it. An unattended run exits with code
+--- 10 while it waits. An open proposal with the same calls is adopted. This is a group of steps, so call it outside
+--- steps.
+--- Errors: RB1071 · RB1072 · RB1073 · RB1074 · RB1075 · RB1206
+--- ```lua
+--- local eth, safe = require 'eth', require 'safe'
+--- local owners = safe.account { chain = eth.chain { url = env 'RPC_URL' }, address = env 'SAFE', file = 'pause.json' }
+--- log(owners:propose('pause', { 'pause()', to = env 'TOKEN' }).hash)
+--- ```
+--- @param name string name of the group of steps
+--- @param batch table a call as for eth.send, { signature, args, to, value, abi, data }, or a list of calls
+--- @param options? safe.ProposeOptions
+--- @return table the result of eth.receipt for the executing transaction, with the added field safe_tx_hash
+function Account.propose(owners, name, batch, options)
+  options = options or {}
+  check_options('propose', options,
+    { timeout = 'string?', every = 'string?', file = 'string?', safe_tx_gas = 'number?', nonce = 'number?' })
+  if (options.safe_tx_gas or options.nonce) and (options.file or owners.options.file) then
+    handles.refuse('RB0306', 'propose: a Transaction Builder file cannot set safe_tx_gas or nonce')
+  end
+  local flow = { safe = M, account = owners, name = name, calls = calls.normalize(batch), options = options }
+  return group(name, function()
+    return steps.run(flow)
+  end)
+end
+
+-- Before the run succeeds: has a reorganization removed an execution?
+local function final_check(account)
+  for _, query in ipairs(account.executed) do
+    local ok, status = pcall(M.status, query)
+    if not ok then
+      return { warning = 'the executions could not be checked again: ' .. tostring(status) }
+    elseif status.state ~= 'executed' then
+      return ('the execution of %s is no longer on the chain, and its state is now "%s". Resume the run when it has '
+        .. 'been executed again'):format(publication.title(query.proposal), status.state)
+    end
+  end
+  return true
+end
+
+--- Creates a handle for a Safe, and records its address as a target of the run. Create it outside steps.
+--- Errors: RB0306 · RB0307 · RB1001 · RB1209
+--- ```lua
+--- local eth, safe = require 'eth', require 'safe'
+--- local chain = eth.chain { url = env 'RPC_URL', key = secret('delegate', { env = 'DELEGATE_KEY' }) }
+--- local owners = safe.account { chain = chain, address = env 'SAFE', service = { url = env 'SAFE_SERVICE' } }
+--- owners:propose('pay the auditor', { to = env 'AUDITOR', value = '2 ether' })
+--- ```
+--- @param options safe.AccountOptions
+--- @return safe.Account
+function M.account(options)
+  check_options('safe.account', options, {
+    chain = 'table', address = 'string', service = 'table?', file = 'string?', approve = 'boolean?',
+    multi_send = 'string?',
+  })
+  if (options.service == nil) == (options.file == nil) then
+    handles.refuse('RB0306', 'safe.account: set either the service option or the file option')
+  elseif options.service then
+    check_options('safe.account, service', options.service, { url = 'string', key = 'string?' })
+  end
+  local account = setmetatable({
+    name = handles.unique_name((handles.named 'safe')), address = eth.to_checksum_address(options.address),
+    chain = options.chain, options = options, executed = {},
+  }, Account)
+  accounts[account.name] = account
+  target(account.name, function()
+    return account.address
+  end, nil, function()
+    return final_check(account)
+  end)
+  return account
+end
+
+return M

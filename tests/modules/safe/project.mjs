@@ -1,0 +1,67 @@
+// A project whose recipe proposes calls to a real Safe on its own chain.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+
+import { Project, top } from '../../conformance/project.mjs';
+import { TransactionService } from '../../fakes/safe/service.mjs';
+import { DELEGATE, Safe } from '../../support/safe.mjs';
+
+/** A contract that adds 1 to its first storage slot for any call. */
+export const COUNTER = `0x${'77'.repeat(20)}`;
+export const COUNTING = '0x600160005401600055';
+export const REVERTING = '0x60006000fd';
+export const CALL = `{ 'add(uint256)', { 7 }, to = '${COUNTER}' }`;
+export const BATCH = `{ ${CALL}, { to = '${COUNTER}', data = '0xABCDEF' } }`;
+
+export class SafeProject extends Project {
+  static async start(t, version) {
+    const project = new SafeProject(t, { KEY: DELEGATE.key, PATH: `${join(top, 'examples/node_modules/.bin')}:${process.env.PATH}` });
+    project.safe = await Safe.start(project, version);
+    project.service = await TransactionService.start(project, project.safe);
+    project.service.delegates.push(DELEGATE.address);
+    project.env.SERVICE_KEY = project.service.key;
+    await project.safe.rpc('anvil_setCode', COUNTER, COUNTING);
+    project.recipe();
+    return project;
+  }
+
+  /** Writes a recipe. `chain`, `account` and `options` are additional Lua fields, and `body` replaces the proposal. */
+  recipe({ name = 'recipe', calls = CALL, chain = '', account = '', options = '', file, body, after = '' } = {}) {
+    const service = `service = { url = '${this.service.url}', key = secret('service key', { env = 'SERVICE_KEY' }) }`;
+    this.write(`${name}.lua`, `local eth, safe = require 'eth', require 'safe'
+      recipe { on_replay = 'ask' }
+      local chain = eth.chain { url = '${this.safe.url}', key = secret('key', { env = 'KEY' }), ${chain} }
+      local owners = safe.account { chain = chain, address = '${this.safe.address.toLowerCase()}',
+        ${file ? `file = '${file}'` : service}, ${account} }
+      ${body ?? `local receipt = owners:propose('change', ${calls}, { ${options} })`}
+      ${after}`);
+  }
+
+  /** Runs runbook, checks its exit code, and returns its output on one line. */
+  async expect(code, ...args) {
+    const ended = await this.runbook(...args);
+    assert.equal(ended.code, code, ended.output);
+    return ended.output.replace(/\s+/g, ' ');
+  }
+
+  run(code, ...args) {
+    return this.expect(code, 'run', 'recipe.lua', ...args);
+  }
+
+  resume(code, ...args) {
+    return this.expect(code, 'resume', '@last', ...args);
+  }
+
+  /** The owners execute the newest proposal. */
+  execute() {
+    return this.safe.execute(this.service.all.at(-1));
+  }
+
+  async count() {
+    return Number(await this.safe.rpc('eth_getStorageAt', COUNTER, '0x0', 'latest'));
+  }
+
+  nonces() {
+    return this.service.all.map(({ nonce }) => Number(nonce));
+  }
+}
