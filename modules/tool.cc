@@ -199,7 +199,10 @@ std::vector<std::string> inherited(std::initializer_list<std::string_view> begin
 }
 
 void add_environment(Call& call, Command& command) {
-  const Json environment = call.options().value("env", Json::object());
+  add_variables(call.options().value("env", Json::object()), command);
+}
+
+void add_variables(const Json& environment, Command& command) {
   for (const auto& [name, value] : environment.items()) {
     if (value == Json(false)) {
       command.unset.push_back(name);

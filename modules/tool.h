@@ -137,5 +137,7 @@ void set_environment(const Tool& tool, const Command& command, ProcessSpec& spec
 /// Adds the option `env` to the command: text for each variable; false removes it. Throws
 /// Error(Code::option_invalid) for a value that is neither text, number nor boolean.
 void add_environment(Call& call, Command& command);
+/// Does the same for a table of variables.
+void add_variables(const Json& environment, Command& command);
 
 }  // namespace runbook::tool

@@ -54,6 +54,12 @@ std::string_view type_name(Type type);
 
 enum class Required { no, yes };
 
+/// The program and the URL that the fields of a table option name. Either may be empty.
+struct OptionReach {
+  std::string program{};
+  std::string url{};
+};
+
 struct Option {
   std::string_view name;
   Type type = Type::string;
@@ -65,6 +71,10 @@ struct Option {
   /// Takes the list part of the table: process.run { "git", "push", cwd = … }.
   bool rest = false;
   Json fallback = nullptr;  ///< its value if it is not given; null: none
+  /// Returns what recipe{ allow } must list for this value, whose fields are not validated yet.
+  OptionReach (*reaches)(const Json& value) = nullptr;
+  /// As with Type::secret, a probe runs without the option if one of its secrets is missing.
+  bool is_credential = false;
 };
 
 /// Lets a call produce secrets: `keep = "name"`, or `keep = { name = "/pointer/into/value" }` with
@@ -219,6 +229,8 @@ class Call {
   virtual void check_net(const std::string& url) const = 0;
   /// Writes a line into the step's log, with secrets masked. Does nothing in a probe.
   virtual void log(Stream stream, std::string_view line) = 0;
+  /// Shows a message to the operator, even in a probe.
+  virtual void announce(const std::string& /*message*/) {}
   /// Shows why the call is not done yet, and when it gives up (0: nobody knows), until the next
   /// call of this. waits({}, 0) says that it goes on. It is recorded, if it is new.
   virtual void waits(const std::string& /*why*/, Timestamp /*until*/) {}

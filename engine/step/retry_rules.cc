@@ -31,8 +31,9 @@ bool is_of_recipe(Code code) {
 bool may_pass(const Error& error) {
   const int exit = code_info(error.code).exit;
   const bool is_failure = exit == 1 || exit == 20;  // the others say what a person has to change
-  return error.transient || (is_failure && !is_of_recipe(error.code) &&
-                             number_in_detail(error, "exit") != kCommandNotFound);
+  return error.transient ||
+         (is_failure && !is_of_recipe(error.code) && error.code != Code::signer_mismatch &&
+          number_in_detail(error, "exit") != kCommandNotFound);
 }
 
 bool is_refused_login(const Error& error) {

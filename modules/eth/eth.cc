@@ -15,6 +15,7 @@ std::vector<Function> key_functions();          ///< keys/functions.cc
 std::vector<Function> read_functions();         ///< chain/wait_functions.cc
 std::vector<Function> logs_functions();         ///< chain/logs_functions.cc
 std::vector<Function> connect_functions();      ///< sending/connect_functions.cc
+std::vector<Function> signature_functions();    ///< sending/signature_functions.cc
 std::vector<Function> send_functions();         ///< sending/send_functions.cc
 std::vector<Function> deploy_functions();       ///< sending/deploy_functions.cc
 std::vector<Function> top_up_functions();       ///< sending/top_up_functions.cc
@@ -29,10 +30,11 @@ Module eth_module() {
   Module module{.name = "eth",
                 .summary = "Ethereum and EVM-compatible chains.",
                 .lua = eth_files().front().text};
-  for (const auto declare : {eth::abi_functions, eth::value_functions, eth::transaction_functions,
-                             eth::signing_functions, eth::key_functions, eth::read_functions,
-                             eth::logs_functions, eth::connect_functions, eth::send_functions,
-                             eth::deploy_functions, eth::top_up_functions}) {
+  for (const auto declare :
+       {eth::abi_functions, eth::value_functions, eth::transaction_functions,
+        eth::signing_functions, eth::key_functions, eth::read_functions, eth::logs_functions,
+        eth::connect_functions, eth::send_functions, eth::deploy_functions, eth::top_up_functions,
+        eth::signature_functions}) {
     std::ranges::move(declare(), std::back_inserter(module.functions));
   }
   return module;

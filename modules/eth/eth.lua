@@ -44,6 +44,8 @@ end
 --- @field keystore? string encrypted keystore file; an alternative to the key option
 --- @field password? string keystore password (a secret)
 --- @field account? string address of an unlocked account on the node; an alternative to the key option
+--- @field signer? table external signer: { cast, env, timeout } or { url, headers, timeout }; an alternative to key
+--- @field sender? string expected address of the sender; required with the signer option
 --- @field chain_id? integer expected chain ID; any other chain is rejected
 --- @field confirmations? integer required confirmations for each transaction; default: 1
 --- @field fees? table { max_fee, max_spend, max_priority_fee, gas_price }, in wei
@@ -96,6 +98,27 @@ end
 --- @return eth.wait.Result receipt
 function Chain.wait(chain, ...)
   return M.wait(given(reading(chain, { confirmations = chain.options.confirmations }), ...))
+end
+
+--- Signs typed data (EIP-712) with the handle's key, keystore, account or signer, and verifies the signature.
+--- A signer may return a different signature each time, so return it from a step of its own.
+--- Errors: RB1018 the signer did not sign · RB1019 the signature has the wrong key or data
+--- ```lua
+--- local eth = require 'eth'
+--- local chain = eth.chain { url = env 'RPC_URL', sender = env 'VOTER', signer = { cast = { '--ledger' } } }
+--- step('sign the vote', function()
+---   return chain:sign_typed_data {
+---     types = { Vote = { { name = 'proposal', type = 'uint256' } } },
+---     primaryType = 'Vote',
+---     domain = { name = 'Council', chainId = 1 },
+---     message = { proposal = 7 },
+---   }
+--- end)
+--- ```
+--- @param data table|string { types, primaryType, domain, message }, its JSON, or options with a typed_data field
+--- @return string signature 0x and 130 hex digits
+function Chain.sign_typed_data(chain, data)
+  return chain:request_signature(type(data) == 'table' and data.typed_data and data or { typed_data = data })
 end
 
 -- token:balanceOf(a): a method for every name, which is one of the ABI's functions or a signature.

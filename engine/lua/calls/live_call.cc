@@ -134,6 +134,10 @@ void LiveCall::flush_log() {
   session_.log_output(*scope_, is_out ? "out" : "err", masked);
 }
 
+void LiveCall::announce(const std::string& message) {
+  session_.warn(message);
+}
+
 void LiveCall::waits(const std::string& why, Timestamp until) {
   if (scope_ != nullptr) {
     session_.show_wait(*scope_, why, until);

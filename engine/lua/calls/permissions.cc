@@ -37,6 +37,16 @@ void check_host(const Permissions& permissions, const std::string& name, const s
   }
 }
 
+void check_reach(const Permissions& permissions, const std::string& name,
+                 const OptionReach& reach) {
+  if (!reach.program.empty() && !matches(permissions.run, reach.program)) {
+    refuse_access(permissions, name, "run", reach.program);
+  }
+  if (!reach.url.empty()) {
+    check_host(permissions, name, reach.url);
+  }
+}
+
 void check_tools(const Permissions& permissions, const std::string& name,
                  const std::vector<ToolProgram>& tools, const Function& function,
                  const Json& options) {
@@ -74,6 +84,8 @@ void check_permissions(const Permissions& permissions, const std::string& name,
       if (!matches(permissions.run, program)) {
         refuse_access(permissions, name, "run", program);
       }
+    } else if (option.reaches != nullptr) {
+      check_reach(permissions, name, option.reaches(*value));
     } else if (option.type == Type::url) {
       check_host(permissions, name, *value);
     } else if (option.type == Type::path &&

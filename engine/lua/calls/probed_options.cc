@@ -24,7 +24,8 @@ Json probed_options(const SecretVault& vault, const Function& function, const Js
   Json options = vault.from_references(recorded);
   for (const Option& option : function.options) {
     const auto found = options.find(std::string(option.name));
-    if (option.type == Type::secret && found != options.end() && !can_reveal(vault, *found)) {
+    const bool is_credential = option.type == Type::secret || option.is_credential;
+    if (is_credential && found != options.end() && !can_reveal(vault, *found)) {
       options.erase(found);
     }
   }

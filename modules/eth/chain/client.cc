@@ -327,4 +327,8 @@ std::string ChainClient::path_digest() const {
   return impl_->path_digest;
 }
 
+const JsonRpcEndpoint& ChainClient::endpoint() const {
+  return impl_->requests->endpoint();
+}
+
 }  // namespace runbook::eth

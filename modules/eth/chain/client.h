@@ -93,6 +93,8 @@ class ChainClient {
   /// Returns 8 hex digits that distinguish URLs with the same shown_url(): the start of a hash of
   /// the path and query, which may contain an API key.
   std::string path_digest() const;
+  /// Returns the URL, headers and request timeout, which may contain secrets.
+  const JsonRpcEndpoint& endpoint() const;
 
  private:
   struct Impl;

@@ -28,6 +28,7 @@ class NodeRequests : public std::enable_shared_from_this<NodeRequests> {
   /// Does the same for several calls, and returns the answers in their order. Throws if one of them
   /// got none.
   Task<std::vector<JsonRpcAnswer>> ask_all(std::vector<JsonRpcCall> calls, CancelPtr cancel);
+  const JsonRpcEndpoint& endpoint() const { return endpoint_; }
 
  private:
   struct Waiting;

@@ -205,4 +205,17 @@ std::string recover_address(const Digest& digest, const Signature& signature) {
   return address_of_public(key);
 }
 
+Signature with_low_s(Signature signature) {
+  std::array<std::uint8_t, kCompactBytes> compact{};
+  std::ranges::copy(signature.r + signature.s, compact.begin());
+  secp256k1_ecdsa_signature parsed{};
+  RB_CHECK(secp256k1_ecdsa_signature_parse_compact(context(), &parsed, compact.data()) == 1);
+  if (secp256k1_ecdsa_signature_normalize(context(), &parsed, &parsed) == 1) {
+    secp256k1_ecdsa_signature_serialize_compact(context(), compact.data(), &parsed);
+    signature.s.assign(compact.begin() + kKeyBytes, compact.end());
+    signature.recovery = 1 - signature.recovery;
+  }
+  return signature;
+}
+
 }  // namespace runbook::eth

@@ -56,4 +56,8 @@ class PrivateKey {
 /// Error(Code::signature_invalid) if no key can have.
 std::string recover_address(const Digest& digest, const Signature& signature);
 
+/// Returns the equivalent signature whose s is in the lower half of the group's order (EIP-2).
+/// REQUIRES: recover_address() accepts the signature.
+Signature with_low_s(Signature signature);
+
 }  // namespace runbook::eth

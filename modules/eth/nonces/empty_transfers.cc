@@ -2,9 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "engine/store/shared_store.h"
 #include "modules/eth/nonces/account_nonces.h"
 #include "modules/eth/nonces/other_urls.h"
+#include "modules/eth/transactions/nonce_use.h"
 #include "modules/eth/transactions/send_newest.h"
 
 namespace runbook::eth {
@@ -108,6 +111,9 @@ Task<TransactionIntent> AccountNonces::empty_transfer(std::uint64_t nonce) {
   const JsonRpcAnswer& estimate = answers.front();
   empty.gas = estimate.error.is_null() ? gas_of(node_number(estimate.result), head.gas_limit)
                                        : kGasOfRefusing;
+  if (account_->key == nullptr) {
+    empty.gas = std::max(empty.gas, kEmptyTransferGas);
+  }
   co_return empty;
 }
 
@@ -119,8 +125,14 @@ Task<std::optional<Fees>> AccountNonces::raised(Fees offered, std::uint64_t gas)
 
 Task<void> AccountNonces::keep_signed(TransactionIntent& empty, Fees fees) {
   require_state_key(call_.host().shared_store, "a signed transaction");
+  if (account_->key == nullptr) {
+    call_.announce(fmt::format(
+        "asking the signer for a zero-value transfer to its own address, to {} nonce {} ({})",
+        is_given_up(empty.nonce) ? "cancel the transaction with" : "fill the unused", empty.nonce,
+        fees_text(fees)));
+  }
   Alternative alternative =
-      co_await signed_alternative(*account_, client_, empty, fees, call_.cancel());
+      co_await signed_alternative(call_, *account_, client_, empty, fees, call_.cancel());
   empty.alternatives.push_back(std::move(alternative));
   SignedNonce kept{.account = resource_,
                    .nonce = empty.nonce,

@@ -2,6 +2,7 @@
 
 #include "modules/eth/nonces/account_nonces.h"
 #include "modules/eth/nonces/chain_instance.h"
+#include "modules/eth/transactions/signer.h"
 
 namespace runbook::eth {
 
@@ -38,9 +39,17 @@ Task<void> NonceGap::fill(SenderQueue& queue, const TransactionIntent& waiting,
     co_await lease_account(call_, chain_.client, resource, kGapPatience);
     const GivesBack lease{call_};
     co_await nonces.read();
-    co_await nonces.void_unwanted(std::nullopt);
-    if (nonces.has_gap()) {
-      co_await nonces.fill_gap(waiting.newest().fees);
+    try {
+      co_await nonces.void_unwanted(std::nullopt);
+      if (nonces.has_gap()) {
+        co_await nonces.fill_gap(waiting.newest().fees);
+      }
+    } catch (const Error& error) {
+      if (is_signer_error(error) && !error.transient) {
+        call_.announce(error.message);
+        queue.deadlines[waiting.nonce] = now;  // it cannot be mined, so probes stop waiting
+      }
+      throw;
     }
   }
   co_await nonces.send_again(queue, waiting.nonce);

@@ -77,6 +77,16 @@ class SenderQueue {
   /// Until when this session looks for the transaction with a nonce. Then a person has to decide.
   std::map<std::uint64_t, std::chrono::steady_clock::time_point> deadlines;
 
+  /// This session's requests to sign one transaction with a higher fee.
+  struct BumpRequests {
+    int count = 0;
+    bool has_failed = false;
+    std::chrono::steady_clock::time_point next{};  ///< the earliest time for another one
+  };
+  std::map<std::uint64_t, BumpRequests> bump_requests{};  ///< by nonce
+  /// The signer did not sign a probe's zero-value transfer, so later probes do not ask it again.
+  bool cannot_void = false;
+
   /// What take_replaced() has to look for before the run pays. nullopt until it is read.
   std::optional<std::vector<TransactionIntent>> replaced;
 

@@ -6,6 +6,7 @@
 
 #include "modules/eth/nonces/account_nonces.h"
 #include "modules/eth/nonces/chain_instance.h"
+#include "modules/eth/transactions/signer.h"
 #include "modules/eth/values/address.h"
 
 namespace runbook::eth {
@@ -30,8 +31,11 @@ std::set<std::uint64_t> taken_nonces(const std::vector<OpenTransaction>& open) {
 }
 
 Task<void> lease_sender(Call& call, ChainClient& client, std::string resource, std::string sender) {
+  // The holder of the lease may be waiting for the same signer.
+  const bool has_key = call.has("key") || call.has("keystore");
+  const auto timeout = has_key ? kSenderPatience : kSenderPatience + signer_timeout(call, client);
   try {
-    co_await lease_account(call, client, resource, kSenderPatience);
+    co_await lease_account(call, client, resource, timeout);
   } catch (const Error& error) {
     if (error.code != Code::lock_held) {
       throw;
@@ -62,7 +66,9 @@ Task<void> lead(Call& call, KnownChain chain, std::shared_ptr<SenderQueue> queue
   std::erase_if(queue->active, [&](const auto& one) { return !taken.contains(one.first); });
   const std::size_t places = queue->places(call.integer_or("in_flight", kInFlight));
   const std::uint64_t counted = std::max(nonces.counted(), queue->floor);
-  const std::size_t free = places > queue->active.size() ? places - queue->active.size() : 1;
+  // A signer gets one nonce at a time, so that a refusal leaves no gap.
+  const bool takes_many = account.key != nullptr && places > queue->active.size();
+  const std::size_t free = takes_many ? places - queue->active.size() : 1;
   for (std::size_t given = 0; given < free && queue->ready() > 0; ++given) {
     if (unwanted && unwanted->nonce >= queue->floor) {
       queue->give(unwanted->nonce, unwanted->offered);
@@ -149,6 +155,19 @@ Task<std::uint64_t> take_nonce(Call& call, KnownChain chain, SenderQueue::Ticket
     co_await lead(call, chain, queue, sender);
   }
   co_return *ticket.nonce();
+}
+
+Task<void> void_unwanted(Call& call, KnownChain chain) {
+  const Account account = co_await account_of(call);
+  std::string lease = account_resource(chain.identity, account.address);
+  co_await lease_account(call, chain.client, std::move(lease), kSenderPatience);
+  AccountNonces nonces(call, chain, account.address, account);
+  co_await nonces.read();
+  co_await nonces.void_unwanted(std::nullopt);
+  const std::shared_ptr<SenderQueue> queue = queue_of(call, account.address);
+  co_await nonces.send_again(*queue, std::numeric_limits<std::uint64_t>::max());
+  co_await nonces.fill_old_gap(*queue);
+  call.give_back_leases();
 }
 
 }  // namespace runbook::eth

@@ -11,6 +11,7 @@
 #include "modules/eth/sending/replaced_payments.h"
 #include "modules/eth/sending/result.h"
 #include "modules/eth/sending/watch.h"
+#include "modules/eth/transactions/signer.h"
 #include "modules/eth/values/address.h"
 
 namespace runbook::eth {
@@ -66,7 +67,7 @@ Task<TransactionIntent> signed_intent(Call& call, KnownChain chain, SenderQueue:
       fees = bumped_fees(*ticket.offered(), market, gas, limits).value_or(*ticket.offered());
     }
     Alternative alternative =
-        co_await signed_alternative(account, chain.client, intent, fees, call.cancel());
+        co_await signed_alternative(call, account, chain.client, intent, fees, call.cancel());
     intent.alternatives.clear();
     intent.alternatives.push_back(std::move(alternative));
   } catch (...) {
@@ -107,7 +108,7 @@ Task<Json> result_on_chain(Call& call, ChainClient& client, TransactionIntent in
 }
 
 Task<std::optional<Account>> account_if_known(Call& call) {
-  if (!call.has("key") && !call.has("account") && !(call.has("keystore") && call.has("password"))) {
+  if (!has_sender(call) || (call.has("keystore") && !call.has("password"))) {
     co_return std::nullopt;
   }
   co_return co_await account_of(call);
@@ -130,23 +131,31 @@ Task<Outcome> voided(Call& call, ChainClient& client, AccountNonces& nonces, boo
                      TransactionIntent intent) {
   Outcome outcome = Outcome::not_done();
   outcome.text = may_happen_text(intent);
-  if (can_sign) {
+  const std::shared_ptr<SenderQueue> queue = queue_of(call, intent.sender);
+  if (can_sign && !queue->cannot_void) {
     std::string resource = account_resource(intent.chain, intent.sender);
     co_await lease_account(call, client, std::move(resource), kVoidPatience);
     co_await nonces.read(intent.nonce);
-    co_await nonces.void_unwanted(std::nullopt);
-    // It is mined when all before it are.
-    const std::shared_ptr<SenderQueue> queue = queue_of(call, intent.sender);
-    co_await nonces.send_again(*queue, intent.nonce);
-    co_await nonces.fill_old_gap(*queue);
-    call.give_back_leases();
-    if (const TransactionIntent* empty = nonces.empty_transfer_with(intent.nonce)) {
-      outcome.text += fmt::format(
-          "; it will be cancelled when this zero-value transfer with the same nonce is mined: {}",
-          intent_text(*empty));
+    try {
+      co_await nonces.void_unwanted(std::nullopt);
+      // It is mined when all before it are.
+      co_await nonces.send_again(*queue, intent.nonce);
+      co_await nonces.fill_old_gap(*queue);
+    } catch (const Error& error) {
+      if (!is_signer_error(error)) {
+        throw;
+      }
+      call.announce(error.message);
+      queue->cannot_void = true;
     }
-  } else {
+    call.give_back_leases();
+  }
+  if (!can_sign || queue->cannot_void) {
     outcome.text += "; no key is available to cancel it";
+  } else if (const TransactionIntent* empty = nonces.empty_transfer_with(intent.nonce)) {
+    outcome.text += fmt::format(
+        "; it will be cancelled when this zero-value transfer with the same nonce is mined: {}",
+        intent_text(*empty));
   }
   co_return outcome;
 }
@@ -175,6 +184,7 @@ TransactionIntent intent_of_request(const TransactionRequest& request, const Kno
   intent.to = request.to;
   intent.value = request.value;
   intent.data = request.data;
+  intent.name = request.name;
   return intent;
 }
 
@@ -209,7 +219,7 @@ Task<Intent> prepare_transaction(Call& call, KnownChain chain, SenderQueue::Tick
 Task<Json> run_transaction(Call& call, TransactionRequest request) {
   TransactionIntent intent = read_intent(call.intent());
   const Place place{queue_of(call, intent.sender), intent};
-  const auto deadline = call.host().loop.clock().steady() + call.duration_or("timeout", kTimeout);
+  auto deadline = call.host().loop.clock().steady() + call.duration_or("timeout", kTimeout);
   place.queue->deadlines[intent.nonce] = deadline;
   KnownChain chain = co_await chain_of_intent(call, intent.chain);
   const Account account = co_await account_of(call);
@@ -231,6 +241,9 @@ Task<Json> run_transaction(Call& call, TransactionRequest request) {
       case Verdict::Kind::taken:
         place.queue->release(intent.nonce);
         intent = co_await signed_anew(call, chain, account, intent, verdict.text);
+        if (account.key == nullptr) {  // the signature may have taken minutes
+          deadline = call.host().loop.clock().steady() + call.duration_or("timeout", kTimeout);
+        }
         place.queue->deadlines[intent.nonce] = deadline;
         continue;
       default:

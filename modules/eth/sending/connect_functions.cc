@@ -14,10 +14,6 @@ namespace runbook::eth {
 
 namespace {
 
-bool has_sender(const Call& call) {
-  return call.has("key") || call.has("keystore") || call.has("account");
-}
-
 Json sender_of_function(Call& call) {
   return checksum_address(sender_of(call));
 }

@@ -3,10 +3,11 @@
 #include "modules/declaration.h"
 #include "modules/eth/chain/options.h"
 #include "modules/eth/nonces/take_nonce.h"
+#include "modules/eth/transactions/signer_option.h"
 
 namespace runbook::eth {
 
-std::vector<Option> sending_options() {
+std::vector<Option> sender_options() {
   return joined(
       chain_options(),
       {{"key", Type::secret, Required::no, "private key of the sender"},
@@ -15,8 +16,14 @@ std::vector<Option> sending_options() {
        {"password", Type::secret, Required::no, "keystore password"},
        {"account", Type::string, Required::no,
         "address of an unlocked account on the node; an alternative to the key option"},
-       {"sender", Type::string, Required::no, "expected address of the key or keystore"},
-       with_fallback({"confirmations", Type::integer, Required::no,
+       signer_option(),
+       {"sender", Type::string, Required::no, "expected address of the key, keystore or signer"}});
+}
+
+std::vector<Option> sending_options() {
+  return joined(
+      sender_options(),
+      {with_fallback({"confirmations", Type::integer, Required::no,
                       "required confirmations, counting the block that contains the transaction"},
                      1),
        with_fallback({"timeout", Type::duration, Required::no,
@@ -38,8 +45,9 @@ std::vector<Code> sending_errors(std::vector<Code> more) {
   return chain_errors(
       joined(std::move(more),
              {Code::transaction_reverted, Code::transaction_refused, Code::transaction_open,
-              Code::fee_limit, Code::sender_busy, Code::key_invalid, Code::keystore_invalid,
-              Code::address_invalid, Code::bigint_invalid, Code::option_invalid}));
+              Code::fee_limit, Code::sender_busy, Code::signer_failed, Code::signer_mismatch,
+              Code::key_invalid, Code::keystore_invalid, Code::address_invalid,
+              Code::bigint_invalid, Code::option_invalid}));
 }
 
 }  // namespace runbook::eth

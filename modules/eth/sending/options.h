@@ -5,8 +5,9 @@
 
 namespace runbook::eth {
 
-/// Returns the options of a chain, and who sends, how deep the transaction must be, and at what
-/// fee: key | keystore + password | account, sender, confirmations, timeout, gas, fees, in_flight.
+/// Returns the options of a chain and a sender: key, keystore, password, account, signer, sender.
+std::vector<Option> sender_options();
+/// Returns sender_options(), and confirmations, timeout, gas, fees and in_flight.
 std::vector<Option> sending_options();
 /// Returns `more` and the errors that every such primitive can throw.
 std::vector<Code> sending_errors(std::vector<Code> more);

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "engine/store/shared_store.h"
 #include "modules/eth/nonces/account_nonces.h"
 #include "modules/eth/transactions/nonce_use.h"
 
@@ -18,9 +17,6 @@ constexpr std::chrono::milliseconds kFirstSendPause{1'000};
 constexpr std::chrono::milliseconds kLongestSendPause{15'000};
 constexpr std::chrono::milliseconds kStandsStill{5'000};
 constexpr int kMostSearches = 5;
-constexpr std::chrono::milliseconds kBumpAfter{15'000};
-constexpr std::uint64_t kBumpBlocks = 3;
-constexpr std::chrono::milliseconds kOverlooked{30'000};
 
 /// The node takes it later.
 bool comes_later(SendAnswer answer) {
@@ -44,7 +40,11 @@ TransactionWatch::TransactionWatch(Call& call, KnownChain chain, TransactionInte
       fresh_(begin == Begin::send),
       sent_head_(intent_.head),
       made_(call.host().loop.clock().steady()),
-      send_next_(made_) {}
+      send_next_(made_) {
+  if (fresh_) {
+    queue_->bump_requests[intent_.nonce] = {.next = made_ + kSignerBumpAfter};
+  }
+}
 
 Task<Verdict> TransactionWatch::outcome(std::chrono::steady_clock::time_point deadline) {
   Loop& loop = call_.host().loop;
@@ -175,7 +175,7 @@ Task<std::optional<Verdict>> TransactionWatch::pending(std::uint64_t count) {
     Verdict open{.kind = Verdict::Kind::open, .receipt = nullptr, .text = why_};
     co_return open;
   }
-  if (wants_bump(count) && co_await bump()) {
+  if (may_bump() && wants_bump(count) && co_await bump()) {
     co_return co_await send();
   }
   co_await gap_.fill(*queue_, intent_, count);
@@ -184,65 +184,6 @@ Task<std::optional<Verdict>> TransactionWatch::pending(std::uint64_t count) {
     co_return std::nullopt;
   }
   co_return co_await send();
-}
-
-// The lowest first: nothing behind it is mined before. While no block is made no fee helps; but a
-// node that mines on demand can overlook one that it has, until it gets another (anvil 1.7 under
-// load). So there is one higher fee for each block at which the chain stands still.
-bool TransactionWatch::wants_bump(std::uint64_t count) const {
-  if (!account_ || count != intent_.nonce) {
-    return false;
-  }
-  if (answer_ == SendAnswer::underpriced) {
-    return true;
-  }
-  const bool below_base =
-      view_.head.base_fee && *view_.head.base_fee > intent_.newest().fees.most();
-  if (below_base) {
-    return view_.head.number > sent_head_;
-  }
-  const auto now = call_.host().loop.clock().steady();
-  const bool is_raised_here = intent_.alternatives.size() > 1 && sent_head_ == view_.head.number;
-  if (has_it_ && !is_raised_here && now - std::max(made_, view_.head_since) > kOverlooked) {
-    return true;
-  }
-  return now - made_ > kBumpAfter && view_.head.number >= sent_head_ + kBumpBlocks;
-}
-
-// Nothing where the limits allow no more.
-Task<std::optional<Alternative>> TransactionWatch::higher(TransactionIntent transaction) {
-  FeeData market = co_await client_.fee_data(call_.cancel());
-  if (view_.head.base_fee) {
-    market.base_fee = view_.head.base_fee;
-  }
-  const FeeLimits limits = read_fee_limits(call_.options().value("fees", Json()));
-  const Bigint gas(static_cast<std::int64_t>(transaction.gas));
-  const std::optional<Fees> fees = bumped_fees(transaction.newest().fees, market, gas, limits);
-  if (!fees) {
-    co_return std::nullopt;
-  }
-  require_state_key(call_.host().shared_store, "a signed transaction");
-  Alternative alternative =
-      co_await signed_alternative(*account_, client_, transaction, *fees, call_.cancel());
-  co_return alternative;
-}
-
-// Durable before it is sent.
-Task<bool> TransactionWatch::bump() {
-  std::optional<Alternative> alternative = co_await higher(intent_);
-  if (!alternative) {
-    say("not mined, and fees.max_fee or fees.max_spend prevents a higher fee");
-    co_return false;
-  }
-  intent_.alternatives.push_back(std::move(*alternative));
-  Json amended = intent_json(intent_);
-  co_await call_.amend(std::move(amended));
-  call_.log(Stream::err, fmt::format("raised the fee: {}", intent_text(intent_)));
-  made_ = call_.host().loop.clock().steady();
-  sent_head_ = view_.head.number;
-  answer_ = SendAnswer::accepted;
-  has_it_ = false;
-  co_return true;
 }
 
 Task<std::optional<Verdict>> TransactionWatch::send() {

@@ -45,6 +45,8 @@ class TransactionWatch {
   const TransactionIntent& intent() const { return intent_; }
 
  private:
+  static constexpr std::chrono::minutes kSignerBumpAfter{3};
+
   // All that return a verdict return nullopt while there is none, and throw as the client.
 
   /// Looks at the chain once, and does what the transaction needs.
@@ -65,9 +67,12 @@ class TransactionWatch {
   Task<std::optional<Verdict>> refused(std::string message);
   /// Finds what used up the nonce, at `block` at the latest. Returns taken, cancelled or lost.
   Task<std::optional<Verdict>> used_by_another(std::uint64_t block);
+  /// Returns whether a higher fee may be signed now. An external signer is asked rarely.
+  bool may_bump() const;
   /// Returns whether it is time for a higher fee.
   bool wants_bump(std::uint64_t count) const;
-  /// Returns the transaction signed with a higher fee, or nullopt if the limits allow none.
+  /// Returns the transaction signed with a higher fee, or nullopt if the limits allow none or the
+  /// signer does not sign it.
   Task<std::optional<Alternative>> higher(TransactionIntent transaction);
   /// Records such an alternative as the newest. Returns false if there is none.
   Task<bool> bump();

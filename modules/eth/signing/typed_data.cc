@@ -7,6 +7,7 @@
 #include "engine/base/keccak.h"
 #include "modules/eth/abi/word.h"
 #include "modules/eth/signing/typed_struct.h"
+#include "modules/eth/values/quantity.h"
 #include "modules/eth/values/word.h"
 
 namespace runbook::eth {
@@ -140,6 +141,33 @@ Json read_typed_data(const Json& option) {
                             : option;
 }
 
+Json portable_value(const TypedStructs& structs, const std::string& type, const Json& value) {
+  if (type.ends_with(']')) {
+    Json elements = Json::array();
+    for (const Json& element : value) {
+      elements.push_back(portable_value(structs, type.substr(0, type.rfind('[')), element));
+    }
+    return elements;
+  }
+  if (const TypedFields* fields = structs.find(type)) {
+    Json members = Json::object();
+    for (const TypedField& field : *fields) {
+      members[field.name] = portable_value(structs, field.type, value.at(field.name));
+    }
+    return members;
+  }
+  const bool is_integer = type.starts_with("uint") || type.starts_with("int");
+  return is_integer ? Json(parse_quantity(value).text()) : value;
+}
+
+Json portable_fields(const TypedFields& fields) {
+  Json list = Json::array();
+  for (const TypedField& field : fields) {
+    list.push_back(Json{{"name", field.name}, {"type", field.type}});
+  }
+  return list;
+}
+
 }  // namespace
 
 Digest typed_data_hash(const Json& option) {
@@ -174,6 +202,22 @@ std::vector<std::string> unsigned_domain_fields(const Json& option) {
     }
   }
   return names;
+}
+
+Json portable_typed_data(const Json& option) {
+  const Json typed_data = read_typed_data(option);
+  const TypedStructs structs(typed_data.at("types"), typed_data.at("domain"));
+  const auto primary = typed_data.at("primaryType").get<std::string>();
+  Json types = {{kDomain, portable_fields(*structs.find(kDomain))}};
+  for (const auto& type : typed_data.at("types").items()) {
+    types[type.key()] = portable_fields(*structs.find(type.key()));
+  }
+  return {
+      {"types", types},
+      {"primaryType", primary},
+      {"domain", portable_value(structs, kDomain, typed_data.at("domain"))},
+      {"message", primary == kDomain ? Json::object()
+                                     : portable_value(structs, primary, typed_data.at("message"))}};
 }
 
 }  // namespace runbook::eth

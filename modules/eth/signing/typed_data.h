@@ -17,5 +17,8 @@ Digest typed_data_hash(const Json& typed_data);
 /// Returns the names of the domain's fields that a declared EIP712Domain lacks. They are no error:
 /// as in wallets, they are not signed. REQUIRES: typed_data_hash() has taken the same data.
 std::vector<std::string> unsigned_domain_fields(const Json& typed_data);
+/// Returns the same data in the form that other programs expect: EIP712Domain is declared, integers
+/// are decimal strings, and unsigned fields are removed. REQUIRES: typed_data_hash() accepts it.
+Json portable_typed_data(const Json& option);
 
 }  // namespace runbook::eth

@@ -2,7 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <boost/algorithm/string/predicate.hpp>
+#include <algorithm>
+#include <array>
 
 #include "engine/base/file.h"
 #include "engine/base/hash.h"
@@ -10,6 +11,8 @@
 #include "engine/base/text_file.h"
 #include "modules/eth/keys/keystore.h"
 #include "modules/eth/keys/secret_option.h"
+#include "modules/eth/transactions/signer.h"
+#include "modules/eth/transactions/signer_option.h"
 #include "modules/eth/values/address.h"
 
 namespace runbook::eth {
@@ -38,14 +41,24 @@ std::string keystore_address(Call& call) {
   return parse_address(text.starts_with("0x") ? text : "0x" + text);
 }
 
+std::ptrdiff_t count_senders(const Call& call) {
+  constexpr std::array kNames{"key", "keystore", "account", "signer"};
+  return std::ranges::count_if(kNames, [&](const char* name) { return call.has(name); });
+}
+
 void check_who_sends(Call& call) {
-  const int ways =
-      (call.has("key") ? 1 : 0) + (call.has("keystore") ? 1 : 0) + (call.has("account") ? 1 : 0);
-  if (ways != 1) {
+  if (count_senders(call) != 1) {
     refuse(Code::option_invalid,
-           ways == 0 ? "no sender: specify the key option, the keystore and password options, or "
-                       "the account option"
-                     : "the options key, keystore and account are mutually exclusive");
+           has_sender(call) ? "the options signer, key, keystore and account are mutually exclusive"
+                            : "no sender: specify the key option, the keystore and password "
+                              "options, the account option, or the signer and sender options");
+  }
+  if (call.has("signer")) {
+    read_signer(call);  // rejects secrets in arguments before the call is recorded
+    if (!call.has("sender")) {
+      refuse(Code::option_invalid, "the signer option requires the sender option",
+             "specify the signer's address: sender = \"0x…\"");
+    }
   }
   for (const char* name : {"key", "password"}) {
     if (call.has(name)) {
@@ -73,37 +86,11 @@ Task<std::shared_ptr<const PrivateKey>> opened_keystore(Call& call) {
   co_return shared;
 }
 
-/// Returns whether the signer declined (4001 in EIP-1193). Other errors mean that the node cannot
-/// sign without sending, as for an impersonated account.
-bool signer_declined(const Json& error) {
-  const std::string message = string_field(error, "message");
-  return (error.is_object() && error.value("code", Json()) == 4001) ||
-         boost::icontains(message, "request denied") || boost::icontains(message, "user denied") ||
-         boost::icontains(message, "user rejected");
-}
-
-/// Returns whether `raw` is exactly this transaction, signed by `sender`. It ends with r and s,
-/// each with a length prefix and without leading zeros.
-bool is_signed_form(const std::string& raw, const Transaction& transaction,
-                    const std::string& sender) {
-  constexpr std::size_t kWord = 32;
-  for (std::size_t s = kWord; s > kWord / 2; --s) {
-    for (std::size_t r = kWord; r > kWord / 2 && r + s < raw.size(); --r) {
-      for (const int recovery : {0, 1}) {
-        const Signature signature{
-            .r = std::string(kWord - r, '\0') + raw.substr(raw.size() - s - 1 - r, r),
-            .s = std::string(kWord - s, '\0') + raw.substr(raw.size() - s),
-            .recovery = recovery};
-        if (signed_bytes(transaction, signature) == raw) {
-          return recover_address(keccak256(unsigned_bytes(transaction)), signature) == sender;
-        }
-      }
-    }
-  }
-  return false;
-}
-
 }  // namespace
+
+bool has_sender(const Call& call) {
+  return count_senders(call) > 0;
+}
 
 std::string sender_of(Call& call) {
   check_who_sends(call);
@@ -143,32 +130,15 @@ SignedTransaction signed_transaction(const PrivateKey& key, const Transaction& t
   return made;
 }
 
-// Nodes give back { raw, tx }, or the bytes alone.
-Task<Alternative> signed_alternative(Account account, ChainClient& client, TransactionIntent intent,
-                                     Fees fees, CancelPtr cancel) {
+Task<Alternative> signed_alternative(Call& call, Account account, ChainClient& client,
+                                     TransactionIntent intent, Fees fees, CancelPtr cancel) {
   Alternative alternative{.raw = {}, .hash = {}, .fees = fees};
   if (account.key != nullptr) {
     alternative.raw =
         signed_transaction(*account.key, transaction_with(intent, fees), intent.own).raw;
   } else {
-    Json params = Json::array({node_transaction(intent, fees)});
-    const JsonRpcAnswer answer =
-        co_await client.ask("eth_signTransaction", std::move(params), std::move(cancel));
-    const Json raw = answer.result.is_object() ? answer.result.value("raw", Json()) : answer.result;
-    alternative.raw = raw.is_string() ? node_bytes(raw) : std::string();
-    // The effect of these errors is unknown: during a fee bump, an earlier form is still pending.
-    if (signer_declined(answer.error)) {
-      throw Error(Code::jsonrpc_error,
-                  "the signer declined the transaction: " + string_field(answer.error, "message"),
-                  "approve the request in the signer when the step runs again");
-    }
-    if (!alternative.raw.empty() &&
-        !is_signed_form(alternative.raw, transaction_with(intent, fees), intent.sender)) {
-      throw Error(Code::jsonrpc_invalid,
-                  "eth_signTransaction returned a transaction that differs from the request; it "
-                  "was not sent",
-                  "check the signer's account, chain ID and rules");
-    }
+    alternative.raw =
+        co_await request_transaction(call, client, std::move(intent), fees, std::move(cancel));
   }
   if (!alternative.raw.empty()) {
     alternative.hash = "0x" + to_hex(keccak256(alternative.raw));

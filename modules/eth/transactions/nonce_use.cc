@@ -68,18 +68,17 @@ bool offers_more(const Transaction& transaction, const Fees& ours) {
          is_more(tip, ours.gas_price ? *ours.gas_price : ours.max_priority_fee);
 }
 
+bool has_gas_limit(const Json& transaction, std::uint64_t gas) {
+  return node_quantity(node_text(transaction, "gas")) == Bigint(static_cast<std::int64_t>(gas));
+}
+
 /// Of one that does the same as ours.
 NonceUse judge_equal(const TransactionIntent& intent, const Json& transaction,
                      const Account& account) {
   if (account.key == nullptr) {
-    if (node_quantity(node_text(transaction, "gas")) ==
-        Bigint(static_cast<std::int64_t>(intent.gas))) {
-      return NonceUse::ours;  // no other call has this gas limit
-    }
-    // A manual speed-up may have any gas limit, and may replace any of the alternatives.
-    const Bigint fee =
-        std::max(number_of(transaction, "gasPrice"), number_of(transaction, "maxFeePerGas"));
-    return fee > intent.alternatives.front().fees.most() ? NonceUse::unclear : NonceUse::other;
+    // No other call has this gas limit. A manual replacement may have any limit, and even a lower
+    // fee if the node had dropped ours.
+    return has_gas_limit(transaction, intent.gas) ? NonceUse::ours : NonceUse::unclear;
   }
   const std::optional<Transaction> fields = signed_fields(intent, transaction);
   if (!fields) {
@@ -99,9 +98,12 @@ NonceUse judge_equal(const TransactionIntent& intent, const Json& transaction,
 /// that takes a nonce has some, and wants nothing of this payment.
 NonceUse judge_nothing(const TransactionIntent& intent, const Json& transaction,
                        const Account* account) {
-  const bool can_tell = account != nullptr && account->key != nullptr;
-  const std::optional<Transaction> fields =
-      can_tell ? signed_fields(intent, transaction) : std::nullopt;
+  if (account == nullptr || account->key == nullptr) {
+    const bool is_marked =
+        intent.gas != kEmptyTransferGas && has_gas_limit(transaction, kEmptyTransferGas);
+    return is_marked ? NonceUse::other : NonceUse::cancelled;
+  }
+  const std::optional<Transaction> fields = signed_fields(intent, transaction);
   const bool is_of_others = fields && signed_transaction(*account->key, *fields, {}).hash !=
                                           transaction.value("hash", "");
   return is_of_others ? NonceUse::other : NonceUse::cancelled;

@@ -11,6 +11,10 @@ namespace runbook::eth {
 Task<Json> find_nonce_use(ChainClient& client, TransactionIntent intent, std::uint64_t block,
                           CancelPtr cancel);
 
+/// The least gas limit of runbook's zero-value transfers when it has no key. It distinguishes them
+/// from a wallet's cancellation, and is above own_gas() of a plain transfer.
+constexpr std::uint64_t kEmptyTransferGas = 29'417;
+
 /// The use that was made of a nonce for which we had signed a transaction.
 enum class NonceUse {
   ours,       ///< an alternative of the intent, or one that only this call can have signed

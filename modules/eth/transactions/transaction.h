@@ -37,4 +37,15 @@ std::string unsigned_bytes(const Transaction& transaction);
 /// Returns the bytes that nodes take. Their hash is that of the transaction.
 std::string signed_bytes(const Transaction& transaction, const Signature& signature);
 
+/// The content of signed bytes.
+struct DecodedTransaction {
+  Transaction transaction{};
+  Signature signature{};
+};
+/// The inverse of signed_bytes(). Throws Error(Code::encoding_invalid) for all other bytes. Does
+/// not verify the signature.
+DecodedTransaction decode_transaction(std::string_view raw);
+/// Returns the first field that differs, as "value is 1 instead of 1000"; empty if none does.
+std::string first_difference(const Transaction& found, const Transaction& expected);
+
 }  // namespace runbook::eth

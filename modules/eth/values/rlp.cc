@@ -3,7 +3,11 @@
 // bytes.
 #include "modules/eth/values/rlp.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+
+#include "engine/base/error.h"
 
 namespace runbook::eth {
 
@@ -23,6 +27,80 @@ std::string prefix(unsigned kind, std::size_t size) {
   }
   return static_cast<char>(kind + kShort + length.size()) + length;
 }
+
+[[noreturn]] void refuse_rlp(std::size_t offset, std::string_view reason) {
+  refuse(Code::encoding_invalid, fmt::format("invalid RLP: at byte {}, {}", offset, reason));
+}
+
+class RlpReader {
+ public:
+  explicit RlpReader(std::string_view bytes) : bytes_(bytes) {}
+
+  RlpItem item(std::size_t end, int depth) {
+    const std::size_t start = at_;
+    const unsigned first = byte(end);
+    if (first < kString) {
+      return {.bytes = std::string(1, static_cast<char>(first))};
+    }
+    const bool is_list = first >= kList;
+    const std::size_t size = length(first - (is_list ? kList : kString), end);
+    if (size > end - at_) {
+      refuse_rlp(start, "the length reaches past the end");
+    }
+    if (is_list) {
+      return list(at_ + size, depth);
+    }
+    RlpItem item{.bytes = std::string(bytes_.substr(at_, size))};
+    if (size == 1 && static_cast<unsigned char>(item.bytes[0]) < kString) {
+      refuse_rlp(start, "a single byte below 0x80 has a prefix");
+    }
+    at_ += size;
+    return item;
+  }
+
+  std::size_t position() const { return at_; }
+
+ private:
+  RlpItem list(std::size_t end, int depth) {
+    if (depth == kMostRlpDepth) {
+      refuse_rlp(at_, fmt::format("lists are nested more than {} deep", kMostRlpDepth));
+    }
+    RlpItem list{.is_list = true};
+    while (at_ < end) {
+      list.items.push_back(item(end, depth + 1));
+    }
+    return list;
+  }
+
+  /// `form` is what the first byte adds to its kind.
+  std::size_t length(std::size_t form, std::size_t end) {
+    if (form <= kShort) {
+      return form;
+    }
+    const std::size_t start = at_;
+    std::size_t size = 0;
+    for (std::size_t i = 0; i < form - kShort; ++i) {
+      size = size << 8U | byte(end);
+      if (size == 0) {
+        refuse_rlp(start, "the length begins with a zero");
+      }
+    }
+    if (size <= kShort) {
+      refuse_rlp(start, "a length up to 55 uses the long form");
+    }
+    return size;
+  }
+
+  unsigned byte(std::size_t end) {
+    if (at_ >= end) {
+      refuse_rlp(at_, "it ends too early");
+    }
+    return static_cast<unsigned char>(bytes_[at_++]);
+  }
+
+  std::string_view bytes_;
+  std::size_t at_ = 0;
+};
 
 }  // namespace
 
@@ -45,6 +123,18 @@ std::string rlp_integer(const Bigint& number) {
 
 std::string rlp_list(std::string_view encoded_items) {
   return prefix(kList, encoded_items.size()).append(encoded_items);
+}
+
+RlpItem rlp_decode(std::string_view bytes) {
+  if (bytes.size() > kMostRlpBytes) {
+    refuse_rlp(kMostRlpBytes, fmt::format("the limit is {} bytes", kMostRlpBytes));
+  }
+  RlpReader reader(bytes);
+  RlpItem item = reader.item(bytes.size(), 0);
+  if (reader.position() != bytes.size()) {
+    refuse_rlp(reader.position(), "bytes are left over");
+  }
+  return item;
 }
 
 }  // namespace runbook::eth
