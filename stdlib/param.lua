@@ -21,6 +21,7 @@ local types = {
 --- @field default? any value to use if none is given
 --- @field env? string environment variable to read the value from
 --- @field required? boolean set to false to make the parameter optional; an omitted parameter is nil
+--- @field unless? string name of another parameter of the recipe; if that one is set, this one is not required
 --- @field values? string[] for param.enum: the allowed values
 --- @field of? string|table for param.list: the item type, such as 'address' or param.address {}
 --- @field min? number for param.integer and param.number: the minimum value

@@ -36,7 +36,7 @@ Mistake missing_recipe(const WrittenCall& call, const Error& error) {
 /// A secret can also come from the run's profile.
 bool must_be_passed(const Parameter& parameter) {
   return parameter.required && parameter.fallback.is_null() && parameter.env.empty() &&
-         parameter.type != ParameterType::secret;
+         parameter.type != ParameterType::secret && parameter.unless.empty();
 }
 
 }  // namespace

@@ -101,7 +101,7 @@ Inputs submitted_inputs(const ClusterContext& context, const ClusterSettings& cl
   for (Parameter& parameter : header.parameters) {
     const bool is_secret = parameter.type == ParameterType::secret;
     const bool is_profile_secret = profile != nullptr && profile->secrets.contains(parameter.name);
-    if (is_secret && !is_profile_secret) {
+    if (is_secret && !is_profile_secret && !typed.contains(parameter.unless)) {
       check_secret_source(context, cluster, parameter);
     }
     if ((is_secret || is_profile_secret || is_set_by_cluster(cluster, parameter)) &&

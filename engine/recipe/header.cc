@@ -33,6 +33,10 @@ std::vector<Parameter> read_parameters(const Declaration& recipe) {
   }
   for (const auto& [name, declaration] : recipe.at("params").items()) {
     parameters.push_back(parse_parameter(name, declaration));
+    const std::string& unless = parameters.back().unless;
+    if (!unless.empty() && (unless == name || !recipe.at("params").contains(unless))) {
+      refuse_header(fmt::format("params.{}.unless must be the name of another parameter", name));
+    }
   }
   return parameters;
 }

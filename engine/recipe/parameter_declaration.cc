@@ -87,7 +87,7 @@ std::string_view parameter_type_name(ParameterType type) {
 Parameter parse_parameter(const std::string& name, const Json& value) {
   const Declaration declaration("params." + name, value,
                                 {"type", "help", "default", "env", "required", "values", "of",
-                                 "min", "max", "file", "may_change"});
+                                 "min", "max", "file", "may_change", "unless"});
   if (!is_parameter_name(name.substr(0, name.find('.')))) {
     refuse_header(
         fmt::format("params: \"{}\" is not a valid name: use only letters, digits and _", name));
@@ -104,6 +104,7 @@ Parameter parse_parameter(const std::string& name, const Json& value) {
   parameter.file = declaration.text("file");
   parameter.fallback = declaration.has("default") ? declaration.at("default") : Json(nullptr);
   parameter.required = declaration.flag("required", true);
+  parameter.unless = declaration.text("unless");
   parameter.may_change = declaration.flag("may_change", false);
   parameter.values = declaration.strings("values");
   parameter.min = declaration.number("min");

@@ -42,6 +42,7 @@ struct Parameter {
   std::optional<double> min, max;            ///< integer, number
   bool may_change = false;                   ///< a resume may be given another value
   bool fixed = false;                        ///< its default counts, whatever is given
+  std::string unless{};                      ///< it is not required if this parameter is set
 };
 
 /// Reads one declaration: {"type": "url", "env": …}. Throws Error(recipe_header_invalid), naming

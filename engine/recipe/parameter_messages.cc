@@ -17,6 +17,9 @@ std::string missing_parameter_text(const Parameter& parameter) {
   if (!parameter.env.empty()) {
     ways += fmt::format(" or the environment variable {}=…", parameter.env);
   }
+  if (!parameter.unless.empty()) {
+    ways += fmt::format(", or set {} instead", parameter.unless);
+  }
   return fmt::format("is missing{}: {}",
                      parameter.help.empty() ? "" : fmt::format(" ({})", parameter.help), ways);
 }

@@ -318,15 +318,15 @@ class Check {
   }
 
   void settle(const Parameter& parameter) {
-    const auto found = candidates_.find(parameter.name);
-    if (found == candidates_.end() || is_null(found->second)) {
-      if (parameter.required && !is_incomplete_ && !misplaced_.contains(parameter.name)) {
+    if (!is_set(parameter.name)) {
+      if (parameter.required && !is_set(parameter.unless) && !is_incomplete_ &&
+          !misplaced_.contains(parameter.name)) {
         add_problem(parameter.name, missing_parameter_text(parameter));
         is_any_missing_ = true;
       }
       return;
     }
-    const Candidate& candidate = found->second;
+    const Candidate& candidate = candidates_.at(parameter.name);
     ParameterReading reading = read(parameter, candidate);
     if (reading.problem.empty() && holds_paths(parameter)) {
       reading = resolve_paths(parameter, reading.value, candidate.source == "-p");
@@ -347,9 +347,9 @@ class Check {
     std::ranges::move(secret_parts(parameter, reading.value), std::back_inserter(checked_.secrets));
   }
 
-  static bool is_null(const Candidate& candidate) {
-    const Json* data = std::get_if<Json>(&candidate.value);
-    return data != nullptr && data->is_null();
+  bool is_set(const std::string& name) const {
+    const auto* value = candidates_.contains(name) ? &candidates_.at(name).value : nullptr;
+    return value != nullptr && !(std::get_if<Json>(value) && std::get<Json>(*value).is_null());
   }
 
   void add_problem(const std::string& name, const std::string& problem) {

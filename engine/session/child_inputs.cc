@@ -67,6 +67,12 @@ class ChildInputs {
     for (const Parameter& parameter : call_.declared) {
       read(parameter);
     }
+    for (const Parameter& parameter : call_.declared) {
+      if (parameter.required && !parameter.unless.empty() && !values_.contains(parameter.name) &&
+          !values_.contains(parameter.unless) && problems_.empty()) {
+        problems_.push_back(missing_text(parameter));
+      }
+    }
     if (!problems_.empty()) {
       refuse_problems();
     }
@@ -174,7 +180,7 @@ class ChildInputs {
       take_variable(parameter, variable);
     } else if (!parameter.fallback.is_null()) {
       accept(parameter, read_parameter_data(parameter, parameter.fallback, {}), "the default");
-    } else if (parameter.required || is_recorded) {
+    } else if ((parameter.required && parameter.unless.empty()) || is_recorded) {
       problems_.push_back(missing_text(parameter));
     }
   }

@@ -8,15 +8,25 @@ local contract_steps = require 'contract_steps'
 local contracts_stage = require 'contracts_stage'
 local parameters = require 'parameters'
 
+local key = param.secret(parameters.of { 'key' }.key) --[[@as table]]
+key.unless = 'signer'
+
 local p = recipe {
   name = 'crib/01_deploy_contracts',
   summary = 'Deploy the OCR3 and forwarder contracts, configure them and fund the transmitters',
   on_replay = 'repeat',
   params = parameters.of({
-    'namespace', 'rpc_url', 'chain_id', 'key', 'node_list', 'context', 'kubeconfig', 'era', 'artefacts', 'ocr2_bundles',
+    'namespace', 'rpc_url', 'chain_id', 'node_list', 'context', 'kubeconfig', 'era', 'artefacts', 'ocr2_bundles',
     'ocr_config', 'ocr_seed', 'ocr3_bytecode_file', 'ocr3_bytecode_sha256', 'forwarder_bytecode_file',
     'forwarder_bytecode_sha256', 'fresh_contracts', 'dons', 'receiver',
   }, {
+    key = key,
+    signer = param.json {
+      required = false,
+      may_change = true,
+      help = 'external signer to use instead of the key, such as { "cast": ["--aws"] } or { "url": "https://…" }',
+    },
+    sender = param.address { required = false, help = 'address of the signer' },
     only_set_config = param.boolean {
       default = false, help = 'only set the OCR3 configuration; skip deployment and funding',
     },
@@ -37,6 +47,14 @@ local p = recipe {
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },
   lock = function(p)
+    -- This runs before the run is created, so an error leaves nothing to cancel.
+    if p.signer and (p.key or not p.sender) then
+      error({
+        code = 'RB0103',
+        message = 'the signer parameter requires sender, and cannot be combined with key',
+        hint = ('pass -p sender=ADDRESS, and unset %s'):format(key.env),
+      }, 0)
+    end
     return 'crib/' .. p.namespace
   end,
 }

@@ -39,6 +39,20 @@ crib.test('it deploys, configures and funds once, and a second run finds all don
   test.equal(at:sent(), crib.FIRST_RUN)
 end)
 
+crib.test('a signer replaces the key', function(at)
+  local signer = { url = at.url } -- anvil signs for its own accounts
+  local function rejects(params, reason)
+    local ok, problem = pcall(at.run, at, CONTRACTS, params)
+    assert(not ok and tostring(problem):find(reason, 1, true), tostring(problem))
+  end
+  rejects({ signer = signer, sender = crib.ACCOUNT }, 'cannot be combined with key')
+  at.env.KEYSTONE_ACCOUNT_KEY = nil
+  rejects({}, 'key is missing')
+  at:run(CONTRACTS, { signer = signer, sender = crib.ACCOUNT })
+  test.equal(at:sent(), crib.FIRST_RUN)
+  test.equal(at.files[ARTEFACT], artefact(at))
+end)
+
 crib.test('where file, state and chain disagree it stops, and deploys anew only when told to', function(at)
   at:run(CONTRACTS)
   local ours = at.files[ARTEFACT]

@@ -36,6 +36,7 @@ std::string parameter_text(const Parameter& parameter) {
     text += ", default: " + one_line(value_text(parameter.fallback));
   } else {
     text += parameter.required ? ", required" : ", optional";
+    text += parameter.unless.empty() ? "" : fmt::format(" unless {} is set", parameter.unless);
   }
   text += parameter.env.empty() ? "" : fmt::format(", or ${}", parameter.env);
   text += parameter.file.empty() ? "" : fmt::format(", or file {}", parameter.file);

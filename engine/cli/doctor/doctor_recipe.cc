@@ -85,7 +85,8 @@ void look_at_parameters(const Header& header, const std::filesystem::path& root,
     const bool in_file =
         !parameter.file.empty() && std::filesystem::exists(root / parameter.file, hidden);
     if (!in_file && !value_of(parameter, typed)) {
-      if (parameter.required) {
+      const auto other = std::ranges::find(header.parameters, parameter.unless, &Parameter::name);
+      if (parameter.required && (other == header.parameters.end() || !value_of(*other, typed))) {
         findings.push_back(missing_parameter(parameter));
       }
       continue;

@@ -60,7 +60,7 @@ void add_missing_secrets(ResumeNeeds& needs, const Site& site, const RunState& s
       continue;
     }
     const ValueSource own{.env = parameter.env, .file = parameter.file};
-    if ((parameter.required || fingerprints.contains(name)) &&
+    if (((parameter.required && parameter.unless.empty()) || fingerprints.contains(name)) &&
         is_missing(profile.secrets.contains(name) ? profile.secrets[name] : own)) {
       needs.secrets.push_back(
           {{.name = name, .type = ParameterType::secret, .help = parameter.help},

@@ -84,7 +84,7 @@ Html parameter_field(const std::string& prefix, const Parameter& parameter, cons
                      const std::string& value) {
   const std::string name = prefix + parameter.name;
   const std::string preset = preset_of(parameter, profile);
-  const bool is_required = parameter.required && preset.empty();
+  const bool is_required = parameter.required && parameter.unless.empty() && preset.empty();
   const Html attributes = control_attributes(name, is_required);
   Html control;
   if (parameter.type == ParameterType::enumeration) {

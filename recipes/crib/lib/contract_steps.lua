@@ -52,7 +52,7 @@ end
 --- @param p table<string, any> the parameters of 01_deploy_contracts
 --- @return crib.ContractSteps
 function contract_steps.connect(p)
-  local chain = eth.chain { url = p.rpc_url, key = p.key, chain_id = p.chain_id }
+  local chain = eth.chain { url = p.rpc_url, key = p.key, signer = p.signer, sender = p.sender, chain_id = p.chain_id }
   local place = deployed.place(chain, p.namespace)
   local all_nodes = nodes.of(p)
   local known_dons = dons.known(p, chain, place, all_nodes) -- nil if the cluster is a single DON
