@@ -9,13 +9,13 @@ target_compile_definitions(test_modules_process PRIVATE SERVICE_PROGRAM="$<TARGE
 
 runbook_test(test_modules_eth
   SOURCES eth/abi_cases_test.cc eth/abi_codec_test.cc eth/abi_entry_test.cc eth/address_test.cc eth/artifact_test.cc eth/derivation_test.cc eth/eth_test.cc eth/fees_test.cc eth/key_file_test.cc eth/keystore_test.cc eth/logs_test.cc eth/node_requests_test.cc eth/pace_test.cc eth/read_test.cc eth/recipe_test.cc eth/rlp_test.cc eth/settlement_test.cc eth/signing_test.cc eth/nonce_use_test.cc eth/verify_test.cc eth/odd_answers_test.cc
-          eth/rlp_item.cc primitive.cc
+          eth/transaction_test.cc primitive.cc
   LINK module_eth runbook_service dependency_boost)
 
 # Against real nodes: anvil, and in the second tier geth and Hardhat's.
 runbook_test(test_chains
   SOURCES eth/node_test.cc eth/kill_matrix_test.cc eth/flight_test.cc eth/busy_sender_test.cc eth/bad_luck_test.cc eth/shared_wallet_test.cc eth/ownership_test.cc eth/contracts_test.cc eth/crib_interface_test.cc eth/crib_config_test.cc eth/crib_registry_test.cc eth/geth_test.cc eth/hardhat_node_test.cc eth/handle_test.cc eth/odd_node_test.cc eth/pace_on_chain_test.cc eth/refusals_test.cc
-          eth/contract_on_node.cc eth/fault_proxy.cc eth/chain_project.cc eth/rlp_item.cc
+          eth/contract_on_node.cc eth/fault_proxy.cc eth/chain_project.cc
           eth/fork_test.cc eth/final_check_test.cc
   LINK module_eth dependency_boost
   SAMPLED "Killed before or after any event*" "*another run has an open transaction" "A proxy that loses sends*")

@@ -1,6 +1,7 @@
 // Transfers that the node signs (`account =`), against anvil.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { Project } from '../../conformance/project.mjs';
 import { rpc, start } from '../../conformance/systems/eth.mjs';
@@ -49,13 +50,19 @@ for (const change of [{ value: '0x1' }, { from: '0x70997970C51812dc3A010C7d01b50
   });
 }
 
+test('a signature may take longer than request_timeout', async (t) => {
+  const sign = async (url, transaction) => sleep(1500, { result: await rpc(url, 'eth_signTransaction', transaction) });
+  const { output, paid } = await pay(t, 'eth_signTransaction', sign, `request_timeout = '1s'`);
+  assert.equal(paid, 1000, output);
+});
+
 test('a legacy transaction passes that comparison', async (t) => {
   const { output, paid } = await pay(t, '', null, `fees = { gas_price = '5 gwei' }`);
   assert.equal(paid, 1000, output);
 });
 
 test('eth_sendTransaction is used if signing is unsupported, but not if it is declined', async (t) => {
-  for (const [code, expected] of [[-32601, 1000], [4001, 0]]) {
+  for (const [code, expected] of [[-32601, 1000], [4001, 0], [-32000, 0]]) {
     const { output, paid } = await pay(t, 'eth_signTransaction', () => ({ error: { code, message: 'no' } }));
     assert.equal(paid, expected, output);
   }

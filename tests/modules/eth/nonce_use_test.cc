@@ -114,6 +114,11 @@ TEST_CASE("What the node signs is known by its gas limit", "[eth]") {
   Json other = shown(account_with_key(), intent, intent.newest().fees, {});
   CHECK(judge_nonce_use(intent, other, &account) == NonceUse::ours);
   other["gas"] = "0x6271";
+  CHECK(judge_nonce_use(intent, other, &account) == NonceUse::unclear);
+  other["to"] = "0x" + to_hex(account.address);
+  other["value"] = "0x0";
+  CHECK(judge_nonce_use(intent, other, &account) == NonceUse::cancelled);
+  other["gas"] = hex_number(kEmptyTransferGas);
   CHECK(judge_nonce_use(intent, other, &account) == NonceUse::other);
 }
 

@@ -115,7 +115,7 @@ TEST_CASE("Nothing is signed by numbers that no chain has", "[eth]") {
 }
 
 TEST_CASE("What a node signs is bytes, and what it creates has an address", "[eth]") {
-  expect_error(Code::jsonrpc_invalid, [] {
+  expect_error(Code::signer_mismatch, [] {
     sent(saying("eth_signTransaction", "0xno"), {{"account", kPayer}});
   });
   const Json artifact = {{"abi", Json::array()}, {"bytecode", "0x00"}};

@@ -50,7 +50,7 @@ TEST_CASE("RLP that no encoder writes is refused, saying where", "[eth]") {
       {"8100", "a single byte below 0x80 has a prefix"},
       {"817f", "a single byte below 0x80 has a prefix"},
       {"83ffff", "the length reaches past the end"},
-      {"b801ff", "a length up to 55 stands in the long form"},
+      {"b801ff", "a length up to 55 uses the long form"},
       {"b90001ff", "the length begins with a zero"},
       {"bfffffffffffffffff", "the length reaches past the end"},
       {"ffffffffffffffffff", "the length reaches past the end"},
@@ -58,7 +58,7 @@ TEST_CASE("RLP that no encoder writes is refused, saying where", "[eth]") {
       {"c183", "at byte 1, the length reaches past the end"},
       {"c0c0", "at byte 1, bytes are left over"},
       {"f800", "the length begins with a zero"},
-      {"f801c0", "a length up to 55 stands in the long form"}};
+      {"f801c0", "a length up to 55 uses the long form"}};
   for (const auto& [hex, reason] : refused) {
     const Error error =
         expect_error(Code::encoding_invalid, [text = hex] { rlp_decode(from_hex(text)); });

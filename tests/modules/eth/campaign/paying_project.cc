@@ -29,9 +29,12 @@ constexpr const char* kRecipe = R"lua(
 local eth = require 'eth'
 
 local function sender(name)
+  local key, signer_url = secret(name, {{ env = name }}), '{signer}'
   return eth.chain {{
     url = '{url}',
-    key = secret(name, {{ env = name }}),
+    sender = eth.address_of(key),
+    key = signer_url == '' and key or nil,
+    signer = signer_url ~= '' and {{ url = signer_url, timeout = '3s' }} or nil,
     chain = name,
     confirmations = {confirmations},
     request_timeout = '3s',
@@ -124,6 +127,7 @@ void PayingProject::write_recipe(const std::string& name, const std::vector<Paym
                     payment.sender + 1, payment.receiver, payment.value.text_in(18));
   }
   folder_.write(name + ".lua", fmt::format(kRecipe, fmt::arg("url", gateway_.url()),
+                                           fmt::arg("signer", signer_url_),
                                            fmt::arg("confirmations", confirmations_),
                                            fmt::arg("payments", rows), fmt::arg("group", group)));
 }

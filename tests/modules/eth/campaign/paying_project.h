@@ -31,6 +31,8 @@ class PayingProject {
   PayingProject(std::string name, Gateway& gateway, const Witness& witness, Story& story,
                 std::vector<std::string> keys, std::uint64_t confirmations);
 
+  /// Recipes that are written from now on use this external signer instead of the keys.
+  void use_signer(const std::string& url) { signer_url_ = url; }
   /// A recipe NAME.lua that makes these payments, 8 at a time, in the steps GROUP/….
   void write_recipe(const std::string& name, const std::vector<Payment>& payments,
                     const std::string& group = "pay") const;
@@ -68,6 +70,7 @@ class PayingProject {
   const std::uint64_t confirmations_;
   const test::Folder folder_;
   test::Environment environment_;
+  std::string signer_url_;
   std::string said_;
   std::map<int, int> exits_;  ///< how often, by exit code
 };

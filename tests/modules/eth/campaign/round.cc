@@ -12,6 +12,7 @@
 #include "engine/base/keccak.h"
 #include "modules/eth/keys/key.h"
 #include "modules/eth/values/address.h"
+#include "tests/modules/eth/campaign/faulty_signer.h"
 #include "tests/modules/eth/campaign/judge.h"
 #include "tests/modules/eth/campaign/paying_project.h"
 #include "tests/modules/eth/campaign/person.h"
@@ -58,11 +59,13 @@ class Round {
                              "neighbour's second sender"}) {
       const eth::PrivateKey key = key_of(plan.seed, name);
       keys_.push_back(key.hex());
+      signer_.add_key(key.hex());
       senders_.push_back(boost::to_lower_copy(eth::checksum_address(key.address())));
       node_.call("anvil_setBalance", {senders_.back(), Bigint::parse("1000 ether").hex()});
     }
     if (!plan.has_bad_luck) {
       gateway_.calm();
+      signer_.calm();
     }
   }
 
@@ -81,6 +84,10 @@ class Round {
     PayingProject own("the person", gateway_, witness_, story_, own_keys, confirmations);
     PayingProject other("the neighbour", gateway_, witness_, story_,
                         shares_keys ? own_keys : other_keys, confirmations);
+    if (plan_.seed % 4 >= 2) {
+      own.use_signer(signer_.url());
+      other.use_signer(signer_.url());
+    }
     std::thread neighbour([&] { pay_beside(other); });
     Person person(own, witness_, story_, wishes_, payments_, plan_.seed + 2);
     own.write_recipe("pay", payments_);
@@ -89,6 +96,7 @@ class Round {
     }
     story_.tell("from here on all is well: the node mines, the gateway answers, nobody is killed");
     gateway_.calm();
+    signer_.calm();
     weather.calm();
     is_calm_ = true;
     person.bring_to_its_end(kPatience);
@@ -114,12 +122,16 @@ class Round {
     result.causes = story_.causes();
     result.story = story_.text();
     result.answers = gateway_.given();
+    result.answers.merge(signer_.responses());
     return result;
   }
 
  private:
   void saw_bytes(const SignedBytes& bytes) {
     witness_.saw_bytes(bytes);
+    if (signer_.has_altered(bytes.hash)) {
+      story_.complain("a transaction that the signer altered was sent", bytes.hash);
+    }
     story_.tell(fmt::format("somebody sends {}, nonce {} ({}…)", name_of(bytes.to), bytes.nonce,
                             bytes.hash.substr(0, 10)));
   }
@@ -197,6 +209,7 @@ class Round {
   Witness witness_;
   Wishes wishes_;
   std::atomic<bool> is_calm_{false};
+  FaultySigner signer_{plan_.seed + 4, story_};
   test::Node node_;
   Gateway gateway_;  ///< last: its thread uses the rest
 };
