@@ -18,12 +18,12 @@ class RandomTransactions {
   std::size_t below(std::size_t limit) { return random_() % limit; }
 
   DecodedTransaction next() {
-    Transaction made;
-    made.kind = static_cast<Transaction::Kind>(below(3));
+    eth::Transaction made;
+    made.kind = static_cast<eth::Transaction::Kind>(below(3));
     made.chain_id = number(8);
     made.nonce = number(8);
     made.gas = number(8);
-    if (made.kind == Transaction::Kind::base_fee) {
+    if (made.kind == eth::Transaction::Kind::base_fee) {
       made.max_fee = number(32);
       made.max_priority_fee = number(32);
     } else {
@@ -32,7 +32,7 @@ class RandomTransactions {
     made.to = bytes(20 * below(2));
     made.value = number(32);
     made.data = bytes(below(2) == 0 ? below(3) : below(300));
-    while (made.kind != Transaction::Kind::legacy && below(2) == 0) {
+    while (made.kind != eth::Transaction::Kind::legacy && below(2) == 0) {
       made.access_list.push_back({bytes(20), std::vector<std::string>(below(3), bytes(32))});
     }
     return {made, {word(), word(), static_cast<int>(below(2))}};
