@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "engine/cluster/launcher.h"
@@ -66,11 +67,18 @@ void add_cluster_schedules(ScheduleList& list, const ClusterContext& context,
   for (const std::string& job : jobs) {
     const Json live = found.contains(job) ? found.at(job) : Json();
     ListedSchedule schedule = listed_schedule(records.at(job), launcher, live);
+    std::set<std::string> other_places;
     for (const ListedSchedule& record : records.at(job)) {
       // Colleagues can have different names for one place, such as their kubeconfig contexts.
       if (live.is_object() || record.definition.at("place") == launcher.place()) {
         list.unchecked.erase(record.record);
+      } else if (record.cluster == cluster) {
+        other_places.insert(string_field(record.definition, "place"));
       }
+    }
+    for (const std::string& place : other_places) {
+      context.print(fmt::format("warning: schedule {} may still exist in {}, but {} now means {}",
+                                schedule.name(), place, cluster, launcher.place()));
     }
     if (live.is_object()) {
       if (record_in_use(live) != schedule.record) {

@@ -35,6 +35,8 @@ std::string local_terraform_state(const RunState& state) {
   return {};
 }
 
+}  // namespace
+
 bool is_workspace_unneeded(const ClusterContext& context, const std::string& run,
                            const std::string& volume) {
   const std::optional<RunRow> row = context.store.find_run(run);
@@ -52,8 +54,6 @@ bool is_workspace_unneeded(const ClusterContext& context, const std::string& run
   }
   return !is_submitted(state);  // for an undo
 }
-
-}  // namespace
 
 void delete_unneeded_volumes(const ClusterContext& context, const std::string& cluster) {
   try {

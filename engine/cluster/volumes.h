@@ -10,6 +10,10 @@
 
 namespace runbook {
 
+/// Returns whether the run's directory on `volume` may be deleted. Warns of Terraform state in it.
+bool is_workspace_unneeded(const ClusterContext& context, const std::string& run,
+                           const std::string& volume);
+
 /// Deletes the project's unneeded PersistentVolumeClaims in the cluster with this name.
 void delete_unneeded_volumes(const ClusterContext& context, const std::string& cluster);
 

@@ -54,8 +54,9 @@ bool reserves_once_for(const RunRow& run) {
 }
 
 bool supersedes(const RunRow& run, const RunRow& unfinished) {
+  const bool is_shared = !run.started_by.empty();  // a local store has no schedules
   return has_ended_permanently(run) && is_newer_run(run, unfinished) &&
-         !are_of_different_schedules(run.once_for, unfinished.once_for);
+         !(is_shared && are_of_different_schedules(run.once_for, unfinished.once_for));
 }
 
 std::map<std::string, std::string> superseded_runs(

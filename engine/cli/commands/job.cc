@@ -13,6 +13,7 @@
 #include <string>
 
 #include "engine/base/error.h"
+#include "engine/base/state_keys.h"
 #include "engine/base/temporary_directory.h"
 #include "engine/cli/shared/cluster_session.h"
 #include "engine/cli/shared/notifier.h"
@@ -128,7 +129,19 @@ int report_missed_tick(Context& context, const ClusterContext& cluster, const Js
              : exit_without_retry(code_info(cause.code).exit);
 }
 
+/// A store cannot be opened with a malformed key. Removes such a key, and returns its error.
+std::optional<Error> remove_malformed_key() {
+  try {
+    StateKeys::from_environment();
+    return std::nullopt;
+  } catch (const Error& error) {
+    unsetenv(kStateKeyVariable);
+    return error;
+  }
+}
+
 int execute_tick(Context& context, const std::string& id) {
+  const std::optional<Error> malformed_key = remove_malformed_key();
   const TemporaryDirectory directory("runbook-schedule");
   const Project project = job_project(std::filesystem::canonical(directory.path()));
   // A reader can record the tick's failure even if the project rejects the job's key.
@@ -139,6 +152,9 @@ int execute_tick(Context& context, const std::string& id) {
   const Tick tick = tick_of_job(schedule, job, uid == nullptr ? "" : uid, context.clock.now());
   std::optional<std::string> run;
   try {
+    if (malformed_key) {
+      throw Error(*malformed_key);
+    }
     const std::unique_ptr<Store> store = open_store(project, OpenMode::read_write);
     run = start_scheduled_run(cluster_context(context, project, *store), schedule, tick, job);
   } catch (const Error& error) {

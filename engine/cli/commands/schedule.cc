@@ -19,6 +19,7 @@
 #include "engine/cli/shared/terminal.h"
 #include "engine/cluster/schedule_history.h"
 #include "engine/cluster/schedule_list.h"
+#include "engine/cluster/volumes.h"
 #include "engine/session/run_search.h"
 #include "engine/view/failure_card.h"
 #include "engine/view/schedule_table.h"
@@ -167,10 +168,21 @@ Json remove_schedule(const ClusterContext& cluster, const ClusterLauncher& launc
        schedule_runs(cluster.store, schedule, unfinished_states(), kTicksOfOneSchedule)) {
     unfinished.push_back(row.id);
   }
-  const Json removed =
-      change_schedule(launcher, "remove_schedule",
-                      {{"name", schedule.job}, {"is_in_use", is_queued || !unfinished.empty()}});
+  const std::string& volume = string_field(schedule.definition.at("request"), "volume");
+  const auto needs_volume = [&](const RunRow& row) {
+    return !volume.empty() && !is_workspace_unneeded(cluster, row.id, volume);
+  };
+  const bool is_in_use =
+      !unfinished.empty() ||
+      std::ranges::any_of(schedule_runs(cluster.store, schedule, {}, kTicksOfOneSchedule),
+                          needs_volume);
+  const Json removed = change_schedule(launcher, "remove_schedule",
+                                       {{"name", schedule.job}, {"is_in_use", is_in_use}});
   cluster.print(fmt::format("Removed {} from {}.", schedule.name(), schedule.cluster));
+  if (removed.contains("stop_command")) {
+    cluster.print("Its active jobs continue. To delete them:  " +
+                  string_field(removed, "stop_command"));
+  }
   if (is_queued) {
     cluster.print("warning: a queued tick can still start its run");
   }
@@ -178,7 +190,7 @@ Json remove_schedule(const ClusterContext& cluster, const ClusterLauncher& launc
     cluster.print(fmt::format("Its unfinished runs remain: {}", fmt::join(unfinished, ", ")));
   }
   if (removed.contains("kept_volume")) {
-    cluster.print("Its volume is kept until its runs have ended. Then delete it:  " +
+    cluster.print("Its volume is still needed. To delete it later:  " +
                   schedule_command_text("remove", schedule));
   }
   return {{"state", "removed"}, {"unfinished", unfinished}};

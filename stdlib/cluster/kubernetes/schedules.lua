@@ -96,29 +96,40 @@ function M.trigger(cluster, schedule)
   return { job = name }
 end
 
+local function has_finished(job)
+  for _, condition in ipairs(job.status.conditions or {}) do
+    if condition.type == 'Complete' or condition.type == 'Failed' then return true end
+  end
+  return false
+end
+
+-- The job that followed an approval has no owner, and its finished pod would keep the claim.
+local function belongs_to(job, schedule)
+  local workspace = find_named(job.spec.template.spec.volumes, 'workspace') or {}
+  local claim = workspace.persistentVolumeClaim or {}
+  return claim.claimName == schedule or find_named(job.metadata.ownerReferences, schedule)
+end
+
 --- @param cluster table
 --- @param schedule { name: string, project: string, is_in_use: boolean }
---- @return { kept_volume: string? }
+--- @return { kept_volume: string?, stop_command: string? }
 function M.remove(cluster, schedule)
   local client, name = kubernetes_client.new(cluster), schedule.name
   local function delete(...)
-    client:call('run', { idempotent = true, 'delete', '--ignore-not-found', '--wait=false', ... })
+    client:call('run', { idempotent = true, 'delete', '--ignore-not-found', '--wait=false', 'cronjob/' .. name, ... })
   end
   local has_claim = cluster.workspace == 'volume' and client:get('persistentvolumeclaims', name) ~= nil
-  if schedule.is_in_use then
-    delete('--cascade=orphan', 'cronjob/' .. name)
-    return { kept_volume = has_claim and name or nil }
-  end
-  local objects = { 'cronjob/' .. name }
-  if has_claim then table.insert(objects, 'persistentvolumeclaim/' .. name) end
-  -- The job that followed an approval has no owner, and its finished pod would keep the claim.
+  local unused, active = {}, {}
   for _, job in ipairs(project_jobs(client, schedule.project)) do
-    local workspace = find_named(job.spec.template.spec.volumes, 'workspace') or {}
-    if (workspace.persistentVolumeClaim or {}).claimName == name then
-      table.insert(objects, 'job/' .. job.metadata.name)
-    end
+    if belongs_to(job, name) then table.insert(has_finished(job) and unused or active, 'job/' .. job.metadata.name) end
   end
-  delete(unpack(objects))
+  if schedule.is_in_use or active[1] then
+    delete '--cascade=orphan'
+    local stop_command = active[1] and client:command('delete', unpack(active))
+    return { kept_volume = has_claim and name or nil, stop_command = stop_command }
+  end
+  if has_claim then table.insert(unused, 'persistentvolumeclaim/' .. name) end
+  delete(unpack(unused))
   return {}
 end
 

@@ -96,6 +96,14 @@ end)`);
   await expectExit(project.runbook('test', 'r_test.lua'), 0);
 });
 
+test('in a local store, a newer run supersedes one whose --once-for value looks like a tick', async (t) => {
+  const project = new Project(t);
+  project.write('r.lua', "gate 'go'");
+  await expectExit(project.runbook('run', 'r.lua', '--once-for', '2030-01-01T00:00:00Z a'), 10);
+  await expectExit(project.runbook('run', 'r.lua', '--once-for', '2030-01-02T00:00:00Z b', '--fresh', '--approve', 'go'), 0);
+  await expectExit(project.runbook('run', 'r.lua', '--approve', 'go'), 0);
+});
+
 test('after --cancel-on-failure, @failed shows the run, and resume prints how to repeat it', async (t) => {
   const project = new Project(t);
   project.write('runbook.yaml', 'version: 1\nprofiles: { night: { params: { db: b } } }');

@@ -41,6 +41,12 @@ async function execute(team, job) {
   return expectExit(team.startPod(spec, job), 0);
 }
 
+/** Reports all pods as succeeded, as a kubelet would. */
+async function completeJobs(team) {
+  for (const pod of team.names('pods')) team.kubectl('patch', 'pod', pod, '--subresource=status', '-p', '{"status":{"phase":"Succeeded"}}');
+  await eventually(() => items(team, 'jobs').every(({ status }) => status.completionTime));
+}
+
 test('schedules on Kubernetes', async (t) => {
   const cluster = await startManualCluster(t);
   const system = cluster.team(t);
@@ -138,13 +144,13 @@ test('schedules on Kubernetes', async (t) => {
     const alice = await team.checkout(RECIPE);
     await expectExit(alice.runbook(...named('orders')), 0);
     const { secrets } = team;
-    for (const [day, key] of [[1, 'ab'.repeat(32)], [2, undefined]]) {
+    for (const [day, key] of [[1, 'ab'.repeat(32)], [2, undefined], [3, 'typo']]) {
       team.secrets = { 'state-key': key };
       assert.notEqual((await tick(team, 'orders', day).ended).code, 0);
     }
     team.secrets = secrets;
-    await expectExit(tick(team, 'orders', 3), 0);
-    await expectExit(alice.runbook('schedule', 'list', 'orders'), 0, /Ticks\n.* ok, run .*\n(.*failed: .*RB5010.*\n){2}/);
+    await expectExit(tick(team, 'orders', 4), 0);
+    await expectExit(alice.runbook('schedule', 'list', 'orders'), 0, /Ticks\n.* ok, run .*\n.*failed: .*RUNBOOK_STATE_KEY.*\n(.*failed: .*RB5010.*\n){2}/);
   });
 
   await t.test('a waiting run outlives its schedule, and a second remove deletes the claim', async (t) => {
@@ -156,11 +162,27 @@ test('schedules on Kubernetes', async (t) => {
     assert.deepEqual([await listed(alice), team.names('pvc').length], [[], 1]);
     await expectExit(alice.runbook('approve', run, 'go'), 0);
     await execute(team, `runbook-${run}-2`);
+    await completeJobs(team);
     await expectExit(alice.runbook('schedule', 'remove', 'gated'), 0);
     await eventually(() => items(team, 'cronjobs,jobs,pods,pvc').length === 0);
 
     await expectExit(bob.runbook('approve', run, 'go', '--if-head', 'x'), 2);
     assert.doesNotMatch((await expectExit(bob.runbook(...named('gated')), 0)).output, /state\.db/);
+  });
+
+  await t.test('remove keeps an active Job and Terraform state, and a changed namespace is reported', async (t) => {
+    const team = cluster.team(t);
+    const alice = await team.checkout("step('apply', function() fs.write('terraform.tfstate', '{}') end)");
+    await expectExit(alice.runbook(...creation(NEVER, '--schedule-name', 'last')), 0);
+    const { triggered } = await json(alice, 'schedule', 'trigger', 'last');
+    await expectExit(alice.runbook('schedule', 'remove', 'last'), 0, /active jobs continue/);
+    await execute(team, triggered);
+    await completeJobs(team);
+    await expectExit(alice.runbook('schedule', 'remove', 'last'), 0, /has the Terraform state/);
+    assert.equal(team.names('pvc').length, 1);
+
+    alice.write('runbook.yaml', alice.read('runbook.yaml').replace(team.namespace, 'default'));
+    await expectExit(alice.runbook('schedule', 'list'), 0, /last may still exist in .* namespace team-/);
   });
 
   await t.test('a schedule of the released version can be managed', { skip: isFormat2Release && 'this release has no schedules' }, async (t) => {
@@ -176,6 +198,7 @@ test('schedules on Kubernetes', async (t) => {
     for (let i = 0; i < 2; i++) await execute(team, (await json(alice, 'schedule', 'trigger', 'r')).triggered);
     const [{ params, ticks }] = await listed(alice);
     assert.deepEqual([params, ticks.map(({ state }) => state)], [{ db: 'main' }, ['ok', 'ok', 'ok']]);
+    await completeJobs(team);
     await expectExit(alice.runbook('schedule', 'remove', 'r.lua'), 0);
     await eventually(() => items(team, 'cronjobs,jobs,pods,pvc').length === 0);
   });
