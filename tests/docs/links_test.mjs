@@ -20,7 +20,7 @@ const SEARCH_TERMS = {
   'recovery.md': ['rollback'],
   'retries.md': ['concurrent', 'in parallel', 'backoff', 'rate limit', 'polling', 'timeout'],
   'rolling-changes.md': ['batch', 'canary'],
-  'running-on-a-cluster.md': ['schedule'],
+  'schedules.md': ['schedule'],
   'secrets.md': ['credentials', 'redact'],
   'shared-state.md': ['lease', 'postgres'],
   'steps.md': ['side effect', 'resumable', 'checkpoint'],
