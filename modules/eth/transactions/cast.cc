@@ -1,7 +1,5 @@
 #include "modules/eth/transactions/cast.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "engine/base/session_masking.h"
@@ -15,23 +13,31 @@ namespace {
 Error diagnose_cast(const tool::Failure& failure) {
   constexpr std::string_view kMarker = "Error: ";
   constexpr std::size_t kLongestReason = 400;
+  constexpr int kUsageError = 2;
   const std::string text = mask_session_secrets(failure.err);
   const std::size_t start = std::min(text.find(kMarker), text.find("error: "));
   if (start == std::string::npos) {
     return tool::unclassified(failure);
   }
   if (text.find("does not match the sender") != std::string::npos) {
-    return Error(
-        Code::tool_failed,
-        "cast's key does not belong to the sender; check the key ID or the derivation path");
+    return Error(Code::signer_mismatch, "cast's key does not belong to the sender",
+                 "cast wallet address, with the same arguments, prints the key's address\n"
+                 "correct the key ID or derivation path, then runbook resume; "
+                 "a different sender requires a new run");
   }
   if (text.find("(os error 6)") != std::string::npos) {
-    return Error(Code::tool_failed,
-                 "cast has no terminal to prompt on; for a keystore, add --password-file");
+    return Error(Code::signer_failed, "cast has no terminal to prompt on",
+                 "for a keystore, add --password-file to signer.cast, then runbook resume");
   }
-  return Error(Code::tool_failed,
-               fmt::format("cast: {}", tool::without_middle(text.substr(start + kMarker.size()),
-                                                            kLongestReason)));
+  if (text.find("Mac Mismatch") != std::string::npos) {
+    return Error(Code::signer_failed, "the keystore's password is wrong",
+                 "correct the password file, then runbook resume");
+  }
+  const std::string reason = text.substr(start + kMarker.size());
+  const bool is_misconfigured = failure.exit == kUsageError || reason.starts_with("Keystore ") ||
+                                reason.starts_with("Error accessing local wallet");
+  return Error(Code::signer_failed, "cast: " + tool::without_middle(reason, kLongestReason),
+               is_misconfigured ? "correct signer.cast or signer.env, then runbook resume" : "");
 }
 
 const tool::Tool& cast_tool() {

@@ -98,9 +98,17 @@ Error signer_failure(const Error& cause, const std::string& subject, const Signe
   const bool is_down = cause.code == Code::http_connection || cause.code == Code::http_status;
   const std::string reason =
       is_late ? "no response within " + format_duration(signer.timeout) : cause.message;
-  Error error(Code::signer_failed, fmt::format("the signer did not sign {}: {}", subject, reason),
-              cause.code == Code::tool_missing ? cause.hint : std::string());
+  const bool is_diagnosed = is_signer_error(cause);
+  Error error(is_diagnosed ? cause.code : Code::signer_failed,
+              fmt::format("the signer did not sign {}: {}", subject, reason),
+              is_diagnosed || cause.code == Code::tool_missing ? cause.hint : std::string());
   return error.with_transient(is_down && cause.transient).with_effect(EffectDone::none);
+}
+
+bool is_hardware_wallet(const Signer& signer) {
+  return signer.cast && std::ranges::any_of(signer.cast->arguments, [](const std::string& flag) {
+           return flag == "--ledger" || flag == "-l" || flag == "--trezor" || flag == "-t";
+         });
 }
 
 /// Returns the unverified response, or nullopt as SignerRequest::may_be_unsupported allows.
@@ -115,6 +123,9 @@ Task<std::optional<std::string>> ask_signer(Call& call, Signer signer, SignerReq
     co_await is_free->wait(request.cancel);
   }
   const SignerTurn turn(is_free);
+  if (is_hardware_wallet(signer)) {  // a terminal truncates the line of a wait
+    call.announce("compare with the device: " + request.subject);
+  }
   if (call.has("signer")) {
     call.waits("the signer must confirm " + request.subject,
                call.host().loop.clock().now() + signer.timeout.count());
@@ -163,7 +174,7 @@ SignerRequest transaction_request(const TransactionIntent& intent, const Fees& f
   const std::string target = intent.to.empty() ? "a new contract" : checksum_address(intent.to);
   SignerRequest request;
   request.subject =
-      fmt::format("nonce {} ({} ether to {}, {})", intent.nonce,
+      fmt::format("nonce {} ({} ether to {}, {} per gas)", intent.nonce,
                   intent.value.text_in(unit_decimals("ether")), target, fees_text(fees));
   request.cast = cast_transaction(transaction_with(intent, fees), intent.sender);
   request.methods.push_back({"eth_signTransaction", Json::array({node_transaction(intent, fees)})});

@@ -54,6 +54,10 @@ tool::Command read_cast_wallet(const Call& call, const Json& option) {
     if (std::ranges::count(kCastUnsupportedFlags, std::string_view(flag)) > 0) {
       reject_signer_option(fmt::format("does not support cast's {}", flag));
     }
+    if ((flag.starts_with('-') && argument.starts_with(flag + ' ')) ||
+        argument.find(" --") != std::string::npos) {
+      reject_signer_option("requires a separate string for each argument of cast");
+    }
     command.arguments.push_back(argument);
   }
   tool::refuse_secrets(call, "cast", command.arguments);
@@ -87,7 +91,8 @@ Signer read_signer(const Call& call) {
   }
   for (const auto& [name, value] : option.items()) {
     if (!is_signer_field(name, value, uses_cast)) {
-      reject_signer_option(fmt::format("has an invalid field \"{}\"", name));
+      reject_signer_option(name == "cast" ? "requires a list of arguments in cast"
+                                          : fmt::format("has an invalid field \"{}\"", name));
     }
   }
   Signer signer;

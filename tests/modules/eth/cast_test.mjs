@@ -27,7 +27,7 @@ test('cast signs with a KMS key', async (t) => {
   await project.run(0);
 
   project.recipe(PAY, signer(SENDER));
-  assert.match(await project.run(1), /RB1018[^]*does not belong to the sender/);
+  assert.match(await project.run(1), /RB1019[^]*does not belong to the sender[^]*cast wallet address/);
   project.recipe(`step('big', function() chain:send { to = '${PAYEE}', data = '0x' .. ('00'):rep(65535) } end)`, signer(address));
   assert.match(await project.run(1), /limits it to 65,534 bytes/);
   project.recipe(PAY, signer(address));
@@ -47,6 +47,15 @@ test('cast signs with a keystore', async (t) => {
   const signer = (more) => `sender = '${SENDER}', signer = { cast = { '--keystore', 'deployer', ${more} } }`;
   project.recipe(EVERY_KIND, signer(''));
   assert.match(await project.run(1), /RB1018[^]*add --password-file/);
+  project.write('wrong', 'another-password');
+  for (const [more, message] of [
+    [`'--password-file', 'wrong'`, /RB1018[^]*password is wrong[^]*correct the password file/],
+    [`'--password-file', 'missing'`, /does not exist[^]*correct signer.cast/],
+    [`'--pasword-file', 'password'`, /unexpected argument[^]*correct signer.cast/],
+  ]) {
+    project.recipe(EVERY_KIND, signer(more));
+    assert.match(await project.exits(1, 'resume'), message);
+  }
   project.recipe(EVERY_KIND, signer(`'--password-file', 'password'`));
   await project.exits(0, 'resume');
 
@@ -61,6 +70,6 @@ test('a rehearsal on a fork does not need cast, and a run does', async (t) => {
   const project = await SignerProject.create(t, { PATH: `${anvil}:${process.env.PATH}` });
   project.recipe(PAY, `sender = '${SENDER}', signer = { cast = { '--ledger' }, env = { PATH = '${anvil}' } }`);
   assert.match(await project.exits(0, 'plan', 'r.lua', '--fork'), /nonce 0/);
-  assert.match(await project.run(1), /cast is not on PATH/);
+  assert.match(await project.run(1), /compare with the device: nonce 0 .* gwei per gas[^]*cast is not on PATH/);
   assert.equal(await project.nonce(), 0);
 });
