@@ -151,6 +151,10 @@ return function(declared, in_lua)
       if options[first] then
         known = M.over(known, options)
         class[name] = function(handle, ...)
+          if type(handle) ~= 'table' or not (handle.of or handle.options) then
+            M.refuse('RB0301', ('%s must be called with a colon'):format(name),
+              ('write HANDLE:%s, then runbook resume'):format(name))
+          end
           local own = {}
           for option, value in pairs(options_of(handle)) do
             if options[option] or not known[option] then -- what no method takes, the primitive refuses

@@ -27,6 +27,20 @@ std::string recorded_address(const DeploymentRecord& record) {
   }
 }
 
+/// Ignoring a contract that was registered without a number would deploy it a second time.
+Task<void> reject_unnumbered_record(Call& call, std::string prefix) {
+  const std::string key = prefix.substr(0, prefix.size() - 1);
+  if (key[key.find_last_not_of("0123456789")] == '/') {
+    co_return;  // for the name Vault/1, this key is a record of Vault
+  }
+  const std::vector<StateEntry> entries = co_await call.state_list(key);
+  if (std::ranges::count(entries, key, &StateEntry::key) > 0) {
+    refuse(Code::option_invalid, fmt::format("the state key {} has no deployment number", key),
+           fmt::format("save the record as {}1, or remove it: {}", prefix,
+                       command_text("state", {"remove", key})));
+  }
+}
+
 }  // namespace
 
 std::string record_prefix(const Call& call, const ChainIdentity& chain) {
@@ -36,6 +50,10 @@ std::string record_prefix(const Call& call, const ChainIdentity& chain) {
       call.holds_secret(name)) {
     refuse(Code::option_invalid,
            "option \"name\" must have 1 to 200 printable ASCII characters, and no secret");
+  }
+  if (name.find_first_not_of(" /") != 0 || name.find_last_not_of(" /") != name.size() - 1) {
+    refuse(Code::option_invalid,
+           fmt::format("the name \"{}\" must not start or end with a space or a slash", name));
   }
   return fmt::format("eth/deployments/{}/{}/", chain.chain_id, name);
 }
@@ -54,6 +72,9 @@ Task<std::vector<DeploymentRecord>> read_records(Call& call, ChainIdentity chain
     const std::string address = recorded_address(record);
     record.fields["address"] = address;
     records.push_back(std::move(record));
+  }
+  if (records.empty()) {
+    co_await reject_unnumbered_record(call, prefix);
   }
   std::ranges::sort(records, {}, &DeploymentRecord::number);
   co_return records;

@@ -95,6 +95,8 @@ DeployDecision decide_by_name(Call& call, const ChainIdentity& chain,
       if (!call.is_dry_run()) {
         call.announce("warning: " + note);  // that account may own it
       }
+    } else if (!call.is_dry_run()) {
+      call.announce(note);
     }
     return {.reused = reused_result(current.fields), .notes = {note}};
   }

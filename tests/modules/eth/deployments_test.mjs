@@ -41,6 +41,7 @@ test('a name is reused until its inputs change, and is replaced only on request'
   const ended = await chain.begin(deploy()).ended;
   assert.match(ended.output, /no deployment named "Vault" is recorded for chain 31337/);
   const first = resultOf(ended);
+  assert.match((await chain.begin(deploy()).ended).output, /reusing "Vault" at 0x/);
   const byBob = await chain.begin(deploy('redeploy = true', `label = 'one'`), { sender: BOB }).ended;
   assert.match(byBob.output, /another account deployed/);
   const again = resultOf(byBob);
@@ -261,11 +262,15 @@ sampledTest('secret arguments are neither recorded nor shown', async (t) => {
 sampledTest('an existing contract can be registered, and invalid input is rejected', async (t) => {
   const chain = await newChain(t);
   const register = (value) => ({ before: `step('save', function() require('state').put('eth/deployments/31337/Vault/1', ${value}) end)` });
+  const unnumbered = register(`{ address = '${FACTORY}' }`).before.replace('Vault/1', 'Vault');
+  await chain.fails(deploy(), /Vault has no deployment number/, { before: unnumbered });
   await chain.fails(LOOKUP, /Vault\/1 is invalid/, register('5'));
   assert.equal((await chain.run(LOOKUP, register(`{ address = '${FACTORY.toLowerCase()}' }`))).address, FACTORY);
   await chain.fails(deploy(), /cannot be compared/);
   await chain.fails(deploy(`salt = 'one'`), /1 to 64 hex digits/);
   await chain.fails(deploy().replace('Vault', ''), /1 to 200 printable/);
+  for (const name of ['Vault ', '/Vault']) await chain.fails(deploy().replace('Vault', name), /must not start or end/);
+  await chain.fails(`chain.deployed 'Vault'`, /deployed must be called with a colon/);
   await chain.fails(REDEPLOY.replace(`name = 'Vault',`, ''), /requires the option "name"/);
   await expectContracts(chain);
 });
