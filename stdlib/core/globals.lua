@@ -614,6 +614,15 @@ G.recipe_file = recipe_file
 --- @return string
 G.run_id = host.run_id
 
+--- Returns the full path of the current step or group, as `--rerun` expects it. It is empty at the top level of a run.
+--- ```lua
+--- group('web', function()
+---   step('stop', function() log(step_path()) end)  -- web/stop
+--- end)
+--- ```
+--- @return string
+G.step_path = host.step_path
+
 --- Returns the Unix time in seconds. The value is recorded, so a resumed run gets the same value.
 --- ```lua
 --- local began = now()

@@ -2,14 +2,24 @@
 
 #include <string_view>
 
+#include <lua.hpp>
+
 #include "engine/journal/records/kinds.h"
 
 namespace runbook::lua {
 
+bool has_note_options(lua_State* L, int index) {
+  const auto has = [&](const char* name) {
+    lua_pushstring(L, name);
+    lua_rawget(L, index);
+    const bool is_set = !lua_isnil(L, -1);
+    lua_pop(L, 1);
+    return is_set;
+  };
+  return lua_istable(L, index) && (has("opens") || has("closes"));
+}
+
 bool apply_note_options(Globals& globals, const Json& options, const std::string& text) {
-  if (options.empty()) {
-    return true;
-  }
   Session& session = globals.session;
   const bool opens = options.contains("opens");
   const std::string id =

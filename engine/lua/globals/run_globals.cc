@@ -232,13 +232,14 @@ int global_attach(Globals& globals, lua_State* L) {
 int global_note(Globals& globals, lua_State* L) {
   const std::string text =
       globals.session.vault.conceal(std::string_view(told_argument(L, 1, "note")));
-  if (lua_istable(L, 2) && !apply_note_options(globals, to_json(L, 2, "note"), text)) {
+  const bool is_request = has_note_options(L, 2);
+  if (is_request && !apply_note_options(globals, to_json(L, 2, "note"), text)) {
     return globals.scheduler.at_once(L, [](lua_State*) { return 0; });
   }
   return globals.scheduler.at_once(L, [&](lua_State*) {
     const std::vector<std::string>& notes = globals.session.state().notes;
     const auto times = static_cast<std::size_t>(std::count(notes.begin(), notes.end(), text));
-    if (++globals.notes[text] > times && !globals.session.settings.replay_only) {
+    if ((++globals.notes[text] > times || is_request) && !globals.session.settings.replay_only) {
       const Scope& scope = globals.scheduler.scope();
       globals.session.journal.append(event::NoteAdded{.text = text}, scope.path,
                                      scope.attempt->number);
@@ -369,6 +370,13 @@ int global_run_id(Globals& globals, lua_State* L) {
   });
 }
 
+int global_step_path(Globals& globals, lua_State* L) {
+  return globals.scheduler.at_once(L, [&globals](lua_State* state) {
+    push(state, globals.scheduler.scope().path);
+    return 1;
+  });
+}
+
 }  // namespace
 
 std::vector<HostFunction> run_functions() {
@@ -377,7 +385,7 @@ std::vector<HostFunction> run_functions() {
       {"output", global_output},  {"attach", global_attach},      {"note", global_note},
       {"log", global_log},        {"fail", global_fail},          {"skip", global_skip},
       {"finally", global_at_end}, {"on_fail", global_at_failure}, {"situation", global_situation},
-      {"run_id", global_run_id}};
+      {"run_id", global_run_id},  {"step_path", global_step_path}};
 }
 
 }  // namespace runbook::lua

@@ -1,5 +1,6 @@
 // wait_until with `suspend`, and the warnings about open requests.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { waitUntil } from '../../conformance/project.mjs';
 import { sampledTest } from '../../support/share.mjs';
@@ -260,6 +261,23 @@ sampledTest('a plan continues past the wait, and mistakes are rejected', async (
     assert.match((await project.runbook('run', 'r.lua', '--fresh')).output, message);
   }
   assert.match((await project.runbook('check', 'r.lua')).output, /"suspend" cannot be a string/);
+});
+
+test('note ignores a table that has neither opens nor closes', async (t) => {
+  const project = projectWith(t, "note('first', { k = 1 }) step('s', function() note('second', { 1, f = function() end }) end)");
+  await project.exits(0, ...RUN);
+  assert.match((await project.exits(0, 'show', '@last', '--output', 'json')).stdout, /"first"[^]*"second"/);
+});
+
+test("the manual's --once-for entry survives an error after the wait", async (t) => {
+  const manual = readFileSync(new URL('../../../docs/cron-and-ci.md', import.meta.url), 'utf8');
+  const command = [...RUN, .../runbook run release (--once-for .*)/.exec(manual)[1].split(' ')];
+  const project = projectWith(t, "step('propose', function() effect 'propose' end) await 'signed' step('s', function() fs.read 'chart' end)");
+  project.write('signed', '');
+  await project.exits(1, ...command);
+  project.write('chart', '');
+  await project.exits(0, ...command);
+  assert.deepEqual(project.lines('effects'), ['propose']);
 });
 
 test('a timeout spans sessions, the condition comes first, and there is no default', async (t) => {
