@@ -27,15 +27,31 @@ local function steps_of(run)
   return steps
 end
 
+-- Replaces run IDs, which differ between trials, in the keys of the project state. `ids` lists the trial's runs.
+local function without_run_ids(value, ids)
+  if type(value) ~= 'table' then
+    return value
+  end
+  local same = {}
+  for key, field in pairs(value) do
+    local name = key
+    for number, id in ipairs(type(key) == 'string' and ids or {}) do
+      name = name:gsub(id:gsub('%p', '%%%0'), 'RUN' .. number)
+    end
+    same[name] = without_run_ids(field, ids)
+  end
+  return same
+end
+
 --- All that counts of a run's end.
-local function ending(run)
+local function ending(run, ids)
   local steps = {}
   for path, step in pairs(steps_of(run)) do
     steps[path] = { state = step.state, result = step.result }
   end
   return compare.without_folder({
-    status = run.status, outputs = run.outputs, steps = steps, kept = run.ended.kept, files = run.ended.files,
-    world = run:world(),
+    status = run.status, outputs = run.outputs, steps = steps, kept = without_run_ids(run.ended.kept, ids),
+    files = run.ended.files, world = run:world(),
   }, run.folder)
 end
 
@@ -56,8 +72,10 @@ end
 
 --- A run of it has ended, or a session that goes on with one. What it is now is kept: the test may resume it.
 function Trial.look(trial, run)
+  trial.ids[#trial.ids + 1] = run.id
   trial.runs[#trial.runs + 1] = {
-    run = run, ending = ending(run), steps = steps_of(run), error = run.error, calls = { last = #run.calls, of = run },
+    run = run, ending = ending(run, trial.ids), steps = steps_of(run), error = run.error,
+    calls = { last = #run.calls, of = run },
     changes = run.changes, first_event = run.first_event, last_event = run.ended.events,
   }
   if trial.place and trial.place.run == #trial.runs then
@@ -72,7 +90,7 @@ end
 
 -- One time through the test; returns how its runs ended.
 local function try(perform, fn, later, place)
-  local trial = setmetatable({ later = later, place = place, runs = {} }, Trial)
+  local trial = setmetatable({ later = later, place = place, runs = {}, ids = {} }, Trial)
   trials[coroutine.running()] = trial
   perform(fn)
   trials[coroutine.running()] = nil
