@@ -7,6 +7,7 @@ local eth, fs, json = require 'runbook.eth', require 'fs', require 'json'
 --- @field value string wei, in decimal
 --- @field data string
 --- @field text string the call as it is shown to the owners
+--- @field lacks_code? boolean in a dry run: the target has no code yet
 
 local FIELDS = {
   'signature', 'args', signature = 'signature', args = 'args', abi = 'abi', to = 'to', value = 'value', data = 'data',
@@ -61,10 +62,8 @@ local function arguments_text(arguments)
   return table.concat(parts, ', ')
 end
 
---- @param call table an item of the result of `normalize`
---- @param position integer
---- @return safe.EncodedCall
-function calls.encode(call, position)
+local function encode_call(call, position)
+  require_that(type(call.to) ~= 'table', position, 'has a table as "to"; pass an address, such as deployment.address')
   local to, value, data = eth.to_checksum_address(call.to), bigint(call.value or 0), call.data or '0x'
   require_that(value >= bigint(0), position, 'has a negative value')
   require_that(type(data) == 'string' and data:find '^0x%x*$' and #data % 2 == 0, position, 'has invalid hex data')
@@ -72,6 +71,7 @@ function calls.encode(call, position)
   if call.signature then
     local abi = type(call.abi) == 'string' and json.decode(fs.read(call.abi)) or call.abi
     data = eth.encode_call { signature = call.signature, args = call.args, abi = abi }
+    require_that(data:find '^0x%x*$', position, 'cannot contain a secret, because a proposal is public')
     text = ('%s(%s)'):format(call.signature:match '^[^(]*', arguments_text(call.args or {}))
   end
   text = ('%s to %s'):format(text, to)
@@ -91,6 +91,17 @@ function calls.pack(encoded)
     parts[#parts + 1] = '00' .. call.to:sub(3):lower() .. sizes:sub(3) .. call.data:sub(3)
   end
   return table.concat(parts)
+end
+
+--- @param list table[] the result of `normalize`
+--- @return safe.EncodedCall[]
+--- @return string id the hash of the calls
+function calls.encode(list)
+  local encoded = {}
+  for position, call in ipairs(list) do
+    encoded[position] = encode_call(call, position)
+  end
+  return encoded, eth.keccak256 { calls.pack(encoded), hex = true }
 end
 
 return calls

@@ -1,8 +1,8 @@
 -- Delivers a proposal to the owners, and describes it for their review.
-local publication = ...
+local publication, handles = ...
 local fs, json = require 'fs', require 'json'
 local contracts, service = require 'runbook.safe.contracts', require 'runbook.safe.service'
-local execution = require 'runbook.safe.execution'
+local execution, records = require 'runbook.safe.execution', require 'runbook.safe.records'
 
 --- @param proposal safe.Proposal
 --- @return string
@@ -11,6 +11,13 @@ function publication.title(proposal)
     return 'Safe proposal in ' .. proposal.file
   end
   return ('Safe proposal %s (nonce %s)'):format(proposal.hash, proposal.nonce)
+end
+
+--- Returns the command that starts a proposal's group of steps over.
+--- @param path string
+--- @return string
+function publication.rerun_command(path)
+  return ('runbook resume %s --rerun %s'):format(run_id(), handles.shell_line { path })
 end
 
 --- Returns what the owners compare before they sign.
@@ -23,6 +30,7 @@ function publication.review(proposal)
   end
   for position, call in ipairs(proposal.calls) do
     add('Call ' .. position, call.text)
+    add('Warning', call.lacks_code and 'this address has no code. The run fails unless it deploys the contract first.')
   end
   if proposal.file then
     add('File', proposal.file)
@@ -47,7 +55,9 @@ end
 --- @param proposal safe.Proposal
 --- @return boolean
 function publication.is_needed(account, proposal)
-  if proposal.file then
+  if proposal.was_executed then
+    return false
+  elseif proposal.file then
     return execution.status(account, { proposal = proposal, confirmations = 1 }).state ~= 'executed'
   end
   if not account.options.service or is_nonce_used(account, proposal) then
@@ -92,23 +102,34 @@ function publication.close_request(proposal, reason)
   note(reason .. '.', { closes = proposal.token })
 end
 
-local function post(account, proposal)
-  contracts.check_proposer(account)
-  local body = service.sign(account, proposal)
+-- The record is marked first, because another run may replace an unmarked one.
+local function deliver(account, options, send, ...)
+  local proposal = options.proposal
+  local title, is_first = publication.title(proposal), records.set_published(proposal, true)
+  if is_first == nil then
+    handles.refuse('RB1072', title .. ' was superseded by another run with the same calls',
+      'check whether that run has made the calls; if not: ' .. publication.rerun_command(options.path or step_path()))
+  end
   open_request(proposal)
-  local ok, problem = pcall(service.post, account, body)
-  local is_refused = not ok and problem.code == 'RB1072'
-  if ok or is_refused and is_nonce_used(account, proposal) then
+  local ok, problem = pcall(send, ...)
+  if ok or problem.code == 'RB1072' and is_nonce_used(account, proposal) then
     return -- the chain has the outcome
-  elseif is_refused then
-    publication.close_request(proposal, publication.title(proposal) .. ' was not published')
+  elseif is_first and (proposal.file or problem.code == 'RB1072') then
+    records.set_published(proposal, false)
+    publication.close_request(proposal, title .. ' was not published')
   end
   error(problem, 0)
 end
 
 -- Only a warning, because a queued transaction or a timelock may still make the call valid.
-local function warn_of_revert(account, call)
-  local chain = account.chain
+local function warn_of_revert(account, calls)
+  local chain, call, total = account.chain, calls[1], bigint(0)
+  for _, one in ipairs(calls) do
+    total = total + bigint(one.value)
+  end
+  if total > bigint(0) and total > chain:balance(account.address) then
+    log(('warning: the calls send %s ether, which is more than the Safe has'):format(total:format 'ether'))
+  end
   local ok, problem = pcall(chain.call, chain,
     { from = account.address, to = call.to, value = call.value, data = call.data })
   if not ok then
@@ -117,22 +138,24 @@ local function warn_of_revert(account, call)
 end
 
 --- @param account safe.Account
---- @param proposal safe.Proposal
---- @param name string
-function publication.publish(account, proposal, name)
+--- @param options safe.propose.Options
+function publication.publish(account, options)
+  local proposal = options.proposal
   for line in publication.review(proposal):gmatch '[^\n]+' do
     log(line) -- before a hardware wallet asks the proposer to sign
   end
   if not publication.is_needed(account, proposal) then
+    records.set_published(proposal, true)
     open_request(proposal)
     return
   end
-  warn_of_revert(account, proposal.calls[1])
+  warn_of_revert(account, proposal.calls)
   if proposal.file then
-    open_request(proposal)
-    fs.write { path = proposal.file, content = builder_file(proposal, name) .. '\n', parents = true }
+    local content = builder_file(proposal, options.name) .. '\n'
+    deliver(account, options, fs.write, { path = proposal.file, content = content, parents = true })
   else
-    post(account, proposal)
+    contracts.check_proposer(account)
+    deliver(account, options, service.post, account, service.sign(account, proposal))
   end
 end
 

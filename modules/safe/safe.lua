@@ -4,7 +4,8 @@ local M, handles = ...
 local eth = require 'runbook.eth'
 local calls, execution = require 'runbook.safe.calls', require 'runbook.safe.execution'
 local publication, reservation = require 'runbook.safe.publication', require 'runbook.safe.reservation'
-local service, steps = require 'runbook.safe.service', require 'runbook.safe.steps'
+local records, service = require 'runbook.safe.records', require 'runbook.safe.service'
+local steps = require 'runbook.safe.steps'
 
 --- @diagnostic disable: duplicate-doc-field, duplicate-set-field -- runbook meta repeats these definitions
 
@@ -35,11 +36,13 @@ end
 --- @field hash? string
 --- @field domain_hash? string
 --- @field message_hash? string
+--- @field was_executed? boolean the same group of steps saw its execution before a rewind or --rerun
 
 --- @class safe.reserve.Options
 --- @field account string name of the handle
 --- @field calls table[] list of { signature, args, abi, to, value, data }
 --- @field token string identifies the calling step in all its attempts
+--- @field path? string the proposal's group of steps; default: the calling step
 --- @field file? string the Transaction Builder file
 --- @field safe_tx_gas? integer gas limit of the inner call
 --- @field nonce? integer the Safe nonce to use
@@ -59,13 +62,14 @@ end
 --- @field name string name of the proposal
 --- @field proposal table the result of safe.reserve
 --- @field calls? table[] the calls before encoding, for mocks
+--- @field path? string the proposal's group of steps; default: the calling step
 
 --- Internal: publishes a reserved proposal. Recipes call the propose method of safe.account.
 --- Effect: once
 --- Errors: RB1018 · RB1019 · RB1072
 --- @param options safe.propose.Options
 function M.propose(options)
-  publication.publish(account_of(options), options.proposal, options.name)
+  publication.publish(account_of(options), options)
 end
 
 --- Evidence: remote
@@ -109,7 +113,13 @@ local function check_options(subject, options, types)
   for name in pairs(handles.over(types, options)) do
     local wanted, found = types[name], type(options[name])
     if not wanted then
-      handles.refuse('RB0307', ('%s: unknown option "%s"'):format(subject, name))
+      local names = {}
+      for known in pairs(types) do
+        names[#names + 1] = known
+      end
+      table.sort(names)
+      handles.refuse('RB0307', ('%s: unknown option "%s"'):format(subject, name),
+        'valid options: ' .. table.concat(names, ', '))
     elseif found ~= wanted:match '%a+' and not (found == 'nil' and wanted:find '%?$') then
       handles.refuse('RB0306', ('%s: option "%s" must be a %s'):format(subject, name, wanted:match '%a+'))
     end
@@ -130,7 +140,6 @@ end
 --- @field address string checksummed address of the Safe
 --- @field chain table the chain handle
 --- @field options table the options of safe.account
---- @field executed table[] the proposals that are checked again before the run succeeds
 local Account = {}
 Account.__index = Account
 
@@ -155,6 +164,9 @@ Account.__index = Account
 --- @param options? safe.ProposeOptions
 --- @return table the result of eth.receipt for the executing transaction, with the added field safe_tx_hash
 function Account.propose(owners, name, batch, options)
+  if getmetatable(owners) ~= Account then
+    handles.refuse('RB0306', 'propose is a method', 'call it with a colon: owners:propose(name, calls)')
+  end
   options = options or {}
   check_options('propose', options,
     { timeout = 'string?', every = 'string?', file = 'string?', safe_tx_gas = 'number?', nonce = 'number?' })
@@ -163,22 +175,26 @@ function Account.propose(owners, name, batch, options)
   end
   local flow = { safe = M, account = owners, name = name, calls = calls.normalize(batch), options = options }
   return group(name, function()
+    flow.path = step_path()
     return steps.run(flow)
   end)
 end
 
 -- Before the run succeeds: has a reorganization removed an execution?
 local function final_check(account)
-  for _, query in ipairs(account.executed) do
-    local ok, status = pcall(M.status, query)
-    if not ok then
-      return { warning = 'the executions could not be checked again: ' .. tostring(status) }
-    elseif status.state ~= 'executed' then
-      return ('the execution of %s is no longer on the chain, and its state is now "%s". Resume the run when it has '
-        .. 'been executed again'):format(publication.title(query.proposal), status.state)
+  local verdict = true --- @type boolean|table
+  for _, seen in pairs(records.executions()) do
+    if seen.query.account == account.name then
+      local ok, status = pcall(M.status, seen.query)
+      if not ok then
+        verdict = { warning = 'the executions could not be checked again: ' .. tostring(status) }
+      elseif status.state ~= 'executed' then
+        return ('the execution of %s is no longer on the chain, and its state is now "%s". Resume the run when it has '
+          .. 'been executed again'):format(publication.title(seen.query.proposal), status.state)
+      end
     end
   end
-  return true
+  return verdict
 end
 
 --- Creates a handle for a Safe, and records its address as a target of the run. Create it outside steps.
@@ -203,7 +219,7 @@ function M.account(options)
   end
   local account = setmetatable({
     name = handles.unique_name((handles.named 'safe')), address = eth.to_checksum_address(options.address),
-    chain = options.chain, options = options, executed = {},
+    chain = options.chain, options = options,
   }, Account)
   accounts[account.name] = account
   target(account.name, function()

@@ -1,17 +1,18 @@
 -- The steps of one proposal. They reach external systems only through the module's primitives, which tests can mock.
 local steps, handles = ...
-local eth = require 'runbook.eth'
+local calls, eth = require 'runbook.safe.calls', require 'runbook.eth'
 local publication, records = require 'runbook.safe.publication', require 'runbook.safe.records'
 
 --- @class safe.Flow
 --- @field safe table the module
 --- @field account safe.Account
 --- @field name string
+--- @field path? string full path of the group
 --- @field calls table[]
 --- @field options safe.ProposeOptions
 --- @field proposal? safe.Proposal
 
-local AGAIN = 'to propose the calls again: runbook resume %s --rerun %s'
+local AGAIN = 'to propose the calls again: '
 local FAILURES = {
   rejected = { 'RB1073', 'was rejected', AGAIN },
   failed = { 'RB1074', 'was executed, but its call failed', 'fix the cause; ' .. AGAIN },
@@ -21,38 +22,50 @@ local FAILURES = {
   },
 }
 
---- The token of the step that waits for each proposal.
-local claims = {}
+-- A step's result is unknown if a dry run could not finish it. An operator who skips or marks a step chooses it.
+local function is_unknown(result)
+  return situation().dry_run and result and result ~= true and result.no_such_field ~= nil -- it has every field
+end
 
--- A step has no result if an operator skipped it, and an unknown one if a dry run could not finish it.
-local function is_known(result)
-  return result ~= nil and result.no_such_field == nil -- an unknown value has every field
+local function field_of(result, name)
+  return not is_unknown(result) and type(result) == 'table' and result[name] or nil
+end
+
+local function require_current(flow, condition, problem)
+  if flow.proposal.token and not condition then -- a mocked proposal has no token
+    handles.refuse('RB0306', ('%s: %s'):format(flow.path, problem),
+      'check whether the earlier proposal was executed or must be rejected. To propose the current calls: '
+      .. publication.rerun_command(flow.path))
+  end
+end
+
+local function require_same_calls(flow)
+  require_current(flow, flow.proposal.token and select(2, calls.encode(flow.calls)) == flow.proposal.id,
+    'the calls have changed since they were reserved')
+end
+
+-- Returns the result of a step, unless it was recorded before `reserve` chose another proposal.
+local function checked(flow, result)
+  local token = field_of(result, 'token')
+  require_current(flow, not token or token == flow.proposal.token, 'some of its steps belong to an earlier proposal')
+  return result
+end
+
+local function options_text(flow)
+  local options = flow.options
+  return ('%s %s %s'):format(options.file or flow.account.options.file, options.nonce, options.safe_tx_gas)
 end
 
 local function reserve(flow)
   local account, options = flow.account, flow.options
   local retry = { attempts = 100, max = '5s', on = { 'RB2002' } }
   return step('reserve', { inputs = flow.calls, retry = retry, on_replay = 'repeat' }, function()
-    local token = uuid()
     local proposal = flow.safe.reserve {
-      account = account.name, calls = flow.calls, token = token, safe_tx_gas = options.safe_tx_gas,
+      account = account.name, calls = flow.calls, token = uuid(), path = flow.path, safe_tx_gas = options.safe_tx_gas,
       file = options.file or account.options.file, nonce = options.nonce,
     }
-    return handles.over(proposal, { claim = token })
+    return handles.over(proposal, { requested = options_text(flow) })
   end)
-end
-
--- Two steps of one run that pay the same amount must not both succeed with one payment.
-local function claim(flow)
-  local proposal = flow.proposal
-  local key = proposal.hash or proposal.token
-  if key and not situation().dry_run then
-    if (claims[key] or proposal.claim) ~= proposal.claim then
-      handles.refuse('RB0306', ('%s: another step of this run has proposed the same calls'):format(flow.name),
-        'propose identical calls in one batch, or one after the other, and rerun this proposal with --rerun')
-    end
-    claims[key] = proposal.claim
-  end
 end
 
 -- Returns the last receipt, or false if the real chain has already decided the proposal.
@@ -72,30 +85,36 @@ local function rehearse(flow)
 end
 
 local function publish(flow)
-  step('publish', { on_replay = 'repeat' }, function()
-    flow.safe.propose { account = flow.account.name, name = flow.name, calls = flow.calls, proposal = flow.proposal }
+  return step('publish', { on_replay = 'repeat' }, function()
+    require_same_calls(flow)
+    require_current(flow, flow.proposal.requested == options_text(flow), 'file, nonce or safe_tx_gas has changed')
+    flow.safe.propose {
+      account = flow.account.name, name = flow.name, path = flow.path, calls = flow.calls, proposal = flow.proposal,
+    }
+    return { token = flow.proposal.token }
   end)
 end
 
 local function wait(flow, name, query)
   local status = {}
-  return wait_until(name, {
+  return checked(flow, wait_until(name, {
     suspend = true, every = flow.options.every or '15s', timeout = flow.options.timeout,
     show = publication.review(flow.proposal),
     why = function()
-      return ('the owners to execute %s%s'):format(publication.title(flow.proposal),
+      return ('the owners must execute %s%s'):format(publication.title(flow.proposal),
         status.why and '; ' .. status.why or '')
     end,
   }, function()
+    require_same_calls(flow)
     status = flow.safe.status(query)
-    return status.state ~= 'open' and status
-  end)
+    return status.state ~= 'open' and handles.over(status, { token = flow.proposal.token })
+  end))
 end
 
 -- Returns the final status. The operator's answers are added to `query`.
 local function await_outcome(flow, query)
   local status, round = wait(flow, 'execution', query), 1
-  while is_known(status) and status.state == 'unclear' do
+  while field_of(status, 'state') == 'unclear' do
     local choices = handles.joined({ 'wait', 'rejected' }, status.others)
     local answer = ask('review ' .. round, { outcome = param.enum(choices) }, {
       text = ('The Safe has executed transactions that do not match %s. If one of them made its calls, choose its '
@@ -116,22 +135,39 @@ local function await_outcome(flow, query)
   return status
 end
 
-local function conclude(flow, status)
-  local title, failure = publication.title(flow.proposal), FAILURES[status.state]
-  local text = ('%s %s%s'):format(title, failure and failure[2] or 'was executed',
+-- Records the outcome, and returns its description.
+local function close(flow, query, status)
+  local failure = FAILURES[status.state]
+  local text = ('%s %s%s'):format(publication.title(flow.proposal), failure and failure[2] or 'was executed',
     status.transaction and ' in transaction ' .. status.transaction or '')
+  if flow.proposal.token then
+    records.close(flow.path, query, status)
+    publication.close_request(flow.proposal, text)
+  end
+  return text
+end
+
+local function conclude(flow, query, status)
   return step('result', { on_replay = 'repeat' }, function()
-    if flow.proposal.token then -- a mocked proposal has none
-      records.remove(flow.proposal)
-      publication.close_request(flow.proposal, text)
-    end
+    local text, failure = close(flow, query, status), FAILURES[status.state]
     if failure then
-      handles.refuse(failure[1], text, failure[3]:format(run_id(), handles.shell_line { flow.name }),
+      handles.refuse(failure[1], text, failure[3] .. publication.rerun_command(flow.path),
         { transaction = status.transaction, safe_tx_hash = flow.proposal.hash })
     elseif (status.executions or 1) > 1 then
-      log(('warning: %s was executed %d times'):format(title, status.executions))
+      log(('warning: %s was executed %d times'):format(publication.title(flow.proposal), status.executions))
     end
-    return status.receipt
+    require_same_calls(flow)
+    return { token = flow.proposal.token, receipt = status.receipt }
+  end)
+end
+
+-- After an operator has skipped or marked the wait, a later run must not adopt a proposal that the chain has decided.
+local function close_if_decided(flow, query)
+  step('close', { on_replay = 'repeat' }, function()
+    local status = flow.safe.status(query)
+    if status.state == 'executed' or FAILURES[status.state] then
+      log(close(flow, query, status))
+    end
   end)
 end
 
@@ -140,24 +176,23 @@ end
 --- @return table?
 function steps.run(flow)
   flow.proposal = reserve(flow)
-  if not is_known(flow.proposal) then
+  if not flow.proposal or is_unknown(flow.proposal) then
     return flow.proposal
   end
-  claim(flow)
   local rehearsed = situation().fork and rehearse(flow)
   if rehearsed then
     return rehearsed
   end
-  publish(flow)
+  checked(flow, publish(flow))
   local query = { account = flow.account.name, proposal = flow.proposal }
   local status = await_outcome(flow, query)
-  if not is_known(status) then
-    return status
+  if field_of(status, 'state') then
+    local result = checked(flow, conclude(flow, query, status))
+    return field_of(result, 'receipt') or result
+  elseif not situation().dry_run then
+    close_if_decided(flow, query)
   end
-  if status.state == 'executed' then
-    table.insert(flow.account.executed, query)
-  end
-  return conclude(flow, status)
+  return status
 end
 
 return steps

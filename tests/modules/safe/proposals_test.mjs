@@ -7,6 +7,7 @@ import { listen } from '../../conformance/traps.mjs';
 import { OWNERS, RELAYER, safeTx } from '../../support/safe.mjs';
 import { BATCH, CALL, COUNTER, REVERTING, SafeProject } from './project.mjs';
 
+const ALREADY_EXECUTED = /warning: Safe proposal .* was already executed in transaction 0x/;
 const STILL_OPEN = /open request.*Safe proposal 0x\w+ \(nonce 0\) can still execute/;
 
 function safeTest(name, check) {
@@ -35,7 +36,7 @@ safeTest('rewind, --rerun, --fresh and cancel warn, and the same calls are adopt
   assert.match(await project.run(10, '--fresh'), STILL_OPEN);
   assert.match(await project.expect(0, 'cancel', '@last'), STILL_OPEN);
   await project.execute();
-  assert.match(await project.run(0, '--fresh'), /adopted the proposal of run/);
+  assert.match(await project.run(0, '--fresh'), ALREADY_EXECUTED);
   assert.equal(service.posts, 1);
   await project.run(10, '--fresh');
   assert.deepEqual(project.nonces(), [0, 1]);
@@ -66,8 +67,99 @@ safeTest('equal proposals of one run are never satisfied by one execution', asyn
   await project.run(0);
   assert.equal(await project.count(), 2);
   service.afterPost = () => {};
-  project.recipe({ body: `each('pay', { 'a', 'b' }, { jobs = 2 }, function() owners:propose('fee', ${CALL}) end)` });
+  project.recipe({ body: `each('pay', { 'a', 'b' }, { jobs = 2, keep_going = true }, function() owners:propose('fee', ${CALL}) end)` });
   assert.match(await project.run(1), /another step of this run has proposed the same calls/);
+  await project.execute();
+  await project.resume(1);
+  await project.resume(10);
+  await project.execute();
+  await project.resume(0);
+  assert.equal(await project.count(), 4);
+});
+
+safeTest('a reservation that was never published is superseded, and a published one is adopted', async (project, safe, service) => {
+  const delegate = service.delegates.pop();
+  const [, first] = /runbook resume ([\w-]+)/.exec(await project.run(1));
+  service.delegates.push(delegate);
+  project.recipe({ name: 'other', file: 'recipe.lua/batch.json' });
+  await project.expect(1, 'run', 'other.lua');
+  project.recipe({ name: 'other', file: 'batch.json' });
+  assert.match(await project.resume(1), /file, nonce or safe_tx_gas has changed/);
+  await project.resume(10, '--rerun', 'change');
+  assert.equal(JSON.parse(project.read('batch.json')).transactions.length, 1);
+  assert.match(await project.expect(1, 'resume', first), /RB1072.*superseded/);
+  assert.match(await project.expect(10, 'resume', first, '--rerun', 'change'), /warning: .*batch\.json, so it keeps its delivery/);
+  assert.deepEqual(project.nonces(), []);
+});
+
+safeTest('an unpublished reservation is not adopted after its nonce was used', async (project, safe, service) => {
+  const delegate = service.delegates.pop();
+  await project.run(1);
+  service.delegates.push(delegate);
+  await safe.execute({});
+  await project.run(10, '--fresh');
+  assert.deepEqual(project.nonces(), [1]);
+});
+
+safeTest('changed calls never get the outcome of the earlier ones', async (project) => {
+  const mixed = /belong to an earlier proposal.*--rerun change /;
+  await project.run(10);
+  await project.execute();
+  project.recipe({ calls: BATCH, after: `gate 'finish'` });
+  assert.match(await project.resume(1), /the calls have changed.*--rerun change /);
+  assert.match(await project.resume(1, '--rerun', 'change/reserve'), mixed);
+  await project.resume(10, '--rerun', 'change');
+  assert.deepEqual(project.nonces(), [0, 1]);
+  await project.execute();
+  await project.resume(10);
+  project.recipe({ calls: `{ to = '${COUNTER}' }`, after: `gate 'finish'` });
+  assert.match(await project.resume(1, '--rerun', 'change/reserve', '--rerun', 'change/publish'), mixed);
+  await project.expect(0, 'cancel', '@last');
+});
+
+safeTest('the hint names the full path of a nested proposal', async (project, safe) => {
+  project.recipe({ body: `each('pay', { 'a' }, function() owners:propose('fee', ${CALL}) end)` });
+  await project.run(10);
+  await safe.execute({});
+  assert.match(await project.resume(1), /--rerun pay\/a\/fee /);
+  await project.resume(10, '--rerun', 'pay/a/fee');
+  assert.deepEqual(project.nonces(), [0, 1]);
+});
+
+safeTest('an executed proposal is not adopted after its wait was skipped or marked', async (project) => {
+  await project.run(10);
+  for (const [command, ...rest] of [['skip'], ['mark', 'done']]) {
+    await project.execute();
+    await project.expect(0, command, '@last', 'change/execution', ...rest, '--reason', 'executed');
+    assert.doesNotMatch(await project.resume(0), /open request/);
+    await project.run(10);
+  }
+  assert.deepEqual(project.nonces(), [0, 1, 2]);
+});
+
+safeTest('a rewound group adopts its own execution', async (project, safe) => {
+  project.recipe({ file: 'batch.json', after: `gate 'finish'` });
+  await project.run(10);
+  await safe.execute(JSON.parse(project.read('batch.json')).transactions[0]);
+  await project.resume(10);
+  await project.sh('rm batch.json');
+  await project.expect(0, 'rewind', '@last', '--to', 'change/reserve', '--yes');
+  assert.match(await project.resume(0, '--approve', 'finish'), ALREADY_EXECUTED);
+  assert.doesNotMatch(await project.sh('ls'), /batch/);
+});
+
+safeTest('a reorganization is noticed for an item that finished earlier, which can propose again', async (project, safe) => {
+  project.recipe({ body: `each('pay', { 'a' }, function() owners:propose('fee', ${CALL}) end) gate 'finish'` });
+  await project.run(10);
+  const snapshot = await safe.rpc('evm_snapshot');
+  await project.execute();
+  await project.resume(10);
+  await safe.rpc('evm_revert', snapshot);
+  await safe.execute({});
+  assert.match(await project.resume(12, '--approve', 'finish'), /no longer on the chain/);
+  assert.match(await project.resume(1, '--rerun', 'pay/a/fee'), /RB1075/);
+  await project.resume(10, '--rerun', 'pay/a/fee');
+  assert.deepEqual(project.nonces(), [0, 1]);
 });
 
 safeTest('a proposal joins the end of the queue, where a run with another store finds it', async (project, safe, service) => {
@@ -89,6 +181,17 @@ safeTest('a reservation that was never published leaves no gap in the queue', as
   project.recipe({ calls: BATCH });
   assert.match(await project.run(10), /Using the same nonce/);
   assert.deepEqual(project.nonces(), [0]);
+});
+
+safeTest('a resume publishes a refused proposal, and warns that the Safe has too little ether', async (project, safe, service) => {
+  const delegate = service.delegates.pop();
+  project.recipe({ calls: `{ ${CALL}, { to = '${COUNTER}', value = '2 ether' } }` });
+  assert.match(await project.run(1), /was not published/);
+  assert.equal(service.posts, 1);
+  service.delegates.push(delegate);
+  const output = await project.resume(10);
+  assert.match(output, /send 2 ether, which is more than the Safe has/);
+  assert.match(output, /can still execute.*the owners must execute Safe proposal/);
 });
 
 safeTest('an owner signs only with approve = true', async (project, safe, service) => {
@@ -132,6 +235,8 @@ safeTest('invalid addresses and calls are rejected before anything is proposed',
     [{ calls: `{ 'pause()', to = '${RELAYER}' }` }, /RB1071.*no contract for pause/],
     [{ calls: `{ to = '${COUNTER}', data = '0x123' }` }, /invalid hex data/],
     [{ calls: `{ to = '${COUNTER}', value = -1 }` }, /negative value/],
+    [{ calls: `{ 'set(string)', { secret('s', { env = 'SERVICE_KEY' }) }, to = '${COUNTER}' }` }, /cannot contain a secret/],
+    [{ calls: `{ to = { address = '${COUNTER}' } }` }, /call 1 has a table as "to"/],
     [{ options: 'nonce = 0' }, /nonce 0 is already used/],
   ]) {
     project.recipe(recipe);
@@ -206,6 +311,8 @@ safeTest('a plan shows the proposal, and neither publishes nor records it', asyn
   assert.ok(service.transactions.has(hash));
   project.recipe({ calls: `{ to = step('find', function() return require('process').run({ 'true' }).text end) }`, after });
   assert.match(await project.expect(0, 'plan', 'recipe.lua', '--state', 'other'), /later change /);
+  project.recipe({ body: `${after} owners:propose('change', { 'pause()', to = '${RELAYER}' })` });
+  assert.match(await project.expect(0, 'plan', 'recipe.lua', '--state', 'other'), /pause\(\) to 0x.*has no code.*safeTxHash/);
 });
 
 safeTest('plan --fork executes the calls as a Safe that has no ether', async (project, safe, service) => {

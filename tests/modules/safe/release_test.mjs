@@ -128,7 +128,7 @@ test('the contract release example', async (t) => {
     });
     project.write('release_test.lua', readFileSync(new URL('release_crashes.lua', import.meta.url)));
     const share = Number(process.env.RUNBOOK_SHARE ?? 100);
-    const cuts = share < 100 ? String(Math.ceil(share * 0.6)) : 'all'; // there are about 60
+    const cuts = share < 100 ? String(Math.ceil(share * 0.7)) : 'all'; // there are about 70
     const output = await project.expect(0, 'test', '--crash', '--jobs', '1', '--cuts', cuts,
       '--seed', process.env.RUNBOOK_SEED ?? '1', 'release_test.lua');
     own.diagnostic(output);
