@@ -11,7 +11,7 @@ runbook_embed(stdlib_source stdlib_files ${CMAKE_CURRENT_SOURCE_DIR}
   test/cluster/asking.lua test/cluster/changes.lua test/cluster/comparing.lua test/cluster/defaults.lua test/cluster/kinds.lua
   test/cluster/merging.lua test/cluster/pods.lua test/cluster/quotas.lua test/cluster/redaction.lua test/cluster/rules.lua
   test/cluster/running.lua test/cluster/selection.lua test/cluster/waiting.lua test/cluster/world.lua
-  test/chain/ledger.lua test/chain/signatures.lua test/nodes/jobs.lua test/nodes/keys.lua test/server.lua)
+  test/chain/deployments.lua test/chain/ledger.lua test/chain/signatures.lua test/nodes/jobs.lua test/nodes/keys.lua test/server.lua)
 
 # What every session runs is there as bytecode, too: to compile it would take a tenth of a short run.
 runbook_embed_bytecode(stdlib_bytecode stdlib_bytecode stdlib/ ${CMAKE_CURRENT_SOURCE_DIR} ${at_start})
