@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <vector>
@@ -46,8 +47,8 @@ bool retire_if_unneeded(Context& context, KeyRotation& rotation, const ProjectKe
     }
     for (const std::string& schedule : needs.absent_schedules) {
       context.err.write(
-          fmt::format("warning: schedule {} is not on its cluster. A manifest that was printed for "
-                      "it needs key {}; print it again before you apply it\n",
+          fmt::format("note: schedule {} is not on its cluster. If you plan to apply a manifest "
+                      "of it, print that again, because it needs key {}\n",
                       schedule, key.id));
     }
   }
@@ -111,6 +112,14 @@ int store_rekey(Context& context) {
         !retire_if_unneeded(context, *rotation, key, find_key_needs(cluster, key),
                             possible_key_users(cluster, inventory))) {
       exit = kKeyStillNeeded;
+    }
+  }
+  for (const std::string& id : own) {
+    if (std::ranges::count(inventory.keys, id, &ProjectKey::id) == 0) {
+      context.err.write(
+          fmt::format("warning: this project does not use key {}. If it is the new key, list it "
+                      "first (RUNBOOK_STATE_KEY=NEW,OLD), and repeat this command\n",
+                      id));
     }
   }
   return exit;

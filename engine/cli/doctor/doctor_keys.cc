@@ -68,7 +68,8 @@ Finding key_finding(const SharedStoreSettings& settings) {
     refuse(Code::state_key_missing,
            fmt::format("RUNBOOK_STATE_KEY has key {}, but project {} uses key {}",
                        fmt::join(own, ", "), settings.project, fmt::join(accepted, ", ")),
-           "use the key of your team. If it is lost: runbook store init --replace-key");
+           "use the key of your team; during a rotation, set RUNBOOK_STATE_KEY=NEW,OLD. "
+           "If the key is lost: runbook store init --replace-key");
   }
   return {Finding::State::ok, "key", fmt::format("key {} encrypts", own.front()), ""};
 }

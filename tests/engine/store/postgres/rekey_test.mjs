@@ -258,6 +258,8 @@ test('missing keys, the wrong order and damaged data retire nothing', async (t) 
   const run = await start();
   await rekeyWith(undefined, 50, /NEW,OLD/);
   await rekeyWith(NEW, 50, /NEW,OLD/);
+  await exits(40, machine(NEW).runbook('doctor'), /NEW,OLD[^]*--replace-key/);
+  await rekeyWith(`${OLD},${NEW}`, 0, new RegExp(`warning: .*does not use key ${idOf(NEW)}.*list it first`));
   await db.sql("UPDATE runbook.file_part SET data = data || 'x' WHERE name LIKE '%/file'");
   await rekeyWith(BOTH, 50, new RegExp(`RB5004[^]*run ${run} is damaged`));
   await rekeyWith(`${OLD},${NEW}`, 50, /list the newest key first/);
