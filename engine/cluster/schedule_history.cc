@@ -63,6 +63,9 @@ void add_unrecorded_tick(std::vector<Tick>& ticks, const ClusterContext& context
   tick.state = status.is_over() ? "unrecorded" : "pending";
   tick.reason = fmt::format("job {} has recorded nothing{}{}", string_field(job, "name"),
                             status.reason.empty() ? "" : ": ", status.reason);
+  if (const std::size_t error = status.output.rfind("error RB"); error != std::string::npos) {
+    tick.reason += "; " + status.output.substr(error, status.output.find('\n', error) - error);
+  }
   ticks.push_back(tick);
 }
 

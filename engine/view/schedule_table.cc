@@ -17,7 +17,7 @@ std::string tick_result(const Json& tick) {
     text += ", run " + string_field(tick, "run");
   }
   if (tick.at("reason").is_string()) {
-    text += ": " + one_line(string_field(tick, "reason"), 300);
+    text += ": " + one_line(string_field(tick, "reason"), 600);
   }
   return text;
 }

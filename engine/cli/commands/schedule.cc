@@ -85,7 +85,8 @@ ListedSchedule schedule_to_change(const Project& project, const ScheduleList& li
   if (selected.size() > 1) {
     std::string hint = "choose one:";
     for (const ListedSchedule& schedule : selected) {
-      hint += "\n" + command_text("schedule", {action, schedule.job});
+      const bool is_unique = schedules_named(list.schedules, schedule.name()).size() == 1;
+      hint += "\n" + command_text("schedule", {action, is_unique ? schedule.name() : schedule.job});
     }
     refuse(Code::schedule_not_found,
            fmt::format("\"{}\" matches several schedules", one_line(text)), hint);

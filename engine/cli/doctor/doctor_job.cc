@@ -56,6 +56,11 @@ void adapt_connection_hint(Finding& finding, const std::string& cluster) {
         "correct RUNBOOK_STATE_PASSWORD_COMMAND in clusters.{}.env; the image must have its "
         "program, and the job its credentials",
         cluster);
+  } else if (has("password authentication failed")) {
+    finding.hint = fmt::format(
+        "check that this role exists, and that the job has its current password; see "
+        "clusters.{0}.env and clusters.{0}.secrets",
+        cluster);
   } else if (has("rejected the login")) {
     finding.hint = fmt::format(
         "set RUNBOOK_STATE_USER in clusters.{}.env and RUNBOOK_STATE_PASSWORD in its secrets, and "

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string>
 
+#include "engine/base/clock.h"
 #include "engine/base/command_text.h"
 #include "engine/base/duration.h"
 #include "engine/cluster/schedule.h"
@@ -52,6 +53,19 @@ void print_other_schedules(const ClusterContext& cluster, const ScheduleList& li
   }
 }
 
+/// Shows how the cluster has read the expression. Both platforms accept dates that do not exist.
+void print_next_tick(const ClusterContext& cluster, const ClusterLauncher& launcher,
+                     const std::string& job, const std::string& cron) {
+  const Json found = launcher.call("schedules", {{"names", Json::array({job})}});
+  const Timestamp next = found.contains(job) ? found.at(job).value("next", Timestamp{0}) * 1000 : 0;
+  if (next != 0) {
+    const std::string time = format_timestamp(next);
+    cluster.print(fmt::format("Next tick: {}Z", time.substr(0, time.find('.'))));
+  } else if (!cron.starts_with('@')) {
+    cluster.print("warning: found no next tick; check that the date in --schedule exists");
+  }
+}
+
 }  // namespace
 
 void apply_schedule(Context& context, const ClusterContext& cluster, const RunOptions& options) {
@@ -84,6 +98,9 @@ void apply_schedule(Context& context, const ClusterContext& cluster, const RunOp
   }
   cluster.print(fmt::format("Scheduled {} on {} ({}) as {}: {} ({}).", options.recorded_recipe(),
                             on, launcher.place(), name, settings.cron, settings.time_zone));
+  if (!is_paused) {
+    print_next_tick(cluster, launcher, job_name, settings.cron);
+  }
   if (!options.cancel_on_failure && !options.beside_others) {
     cluster.print(
         "A failed run blocks later ones until you resume or cancel it; see --cancel-on-failure.");

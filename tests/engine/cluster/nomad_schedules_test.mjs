@@ -8,7 +8,7 @@ import { STATE_KEY } from '../../support/postgres.mjs';
 import { isFormat2Release, releasedProgram } from '../../support/released.mjs';
 import { expectExit } from './manual_cluster.mjs';
 import { api, eventually, putVariable } from './nomad.mjs';
-import { Site } from './nomad_site.mjs';
+import { SECRETS, Site } from './nomad_site.mjs';
 
 const DISTANT = '0 0 1 1 * 2099';
 const NEW_KEY = 'c4'.repeat(32);
@@ -93,6 +93,29 @@ test('each of twenty ticks of three schedules runs once, or is listed with its r
   assert.deepEqual(missed, ['orders failed RB5010', 'orders skipped RB0106', 'users skipped RB0106']);
   assert.ok(ran.length + missed.length >= 20);
   t.diagnostic(`${ran.length} ticks ran once, and ${missed.length} are listed with a reason`);
+});
+
+test('a new schedule shows its next tick, and an ambiguous recipe lists the names', async (t) => {
+  const site = await Site.create(t, { files: { 'r.lua': 'output { a = 1 }' } });
+  const create = (name, cron) => site.exits(0, 'run', 'r.lua', '--on', 'prod', '--schedule', cron, '--schedule-name', name);
+  assert.match(await create('distant', DISTANT), /Next tick: 2099-01-01T00:00:00Z/);
+  assert.match(await create('never', '0 0 31 2 *'), /warning: found no next tick/);
+  assert.match(await site.exits(2, 'schedule', 'pause', 'r.lua'), /pause distant .*pause never/);
+});
+
+test('the list and doctor explain a job with a wrong password', async (t) => {
+  const site = await Site.create(t, {
+    files: { 'r.lua': 'output { a = 1 }' },
+    postgres: { hba: ['host all job all scram-sha-256'] },
+    settings: { secrets: { ...SECRETS, RUNBOOK_STATE_PASSWORD: 'runbook/stale/password' } },
+  });
+  await putVariable('runbook/stale', { password: 'stale-7Hq2-value' });
+  await site.exits(0, 'run', 'r.lua', '--on', 'prod', '--schedule', DISTANT, '--schedule-name', 'stale');
+  const { triggered } = await json(site.alice, 'trigger', 'stale');
+  t.after(() => api('DELETE', `job/${encodeURIComponent(triggered)}?purge=true`));
+  await eventually('the list does not show the error', async () =>
+    /recorded nothing.*RB5007.*password authentication failed/.test(await site.exits(0, 'schedule', 'list')));
+  assert.match(await site.exits(40, 'doctor', '--on', 'prod'), /the job has its current password/);
 });
 
 test('a stopped schedule of the released version can be managed', { skip: isFormat2Release && 'this release has no schedules' }, async (t) => {
