@@ -70,7 +70,9 @@ end
 local function status_after_others(options, events, next_nonce)
   local proposal, recent = options.proposal, {}
   for _, event in ipairs(events) do
-    recent[#recent + 1] = event.block > proposal.block and event or nil
+    if event.block > proposal.block then
+      table.insert(recent, event)
+    end
   end
   if #recent < next_nonce - proposal.first_nonce then
     return lagging()
@@ -86,7 +88,9 @@ local function status_after_others(options, events, next_nonce)
   local others = {}
   for nonce = options.reviewed or proposal.first_nonce, next_nonce - 1 do
     local hash = event_at(nonce).transaction
-    others[#others + 1] = hash ~= others[#others] and hash or nil
+    if hash ~= others[#others] then
+      table.insert(others, hash)
+    end
   end
   return { state = #others > 0 and 'unclear' or 'open', others = others, next_nonce = next_nonce }
 end
@@ -98,10 +102,15 @@ function execution.status(account, options)
   local chain, proposal = account.chain, options.proposal
   local confirmations = options.confirmations or chain.options.confirmations or 1
   local block = chain:block().number:to_number() - (confirmations - 1)
-  local next_nonce = block < proposal.block and proposal.first_nonce or contracts.nonce(account, block)
+  local next_nonce = proposal.first_nonce
+  if block >= proposal.block then
+    next_nonce = contracts.nonce(account, block)
+  end
   local nonce = proposal.nonce or proposal.first_nonce
-  if next_nonce <= nonce then
-    return { state = 'open', why = next_nonce < nonce and ('nonce %d must execute first'):format(next_nonce) or nil }
+  if next_nonce < nonce then
+    return { state = 'open', why = ('nonce %d must execute first'):format(next_nonce) }
+  elseif next_nonce == nonce then
+    return { state = 'open' }
   end
   local events = read_events(account, proposal, block)
   local own = own_events(account, options, events, next_nonce)

@@ -26,7 +26,9 @@ end
 function publication.review(proposal)
   local lines = { ('Safe:          %s on chain %s'):format(proposal.safe, proposal.chain_id) }
   local function add(label, value)
-    lines[#lines + 1] = value and ('%-14s %s'):format(label .. ':', value) or nil
+    if value then
+      table.insert(lines, ('%-14s %s'):format(label .. ':', value))
+    end
   end
   for position, call in ipairs(proposal.calls) do
     add('Call ' .. position, call.text)

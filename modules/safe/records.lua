@@ -24,7 +24,10 @@ end
 -- Ignores a newer proposal with the same calls.
 local function record_of(open, proposal)
   local record = open[proposal.id]
-  return record and record.proposal.token == proposal.token and record or nil
+  if record and record.proposal.token == proposal.token then
+    return record
+  end
+  return nil
 end
 
 --- Records whether this run may have delivered a proposal.

@@ -77,7 +77,9 @@ end
 local function place(account, proposal, open, wanted)
   local others = {}
   for id, record in pairs(open) do
-    others[#others + 1] = id ~= proposal.id and is_same_chain(record.proposal, proposal) and record.proposal or nil
+    if id ~= proposal.id and is_same_chain(record.proposal, proposal) then
+      table.insert(others, record.proposal)
+    end
   end
   proposal.block = account.chain:block().number:to_number()
   proposal.first_nonce = contracts.nonce(account, proposal.block)
@@ -106,7 +108,9 @@ end
 local function claim(record, path, executions)
   local owner, hash = record.paths[run_id()] or path, record.proposal.hash
   for other, seen in pairs(executions) do -- a node that lags offers an executed nonce again
-    owner = hash and seen.query.proposal.hash == hash and other or owner
+    if hash and seen.query.proposal.hash == hash then
+      owner = other
+    end
   end
   if owner ~= path then
     handles.refuse('RB0306', ('another step of this run has proposed the same calls: %s'):format(owner),
@@ -143,14 +147,17 @@ function reservation.reserve(account, options)
   local record, status
   records.update(proposal, function(open)
     record = open[proposal.id]
-    record = record and is_same_chain(record.proposal, proposal) and record
+    if record and not is_same_chain(record.proposal, proposal) then
+      record = nil
+    end
     if record and record.proposal.token == proposal.token then
       return false -- an earlier attempt has saved it
     elseif record then
       claim(record, path, executions)
       status = execution.status(account, { proposal = record.proposal, confirmations = 1 })
     end
-    if not record or not next(record.publishers) and status.state ~= 'executed' then
+    local is_replaceable = record and not next(record.publishers) and status.state ~= 'executed'
+    if not record or is_replaceable then
       place(account, proposal, open, options.nonce)
       if not record or not agree(record.proposal, proposal, { 'file', proposal.file and 'first_nonce' or 'hash' }) then
         record = { proposal = proposal, paths = {}, publishers = {} }

@@ -28,7 +28,10 @@ local function is_unknown(result)
 end
 
 local function field_of(result, name)
-  return not is_unknown(result) and type(result) == 'table' and result[name] or nil
+  if is_unknown(result) or type(result) ~= 'table' then
+    return nil
+  end
+  return result[name]
 end
 
 local function require_current(flow, condition, problem)
