@@ -162,8 +162,8 @@ TEST_CASE("the scripts are valid in the shells that are here", "[cli][completion
 TEST_CASE("every parameter of every command has a kind of value, or is free text",
           "[cli][completion]") {
   const std::vector<std::string_view> free = {
-      "TEXT", "N",    "DURATION", "STEP.FIELD=VALUE", "NAME",        "PATTERN",
-      "URL",  "CRON", "NUMBER",   "[HOST:]PORT",      "USER,@GROUP", "number"};
+      "TEXT", "N",      "DURATION",    "STEP.FIELD=VALUE", "NAME",   "PATTERN", "URL",
+      "CRON", "NUMBER", "[HOST:]PORT", "USER,@GROUP",      "number", "JSON",    "ROLE"};
   for (const Command& command : all_commands()) {
     for (const CommandParameter& parameter : command.parameters) {
       INFO(command.name << " " << parameter.name << " " << parameter.value);

@@ -63,7 +63,8 @@ test('schedules on Kubernetes', async (t) => {
     await expectExit(alice.runbook(...named('orders')), 0, /warning: runbook-r-prod-\w+ has the same/, /other schedules.*\n.*db=orders/);
     assert.doesNotMatch((await expectExit(alice.runbook(...named('orders')), 0)).output, /Replaced/);
     await expectExit(alice.runbook('schedule', 'pause', 'r.lua'), 2, /RB3707.*several/);
-    await expectExit(alice.runbook('schedule', 'pause', 'ordres'), 2, /RB3707.*did you mean orders/);
+    const misspelt = await expectExit(alice.runbook('schedule', 'pause', 'ordres'), 2);
+    assert.match(misspelt.output, /RB3707.*did you mean orders/);
     await expectExit(alice.runbook(...named('My name')), 2, /not a valid schedule name/);
 
     const [{ record }] = await listed(alice, 'orders');
