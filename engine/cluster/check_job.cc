@@ -9,6 +9,7 @@
 #include <sstream>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 
 #include "engine/base/error.h"
@@ -26,6 +27,10 @@ constexpr std::chrono::milliseconds kCheckInterval{2'000};
 constexpr std::chrono::milliseconds kCheckSettleTime{15'000};
 /// The time that a started job gets in addition to start_timeout.
 constexpr std::chrono::milliseconds kCheckRunTime{120'000};
+/// Nomad's Docker driver can lose the log of a container that exits at once. So the job waits after
+/// its report, and a job that fails earlier without output is repeated.
+constexpr std::chrono::milliseconds kLogCollectionTime{2'000};
+constexpr int kCheckAttempts = 3;
 
 CheckJobResult inspect_check_job(const ClusterLauncher& launcher, const std::string& name) {
   const Json found = launcher.call("inspect", {{"name", name}});
@@ -77,10 +82,8 @@ void remove_check_job(const ClusterContext& context, const ClusterLauncher& laun
   }
 }
 
-}  // namespace
-
-CheckJobResult run_check_job(const ClusterContext& context, const ClusterLauncher& launcher,
-                             const Json& request) {
+CheckJobResult attempt_check_job(const ClusterContext& context, const ClusterLauncher& launcher,
+                                 const Json& request) {
   const std::string name = dns_label("runbook-doctor", new_uuid());
   Json job = launcher.describe_job(name, {}, "");
   job["arguments"] = Json::array({"doctor", "--in-job", dump_json(request)});
@@ -103,11 +106,29 @@ CheckJobResult run_check_job(const ClusterContext& context, const ClusterLaunche
   return result;
 }
 
+bool has_lost_output(const CheckJobResult& result) {
+  return result.status.is_over() && result.status.output.empty() && result.remedy.is_null();
+}
+
+}  // namespace
+
+CheckJobResult run_check_job(const ClusterContext& context, const ClusterLauncher& launcher,
+                             const Json& request) {
+  CheckJobResult result = attempt_check_job(context, launcher, request);
+  for (int attempt = 1; attempt < kCheckAttempts && has_lost_output(result); ++attempt) {
+    context.print("The job has ended without output. Submitting another one.");
+    result = attempt_check_job(context, launcher, request);
+  }
+  return result;
+}
+
 void send_check_report(const Json& report) {
   const std::string line = fmt::format("{}{}\n", kCheckReportPrefix, dump_json(report));
   std::fputs(line.c_str(), stderr);
   const char* file = std::getenv("RUNBOOK_CHECK_REPORT");
-  if (file != nullptr && !(std::ofstream(file) << line << std::flush)) {
+  if (file == nullptr) {
+    std::this_thread::sleep_for(kLogCollectionTime);
+  } else if (!(std::ofstream(file) << line << std::flush)) {
     throw Error(Code::file_unwritable, fmt::format("cannot write {}", file));
   }
 }
