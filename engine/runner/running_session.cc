@@ -137,7 +137,7 @@ Task<void> RunningSession::drive_recipe() {
   }
   for (const std::string& sentence : replaced) {
     if (sentence.starts_with("warning: ")) {  // every output format shows it
-      context_.reporter.observer.warning(context_.reporter.observer.redactor->redact(sentence), {});
+      parts_.session.warn(sentence);
     } else {
       context_.reporter.notice(sentence);
     }
@@ -147,7 +147,7 @@ Task<void> RunningSession::drive_recipe() {
     record_retries(parts_.journal);
   }
   for (const std::string& warning : kept_approval_warnings(parts_.journal.state(), parts_.run_id)) {
-    context_.reporter.observer.warning(context_.reporter.observer.redactor->redact(warning), {});
+    parts_.session.warn(warning);
   }
   if (run_->opened.resumed) {
     co_await inbox_->take_messages();  // what was said when nobody drove the run any more
@@ -170,8 +170,7 @@ Task<void> RunningSession::run_recipe() {
         dropped_item_warnings(parts_.journal.state(), parts_.session.view);
     for (const std::string& warning : dropped) {
       co_await parts_.journal.durable();  // the steps are printed first
-      RunObserver& observer = context_.reporter.observer;
-      observer.warning(observer.redactor->redact(warning), {});
+      parts_.session.warn(warning);
     }
     check_items_done(parts_);
   } catch (const Error& error) {
