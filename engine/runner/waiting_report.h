@@ -8,7 +8,7 @@
 
 namespace runbook {
 
-/// Returns a step that has failed in this session although the recipe goes on beside it; null if
+/// Returns a step that has failed in this session while other steps continue; null if
 /// there is none. Its exit code outranks that of a question or of --until.
 const StepState* find_failure(const RunState& state);
 

@@ -50,7 +50,7 @@ TransactionRequest deploy_request(Call& call) {
   return request;
 }
 
-/// What a call with `name` or `salt` is going to do.
+/// The action chosen for a call with `name` or `salt`.
 struct DeployDecision {
   Json reused = Json::value_t::null;  ///< the call's result, if it sends nothing
   Json record = Json::value_t::null;  ///< the fields of a new record, if it needs one

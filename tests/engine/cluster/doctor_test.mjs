@@ -1,4 +1,4 @@
-// What `runbook doctor` reports about clusters without a cluster or a database.
+// The cluster checks of `runbook doctor` that need neither a cluster nor a database.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
