@@ -22,6 +22,8 @@ struct TracedSpec {
   std::function<bool()> will_change{};
   /// With ReplayTraits::is_temporary: passes the directory of an earlier attempt to the call.
   std::function<void(const std::string& path)> use_directory{};
+  /// With ReplayTraits::previews_repeat: returns whether the preview finds no change.
+  std::function<Task<bool>()> changes_nothing{};
 };
 
 /// One call of a primitive. The functions are the adapter's (engine/lua/calls/effect_calls.h).

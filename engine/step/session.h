@@ -38,6 +38,7 @@
 namespace runbook {
 
 class DryRun;
+class RollbackWatch;
 
 struct SessionSettings {
   bool resumed = false;  ///< the run had a session before
@@ -56,6 +57,7 @@ struct SessionSettings {
   std::vector<std::string> reuse{};   ///< the steps named by --reuse
   std::vector<std::string> repeat{};  ///< the steps named by --repeat
   bool is_attended = false;   ///< an operator is asked about conflicts in steps without on_replay
+  bool has_operator = false;  ///< the session runs at a terminal, or was started in the web UI
   bool has_terminal = false;  ///< a wait with `suspend` polls instead of ending the session
   std::string once_for{};     ///< for a lock function, which runs before the run is recorded
 };
@@ -155,6 +157,7 @@ struct Session {
   std::deque<bool> used_fields;  ///< the flags of WatchedField, which Lua may set at any time
   std::unordered_set<std::string> matched_globs;  ///< of --limit, in the loops so far
   std::set<std::string> held_failures;            ///< see journal/suspended_waits.h
+  std::shared_ptr<RollbackWatch> rollback_watch;  ///< null until it is needed
   MovedCalls moved_calls;
   RelocatedCalls relocated_calls;
   std::optional<ItemNames> item_names;                ///< once there are items

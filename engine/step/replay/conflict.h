@@ -10,7 +10,7 @@ namespace runbook {
 enum class OnReplay : std::uint8_t { unset, reuse, repeat, ask };
 
 struct ReplayConflict {
-  /// "changed_read", "repeated_change", "caught_failure" or "changed_call".
+  /// One of the kinds in engine/journal/conflict_answers.cc, such as "changed_read".
   std::string kind;
   std::string step;
   std::string call;  ///< "fs.read at deploy.lua:12"
@@ -19,6 +19,12 @@ struct ReplayConflict {
   /// are masked. They may be shown, but must not reach the journal or a notification.
   std::string details;
   bool can_reuse = true;  ///< false if the earlier result could not be kept
+  bool prefers_repeat = false;  ///< the earlier result would only lead to the same failure
+  std::string rewind_to{};      ///< where to start over, if --rerun of the step is not enough
+
+  // Optional, and as private as `details`.
+  std::string headline{};            ///< `text` with commands in place of primitives
+  std::string earlier{}, present{};  ///< the results of a read, if they are short
 };
 
 }  // namespace runbook
