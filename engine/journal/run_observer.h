@@ -30,6 +30,7 @@ struct KeptSteps {
   std::string next;                    ///< what is attempted now
   std::vector<std::string> expected;   ///< what followed it in the last finished run of the recipe
   std::vector<std::string> open = {};  ///< calls whose end is not recorded
+  std::vector<std::string> notes = {};  ///< NextSession::notes
 };
 
 /// A loop or download that has not ended. The counts are those of WorkProgress.

@@ -48,11 +48,19 @@ struct Outcome {
   bool is_over = false;  ///< cannot_tell: it cannot happen any more, so a person may settle it
   /// Overrides the declaration of the probe, for one whose evidence depends on the call.
   std::optional<Evidence> evidence{};
+  /// not_done: what the call did or may have done before it stopped. Empty: it had no effect.
+  std::string progress{};
 
   // Each returns an outcome of its kind.
   static Outcome done(Json value) { return {Kind::done, std::move(value), {}, {}}; }
   static Outcome failed(const Error& error) { return {Kind::failed, {}, {}, error.to_json()}; }
   static Outcome not_done() { return {Kind::not_done, {}, {}, {}}; }
+  /// The call did not finish, and is safe to make again although it may have changed something.
+  static Outcome partly_done(std::string progress) {
+    Outcome outcome = not_done();
+    outcome.progress = std::move(progress);
+    return outcome;
+  }
   static Outcome in_progress(std::string why) {
     return {Kind::in_progress, {}, std::move(why), {}};
   }
