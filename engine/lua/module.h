@@ -5,6 +5,7 @@
 // primitive never sees a lua_State.
 
 #include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <map>
 #include <memory>
@@ -32,6 +33,7 @@ class CallAnswers;
 class HttpClient;
 class SecretVault;
 class Services;
+struct ReplayConflict;
 
 /// What an option may be, and what Call::options() has for it.
 enum class Type {
@@ -168,6 +170,9 @@ struct Host {
   }
 };
 
+/// Which calls can recall a value. A rewind or --rerun discards the values of a step.
+enum class Memory : std::uint8_t { step, run };
+
 /// Lives until the primitive has returned. Loop thread only.
 class Call {
  public:
@@ -222,6 +227,18 @@ class Call {
   /// Returns ProcessSpec::origin for the commands of this call: so they are found when the engine
   /// has died.
   virtual CommandOrigin origin() const { return {}; }
+
+  /// Returns the number of the step's attempt; 0 in a probe.
+  virtual std::uint32_t attempt() const { return 0; }
+  /// Durably records a value for later calls. The key starts with the module's name. Does nothing
+  /// in a probe or a dry run.
+  virtual Task<void> remember(Memory /*memory*/, std::string /*key*/, Json /*value*/) { co_return; }
+  /// Returns the value that remember() last recorded, or null.
+  virtual Json recall(Memory /*memory*/, const std::string& /*key*/) const { return nullptr; }
+  /// Reports that the call would repeat or destroy the work of an earlier attempt. Returns true if
+  /// that work must be kept, or stops the session with a question. If it cannot be reused,
+  /// on_replay = 'reuse' repeats it. REQUIRES: in prepare, or in the run of an idempotent call.
+  virtual bool resolve_conflict(const ReplayConflict& /*conflict*/) { return false; }
 
   /// Throws Error(permission_refused), effect none, if recipe{ allow = { net = } } does not have
   /// the host. Options of Type::url are checked before the call; this is for URLs that it is led

@@ -30,6 +30,7 @@ inline constexpr RunRecord<Json> kParameter{"parameter"};
 // Released versions would count a new function as progress, and the last failure as handled.
 inline constexpr RunRecord<Json> kGitAtEnd{"later sources", "git"};
 inline constexpr RunRecord<std::string> kOpenRequest{"later sources", "request "};
+inline constexpr RunRecord<Json> kRunMemory{"later sources", "memory "};
 inline constexpr RunRecord<bool> kMayChange{"may_change"};
 inline constexpr RunRecord<Json> kLocations{"locations"};
 inline constexpr RunRecord<bool> kUndoIncludesFailed{"undo", "include failed"};
@@ -74,6 +75,7 @@ void from_json(const Json& json, TraceRecord& value);
 
 inline constexpr ScopedRecord<TraceRecord> kTrace{"trace"};
 inline constexpr ScopedRecord<bool> kChanged{"changed"};
+inline constexpr ScopedRecord<Json> kStepMemory{"changed", "memory "};
 inline constexpr ScopedRecord<bool> kDroppedCall{"dropped call"};
 inline constexpr ScopedRecord<std::uint32_t> kMovedCall{"moved call"};
 inline constexpr ScopedRecord<bool> kUnattended{"unattended"};

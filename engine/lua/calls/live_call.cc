@@ -10,6 +10,8 @@
 #include "engine/lua/calls/outside.h"
 #include "engine/lua/values.h"
 #include "engine/step/fingerprint.h"
+#include "engine/step/attempt_replay.h"
+#include "engine/journal/records/kinds.h"
 
 namespace runbook::lua {
 namespace {
@@ -98,6 +100,48 @@ CommandOrigin LiveCall::origin() const {
   return {.call = fmt::format("{}.{} {}", fingerprint(arguments), number, attempt.path),
           .log = session_.log_file(*scope_),
           .is_repeated = attempt.number > 1 || failed > 0};
+}
+
+std::uint32_t LiveCall::attempt() const {
+  return scope_ == nullptr ? 0 : scope_->attempt->number;
+}
+
+Task<void> LiveCall::remember(Memory memory, std::string key, Json value) {
+  if (scope_ == nullptr || is_dry_run() || recall(memory, key) == value) {
+    co_return;
+  }
+  key = fingerprint(recordable(session_.vault, Json(key)));
+  value = recordable(session_.vault, value);
+  if (memory == Memory::run) {
+    session_.journal.append(records::kRunMemory.event(value, key));
+  } else {
+    session_.journal.append(records::kStepMemory.event(value, key), scope_->attempt->path, attempt());
+  }
+  co_await session_.journal.durable();
+}
+
+Json LiveCall::recall(Memory memory, const std::string& key) const {
+  const std::string hash = fingerprint(recordable(session_.vault, Json(key)));
+  const Json* value = nullptr;
+  if (memory == Memory::run) {
+    value = records::kRunMemory.find(session_.state(), hash);
+  } else if (scope_ != nullptr) {
+    value = records::kStepMemory.find(session_.state(), scope_->attempt->path, hash);
+  }
+  return value == nullptr ? Json() : *value;
+}
+
+bool LiveCall::resolve_conflict(const ReplayConflict& conflict) {
+  RB_CHECK(scope_ != nullptr);
+  ReplayConflicts& conflicts = AttemptReplay::of(session_, *scope_->attempt).conflicts;
+  const std::string subject = conflict.kind + " " + fingerprint(Json(conflict.call));
+  const OnReplay policy = conflicts.policy_for(subject, true);
+  if (!conflict.can_reuse && conflicts.answer_for(subject) == OnReplay::unset &&
+      (policy == OnReplay::reuse || policy == OnReplay::repeat)) {
+    announce(conflict.text);
+    return false;
+  }
+  return conflicts.resolve(conflict, subject, [&conflict] { return conflict.details; });
 }
 
 void LiveCall::log(Stream stream, std::string_view line) {

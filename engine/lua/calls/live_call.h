@@ -39,6 +39,10 @@ class LiveCall final : public Call {
   void set_probed(bool value) { probed_ = value; }
   bool is_probed() const override { return probed_; }
   CommandOrigin origin() const override;
+  std::uint32_t attempt() const override;
+  Task<void> remember(Memory memory, std::string key, Json value) override;
+  Json recall(Memory memory, const std::string& key) const override;
+  bool resolve_conflict(const ReplayConflict& conflict) override;
   /// Sets the variable that set_source() writes. It must outlive the call.
   void keep_source_in(Source& source) { source_ = &source; }
   void set_source(Source source) override;
