@@ -17,6 +17,7 @@ runbook_library(runbook_lua HOT
           calls/primitive.cc calls/probed_options.cc calls/relocated_options.cc calls/resumed_secrets.cc calls/secret_fields.cc
           calls/secret_numbers.cc calls/unusable.cc calls/call_description.cc calls/planned_calls.cc calls/traced_calls.cc
           globals/globals.cc globals/question_globals.cc globals/run_globals.cc globals/note_options.cc globals/secret_sources.cc
+          globals/handle_globals.cc globals/handle_numbers.cc
           globals/situation.cc globals/step_arguments.cc globals/step_globals.cc globals/targets.cc
           globals/value_globals.cc globals/rollout_globals.cc globals/child_globals.cc calls/child_recipe.cc
   LINK runbook_sandbox runbook_step)

@@ -126,10 +126,13 @@ Loader::Loader(State& state, std::filesystem::path root, const std::filesystem::
     lua_pushcclosure(L, native, 1);
   }
   lua_pushlstring(L, host_.name_prefix.data(), host_.name_prefix.size());
-  run_stdlib(state_, "core/handles", 1, host_.environment);
+  luaL_newmetatable(L, kHostFunctions);
+  run_stdlib(state_, "core/handles", 2, host_.environment);
   run_stdlib(state_, "core/declared", 0, host_.environment);
+  luaL_newmetatable(L, kHostFunctions);
+  run_stdlib(state_, "core/tool_settings", 1, host_.environment);
   luaL_newmetatable(L, kSessionEndCallbacks);  // one list for all recipes of the session
-  run_stdlib(state_, "core/require", 5, host_.environment);
+  run_stdlib(state_, "core/require", 6, host_.environment);
   define_global(state_, host_.environment, "require");
   lua_pushlightuserdata(L, this);
   lua_pushcclosure(L, guarded<&Natives::recipe_folder>, 1);

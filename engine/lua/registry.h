@@ -21,6 +21,10 @@ enum RegistrySlot : int {
   kRegistrySlots = kUnknownMetatable
 };
 
+/// The registry key of the table of host functions. The Loader passes it to stdlib/core, and
+/// Globals fills it.
+inline constexpr const char* kHostFunctions = "runbook.host";
+
 /// Pushes the value in the slot.
 inline void push_slot(lua_State* L, RegistrySlot slot) {
   lua_rawgeti(L, LUA_REGISTRYINDEX, slot);

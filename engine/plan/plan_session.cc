@@ -9,6 +9,7 @@
 #include "engine/journal/submission.h"
 #include "engine/lua/session_end.h"
 #include "engine/operator/pending_questions.h"
+#include "engine/operator/target_confirmation.h"
 #include "engine/operator/undoing.h"
 #include "engine/runner/resumption.h"
 #include "engine/session/conflict_report.h"
@@ -149,6 +150,7 @@ void run_plan_session(const RunContext& context, RunOptions& options, PreparedRu
   note_directory_change(context, options, run, plan);
   OperatorDialog dialog(parts, context.reporter);
   const PendingQuestions questions(dialog, options);
+  TargetConfirmation targets(dialog, run.globals);
   parts.session.before_first_action = [&run] { return check_targets(run); };
   run.globals.hooks.log = [&options](const std::string& step, const std::string& line) {
     options.dry_run->add({.type = PlanItem::Type::log, .step = step, .text = line});

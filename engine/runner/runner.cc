@@ -31,6 +31,7 @@ using Next = SessionResult::Next;
 struct PreviousSession {
   std::unique_ptr<RunLock> lock{};  ///< of the run
   int exit = 0;                     ///< exit code of a run that is cancelled
+  bool has_begun = false;           ///< false if it only found that the run is being cancelled
 };
 
 /// Opens the run for its purpose. A recipe that is broken now keeps nobody from going on with a
@@ -96,10 +97,9 @@ void print_differences(const std::vector<ContextDifference>& differences, RunRep
   }
 }
 
-/// Prepares the run and drives it. `exit` is the exit code of a run that is cancelled. Throws Error
-/// if it cannot begin or go on.
+/// Prepares the run and drives it. Throws Error if it cannot begin or continue.
 SessionResult drive_opened(const RunContext& context, RunOptions& options, OpenedRun opened,
-                           int exit, bool is_first) {
+                           const PreviousSession& previous, bool is_first) {
   auto run = std::make_unique<PreparedRun>(context, options, std::move(opened));
   EngineParts& parts = run->parts;
   if (!options.run.empty()) {  // a new run has its lock
@@ -122,7 +122,8 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
   change.check_sources();  // first: another version may declare other parameters
   run->take_inputs();
   change.check_files();
-  const std::vector<ContextDifference> differences = establish_context(*run, options, is_first);
+  const std::vector<ContextDifference> differences =
+      establish_context(*run, options, !previous.has_begun);
   if (options.follows_answer && is_first) {
     reject_answer_obstacles(
         state, {.differences = differences, .is_elsewhere = is_other_directory(options, state)});
@@ -143,7 +144,7 @@ SessionResult drive_opened(const RunContext& context, RunOptions& options, Opene
       warn_of_ignored_parameters(options, context.reporter);
     }
   }
-  return RunningSession(context, options, std::move(run), change, exit).run();
+  return RunningSession(context, options, std::move(run), change, previous.exit).run(differences);
 }
 
 /// After a restore of the database, only a cancel may proceed. A job relies on the check of its
@@ -181,7 +182,7 @@ SessionResult run_session(const RunContext& context, RunOptions options, Previou
     for (const std::string& warning : fetch_run_directory(context.store, options, run)) {
       context.reporter.notice(warning);
     }
-    result = drive_opened(context, options, std::move(opened), previous.exit, is_first);
+    result = drive_opened(context, options, std::move(opened), previous, is_first);
   } catch (const LockNotFound& not_found) {
     result.report = not_found.report;
   } catch (const Error& error) {
@@ -225,7 +226,9 @@ RunReport drive(Clock& clock, Store& store, const ModuleList& modules, RunOption
       cause = session.report.error;
       exit = session.report.phase == RunPhase::failed ? session.report.exit : 143;
     }
-    session = run_session(context, options, {.lock = std::move(session.lock), .exit = exit});
+    session = run_session(
+        context, options,
+        {.lock = std::move(session.lock), .exit = exit, .has_begun = session.has_begun});
     if (session.report.phase == RunPhase::cancelled) {
       session.report.error = cause;
     }

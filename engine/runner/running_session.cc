@@ -47,6 +47,7 @@ RunningSession::RunningSession(const RunContext& context, RunOptions& options,
   dialog_ = std::make_unique<OperatorDialog>(parts_, context.reporter);
   questions_ = std::make_unique<PendingQuestions>(*dialog_, options);
   confirmation_ = std::make_unique<StepConfirmation>(*dialog_, options);
+  targets_ = std::make_unique<TargetConfirmation>(*dialog_, run_->globals);
   stopper_ = std::make_unique<SessionStopper>(*dialog_);
   inbox_ = std::make_unique<Inbox>(parts_, *dialog_, *stopper_);
   parts_.session.before_first_action = [this] {
@@ -58,7 +59,8 @@ RunningSession::RunningSession(const RunContext& context, RunOptions& options,
   });
 }
 
-SessionResult RunningSession::run() {
+SessionResult RunningSession::run(std::vector<ContextDifference> differences) {
+  differences_ = std::move(differences);
   const bool was_cancelled = is_cancelled(parts_.journal.state());
   stops_.emplace(parts_, context_.reporter, options_.timeout);
   parts_.loop.spawn(drive());
@@ -105,6 +107,7 @@ Task<void> RunningSession::do_purpose() {
   RunReport& report = result_.report;
   report.phase = RunPhase::ok;
   try {
+    co_await targets_->confirm_variables(differences_);
     if (options_.purpose == Purpose::cancel) {
       co_await cancel_run();
     } else if (options_.purpose == Purpose::undo) {

@@ -10,6 +10,7 @@
 #include "engine/operator/pending_questions.h"
 #include "engine/operator/session_stopper.h"
 #include "engine/operator/step_confirmation.h"
+#include "engine/operator/target_confirmation.h"
 #include "engine/session/location/directory_change.h"
 #include "engine/session/new_results.h"
 #include "engine/session/prepared_run.h"
@@ -41,7 +42,8 @@ class RunningSession {
 
   /// Runs the loop, once, until the session has ended and, if it began, is on record. The caller
   /// sets report.run in the result. Throws Error if the journal cannot be written.
-  SessionResult run();
+  /// `differences` are those from the previous session's context.
+  SessionResult run(std::vector<ContextDifference> differences);
 
  private:
   Task<void> drive();
@@ -67,6 +69,7 @@ class RunningSession {
   std::unique_ptr<OperatorDialog> dialog_;
   std::unique_ptr<PendingQuestions> questions_;
   std::unique_ptr<StepConfirmation> confirmation_;
+  std::unique_ptr<TargetConfirmation> targets_;
   std::unique_ptr<SessionStopper> stopper_;
   std::unique_ptr<Inbox> inbox_;
   std::unique_ptr<PreparedRun> run_;
@@ -74,6 +77,7 @@ class RunningSession {
   std::optional<Stops> stops_;
   CancelPtr inbox_over_ = Cancel::root();
   std::vector<FormerResult> former_results_;  ///< of the steps of --rerun
+  std::vector<ContextDifference> differences_;
   SessionResult result_;
 };
 

@@ -349,7 +349,7 @@ M.preview.copy_image = preview.copy_image
 local Account = handles.class(M, 'profile')
 
 --- Creates a handle for an account and a region, and records them as a target of the run. A different account or region
---- is rejected on resume. Handles are identified by creation order, so create them outside steps.
+--- is rejected on resume.
 --- ```lua
 --- local aws = require 'aws'
 --- local shop = aws.account { profile = 'shop', region = 'eu-central-1' }

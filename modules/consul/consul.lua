@@ -316,7 +316,7 @@ end
 local Cluster = handles.class(M, 'address')
 
 --- Creates a handle for a Consul cluster and records it as a target of the run. A different cluster is rejected on
---- resume. Handles are identified by creation order, so create them outside steps.
+--- resume.
 --- Errors: RB1209 the target has changed · RB0701 · RB0702 · RB0703 · RB0704
 --- ```lua
 --- local consul = require 'consul'

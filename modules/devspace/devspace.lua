@@ -23,7 +23,6 @@ local Project = handles.class(M, 'cwd')
 
 --- Returns a project handle and records its cluster as a target of the run. A resume against a different server or
 --- namespace is rejected. An omitted context or namespace is read from the kubeconfig at the start of each session.
---- Handles are identified by creation order, so create them outside steps.
 --- Errors: RB3108 no such context · RB1209 the target has changed
 --- ```lua
 --- local devspace = require 'devspace'

@@ -255,8 +255,7 @@ end
 
 --- Creates a handle for a chain and a sender, and records them as a target of the run. A resume is rejected if the
 --- chain or the sender has changed, or if the run's transactions are no longer on the chain; a different node of the
---- same chain is accepted. Before the run succeeds, the handle's transactions are checked again. Handles are identified
---- by creation order, so create them outside steps.
+--- same chain is accepted. Before the run succeeds, the handle's transactions are checked again.
 --- Errors: RB1012 a dropped transaction is not reconfirmed · RB1016 wrong chain · RB1209 the target has changed
 --- ```lua
 --- local eth = require 'eth'

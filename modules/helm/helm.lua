@@ -28,8 +28,7 @@ function Cluster.in_namespace(cluster, namespace)
 end
 
 --- Returns a cluster handle and records the cluster as a target of the run. A resume against a different server or
---- namespace is rejected. Omitted options are read from the kubeconfig at the start of each session. Handles are
---- identified by creation order, so create them outside steps.
+--- namespace is rejected. Omitted options are read from the kubeconfig at the start of each session.
 --- Errors: RB3108 no such context · RB1209 the target has changed
 --- ```lua
 --- local helm = require 'helm'

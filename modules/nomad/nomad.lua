@@ -22,7 +22,7 @@ local M, handles = ...
 local Cluster = handles.class(M, 'address')
 
 --- Returns a cluster handle and records the cluster as a target of the run. A resume against a different address or
---- namespace is rejected. Handles are identified by creation order, so create them outside steps.
+--- namespace is rejected.
 --- Errors: RB3601 no response · RB3604 no such namespace · RB1209 the target has changed
 --- ```lua
 --- local nomad = require 'nomad'

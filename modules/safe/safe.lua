@@ -197,7 +197,7 @@ local function final_check(account)
   return verdict
 end
 
---- Creates a handle for a Safe, and records its address as a target of the run. Create it outside steps.
+--- Creates a handle for a Safe, and records its address as a target of the run.
 --- Errors: RB0306 · RB0307 · RB1001 · RB1209
 --- ```lua
 --- local eth, safe = require 'eth', require 'safe'
@@ -218,7 +218,8 @@ function M.account(options)
     check_options('safe.account, service', options.service, { url = 'string', key = 'string?' })
   end
   local account = setmetatable({
-    name = handles.unique_name((handles.named 'safe')), address = eth.to_checksum_address(options.address),
+    name = handles.unique_name((handles.named('safe', { address = options.address }))),
+    address = eth.to_checksum_address(options.address),
     chain = options.chain, options = options,
   }, Account)
   accounts[account.name] = account

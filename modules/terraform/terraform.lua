@@ -200,7 +200,7 @@ function M.output(options)
 end
 
 --- Returns a workspace handle and records its state as a target of the run. The run cannot be resumed against a
---- different state. Handles are identified by creation order, so create them outside steps. If a step writes the .tf
+--- different state. If a step writes the .tf
 --- files, create the handle after that step.
 --- Errors: RB3503 no such workspace · RB3511 the backend has changed · RB1209 the target has changed
 --- ```lua

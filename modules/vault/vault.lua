@@ -296,7 +296,7 @@ end
 local Server = handles.class(M, 'address')
 
 --- Creates a handle for a Vault cluster and records it as a target of the run. A different cluster is rejected on
---- resume. Handles are identified by creation order, so create them outside steps. The server must be unsealed; to
+--- resume. The server must be unsealed; to
 --- check its state, call vault.health { address = … }.
 --- Errors: RB1209 the target has changed · RB0701 · RB0702 · RB0703 · RB0704
 --- ```lua

@@ -1,12 +1,13 @@
 -- What the modules share: handles, which are tables of options with the primitives of their module as methods; lists of
 -- words; and what a tool's own words mean.
 
-local name_prefix = ... -- of a called recipe; empty in the run's own recipe
+local name_prefix, host = ... -- the prefix is that of a called recipe, and empty in the run's own recipe
 
 --- @param declared table<string, table<string, true>> the options of each primitive
 --- @param in_lua table<string, string[]> parameters by position of those whose body is Lua; "" is the table of options
+--- @param module_name string
 --- @return table
-return function(declared, in_lua)
+return function(declared, in_lua, module_name)
   local M = {}
 
   --- Both in one new table; of equal names the second wins.
@@ -172,16 +173,18 @@ return function(declared, in_lua)
     return class
   end
 
-  local count = 0
-
-  --- The name of a new handle, options[kind] or "cluster", then "cluster 2", and its options without it. Handles are
-  --- told apart by their order, so they are made outside steps.
+  --- Returns the name of a new handle, and its options without the name. The name is options[kind], or else "cluster",
+  --- "cluster 2" and so on. A handle has the same name in every attempt and session.
   --- @param kind string
   --- @param options? table
   --- @return string
   --- @return table
   function M.named(kind, options)
-    count = count + 1
+    local count = 1
+    if host.handle_number then -- there is no session while a recipe's header is read
+      options = options or {}
+      count = host.handle_number(M.unique_name(kind), module_name, options, options[kind] ~= nil)
+    end
     local known = M.over({ [kind] = count == 1 and kind or kind .. ' ' .. count }, options)
     local name = known[kind]
     known[kind] = nil

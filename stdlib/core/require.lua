@@ -2,7 +2,7 @@
 -- has primitives its functions in C++, the options of all its primitives, and those whose body is Lua; or it raises
 -- RB0204. `refuse_cycle(text)` raises. `session_end` is the list of callbacks that engine/lua/session_end.h runs.
 
-local find, refuse_cycle, new_handles, check_calls, session_end = ...
+local find, refuse_cycle, new_handles, check_calls, check_settings, session_end = ...
 
 local running = coroutine.running
 
@@ -42,7 +42,7 @@ return function(name)
   check_cycle(chain, name)
   local chunk, functions, options, in_lua = find(name)
   chain[#chain + 1] = name
-  local handles = options and new_handles(options, in_lua)
+  local handles = options and new_handles(options, in_lua, name)
   if handles then
     handles.at_session_end = at_session_end
   end
@@ -53,6 +53,9 @@ return function(name)
   end
   if in_lua then
     check_calls(result, in_lua)
+  end
+  if options then
+    check_settings(name, result, options)
   end
   if loaded[name] == nil then
     loaded[name] = result == nil and true or result

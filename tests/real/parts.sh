@@ -46,6 +46,8 @@ prove_conformance() {
     offline env CONFORMANCE="$systems" node tests/conformance/elsewhere_test.mjs
 }
 
+prove_equivalence() { offline node tests/conformance/equivalence_test.mjs; }
+
 prove_campaign() {
   RUNBOOK_CAMPAIGN_SECONDS=$((240 * RUNBOOK_SHARE / 100)) program modules/eth/campaign/test_campaign '[.campaign]'
 }

@@ -8,12 +8,14 @@
 #include "engine/lua/calls/resumed_secrets.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/globals/child_globals.h"
+#include "engine/lua/globals/handle_globals.h"
 #include "engine/lua/globals/question_globals.h"
 #include "engine/lua/globals/rollout_globals.h"
 #include "engine/lua/globals/run_globals.h"
 #include "engine/lua/globals/step_globals.h"
 #include "engine/lua/globals/value_globals.h"
 #include "engine/lua/loader.h"
+#include "engine/lua/registry.h"
 #include "engine/lua/state.h"
 #include "engine/lua/unknown.h"
 #include "engine/lua/values.h"
@@ -24,8 +26,9 @@ namespace {
 
 std::vector<HostFunction> all_functions() {
   std::vector<HostFunction> all;
-  for (const auto& some : {step_functions(), question_functions(), value_functions(),
-                           run_functions(), child_functions(), rollout_functions()}) {
+  for (const auto& some :
+       {step_functions(), question_functions(), value_functions(), run_functions(),
+        child_functions(), rollout_functions(), handle_functions()}) {
     all.insert(all.end(), some.begin(), some.end());
   }
   return all;
@@ -73,7 +76,11 @@ int Globals::call(lua_State* L) {
 void Globals::define_functions(Environment* environment, ChildRecipe* recipe) {
   State& state = scheduler.state();
   lua_State* L = state.main();
-  lua_newtable(L);
+  if (recipe == nullptr) {
+    luaL_newmetatable(L, kHostFunctions);
+  } else {
+    lua_newtable(L);
+  }
   for (const HostFunction& function : functions_) {
     lua_pushlightuserdata(L, this);
     lua_pushlightuserdata(L, const_cast<HostFunction*>(&function));

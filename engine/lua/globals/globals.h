@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engine/lua/calls/child_recipe.h"
+#include "engine/lua/globals/handle_numbers.h"
 #include "engine/lua/globals/secret_sources.h"
 #include "engine/lua/globals/situation.h"
 #include "engine/lua/scheduler.h"
@@ -41,6 +42,12 @@ struct Target {
   std::string recipe_path{};  ///< of the called recipe that declares it; empty: the run's own
 };
 
+/// A setting that a tool would follow, but that its module does not, such as TF_WORKSPACE.
+struct IgnoredSetting {
+  std::string message, hint;
+  bool needs_confirmation = false;
+};
+
 /// The arguments of run_recipe().
 struct RecipeCall {
   std::string recipe;
@@ -61,7 +68,7 @@ struct ChildEnding {
 /// What the host's functions share in one session. Loop thread only. The recipe runner owns it, and
 /// keeps scheduler and session alive longer.
 struct Globals {
-  /// What the recipe runner provides. Only `lock` and `log` may be empty.
+  /// What the recipe runner provides. Only `lock`, `log` and `report_setting` may be empty.
   struct Hooks {
     /// Called by recipe{}. Returns the checked parameters in stored form; throws Error.
     std::function<Task<Json>()> recipe;
@@ -83,6 +90,8 @@ struct Globals {
     std::function<Task<void>(std::string name)> child_lock;
     /// Completes `child_finally` with the functions of recipes that were called in finished steps.
     std::function<Task<void>()> replay_children;
+    /// Warns or asks, and throws SessionStop after a refusal. Empty: settings are not checked.
+    std::function<Task<void>(const Scope& scope, const IgnoredSetting& setting)> report_setting{};
   };
 
   Globals(Scheduler& the_scheduler, Session& the_session, Hooks the_hooks);
@@ -127,6 +136,7 @@ struct Globals {
   std::map<std::string, Situation> failed_items;  ///< of this session, by path
   std::map<std::string, std::size_t> notes;       ///< how often each note was met
   SecretSources secret_sources;
+  HandleNumbers handle_numbers;
 
  private:
   static int call(lua_State* L);

@@ -98,6 +98,9 @@ Task<void> declare_target(Globals& globals, Scope& scope, Target target) {
         scope.path == scope.attempt->path ? std::string() : scope.path);
   } else if (!globals.session.is_replaying() && globals.session.state().sessions > 1) {
     co_await check_target(globals, target);
+  } else if (scope.in_step() && !globals.session.settings.replay_only) {
+    co_await globals.look(target.read, scope,
+                          target.arguments);  // completes a new handle's options
   }
 }
 

@@ -1,0 +1,96 @@
+#include "engine/lua/globals/handle_globals.h"
+
+#include <unistd.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <system_error>
+
+#include <lua.hpp>
+
+#include "engine/base/file.h"
+#include "engine/base/hash.h"
+#include "engine/base/shown_text.h"
+
+namespace runbook::lua {
+namespace {
+
+// handle_number(kind, module, options, is_named)
+int host_handle_number(Globals& globals, lua_State* L) {
+  NewHandle handle{.kind = luaL_checkstring(L, 1),
+                   .module = luaL_checkstring(L, 2),
+                   .options = {},
+                   .is_named = lua_toboolean(L, 4) != 0};
+  const Scope& scope = globals.scheduler.scope();
+  if (scope.in_step()) {
+    const Json options = globals.stored(L, 3, "options");
+    handle.options = to_hex(sha256(dump_json(options))).substr(0, 8);
+  }
+  const int number = globals.handle_numbers.take(globals.session, scope, handle);
+  return globals.scheduler.at_once(L, [number](lua_State* state) {
+    lua_pushinteger(state, number);
+    return 1;
+  });
+}
+
+// tool_variables(): the non-empty environment variables, or nil if settings are not checked now.
+int host_tool_variables(Globals& globals, lua_State* L) {
+  return globals.scheduler.at_once(L, [&globals](lua_State* state) {
+    if (!globals.hooks.report_setting || globals.session.settings.replay_only) {
+      return 0;
+    }
+    lua_newtable(state);
+    for (char** entry = environ; *entry != nullptr; ++entry) {
+      const std::string_view text(*entry);
+      const std::size_t equals = text.find('=');
+      if (equals != std::string_view::npos && equals + 1 < text.size()) {
+        lua_pushlstring(state, text.data(), equals);
+        lua_pushstring(state, *entry + equals + 1);
+        lua_rawset(state, -3);
+      }
+    }
+    return 1;
+  });
+}
+
+// tool_file(path): the content, or nil without a readable file. The read is not a call of the step.
+int host_tool_file(Globals& globals, lua_State* L) {
+  std::string name = luaL_checkstring(L, 1);
+  if (const char* home = std::getenv("HOME"); home != nullptr && name.starts_with("~/")) {
+    name.replace(0, 1, home);
+  }
+  const std::filesystem::path file = globals.hooks.root / name;
+  return globals.scheduler.at_once(L, [&file](lua_State* state) {
+    std::error_code absent;
+    if (!std::filesystem::is_regular_file(file, absent) || ::access(file.c_str(), R_OK) != 0) {
+      return 0;
+    }
+    const std::string content = read_file(file);
+    lua_pushlstring(state, content.data(), content.size());
+    return 1;
+  });
+}
+
+// report_setting(message, hint, needs_confirmation)
+int host_report_setting(Globals& globals, lua_State* L) {
+  const IgnoredSetting setting{.message = one_line(luaL_checkstring(L, 1), 1000),
+                               .hint = luaL_checkstring(L, 2),
+                               .needs_confirmation = lua_toboolean(L, 3) != 0};
+  return globals.scheduler.await(L, [&globals, setting](Scope& scope) -> Task<Scheduler::Push> {
+    co_await globals.hooks.report_setting(scope, setting);
+    co_return Scheduler::Push{};
+  });
+}
+
+}  // namespace
+
+std::vector<HostFunction> handle_functions() {
+  return {{"handle_number", host_handle_number},
+          {"tool_variables", host_tool_variables},
+          {"tool_file", host_tool_file},
+          {"report_setting", host_report_setting}};
+}
+
+}  // namespace runbook::lua

@@ -1,0 +1,37 @@
+#pragma once
+// Asks before a session acts on a system that the operator may not have meant.
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "engine/lua/globals/globals.h"
+#include "engine/operator/operator_dialog.h"
+#include "engine/session/context/differences.h"
+
+namespace runbook {
+
+/// A refusal stops the session with SessionStop(target_unconfirmed). Must outlive the running loop.
+class TargetConfirmation {
+ public:
+  /// Receives the ignored settings from now on, unless the run uses mocks. Each is reported once:
+  /// as a question at a terminal, and otherwise as a warning.
+  TargetConfirmation(OperatorDialog& dialog, lua::Globals& globals);
+  TargetConfirmation(const TargetConfirmation&) = delete;
+  TargetConfirmation& operator=(const TargetConfirmation&) = delete;
+
+  /// At a terminal, asks if a variable that selects a system has changed. Call it before the
+  /// session is recorded, so that the session after a refusal is compared with the same values.
+  Task<void> confirm_variables(std::vector<ContextDifference> differences);
+
+ private:
+  Task<void> report(const Scope& scope, lua::IgnoredSetting setting);
+  Task<void> ask(const Scope& scope, Error refusal, std::vector<std::string> lines);
+
+  OperatorDialog& dialog_;
+  std::set<std::string> reported_;  ///< messages that were printed as a warning, or confirmed
+  std::optional<Error> refusal_;
+};
+
+}  // namespace runbook
