@@ -30,11 +30,8 @@ inline constexpr RunRecord<Json> kParameter{"parameter"};
 // Released versions would count a new function as progress, and the last failure as handled.
 inline constexpr RunRecord<Json> kGitAtEnd{"later sources", "git"};
 inline constexpr RunRecord<std::string> kOpenRequest{"later sources", "request "};
-<<<<<<< Updated upstream
 inline constexpr RunRecord<Json> kRunMemory{"later sources", "memory "};
-=======
 inline constexpr RunRecord<Json> kHandle{"later sources", "handle "};
->>>>>>> Stashed changes
 inline constexpr RunRecord<bool> kMayChange{"may_change"};
 inline constexpr RunRecord<Json> kLocations{"locations"};
 inline constexpr RunRecord<bool> kUndoIncludesFailed{"undo", "include failed"};
