@@ -38,6 +38,7 @@ set(example_tests ${recipe_tests})
 list(FILTER example_tests INCLUDE REGEX "^examples/")
 runbook_extended_test("the examples against their plans" runbook test --plan ${example_tests})
 recipe_test("a release through crashes" --crash --cuts 6 examples/20_release_test.lua)
+recipe_test("mocked Kubernetes Jobs" tests/recipes/kubernetes_jobs/jobs_test.lua)
 recipe_test("called recipes" tests/recipes/children/fleet_test.lua tests/recipes/children/parent_test.lua)
 runbook_extended_test("called recipes through crashes" runbook test --crash --cuts 1
   tests/recipes/children/fleet_test.lua tests/recipes/children/parent_test.lua)

@@ -4,12 +4,15 @@
 
 #include "modules/declaration.h"
 #include "modules/diff_option.h"
+#include "modules/kubectl/attempted_changes.h"
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/diagnosis.h"
 #include "modules/kubectl/manifests.h"
 #include "modules/kubectl/outcome.h"
 #include "modules/kubectl/preview.h"
 #include "modules/kubectl/previewed_objects.h"
+#include "modules/kubectl/recreated_jobs.h"
+#include "modules/kubectl/workload.h"
 
 namespace runbook::kubectl {
 
@@ -47,10 +50,47 @@ Task<tool::Command> apply_command(Call& call) {
   co_return command;
 }
 
+/// Records what later calls of delete and rollout_undo need to know about an apply.
+Task<void> note_apply(Call& call, tool::Command command, tool::Output ran) {
+  const Json outcomes = outcomes_of(call, ran.out);
+  for (const Json& outcome : outcomes) {
+    // In a later attempt, an "unchanged" object may have been changed by an interrupted one.
+    if (ran.exit == 0 || outcome.at("outcome") != "unchanged" || call.attempt() > 1) {
+      co_await note_accepted_change(call, outcome);
+    }
+  }
+  const tool::Failure failure{"kubectl apply", ran.out, ran.err, ran.exit};
+  if (ran.exit != 0 && diagnose(failure).effect != EffectDone::none) {
+    co_return;  // the outcomes may be incomplete
+  }
+  co_await note_created_jobs(call, command, outcomes);
+  if (ran.exit != 0) {
+    co_await note_rejected_change(call, std::move(command));
+  }
+}
+
 Task<Json> apply(Call& call) {
-  tool::Command command = co_await apply_command(call);
+  tool::Command command;
+  std::optional<Error> unreadable;
+  try {
+    command = co_await apply_command(call);
+  } catch (const Error& error) {
+    unreadable = error;
+  }
+  co_await note_unreadable_manifests(call, unreadable.has_value());
+  if (unreadable) {
+    throw *unreadable;
+  }
   command.accepted = {0, 1};
-  const tool::Output ran = co_await run(call, std::move(command));
+  if (!call.flag("dry_run")) {
+    co_await begin_creating_jobs(call);
+  }
+  const tool::Output ran = co_await run(call, command);
+  if (!call.flag("dry_run")) {
+    co_await note_apply(call, std::move(command), ran);
+  } else if (ran.exit != 0) {
+    co_await note_rejected_change(call, std::move(command));
+  }
   if (ran.exit != 0) {
     throw partly_applied(call, {"kubectl apply", ran.out, ran.err, ran.exit});
   }
@@ -120,17 +160,51 @@ Task<tool::Command> delete_command(Call& call) {
   co_return command;
 }
 
+/// Returns the call's command, or those that replace it to keep a Job of an earlier attempt.
+Task<std::vector<tool::Command>> guarded_delete_commands(Call& call) {
+  std::vector<tool::Command> commands;
+  tool::Command whole = co_await delete_command(call);
+  const std::optional<std::vector<Json>> jobs = co_await guard_created_jobs(call, whole);
+  if (!jobs) {
+    commands.push_back(std::move(whole));
+    co_return commands;
+  }
+  for (const Json& job : *jobs) {
+    tool::Command command =
+        command_of(call, {.name = "delete",
+                          .words = {"delete", "job.batch/" + text_at(job, "/metadata/name"),
+                                    "--namespace=" + text_at(job, "/metadata/namespace"),
+                                    "--ignore-not-found", "--output=name"},
+                          .is_namespaced = false,
+                          .lasts = true});
+    add_wait(call, command);
+    commands.push_back(std::move(command));
+  }
+  co_return commands;
+}
+
+Task<Json> delete_objects(Call& call, bool is_preview) {
+  std::vector<tool::Command> commands = co_await guarded_delete_commands(call);
+  std::string deleted;
+  for (tool::Command& command : commands) {
+    if (is_preview) {
+      command = on_server_only(std::move(command));
+      command.timeout = call.duration_or("timeout", std::chrono::minutes{10});
+    }
+    const tool::Output ran = co_await run(call, std::move(command));
+    deleted += ran.out;
+  }
+  co_await note_deletion(call);
+  co_return deleted_of(call, deleted);
+}
+
 Task<Json> remove(Call& call) {
-  tool::Command command = co_await delete_command(call);
-  const tool::Output ran = co_await run(call, std::move(command));
-  co_return deleted_of(call, ran.out);
+  return delete_objects(call, false);
 }
 
 Task<Preview> preview_delete(Call& call) {
-  tool::Command command = co_await delete_command(call);
-  command.timeout = call.duration_or("timeout", std::chrono::minutes{10});
-  const tool::Output ran = co_await run(call, on_server_only(std::move(command)));
-  Preview preview = Preview::unchanged(deleted_of(call, ran.out));
+  Json deleted = co_await delete_objects(call, true);
+  Preview preview = Preview::unchanged(std::move(deleted));
   for (const Json& object : preview.result) {
     name_deletion(call, object);
     preview.verdict = Preview::Verdict::change;

@@ -176,6 +176,11 @@ void refuse_option_like(std::string_view option, std::string_view word) {
   }
 }
 
+std::string memory_key(const Call& call, std::string_view kind, std::string_view name) {
+  return fmt::format("kubectl {} {} {} {}/{}", call.text_or("kubeconfig", ""),
+                     call.text_or("context", ""), call.text_or("namespace", ""), kind, name);
+}
+
 std::string go_duration(std::chrono::milliseconds duration) {
   const auto count = duration.count();
   return count % 1000 == 0 ? fmt::format("{}s", count / 1000) : fmt::format("{}ms", count);

@@ -49,6 +49,9 @@ bool is_namespaced(const Call& call, std::string_view kind);
 /// its own options.
 void refuse_option_like(std::string_view option, std::string_view word);
 
+/// Returns a key for Call::remember() that is specific to the call's cluster and namespace.
+std::string memory_key(const Call& call, std::string_view kind, std::string_view name);
+
 /// Returns the duration as programs in Go read it, without days: "30s", "1500ms".
 std::string go_duration(std::chrono::milliseconds duration);
 

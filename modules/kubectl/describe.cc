@@ -34,15 +34,6 @@ std::string shown_assignment(const std::string& name, const Json& value) {
   return fmt::format("{}={}", name, is_credential(name) ? "..." : shown_value(value));
 }
 
-ShownCommand shown_kubectl(const Call& call) {
-  ShownCommand line(call, "kubectl");
-  line.option("kubeconfig", "--kubeconfig=").option("context", "--context=");
-  if (!call.flag("all_namespaces")) {
-    line.option("namespace", "--namespace=");
-  }
-  return line;
-}
-
 void show_manifests(const Call& call, ShownCommand& line) {
   line.option("file", "--filename=").option("url", "--filename=").flag("recursive", "--recursive");
   if (call.has("text") || call.has("objects")) {
@@ -96,6 +87,24 @@ ShownCommand& ShownCommand::flags() {
     word("--" + (value == Json(true) ? name : shown_assignment(name, value)));
   }
   return *this;
+}
+
+ShownCommand shown_kubectl(const Call& call) {
+  ShownCommand line(call, "kubectl");
+  line.option("kubeconfig", "--kubeconfig=").option("context", "--context=");
+  if (!call.flag("all_namespaces")) {
+    line.option("namespace", "--namespace=");
+  }
+  return line;
+}
+
+std::string describe_run_job(Call& call) {
+  ShownCommand line = shown_kubectl(call);
+  show_manifests(call, line.word("create"));
+  if (call.has("cronjob")) {
+    line.word("job").option("cronjob", "--from=cronjob/");
+  }
+  return line.text();
 }
 
 std::string describe_apply(Call& call) {

@@ -27,6 +27,10 @@ class ShownCommand {
   std::string text_;
 };
 
+/// Returns "kubectl" with the flags that select the call's cluster and namespace.
+ShownCommand shown_kubectl(const Call& call);
+
+std::string describe_run_job(Call& call);
 std::string describe_apply(Call& call);
 std::string describe_delete(Call& call);
 std::string describe_label(Call& call);

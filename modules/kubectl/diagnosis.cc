@@ -128,6 +128,15 @@ constexpr std::array kRows{
     Row{"unable to find specified revision", Code::kubernetes_not_found,
         "the revision does not exist", "to list the revisions, run: kubectl rollout history"},
     Row{"no rollout history found", Code::kubernetes_not_found, "there is no earlier revision"},
+    // Admission controllers also respond with Forbidden
+    Row{"only dynamically provisioned pvc can be resized", Code::kubernetes_forbidden,
+        "the volume cannot be expanded",
+        "restore the claim's size, or set allowVolumeExpansion on its StorageClass; then runbook "
+        "resume"},
+    Row{"exceeded quota:", Code::kubernetes_forbidden, "permission denied",
+        "free resources or raise the ResourceQuota named in the message, then runbook resume"},
+    Row{"violates PodSecurity", Code::kubernetes_forbidden, "permission denied",
+        "correct the pod's fields named in the message, then runbook resume"},
     // After all the others, whose words may stand in the same line
     Row{"(Forbidden)", Code::kubernetes_forbidden, "permission denied"},
     Row{"is forbidden", Code::kubernetes_forbidden, "permission denied"},

@@ -16,6 +16,7 @@ std::vector<Function> create_functions();    ///< create.cc: create_secret, crea
 std::vector<Function> cluster_functions();
 std::vector<Function> wait_functions();     ///< wait.cc: wait, rollout_status
 std::vector<Function> rollout_functions();  ///< rollout.cc: rollout_restart, rollout_undo
+Function run_job_function();
 Function logs_function();
 Function exec_function();
 Function cp_function();  ///< copy.cc
@@ -40,8 +41,9 @@ Module kubectl_module() {
     std::vector<Function> declared = declare();
     std::move(declared.begin(), declared.end(), std::back_inserter(module.functions));
   }
-  for (const auto declare : {kubectl::logs_function, kubectl::exec_function, kubectl::cp_function,
-                             kubectl::port_forward_function, kubectl::run_function}) {
+  for (const auto declare :
+       {kubectl::run_job_function, kubectl::logs_function, kubectl::exec_function,
+        kubectl::cp_function, kubectl::port_forward_function, kubectl::run_function}) {
     module.functions.push_back(declare());
   }
   return module;

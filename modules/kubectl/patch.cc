@@ -8,8 +8,10 @@
 
 #include "engine/base/id.h"
 #include "modules/declaration.h"
+#include "modules/kubectl/attempted_changes.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/describe.h"
+#include "modules/kubectl/diagnosis.h"
 #include "modules/kubectl/outcome.h"
 #include "modules/kubectl/preview.h"
 #include "modules/kubectl/previewed_objects.h"
@@ -128,8 +130,17 @@ Task<Json> patch(Call& call) {
     content = bound(std::move(content), call.intent());
   }
   command.input = dump_json(content);
-  const tool::Output ran = co_await run(call, std::move(command));
+  command.accepted = {0, 1};
+  const tool::Output ran = co_await run(call, command);
+  if (ran.exit != 0) {
+    const Error error = diagnose({"kubectl patch", ran.out, ran.err, ran.exit});
+    if (error.effect == EffectDone::none) {
+      co_await note_rejected_change(call, std::move(command));
+    }
+    throw error;
+  }
   Json result = outcome_of(call, ran.out);
+  co_await note_accepted_change(call, result);
   result["changed"] = ran.out.find("(no change)") == std::string::npos;
   co_return result;
 }

@@ -80,16 +80,6 @@ std::string restarts_text(std::int64_t since, std::int64_t limit) {
   return since == 0 ? "" : fmt::format("; restart {} of {} since the wait began", since, limit);
 }
 
-/// Every container, those that prepare the pod first.
-std::vector<Json> container_statuses(const Json& pod) {
-  std::vector<Json> all;
-  for (const char* list : {"/status/initContainerStatuses", "/status/containerStatuses"}) {
-    const Json statuses = at_path(pod, list);
-    all.insert(all.end(), statuses.begin(), statuses.end());
-  }
-  return all;
-}
-
 bool is_worse(const PodProblem& one, const PodProblem& other) {
   const auto rank = [](const PodProblem& problem) {
     return problem.will_not_heal ? 0 : problem.gives_up != 0 ? 1 : problem.has_crashed ? 2 : 3;
@@ -192,10 +182,7 @@ void PodProblemFinder::judge_image(const std::string& key, const Json& status, T
 
 void PodProblemFinder::judge_crash(std::int64_t before, const Json& status, PodProblem& problem) {
   const std::int64_t since = problem.restarts - before;
-  Json ended = at_path(status, "/state/terminated");
-  if (ended.is_null()) {
-    ended = at_path(status, "/lastState/terminated");
-  }
+  const Json ended = last_termination(status);
   problem.has_crashed = true;
   problem.will_not_heal = since >= limits_.restarts;
   problem.text = fmt::format("container {} crashed ({}){}", problem.container, ending_of(ended),

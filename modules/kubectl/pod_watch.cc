@@ -7,16 +7,12 @@
 
 namespace runbook::kubectl {
 
-namespace {
-
 Limits limits_of(const Call& call) {
   const Limits usual;
   return {.image_pull = call.duration_or("image_pull_limit", usual.image_pull),
           .restarts = call.integer_or("restart_limit", usual.restarts),
           .unschedulable = call.duration_or("unschedulable_limit", usual.unschedulable)};
 }
-
-}  // namespace
 
 Task<Json> read_quietly(Call& call, std::string name, std::vector<std::string> words,
                         bool is_in_namespace) {

@@ -35,5 +35,7 @@ class PodWatch {
 
 /// Adds the options that set its limits.
 void add_limits(std::vector<Option>& options);
+/// Returns the limits that those options set.
+Limits limits_of(const Call& call);
 
 }  // namespace runbook::kubectl

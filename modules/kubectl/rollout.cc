@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include "modules/declaration.h"
+#include "modules/kubectl/attempted_changes.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/outcome.h"
@@ -44,7 +45,8 @@ Task<Json> object_to_roll(Call& call, std::string_view primitive) {
 // --- restart -------------------------------------------------------------------------------------
 
 Task<Intent> prepare_restart(Call& call) {
-  co_await object_to_roll(call, "rollout_restart");
+  const Json object = co_await object_to_roll(call, "rollout_restart");
+  co_await note_accepted_change(call, identity_of(object));
   const std::string time = format_timestamp(call.host().loop.clock().now());
   co_return Intent{
       {{"restarted_at", time}, {"text", fmt::format("{} restarted at {}", object_of(call), time)}},
@@ -94,7 +96,14 @@ Task<Intent> prepare_undo(Call& call) {
                                   "--output=json"}});
   const Json found = co_await read_json(call, std::move(command));
   const std::vector<Revision> all = revisions_of(object, found.at("items"));
-  const auto before = revision_before(all, wanted_revision(call));
+  std::optional<Revision> before = revision_before(all, wanted_revision(call));
+  if (!call.has("revision") && !all.empty() && has_nothing_to_undo(call, object)) {
+    before = all.back();  // kubectl skips a rollback to the current template
+    call.announce(
+        fmt::format("{} stays at revision {}: this run has left no change to roll back. To go back "
+                    "further, set the revision option",
+                    object_of(call), before->number));
+  }
   if (!before) {
     const std::string which = call.has("revision")
                                   ? fmt::format("revision {}", call.integer_or("revision", 0))
@@ -103,6 +112,7 @@ Task<Intent> prepare_undo(Call& call) {
            fmt::format("kubectl rollout_undo: {} has no {}", object_of(call), which),
            fmt::format("kubectl rollout history {}", object_of(call)));
   }
+  co_await note_rollback(call, object, before->print);
   const std::int64_t now = all.back().number;
   co_return Intent{{{"from", now},
                     {"to", before->number},
@@ -172,25 +182,27 @@ Function restart_function() {
 }
 
 Function undo_function() {
-  return {.name = "rollout_undo",
-          .effect = Effect::once,
-          .summary =
-              "Rolls a Deployment, StatefulSet or DaemonSet back to an earlier revision. Use "
-              "rollout_status to wait for the rollout.",
-          .options = with_namespace(
-              {kObjectOption,
-               {"revision", Type::integer, Required::no,
-                "revision number (see kubectl rollout history); default: the previous revision"}}),
-          .returns = table_with(object_fields({{"from", "integer", "revision before the rollback"},
-                                               {"to", "integer", "revision that was restored"}})),
-          .errors = with_errors(
-              {Code::kubernetes_not_found, Code::kubernetes_invalid, Code::tool_output}),
-          .identity = rollout_identity,
-          .run = undo,
-          .prepare = prepare_undo,
-          .probe = probe_undo,
-          .evidence = Evidence::remote,
-          .describe = describe_undo};
+  return {
+      .name = "rollout_undo",
+      .effect = Effect::once,
+      .summary =
+          "Rolls a Deployment, StatefulSet or DaemonSet back to an earlier revision. Use "
+          "rollout_status to wait for the rollout.",
+      .options =
+          with_namespace({kObjectOption,
+                          {"revision", Type::integer, Required::no,
+                           "revision number (see kubectl rollout history); default: the previous "
+                           "revision, or the current one if this run's update was rejected"}}),
+      .returns = table_with(object_fields({{"from", "integer", "revision before the rollback"},
+                                           {"to", "integer", "revision that was restored"}})),
+      .errors =
+          with_errors({Code::kubernetes_not_found, Code::kubernetes_invalid, Code::tool_output}),
+      .identity = rollout_identity,
+      .run = undo,
+      .prepare = prepare_undo,
+      .probe = probe_undo,
+      .evidence = Evidence::remote,
+      .describe = describe_undo};
 }
 
 }  // namespace

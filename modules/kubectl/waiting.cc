@@ -5,7 +5,9 @@
 #include <algorithm>
 
 #include "modules/declaration.h"
+#include "modules/kubectl/job_status.h"
 #include "modules/kubectl/pod_watch.h"
+#include "modules/kubectl/recreated_jobs.h"
 #include "modules/kubectl/workload.h"
 
 namespace runbook::kubectl {
@@ -225,6 +227,9 @@ class Wait {
         lines.push_back(co_await pods_.sentence(looked.problems[i]));
       }
       error.detail["lines"] = std::move(lines);
+    }
+    if (is_job(looked.together.missing) && is_job_failed(looked.together.missing)) {
+      advise_on_failed_job(call_, text_at(looked.together.missing, "/metadata/name"), error);
     }
     co_return error.with_effect(EffectDone::none);
   }

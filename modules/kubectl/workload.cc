@@ -63,13 +63,31 @@ Json newest_pods(const Json& object, const Json& found) {
       hash = text_at(item, "/metadata/labels/pod-template-hash");
     }
   }
+  const bool is_stateful_set = text_at(object, "/kind") == "StatefulSet";
   for (const Json& item : found) {
+    if (is_stateful_set && !is_owned_by(item, text_at(object, "/metadata/uid"))) {
+      continue;  // StatefulSets can share a selector.
+    }
     if (text_at(item, "/kind") == "Pod" &&
         (hash.empty() || text_at(item, "/metadata/labels/pod-template-hash") == hash)) {
       pods.push_back(item);
     }
   }
   return pods;
+}
+
+std::vector<Json> container_statuses(const Json& pod) {
+  std::vector<Json> all;
+  for (const char* list : {"/status/initContainerStatuses", "/status/containerStatuses"}) {
+    const Json statuses = at_path(pod, list);
+    all.insert(all.end(), statuses.begin(), statuses.end());
+  }
+  return all;
+}
+
+Json last_termination(const Json& status) {
+  const Json ended = at_path(status, "/state/terminated");
+  return ended.is_null() ? at_path(status, "/lastState/terminated") : ended;
 }
 
 bool is_owned_by(const Json& object, const std::string& uid) {

@@ -14,6 +14,11 @@ std::string pod_selector_of(const Json& object);
 /// deployment with its replica sets.
 Json newest_pods(const Json& object, const Json& found);
 
+/// Returns the statuses of a pod's containers, init containers first.
+std::vector<Json> container_statuses(const Json& pod);
+/// Returns the `terminated` state of a container or of its previous instance, or null.
+Json last_termination(const Json& status);
+
 /// Returns whether the object belongs to the one with this uid.
 bool is_owned_by(const Json& object, const std::string& uid);
 /// Where a deployment and its replica sets have the number of their revision.

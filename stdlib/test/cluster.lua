@@ -162,7 +162,7 @@ end
 --- themselves: `starts` after an apply they are ready. A wait takes no time of the run.
 --- `state()` has all objects but those pods, by 'web/deployment.apps/web' or 'namespace/web', without what a cluster
 --- numbers or dates. `restarts` of one counts kubectl.rollout_restart, `commands` those of kubectl.exec that may run
---- only once.
+--- only once, and the Jobs of kubectl.run_job.
 --- ```lua
 --- local cluster = test.cluster { objects = { { apiVersion = 'v1', kind = 'ConfigMap', metadata = { name = 'a' } } } }
 --- ```
@@ -185,6 +185,7 @@ return function(options)
       functions[name] = answer
     end
   end
+  functions.run_job = helpers.part 'cluster/jobs'(asking, options, functions)
   local stand_in = data.stand_in('kubectl', functions, function(call)
     world:settle(call.at)
   end)

@@ -139,7 +139,7 @@ end
 
 -- The options alone, with the time and the folder of the run: what else a call tells has names that options have, too.
 local function options_of(call)
-  local options = { at = call.at, folder = call.folder }
+  local options = { at = call.at, folder = call.folder, step = call.step }
   for name, value in pairs(call) do
     if not is_null(value) then
       options[name] = value

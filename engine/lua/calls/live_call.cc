@@ -5,13 +5,13 @@
 #include "engine/base/secrets/secret.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/path_prefixes.h"
+#include "engine/journal/records/kinds.h"
 #include "engine/journal/shared_rows.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/calls/outside.h"
 #include "engine/lua/values.h"
-#include "engine/step/fingerprint.h"
 #include "engine/step/attempt_replay.h"
-#include "engine/journal/records/kinds.h"
+#include "engine/step/fingerprint.h"
 
 namespace runbook::lua {
 namespace {
@@ -115,7 +115,8 @@ Task<void> LiveCall::remember(Memory memory, std::string key, Json value) {
   if (memory == Memory::run) {
     session_.journal.append(records::kRunMemory.event(value, key));
   } else {
-    session_.journal.append(records::kStepMemory.event(value, key), scope_->attempt->path, attempt());
+    session_.journal.append(records::kStepMemory.event(value, key), scope_->attempt->path,
+                            attempt());
   }
   co_await session_.journal.durable();
 }
@@ -138,7 +139,7 @@ bool LiveCall::resolve_conflict(const ReplayConflict& conflict) {
   const OnReplay policy = conflicts.policy_for(subject, true);
   if (!conflict.can_reuse && conflicts.answer_for(subject) == OnReplay::unset &&
       (policy == OnReplay::reuse || policy == OnReplay::repeat)) {
-    announce(conflict.text);
+    announce("warning: " + conflict.text);
     return false;
   }
   return conflicts.resolve(conflict, subject, [&conflict] { return conflict.details; });

@@ -1,4 +1,4 @@
 local kubectl = require "kubectl"
-step("delete the job", function()
-  return kubectl.delete { "job/migrate", context = "admin", namespace = "web", timeout = "2m" }
+step("delete the old workers", function()
+  return kubectl.delete { "deployment/worker", context = "admin", namespace = "web", timeout = "2m" }
 end)

@@ -63,6 +63,15 @@ function helm(call, args) {
 export const rows = {
   'kubectl.rollout_restart': rollout('rollout_restart', 'patch'),
   'kubectl.rollout_undo': rollout('rollout_undo', 'undo'),
+  'kubectl.run_job': async (project) => {
+    const { target, kubectl } = await namespace(project);
+    await kubectl(`create cronjob backup --image=backup:1 --schedule='0 0 29 2 *'`);
+    trapTool(project, 'kubectl', real('kubectl'), '--type=merge');
+    return {
+      call: `kubectl.run_job { cronjob = 'backup', ${target} }`,
+      count: async () => JSON.parse(await kubectl('get jobs -o json')).items.length,
+    };
+  },
   'kubectl.exec': async (project) => {
     const { target } = await deployment(project);
     return {

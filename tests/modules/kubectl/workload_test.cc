@@ -135,6 +135,14 @@ TEST_CASE(
   CHECK(newest_pods(web, {pod("old"), pod("new")}).size() == 2);
 }
 
+TEST_CASE("kubectl workloads: StatefulSets that share a selector have only their own pods") {
+  const Json set = Json::parse(R"({"kind": "StatefulSet", "metadata": {"uid": "u2"}})");
+  const Json pods = Json::parse(R"([
+      {"kind": "Pod", "metadata": {"ownerReferences": [{"uid": "u1"}]}},
+      {"kind": "Pod", "metadata": {"ownerReferences": [{"uid": "u2"}]}}])");
+  CHECK(newest_pods(set, pods) == Json::array({pods.at(1)}));
+}
+
 TEST_CASE(
     "kubectl rollouts: revisions are told by their pods' template, not by what was added to it") {
   const Json pods{{"spec", {{"containers", {{{"image", "web:1"}}}}}}};

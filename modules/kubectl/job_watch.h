@@ -1,0 +1,20 @@
+#pragma once
+// Waits for one Job to finish, copies its log, and reports why its pods are not running.
+
+#include <optional>
+#include <string>
+
+#include "engine/lua/module.h"
+
+namespace runbook::kubectl {
+
+struct JobEnd {
+  Json job;                        ///< null if the Job was deleted or replaced
+  std::optional<Error> failure{};  ///< kubernetes_job_failed, with the exit code and the last lines
+};
+
+/// Throws kubernetes_not_ready at the call's timeout, and kubernetes_will_not_heal if the pods
+/// cannot start. Both leave the Job in the cluster.
+Task<JobEnd> watch_job(Call& call, std::string name, std::string uid);
+
+}  // namespace runbook::kubectl
