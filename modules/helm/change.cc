@@ -98,6 +98,14 @@ Task<Error> with_hook(Call& call, Error error, Json record) {
     error.hint = fmt::format("for details, run: {} logs {}; fix the cause, then runbook resume",
                              typed_kubectl(call, call.text("namespace")), hook);
   }
+  const std::vector<std::string> leftovers = leftover_hooks(record);
+  if (!leftovers.empty()) {
+    const std::string kubectl = typed_kubectl(call, call.text("namespace"));
+    error.hint = fmt::format(
+        "for details, run: {0} logs {1}; fix the cause, and delete the hook, which helm does not "
+        "replace: {0} delete {2} --ignore-not-found; then runbook resume",
+        kubectl, leftovers.front(), fmt::join(leftovers, " "));
+  }
   co_return error;
 }
 
@@ -289,6 +297,10 @@ Task<Outcome> probe_change(Call& call) {
   intent[kCutOff] = true;
   co_await call.amend(std::move(intent));
   co_return Outcome::failed(ended);
+}
+
+std::string attempted_upgrade_key(const Call& call) {
+  return kubectl::memory_key(call, "helm upgrade", call.text("release"));
 }
 
 Json change_identity(Call& call) {

@@ -42,6 +42,9 @@ Task<Json> wait_on(Call& call);
 /// attempt only waits. Throws as history_of(), settle() and unready_of().
 Task<Outcome> probe_change(Call& call);
 
+/// Returns the key under which the run remembers that it attempted an upgrade of the release.
+std::string attempted_upgrade_key(const Call& call);
+
 /// Returns what makes two calls the same call: the options without times, limits, `login` and
 /// `repeat_hooks`, with digests of the files of values that are there. Throws as read_file().
 Json change_identity(Call& call);

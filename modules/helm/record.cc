@@ -115,6 +115,24 @@ std::string failed_hook(const Json& record) {
   return "";
 }
 
+std::vector<std::string> leftover_hooks(const Json& record) {
+  std::vector<std::string> names;
+  for (const Json& hook : kubectl::at_path(record, "/hooks")) {
+    const Json policies = kubectl::at_path(hook, "/delete_policies");
+    const auto has_policy = [&policies](const char* policy) {
+      return std::find(policies.begin(), policies.end(), Json(policy)) != policies.end();
+    };
+    const std::string kind = text_at(hook, "/kind");
+    const std::string phase = text_at(hook, "/last_run/phase");
+    const bool remains = phase == "Running" || (phase == "Failed" && !has_policy("hook-failed"));
+    const bool is_replaced = policies.empty() || has_policy("before-hook-creation");
+    if (remains && !is_replaced && (kind == "Job" || kind == "Pod")) {
+      names.push_back(kubectl::kind_name_of(hook) + "/" + text_at(hook, "/name"));
+    }
+  }
+  return names;
+}
+
 std::string chart_of(const Json& record) {
   return fmt::format("{}-{}", text_at(record, "/chart/metadata/name"),
                      text_at(record, "/chart/metadata/version"));

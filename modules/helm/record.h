@@ -41,6 +41,10 @@ std::string begun_hook(const Json& record, const char* moment);
 /// Returns the hook that failed, "Job/migrate", or an empty string.
 std::string failed_hook(const Json& record);
 
+/// Returns the Jobs and Pods of failed or unfinished hooks that helm will not delete before it runs
+/// the hook again, because of their hook-delete-policy: "job/migrate".
+std::vector<std::string> leftover_hooks(const Json& record);
+
 /// Returns the chart with its version: "web-1.2.0"; "-" if the record does not say.
 std::string chart_of(const Json& record);
 /// Returns the version of the application in the chart, or an empty string.

@@ -68,12 +68,40 @@ std::int64_t earlier_target(const std::vector<Revision>& history) {
              : 0;
 }
 
+/// Returns whether this run attempted upgrades of the release, and none of them has left a change.
+/// A rollback, also that of rollback_on_failure, restores the labels of its target.
+bool has_nothing_to_roll_back(Call& call, const std::vector<Revision>& history) {
+  const auto is_of_run = [&call](const Revision& release) {
+    return release.upgrade_mark.starts_with(call.host().run_id + "-");
+  };
+  if (history.empty() || history.back().status != "deployed" || is_of_run(history.back())) {
+    return false;
+  }
+  return call.recall(Memory::run, attempted_upgrade_key(call)) == true ||
+         std::ranges::any_of(history, is_of_run);
+}
+
+/// Returns the intent of a rollback that leaves the release as it is.
+Task<Intent> keep_revision(Call& call, Revision current, Json intent) {
+  const Json record = co_await record_of(call, current);
+  intent["kept"] = revision_result(current, record);
+  intent["kept"]["from"] = current.revision;
+  intent["kept"]["to"] = current.revision;
+  intent["text"] =
+      fmt::format("release {} stays at revision {}: this run has left no change to roll back",
+                  current.name, current.revision);
+  co_return Intent{std::move(intent), {}};
+}
+
 Task<Intent> prepare_rollback(Call& call) {
   std::vector<Revision> history = co_await history_of(call);
   if (std::optional<Intent> cut_off = cut_off_intent(call, history)) {
     co_return std::move(*cut_off);
   }
   Json intent = begin_change(call, history, kRollbackLabel);
+  if (!call.has("revision") && has_nothing_to_roll_back(call, history)) {
+    co_return co_await keep_revision(call, history.back(), std::move(intent));
+  }
   const auto before = intent.at("before").get<std::int64_t>();
   std::int64_t target = call.has("revision") ? 0 : earlier_target(history);
   std::erase_if(history, [&](const Revision& release) {
@@ -103,6 +131,11 @@ Task<void> mark_target(Call& call) {
 }
 
 Task<Json> rollback(Call& call) {
+  if (call.intent().contains("kept")) {
+    call.announce(string_field(call.intent(), "text") +
+                  ". To go back further, set the revision option");
+    co_return call.intent().at("kept");
+  }
   if (waits_on(call)) {
     co_return co_await wait_on(call);
   }
@@ -120,7 +153,8 @@ std::vector<Option> rollback_options() {
   std::vector<Option> options{kReleaseOption,
                               {"revision", Type::integer, Required::no,
                                "revision to restore; default: the last successfully deployed "
-                               "revision before the current one"}};
+                               "revision before the current one, or the current one if this run's "
+                               "upgrades left no change"}};
   add_wait_options(options);
   return kubectl::with_namespace(std::move(options));
 }

@@ -14,9 +14,7 @@ namespace {
 
 Outcome done(const std::vector<Revision>& history, const Revision& own, const Json& intent,
              const Json& record) {
-  Json result{{"release", own.name},       {"namespace", own.space},
-              {"revision", own.revision},  {"status", own.status},
-              {"chart", chart_of(record)}, {"app_version", app_version_of(record)}};
+  Json result = revision_result(own, record);
   result.update(intent.value("result", Json::object()));
   if (history.back().revision > own.revision) {
     result["newest"] = history.back().revision;
@@ -38,7 +36,24 @@ Outcome failed(const Call& call, const std::vector<Revision>& history, const Rev
   return Outcome::failed(error.with_effect(EffectDone::none));
 }
 
+/// Only the hook's outcome is unknown, so marking the call as done would be wrong.
+Error unfinished_change(const Revision& own, const Json& intent, const std::string& evidence) {
+  return {Code::outcome_unknown,
+          fmt::format("the {} itself was not completed, even if its hook was: revision {} of {} is "
+                      "{}. To finish it, mark the call not-done. {}",
+                      intent.at("label") == kRollbackLabel ? "rollback" : "upgrade", own.revision,
+                      own.name, own.status, evidence),
+          "when the hook can safely run again: runbook mark RUN STEP not-done --reason TEXT",
+          {{"unfinished", true}}};
+}
+
 }  // namespace
+
+Json revision_result(const Revision& own, const Json& record) {
+  return {{"release", own.name},       {"namespace", own.space},
+          {"revision", own.revision},  {"status", own.status},
+          {"chart", chart_of(record)}, {"app_version", app_version_of(record)}};
+}
 
 std::optional<Revision> own_revision(const std::vector<Revision>& history, const Json& intent) {
   const auto label = intent.at("label").get<std::string>();
@@ -89,7 +104,11 @@ Outcome settle(const Call& call, const std::vector<Revision>& history, const Jso
         "this call's revision {} is {}, and another operation has since created revision {}",
         own->revision, own->status, newest.revision));
   }
-  return unless_hook_begun(call, record, "last_deployed");
+  Outcome outcome = unless_hook_begun(call, record, "last_deployed");
+  if (outcome.kind == Outcome::Kind::cannot_tell) {
+    outcome.error = unfinished_change(*own, intent, outcome.text).to_json();
+  }
+  return outcome;
 }
 
 std::optional<Outcome> at_work(Call& call) {

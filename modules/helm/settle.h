@@ -23,6 +23,8 @@ std::optional<Outcome> at_work(Call& call);
 /// and its records do not settle the outcome.
 Error settled(Error said, const Outcome& outcome);
 
+/// Returns the part of a result that describes a revision.
+Json revision_result(const Revision& own, const Json& record);
 /// Returns the fields of a result: those that settle() fills, and then `more`, which stand in
 /// `result` of the intent.
 std::vector<Field> revision_fields(std::vector<Field> more);

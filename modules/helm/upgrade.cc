@@ -22,6 +22,7 @@ namespace runbook::helm {
 namespace {
 
 Task<Intent> prepare_upgrade(Call& call) {
+  co_await call.remember(Memory::run, attempted_upgrade_key(call), true);
   upgrade_command(call, {});  // refuses what is wrong with the options
   const std::vector<Revision> history = co_await history_of(call);
   if (std::optional<Intent> cut_off = cut_off_intent(call, history)) {
