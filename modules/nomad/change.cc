@@ -123,6 +123,16 @@ std::string mark_of(const Call& call) {
 
 }  // namespace
 
+std::string file_namespace_key(const Call& call, const std::string& id) {
+  return fmt::format("nomad namespace {} {} {}", call.text("address"), call.text_or("region", ""),
+                     id);
+}
+
+std::string original_job_key(const Call& call, const Agent& agent, const std::string& id) {
+  return fmt::format("nomad original {} {} {} {}", call.text("address"), call.text_or("region", ""),
+                     agent.space(), id);
+}
+
 Json change_identity(Call& call) {
   Json same = Json::object();
   for (const char* key : {"address", "region", "namespace", "id", "version", "deployment", "groups",

@@ -51,6 +51,12 @@ Task<Outcome> probe_change(Call& call);
 /// was cut off. Returns a failed outcome: the next attempt only waits.
 Task<Outcome> leave_to_next_attempt(Call& call, Json intent);
 
+// Keys for Call::remember().
+/// The namespace that a job file selected, in a call without the namespace option.
+std::string file_namespace_key(const Call& call, const std::string& id);
+/// The digest of a job before the run first attempted to change it.
+std::string original_job_key(const Call& call, const Agent& agent, const std::string& id);
+
 /// Returns what makes two calls on an existing job the same call.
 Json change_identity(Call& call);
 

@@ -42,7 +42,17 @@ const Json& wanted_version(const Call& call, const Agent& agent, const Json& ver
 Task<Json> begin_revert(Call& call, Agent& agent) {
   const std::string id = call.text("id");
   const Json versions = co_await versions_of(agent, id);
-  const Json& wanted = wanted_version(call, agent, versions);
+  const bool stays =
+      !call.has("version") && !versions.empty() && flag_in(versions.front(), "Stable") &&
+      !flag_in(versions.front(), "Stop") &&
+      call.recall(Memory::run, original_job_key(call, agent, id)) == digest_of(versions.front());
+  const Json& wanted = stays ? versions.front() : wanted_version(call, agent, versions);
+  if (stays) {
+    call.announce(
+        fmt::format("job {} stays at version {}: this run has left no change to roll back. To go "
+                    "back further, set the version option",
+                    id, number_in(wanted, "Version")));
+  }
   Json intent = intent_for(call, agent, id, versions,
                            fmt::format("revert to version {} of", number_in(wanted, "Version")));
   intent["to"] = number_in(wanted, "Version");
@@ -76,7 +86,8 @@ Function revert_function() {
           .options = with_rollout(with_submitter_tokens(
               {positional({"id", Type::string, Required::yes, "job ID"}),
                {"version", Type::integer, Required::no,
-                "version to revert to; default: the last stable version before the current one"}})),
+                "version to revert to; default: the last stable version before the current one, or "
+                "the current one if this run's updates left no change"}})),
           .returns = table_with(rollout_fields()),
           .errors = rollout_errors(),
           .identity = change_identity,

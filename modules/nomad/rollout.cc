@@ -199,6 +199,10 @@ class Rollout {
     if (problems.empty()) {
       error.message += unstarted_text(allocations_of(version_, now_));
     }
+    const std::string repeated = repeated_allocations(version_, now_);
+    if (error.code == Code::nomad_failed && !repeated.empty()) {
+      error.message += ". A retry also runs these allocations again: " + repeated;
+    }
     if (verdict.reverted != 0) {  // a later attempt knows that this one was not somebody else
       Json intent = call_.intent();
       intent["index"] = verdict.reverted;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/step/replay/conflict.h"
 #include "modules/declaration.h"
 #include "modules/nomad/change.h"
 #include "modules/nomad/fields.h"
@@ -150,12 +151,63 @@ void require_placement(const Call& call, const JobFile& file, const Plan& plan) 
   }
 }
 
+/// Describes the work that a new version of a failed batch job repeats. Empty if there is none.
+Task<std::string> repeated_work(Agent& agent, Json versions) {
+  if (versions.empty() || string_field(versions.front(), "Type") != "batch" ||
+      flag_in(versions.front(), "Stop")) {
+    co_return "";
+  }
+  const Json& job = versions.front();
+  const JobVersion version{string_field(job, "ID"), number_in(job, "JobModifyIndex"),
+                           number_in(job, "Version")};
+  const JobSnapshot now = co_await look_at(agent, version.id);
+  const Verdict verdict = judge(version, now);
+  const std::string names = repeated_allocations(version, now);
+  if (verdict.kind != Verdict::Kind::failed || verdict.code != Code::nomad_failed ||
+      names.empty()) {
+    co_return "";
+  }
+  co_return fmt::format("retrying job {} also runs these allocations again: {}", version.id, names);
+}
+
+/// Repeating the step's own work is a conflict. That of another step or run only causes a warning.
+Task<void> confirm_repeated_work(Call& call, Agent& agent, Json versions) {
+  const std::string text = co_await repeated_work(agent, versions);
+  if (text.empty()) {
+    co_return;
+  }
+  if (call.failed_intents().empty()) {
+    call.announce("warning: " + text);
+    co_return;
+  }
+  call.resolve_conflict({.kind = "repeated_work",
+                         .call = "nomad job run " + string_field(versions.front(), "ID"),
+                         .text = text,
+                         .can_reuse = false});
+}
+
+/// Records what later calls of stop_job and revert need to know.
+Task<void> note_registration(Call& call, const Agent& agent, const JobFile& file, const Plan& plan,
+                             const Json& versions) {
+  if (!call.has("namespace") && agent.space() != "default") {
+    const Json space = agent.space();
+    co_await call.remember(Memory::run, file_namespace_key(call, file.id), space);
+  }
+  const std::string key = original_job_key(call, agent, file.id);
+  if (!versions.empty() && !plan.differences.empty() && call.recall(Memory::run, key).is_null()) {
+    const Json digest = digest_of(versions.front());
+    co_await call.remember(Memory::run, key, digest);
+  }
+}
+
 Task<Json> begin_run_job(Call& call, Agent& agent) {
   const JobFile file = co_await read_job(call, agent);
   Json versions;
   const Plan plan = co_await plan_with_versions(agent, file, versions);
+  co_await note_registration(call, agent, file, plan, versions);
   check_index(call, agent, file, plan.index);
   require_placement(call, file, plan);
+  co_await confirm_repeated_work(call, agent, versions);
   Json intent = intent_for(call, agent, file.id, versions, "run");
   intent["type"] = file.job.value("Type", Json("service"));
   ChangeRequest request = co_await request_for(agent, file, plan, versions, intent);
@@ -198,9 +250,10 @@ Task<Json> run_job(Call& call) {
     result["changed"] = true;  // although the job keeps its version
   }
   if (result.at("status") == "complete" && result.at("changed") == false) {
-    call.log(Stream::err, fmt::format("job {} is unchanged and has already completed, so it was "
-                                      "not run again; call stop_job first to rerun it",
-                                      string_field(result, "id")));
+    call.announce(
+        fmt::format("warning: job {} is unchanged and has already completed, so it was "
+                    "not run again; call stop_job first to rerun it",
+                    string_field(result, "id")));
   }
   co_return result;
 }
@@ -217,9 +270,13 @@ Task<Preview> preview_run_job(Call& call) {
                     file.id));
   }
   require_placement(call, file, plan);
+  std::string repeated = co_await repeated_work(agent, versions);
+  if (!repeated.empty()) {
+    repeated.insert(0, "\n");
+  }
   if (!plan.differences.empty() || versions.empty()) {
     co_return new_version_preview(call, agent, file, versions,
-                                  registration_note(call, file, plan, versions));
+                                  registration_note(call, file, plan, versions) + repeated);
   }
   const JobVersion version{file.id, plan.index, number_in(versions.front(), "Version")};
   const JobSnapshot now = co_await look_at(agent, file.id);
@@ -234,7 +291,8 @@ Task<Preview> preview_run_job(Call& call) {
     co_return new_version_preview(
         call, agent, file, versions,
         fmt::format("restarts job {}, which is unchanged but has failed: {}", file.id,
-                    verdict.why));
+                    verdict.why) +
+            repeated);
   }
   co_return current_version_preview(call, agent, plan, version, verdict);
 }

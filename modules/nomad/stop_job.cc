@@ -15,9 +15,41 @@ namespace runbook::nomad {
 
 namespace {
 
+/// A job file can select a namespace, but stop_job has only an ID. It never stops a job in another
+/// namespace, which may belong to another team. Fails if this run put the job there; else warns.
+Task<void> check_other_namespaces(Call& call, Json versions) {
+  if (call.has("namespace") || (!versions.empty() && !flag_in(versions.front(), "Stop"))) {
+    co_return;
+  }
+  const std::string id = call.text("id");
+  Agent everywhere(call);
+  everywhere.enter("*");
+  Json jobs;
+  try {
+    jobs = co_await everywhere.get("/v1/jobs?prefix=" + percent_encode(id));
+  } catch (const Error& error) {  // stopping a job does not require the list-jobs capability
+    call.log(Stream::err, "cannot look for the job in other namespaces: " + error.message);
+  }
+  for (const Json& job : jobs) {
+    const std::string space = string_field(job, "Namespace");
+    if (string_field(job, "ID") != id || flag_in(job, "Stop") || space == "default") {
+      continue;
+    }
+    const std::string problem = fmt::format(
+        "job {} in namespace {} was not stopped, because stop_job uses the namespace default", id,
+        space);
+    const std::string fix = fmt::format("set namespace = \"{}\" in the stop_job call", space);
+    if (call.recall(Memory::run, file_namespace_key(call, id)) == space) {
+      refuse(Code::nomad_not_found, problem, fix + ", then runbook resume");
+    }
+    call.announce(fmt::format("warning: {}. To stop it, {}", problem, fix));
+  }
+}
+
 Task<Json> begin_stop(Call& call, Agent& agent) {
   const std::string id = call.text("id");
   const Json versions = co_await versions_of(agent, id);
+  co_await check_other_namespaces(call, versions);
   Json intent = intent_for(call, agent, id, versions, call.flag("purge") ? "purge" : "stop");
   const bool is_stopped = !versions.empty() && flag_in(versions.front(), "Stop");
   intent["sends"] = !versions.empty() && (!is_stopped || call.flag("purge"));
@@ -136,6 +168,7 @@ Task<Preview> preview_stop(Call& call) {
   const std::string id = call.text("id");
   const Json versions = co_await versions_of(agent, id);
   std::vector<std::string> children = co_await running_children(agent, id);
+  co_await check_other_namespaces(call, versions);
   const bool stops = !versions.empty() && !flag_in(versions.front(), "Stop");
   std::vector<std::string> lines;
   if (stops) {

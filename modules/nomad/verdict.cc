@@ -1,8 +1,9 @@
 #include "modules/nomad/verdict.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "engine/base/shown_text.h"
 #include "modules/nomad/fields.h"
@@ -266,7 +267,12 @@ Verdict judge_alone(const JobVersion& version, const Json& job, const JobSnapsho
             .why = fmt::format("it was superseded by version {}",
                                number_in(now.versions.front(), "Version"))};
   }
-  if (is_batch && allocations.empty()) {
+  const Json& groups = field(job, "TaskGroups");
+  const bool has_no_work = type == "batch" && !groups.empty() &&
+                           std::all_of(groups.begin(), groups.end(), [](const Json& group) {
+                             return field(group, "Count") == 0;
+                           });
+  if (is_batch && allocations.empty() && !has_no_work) {
     return {.kind = Verdict::Kind::failed,
             .code = Code::nomad_not_found,
             .why = "Nomad no longer has a record of its outcome"};
@@ -301,6 +307,18 @@ std::vector<Json> allocations_of(const JobVersion& version, const JobSnapshot& n
   std::vector<Json> own = all_allocations_of(version, now);
   std::erase_if(own, [](const Json& one) { return !string_field(one, "NextAllocation").empty(); });
   return own;
+}
+
+std::string repeated_allocations(const JobVersion& version, const JobSnapshot& now) {
+  const std::string type = string_field(one_at(now.versions, "Version", version.number), "Type");
+  std::set<std::string> names;
+  for (const Json& allocation : allocations_of(version, now)) {
+    const std::string status = string_field(allocation, "ClientStatus");
+    if (type == "batch" && (status == "complete" || status == "running" || status == "pending")) {
+      names.insert(fmt::format("{} ({})", one_line(string_field(allocation, "Name")), status));
+    }
+  }
+  return fmt::to_string(fmt::join(names, ", "));
 }
 
 Verdict judge(const JobVersion& version, const JobSnapshot& now) {

@@ -38,6 +38,10 @@ struct Verdict {
 /// nomad_changed.
 Verdict judge(const JobVersion& version, const JobSnapshot& now);
 
+/// Names the allocations of a batch job that have not failed, and that a new version would run
+/// again: "load.work[0] (complete), load.work[1] (running)". Empty if there are none.
+std::string repeated_allocations(const JobVersion& version, const JobSnapshot& now);
+
 /// Returns the allocations of this version that were not replaced.
 std::vector<Json> allocations_of(const JobVersion& version, const JobSnapshot& now);
 /// Returns all allocations of this version, including the replaced ones.
