@@ -125,6 +125,10 @@ prove_kubernetes_runs() {
   [ "$RUNBOOK_SHARE" = 100 ] || set -- "$(one_of "$@")"
   RUNBOOK_SHARE=10 on_kubelets "$@"
 }
+prove_kubernetes_jobs() {
+  node tests/modules/psql_test.mjs && sh tests/real/kubelet/cluster.sh \
+    node --test tests/modules/kubectl/run_job_test.mjs tests/modules/kubectl/resumed_deployments_test.mjs
+}
 prove_kubernetes_setup() { on_kubelets kubernetes_setup; }
 prove_kubernetes_campaign() { on_kubelets kubernetes_campaign; }
 prove_ansible() { offline node tests/modules/ssh/ansible_test.mjs; }
@@ -189,7 +193,10 @@ prove_upgrade_plutus() { apart tests/recipes/plutus/upgrade_test.mjs .; }
 prove_upgrade_teranode() { node --test tests/recipes/teranode/upgrade_test.mjs; }
 
 prove_helm_releases() { program modules/devspace/test_modules_devspace '[.kubernetes]'; }
-prove_nomad() { offline env RUNBOOK_TEST_NOMAD=real build/tests/modules/nomad/test_modules_nomad '[cluster],[.nomad]' && plans nomad; }
+prove_nomad() {
+  offline env RUNBOOK_TEST_NOMAD=real build/tests/modules/nomad/test_modules_nomad '[cluster],[.nomad]' && plans nomad &&
+    offline node tests/modules/nomad/repeated_jobs_test.mjs
+}
 # on_nomad NAME…: tests of `run --on`, each on a new cluster.
 on_nomad() {
   for subject in "$@"; do sh tests/real/nomad/cluster.sh node --test "tests/engine/cluster/nomad_${subject}_test.mjs" || return; done
