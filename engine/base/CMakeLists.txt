@@ -21,6 +21,7 @@ runbook_library(runbook_base HOT
           formats/yaml_scalar.cc formats/yaml_writer.cc
           secrets/form_index.cc secrets/form_search.cc secrets/pattern_set.cc secrets/redactor.cc secrets/secret.cc
           secrets/credential_masker.cc secrets/secret_file.cc secrets/secret_forms.cc secrets/secret_name.cc secrets/unescaped_text.cc
+          secrets/credential_fields.cc secrets/mask.cc secrets/protected_values.cc json_exchange.cc
   LINK dependency_json dependency_fmt)
 target_link_libraries(runbook_base PRIVATE dependency_boost dependency_openssl dependency_spdlog dependency_utf8proc dependency_yaml dependency_toml)
 set_source_files_properties(keccak.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS

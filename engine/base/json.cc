@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/base/error.h"
+#include "engine/base/json_exchange.h"
 #include "engine/base/text_file.h"
 #include "engine/base/utf8.h"
 #include "engine/base/valid_text.h"
@@ -97,7 +98,9 @@ std::string without_quote(std::string reason, std::string_view read) {
 /// of more than 64 bits stays its digits instead of becoming a rounded float.
 class Builder {
  public:
-  explicit Builder(std::string_view text) : text_(text) {}
+  Builder(std::string_view text, std::size_t deepest) : text_(text), deepest_(deepest) {}
+
+  bool is_at_depth_limit() const { return open_.size() == deepest_; }
 
   bool null() { return add(nullptr); }
   bool boolean(bool value) { return add(value); }
@@ -147,8 +150,8 @@ class Builder {
     return parent[key_] = std::move(value);
   }
   bool open(Json value) {
-    if (open_.size() == kDeepest) {
-      refuse(deepest_bracket(), fmt::format("nested deeper than {} levels", kDeepest));
+    if (is_at_depth_limit()) {
+      refuse(deepest_bracket(), fmt::format("nested deeper than {} levels", deepest_));
       return false;
     }
     open_.push_back(&place(std::move(value)));
@@ -173,7 +176,7 @@ class Builder {
         i += c == '\\' ? 1 : 0;
         in_string = c != '"';
       } else if (c == '[' || c == '{') {
-        if (++depth > kDeepest) {
+        if (++depth > deepest_) {
           return i;
         }
       } else {
@@ -185,6 +188,7 @@ class Builder {
   }
 
   std::string_view text_;
+  std::size_t deepest_;
   Json root_;
   std::vector<Json*> open_;  ///< parents stay put while a child is open: only it grows
   std::string key_;
@@ -284,9 +288,21 @@ Json RawJson::parse() const {
 }
 
 Json parse_json(std::string_view text, std::string_view what) {
-  Builder builder(text);
+  Builder builder(text, kDeepest);
   Json::sax_parse(text, &builder);
   return builder.result(what);
+}
+
+std::optional<Json> try_parse_json(std::string_view text, bool* is_too_deep) {
+  Builder builder(text, kDeepestResponse);
+  const bool is_valid = Json::sax_parse(text, &builder);
+  if (is_too_deep != nullptr) {
+    *is_too_deep = builder.is_at_depth_limit();
+  }
+  if (!is_valid) {
+    return std::nullopt;
+  }
+  return std::make_optional(builder.result(""));
 }
 
 std::string dump_json(const Json& value) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <optional>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -17,6 +18,7 @@
 #include "engine/journal/effects.h"
 #include "engine/journal/fold.h"
 #include "engine/journal/load.h"
+#include "engine/journal/protected_event.h"
 #include "engine/journal/valid_event.h"
 #include "engine/store/shared_store.h"
 
@@ -95,7 +97,8 @@ struct Journal::Impl : std::enable_shared_from_this<Journal::Impl> {
   Loop& loop;
   const std::string run;
   const JournalHooks hooks;
-  SharedStore* const shared;  ///< null for a local store
+  SharedStore* const shared;                ///< null for a local store
+  std::shared_ptr<ProtectedValues> values;  ///< may be null
   RunState state;
   Sequence requested;  ///< a commit was asked for up to here
   std::vector<std::function<void(const Event&)>> observers;
@@ -136,14 +139,20 @@ Sequence Journal::Impl::append(Payload&& payload, std::string&& step, std::uint3
               .attempt = attempt,
               .payload = std::move(payload)};
   StoredEvent stored = encode_valid(event);
+  std::optional<Event> shown;
+  if (values != nullptr && !values->empty()) {
+    shown = protected_event(*values, event);
+    stored = encode(*shown);
+  }
+  Event& observed = shown ? *shown : event;
   if (has_effects(event.payload)) {
     Append effects{.run = run};
     collect_effects(effects, event, state);
     apply(state, event);
-    writer.push(std::move(event), std::move(stored), &effects);
+    writer.push(std::move(observed), std::move(stored), &effects);
   } else {
     apply(state, event);
-    writer.push(std::move(event), std::move(stored), nullptr);
+    writer.push(std::move(observed), std::move(stored), nullptr);
   }
   if (hooks.commit_each) {
     writer.commit();
@@ -202,9 +211,11 @@ void Journal::Impl::stop() {
   }
 }
 
-Journal::Journal(Loop& loop, Store& store, std::string run, Writer writer, JournalHooks hooks) {
-  LoadedRun loaded = load_run(store, run, true);
+Journal::Journal(Loop& loop, Store& store, std::string run, Writer writer, JournalHooks hooks,
+                 std::shared_ptr<ProtectedValues> values) {
+  LoadedRun loaded = load_run(store, run, true, values.get());
   impl_ = std::make_shared<Impl>(loop, store, std::move(run), std::move(hooks), std::move(loaded));
+  impl_->values = std::move(values);
   if (writer == Writer::thread) {
     impl_->threaded = true;
     impl_->writer.start([weak = std::weak_ptr<Impl>(impl_), &context = loop.context()] {
@@ -231,6 +242,17 @@ const std::string& Journal::run() const {
 
 const SharedStore* Journal::shared_store() const {
   return impl_->shared;
+}
+
+ProtectedValues* Journal::protected_values() const {
+  return impl_->values.get();
+}
+
+Json Journal::protect(Json data) {
+  if (impl_->values == nullptr) {
+    return data;
+  }
+  return impl_->values->protect(std::move(data));
 }
 
 Sequence Journal::append(Payload payload, std::string step, std::uint32_t attempt) {

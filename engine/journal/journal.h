@@ -19,6 +19,8 @@
 
 namespace runbook {
 
+class ProtectedValues;
+
 /// Where tests cut the power. `after_commit` is called on the writer's thread.
 struct JournalHooks {
   std::function<void(Sequence)> before_append, after_append, after_commit;
@@ -32,13 +34,18 @@ class Journal {
   enum class Writer { thread, on_loop };
   /// Reads the run; throws as load_run() does. `loop` and `store` must outlive this, and nobody
   /// else may use `store`. REQUIRES: the caller has the run's lock.
-  Journal(Loop& loop, Store& store, std::string run, Writer writer, JournalHooks hooks = {});
+  Journal(Loop& loop, Store& store, std::string run, Writer writer, JournalHooks hooks = {},
+          std::shared_ptr<ProtectedValues> values = nullptr);
   ~Journal();  ///< close(), but throws nothing
 
   const RunState& state() const;
   const std::string& run() const;
   /// Returns Store::shared(). Only its thread-safe functions may be used outside of on_store().
   const SharedStore* shared_store() const;
+  /// Returns the values that are kept out of the stored events (protected_event.h), or null.
+  ProtectedValues* protected_values() const;
+  /// Returns the data with placeholders for those values.
+  Json protect(Json data);
 
   /// Adds an event and returns its sequence. It is applied to the state, and not durable yet.
   /// Throws as apply() does, and then adds nothing. REQUIRES: close() was not called.

@@ -13,6 +13,7 @@
 #include "engine/base/error.h"
 #include "engine/journal/effects.h"
 #include "engine/journal/fold.h"
+#include "engine/journal/protected_event.h"
 #include "engine/journal/valid_event.h"
 #include "engine/store/encrypted_event.h"
 
@@ -140,9 +141,17 @@ bool follow_chain(LoadedRun& loaded, const RunRow& row, const StoredEvent& event
   return true;
 }
 
+Event decode_and_restore(StoredEvent&& stored, const ProtectedValues* values) {
+  if (values == nullptr || values->empty()) {
+    return decode(std::move(stored));
+  }
+  return restored_event(*values, decode(std::move(stored)));
+}
+
 /// Loads a long journal. To read it, to check its chain and to fold it takes about the same time,
 /// so each has a thread. `store` is used by the reading one alone until this returns.
-void load_long_run(Store& store, const RunRow& row, bool driving, LoadedRun& loaded) {
+void load_long_run(Store& store, const RunRow& row, bool driving, const ProtectedValues* values,
+                   LoadedRun& loaded) {
   loaded.state.steps.reserve(row.head / 2);
   EventsAhead read([&store, &row](EventsAhead& out) {
     std::vector<StoredEvent> batch;
@@ -165,23 +174,24 @@ void load_long_run(Store& store, const RunRow& row, bool driving, LoadedRun& loa
   });
   for (auto batch = checked.next(); !batch.empty(); batch = checked.next()) {
     for (StoredEvent& event : batch) {
-      apply(loaded.state, decode(std::move(event)));
+      apply(loaded.state, decode_and_restore(std::move(event), values));
     }
   }
 }
 
-LoadedRun load_checked_run(Store& store, std::string_view run, bool driving) {
+LoadedRun load_checked_run(Store& store, std::string_view run, bool driving,
+                           const ProtectedValues* values) {
   const std::optional<RunRow> row = store.find_run(run);
   if (!row) {
     throw Error(Code::run_not_found, fmt::format("there is no run {}", run));
   }
   LoadedRun loaded;
   if (row->head >= kLongJournal) {
-    load_long_run(store, *row, driving, loaded);
+    load_long_run(store, *row, driving, values, loaded);
   } else {
     store.read_events(run, 0, [&](StoredEvent& event) {
       if (follow_chain(loaded, *row, event, driving)) {
-        apply(loaded.state, decode(std::move(event)));
+        apply(loaded.state, decode_and_restore(std::move(event), values));
       }
     });
   }
@@ -196,9 +206,10 @@ LoadedRun load_checked_run(Store& store, std::string_view run, bool driving) {
 
 }  // namespace
 
-LoadedRun load_run(Store& store, std::string_view run, bool driving) {
+LoadedRun load_run(Store& store, std::string_view run, bool driving,
+                   const ProtectedValues* values) {
   try {
-    return load_checked_run(store, run, driving);
+    return load_checked_run(store, run, driving, values);
   } catch (const Error& error) {
     if (error.code == Code::journal_corrupt && !store.find_run(run)) {  // while it was being read
       throw Error(Code::run_not_found, fmt::format("run {} was removed by runbook prune", run));

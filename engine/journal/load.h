@@ -10,6 +10,8 @@
 
 namespace runbook {
 
+class ProtectedValues;
+
 /// Returns the state of a run. Throws Error(run_not_found), Error(journal_corrupt) naming the event
 /// that is damaged or missing, and Error(store_unreadable).
 RunState read_run_state(Store& store, std::string_view run);
@@ -27,8 +29,10 @@ struct LoadedRun {
   Digest head_hash{};
 };
 /// Reads a run as read_run_state() does. If the caller drives it, nobody else appends, so that an
-/// event behind the last one is damage, too; a mere reader leaves such events out.
-LoadedRun load_run(Store& store, std::string_view run, bool driving);
+/// event behind the last one is damage, too; a mere reader leaves such events out. With `values`,
+/// the state has the protected values instead of their placeholders.
+LoadedRun load_run(Store& store, std::string_view run, bool driving,
+                   const ProtectedValues* values = nullptr);
 
 /// Fills in the commit's place in the chain that ends at `head`, and the link of each event.
 /// REQUIRES: the events are numbered.

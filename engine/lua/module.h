@@ -350,6 +350,8 @@ struct Function {
   /// Its result is in stored form (engine/lua/values.h): {"$bigint": digits} comes back as a
   /// bigint, and a key that begins with $ has another.
   bool tagged = false;
+  /// Its result is live configuration. Credentials in it become protected values of the run.
+  bool returns_configuration = false;
   /// Returns what makes a once call this very call, if the options have more than that: the URL of
   /// a node, a limit on fees. May read local files. Null: the options.
   Json (*identity)(Call& call) = nullptr;
@@ -368,7 +370,7 @@ struct Function {
   Evidence evidence = Evidence::local;  ///< of the probe
 
   /// Returns the command or request that the call would be, for a plan. Secrets in the options are
-  /// placeholders. Must not throw or do I/O. Null: the call is shown in Lua's notation.
+  /// placeholders. Must not throw or wait. Null: the call is shown in Lua's notation.
   std::string (*describe)(Call& call) = nullptr;
   /// In a dry run: predicts the call without making it. Throws only errors that the call would
   /// have. Null: a once call counts as a change, and an idempotent call as unknown.

@@ -69,7 +69,7 @@ void declare_recorded_secrets(SecretVault& vault, const RunState& state) {
 
 void add_kept_secrets(SecretVault& vault, const std::filesystem::path& run_folder) {
   for (const auto& [name, value] : read_secret_file((run_folder / "secrets.json").string())) {
-    vault.add_made(name, value);
+    vault.add_stored(name, value);
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "engine/base/secrets/protected_values.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/valid_text.h"
 #include "engine/journal/records/kinds.h"
@@ -224,6 +225,10 @@ Json CallRunner::record_end(Sequence call, Json result) const {
   RawJson recorded =
       session.vault.empty() ? valid_json(result) : valid_json(session.vault.to_references(result));
   if (recorded.text().size() > kInlineResult) {
+    if (const auto* values = session.journal.protected_values();
+        values != nullptr && !values->empty()) {
+      recorded = valid_json(session.journal.protect(session.vault.to_references(result)));
+    }
     recorded = RawJson::of({{"$blob", session.journal.put_blob(recorded.text())}});
   }
   session.journal.append(

@@ -173,8 +173,8 @@ Task<RawJson> ask_question(Session& session, Scope& outer, StepSpec spec, Questi
       Json{{"text", question.text}, {"shown", question.shown}, {"fields", question.fields}});
   event::GateOpened asked;
   asked.digest = fingerprint(content);
-  asked.text = session.vault.conceal(question.text);
-  asked.shown = std::move(content["shown"]);
+  asked.text = session.journal.protect(session.vault.conceal(question.text)).get<std::string>();
+  asked.shown = session.journal.protect(std::move(content["shown"]));
   asked.fields = std::move(content["fields"]);
   asked.by = std::move(question.by);
   const std::string path = join_path(outer.path, spec.segment);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/path.h"
+#include "engine/base/secrets/protected_values.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/step/fingerprint.h"
 #include "engine/step/step_events.h"
@@ -113,6 +114,9 @@ Task<Json> recorded_result(Session& session, const Scope& scope, const CallState
       stop_at(call.step, error);
     }
     result = parse_json(content, "the result of a call");
+    if (const ProtectedValues* values = session.journal.protected_values()) {
+      result = values->restore(std::move(result));
+    }
   }
   result = session.locations.result_of(session.state(), call, std::move(result));
   co_return session.vault.from_references(result);

@@ -10,6 +10,28 @@
 #include "engine/step/fingerprint.h"
 
 namespace runbook {
+namespace {
+
+/// If a JSON-RPC error response left the outcome unknown, the question quotes it. Its detail keeps
+/// the response for later sessions.
+void quote_error_response(const StepState& step, Error& question) {
+  if (step.value.empty() || has_result(step.state) || question.code != Code::outcome_unknown ||
+      !question.detail.empty()) {
+    return;
+  }
+  const Error last = Error::from_json(step.value.parse());
+  const std::string response =
+      last.code == Code::jsonrpc_error ? last.message : string_field(last.detail, "error_response");
+  if (!response.empty()) {
+    question.detail["error_response"] = response;
+    question.message = fmt::format(
+        "the outcome of {} is unknown, because the server's error does not show whether the call "
+        "took effect: {}",
+        step.path, response);
+  }
+}
+
+}  // namespace
 
 std::uint32_t record_begin(Session& session, const std::string& path, const StepSpec& spec) {
   const StepState* before = session.state().find_step(path);
@@ -75,6 +97,7 @@ void stop_at(const std::string& path, Error error) {
 
 void stop_unknown(Session& session, const std::string& path, std::uint32_t number, Error error) {
   error.path = path;
+  quote_error_response(*session.state().find_step(path), error);
   if (session.state().find_step(path)->state != State::unknown) {
     record_error(session, path, number, State::unknown, error);
   }

@@ -142,7 +142,7 @@ Timestamp record_suspension(Session& session, const Scope& scope, const WaitSpec
   const std::optional<records::Suspension> known = suspension_of(session.state(), step);
   records::Suspension record =
       known.value_or(records::Suspension{.since = step.started_time, .opened = step.started});
-  record.shown = recordable(session.vault, wait.shown);
+  record.shown = session.journal.protect(recordable(session.vault, wait.shown));
   if (!known) {
     warn_of_enclosing_calls(session, *scope.attempt);
   }
@@ -157,7 +157,8 @@ Task<void> announce_polling(Session& session, const Scope& step, const WaitSpec&
   session.notice(
       fmt::format("{}: checking every {}. You can press Ctrl-C and resume the run later.",
                   step.path, format_duration(wait.every)));
-  for (const std::string& line : value_outline(recordable(session.vault, wait.shown))) {
+  for (const std::string& line :
+       value_outline(session.journal.protect(recordable(session.vault, wait.shown)))) {
     session.notice("  " + line);
   }
 }

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/base/secrets/mask.h"
 #include "modules/declaration.h"
 #include "modules/devspace/config.h"
 #include "modules/devspace/output.h"
@@ -131,7 +132,19 @@ Task<bool> needs_reinstall(Call& call, helm::Revision release) {
   co_return install.needs_install(false);
 }
 
+void reject_masked_variables(const Call& call) {
+  reject_masks(call.options(), "",
+               "devspace.list_vars and devspace.print redact credentials. Pass only the variables "
+               "that change, and use secret() for credentials");
+}
+
+Task<Preview> preview_deploy(Call& call) {
+  reject_masked_variables(call);
+  co_return Preview::change();
+}
+
 Task<Intent> prepare_deploy(Call& call) {
+  reject_masked_variables(call);
   require_cluster(call);
   deploy_arguments(call);  // refuses what is wrong with the flags
   const std::string space = call.text("namespace");
@@ -311,11 +324,12 @@ std::vector<Function> deploy_functions() {
                       "in a pending status, the call fails and shows the recovery commands.",
                   .options = deploy_options(),
                   .returns = deployed(),
-                  .errors = project_errors({Code::devspace_pending}),
+                  .errors = project_errors({Code::devspace_pending, Code::mask_in_input}),
                   .run = run_deploy,
                   .prepare = prepare_deploy,
                   .probe = probe_deploy,
-                  .describe = describe_deploy};
+                  .describe = describe_deploy,
+                  .preview = preview_deploy};
   return {std::move(deploy)};
 }
 

@@ -5,6 +5,8 @@
 
 #include <boost/algorithm/string/replace.hpp>
 
+#include "engine/base/secrets/credential_fields.h"
+#include "engine/base/secrets/mask.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/secrets/secret_name.h"
 #include "modules/declaration.h"
@@ -16,34 +18,18 @@ namespace runbook::devspace {
 
 namespace {
 
-/// True of the value in { name = "DB_PASSWORD", value = … }, as containers and variables have it.
-bool is_named_beside(const Json& object, const std::string& key) {
-  const Json name = object.value("name", Json());
-  return (key == "value" || key == "default") && name.is_string() &&
-         names_secret(name.get_ref<const std::string&>());
+bool has_secret_name(const DataField& field) {
+  return field.parent.is_object() && names_secret(field.name);
 }
 
-/// Texts and numbers under the name of a secret, at any depth.
-Json without_secrets(Json value, bool is_secret = false) {
-  if (!value.is_structured()) {
-    return is_secret ? Json("(redacted)") : value;
-  }
-  for (auto entry = value.begin(); entry != value.end(); ++entry) {
-    const bool is_named =
-        value.is_object() && (names_secret(entry.key()) || is_named_beside(value, entry.key()));
-    *entry = without_secrets(std::move(*entry), is_secret || is_named);
-  }
-  return value;
+void redact_scalars(const std::string& /*name*/, Json& values) {
+  walk_scalars(values, [](const std::string& /*name*/, Json& value) { value = kRedacted; });
 }
 
 /// Redacts secrets that devspace has substituted into other strings. A short one would match by
 /// chance, so it is redacted only as the password of a URL.
 void redact_substitutions(Json& value, const std::vector<std::string>& secrets) {
-  if (value.is_structured()) {
-    for (Json& element : value) {
-      redact_substitutions(element, secrets);
-    }
-  } else if (value.is_string()) {
+  if (value.is_string()) {
     auto& text = value.get_ref<std::string&>();
     for (const std::string& secret : secrets) {
       if (secret.size() >= kShortestSecret) {
@@ -70,8 +56,11 @@ Json redacted(Json value, std::vector<std::string> secrets) {
   std::erase(secrets, "");
   // One secret may contain another.
   std::ranges::sort(secrets, [](const auto& a, const auto& b) { return a.size() > b.size(); });
-  redact_substitutions(value, secrets);
-  return without_secrets(std::move(value));
+  walk_fields(value, has_secret_name, redact_scalars,
+              [&secrets](const std::string& /*name*/, Json& other) {
+                redact_substitutions(other, secrets);
+              });
+  return value;
 }
 
 Task<Json> list_vars(Call& call) {
@@ -127,6 +116,7 @@ Function list_vars_function() {
           .options = project_options({}),
           .returns = {"table", "values by name; \"(redacted)\" if the name looks like a secret"},
           .errors = project_errors({Code::tool_output}),
+          .returns_configuration = true,
           .run = list_vars};
 }
 
@@ -166,6 +156,7 @@ Function print_function() {
               {{"path", "string", "path of the configuration file"},
                {"config", "table", "values whose names look like secrets are \"(redacted)\""}}),
           .errors = project_errors({Code::tool_output, Code::yaml_invalid}),
+          .returns_configuration = true,
           .run = print};
 }
 

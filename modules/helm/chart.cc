@@ -6,6 +6,7 @@
 
 #include "engine/base/file.h"
 #include "engine/base/formats/yaml_reader.h"
+#include "engine/base/secrets/mask.h"
 #include "modules/declaration.h"
 #include "modules/helm/connection.h"
 #include "modules/helm/flags.h"
@@ -198,6 +199,19 @@ tool::Command chart_command(Call& call, std::string name, const std::vector<std:
   add_login(call, command);
   add_flags(call, command.arguments, true);
   return command;
+}
+
+void reject_masked_values(Call& call) {
+  constexpr std::string_view kHint =
+      "helm.status redacts credentials. Pass only the values that change, and set reuse_values = "
+      "true";
+  reject_masks(call.options().value("values", Json()), "values", kHint);
+  for (const std::string& file : call.options().value("value_files", std::vector<std::string>())) {
+    std::error_code missing;  // helm reports that, and also accepts URLs
+    if (std::filesystem::is_regular_file(call.host().root / file, missing)) {
+      reject_masks_in_text(read_file(call.host().root / file), file, kHint);
+    }
+  }
 }
 
 bool flag_is(const Call& call, const char* name, bool value) {

@@ -28,4 +28,7 @@ tool::Command template_command(Call& call, const Json& reused_values,
 /// Returns whether the option `flags` sets this flag to `value`, as a boolean or a string.
 bool flag_is(const Call& call, const char* name, bool value);
 
+/// Throws Error(mask_in_input) if `values` or a values file has redacted values.
+void reject_masked_values(Call& call);
+
 }  // namespace runbook::helm

@@ -5,6 +5,7 @@
 #include "engine/base/error.h"
 #include "engine/base/formats/yaml_reader.h"
 #include "engine/base/hash.h"
+#include "engine/base/secrets/credential_fields.h"
 #include "modules/kubectl/redaction.h"
 #include "modules/kubectl/workload.h"
 
@@ -14,17 +15,20 @@ namespace {
 
 constexpr std::size_t kShortest = 12;
 
-/// { name = "DB_PASSWORD", value = … }, as containers have it.
-bool is_named_beside(const Json& object, const std::string& key) {
-  return key == "value" && kubectl::is_credential(kubectl::text_at(object, "/name"));
+bool is_redacted_value(const DataField& field) {
+  return kubectl::is_credential(field.key == "value" ? field.name : field.key);
 }
 
-/// `secretName`, and the `key` of a toleration or of a reference: names, no secrets.
-bool is_name(const Json& object, const std::string& key) {
-  static constexpr std::array<const char*, 4> kBeside{"name", "operator", "effect", "path"};
-  return key.ends_with("Name") ||
-         (key == "key" &&
-          std::ranges::any_of(kBeside, [&](const char* field) { return object.contains(field); }));
+bool is_redacted_in_manifest(const DataField& field) {
+  return field.value.is_string() && is_redacted_value(field) && !is_reference_field(field);
+}
+
+void redact_strings_and_numbers(const std::string& /*name*/, Json& values) {
+  walk_scalars(values, [](const std::string& /*name*/, Json& value) {
+    if (value.is_string() || value.is_number()) {
+      value = kRedacted;
+    }
+  });
 }
 
 /// As it is where it is no base64: the cluster refuses it then.
@@ -77,42 +81,27 @@ void HiddenSecrets::add(const std::string& plain) {
 std::string HiddenSecrets::in_text(std::string text) const {
   for (const std::string& secret : texts_) {
     for (std::size_t at = text.find(secret); at != std::string::npos; at = text.find(secret, at)) {
-      text.replace(at, secret.size(), kubectl::kRedacted);
+      text.replace(at, secret.size(), kRedacted);
     }
   }
   return text;
 }
 
-Json HiddenSecrets::in_values(Json values, bool is_secret) const {
-  if (!values.is_structured()) {
-    return is_secret && !values.is_null() && !values.is_boolean() ? Json(kubectl::kRedacted)
-           : values.is_string() ? Json(in_text(values.get<std::string>()))
-                                : values;
-  }
-  const Json whole = values;
-  for (auto entry = values.begin(); entry != values.end(); ++entry) {
-    const bool is_named = values.is_object() && (kubectl::is_credential(entry.key()) ||
-                                                 is_named_beside(whole, entry.key()));
-    *entry = in_values(std::move(*entry), is_secret || is_named);
-  }
-  return values;
+Json HiddenSecrets::in_values(Json values) const {
+  return in_fields(std::move(values), is_redacted_value);
 }
 
 Json HiddenSecrets::in_object(const Json& object) const {
-  return in_fields(kubectl::redacted(object));
+  return in_fields(kubectl::redacted(object), is_redacted_in_manifest);
 }
 
-Json HiddenSecrets::in_fields(Json fields) const {
-  if (!fields.is_structured()) {
-    return fields.is_string() ? Json(in_text(fields.get<std::string>())) : fields;
-  }
-  const Json whole = fields;
-  for (auto entry = fields.begin(); entry != fields.end(); ++entry) {
-    const bool is_hidden = fields.is_object() && entry->is_string() &&
-                           (is_named_beside(whole, entry.key()) ||
-                            (kubectl::is_credential(entry.key()) && !is_name(whole, entry.key())));
-    *entry = is_hidden ? Json(kubectl::kRedacted) : in_fields(std::move(*entry));
-  }
+Json HiddenSecrets::in_fields(Json fields, const FieldTest& is_redacted) const {
+  walk_fields(fields, is_redacted, redact_strings_and_numbers,
+              [this](const std::string& /*name*/, Json& value) {
+                if (value.is_string()) {
+                  value = in_text(value.get<std::string>());
+                }
+              });
   return fields;
 }
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "engine/base/json.h"
+#include "engine/base/secrets/credential_fields.h"
 
 namespace runbook::helm {
 
@@ -18,8 +19,8 @@ class HiddenSecrets {
   /// Returns the text without secrets.
   std::string in_text(std::string text) const;
   /// Returns the values without secrets, and without texts and numbers below a key such as
-  /// `password`; with `is_secret` without any text or number.
-  Json in_values(Json values, bool is_secret = false) const;
+  /// `password`.
+  Json in_values(Json values) const;
   /// Returns an object of a manifest without secrets, the data of Secrets, and credentials in
   /// ConfigMaps, variables and fields.
   Json in_object(const Json& object) const;
@@ -27,8 +28,8 @@ class HiddenSecrets {
  private:
   /// Adds a value to what is hidden, also in base64, unless it is too short.
   void add(const std::string& plain);
-  /// Returns the fields without secrets, and without texts whose names are those of credentials.
-  Json in_fields(Json fields) const;
+  /// Returns the fields without secrets, and with the matching fields redacted.
+  Json in_fields(Json fields, const FieldTest& is_redacted) const;
 
   std::vector<std::string> texts_;
 };

@@ -68,7 +68,7 @@ void hide_named_credentials(Json& value) {
                                ? is_credential_argument(previous, text)
                                : is_credential_field(key == "value" ? variable : key, text);
     if (is_hidden && !text.empty()) {
-      part = kubectl::kRedacted;
+      part = kRedacted;
     }
     previous = std::move(text);
   }
@@ -108,15 +108,14 @@ std::vector<std::string> leaf_changes(const Value& before, const Value& after) {
         .before = before.shown.get<std::string>() + '\n',
         .after = after.shown.get<std::string>() + '\n',
         .replaces_secret = kubectl::without_run_secrets(after.real) != after.real};
-    const std::vector<std::string> diff = masked_diff(difference, Redactor(), kubectl::kRedacted);
+    const std::vector<std::string> diff = masked_diff(difference, Redactor(), kRedacted);
     if (diff.size() == 1) {  // the content cannot be shown
-      return {change_text(kubectl::kRedacted, kubectl::kRedacted)};
+      return {change_text(kRedacted, kRedacted)};
     }
     return line_changes(diff);
   }
   const auto mask = [](std::string_view text) {
-    return has_private_key(text) ? std::string(kubectl::kRedacted)
-                                 : mask_credentials(text, kubectl::kRedacted);
+    return has_private_key(text) ? std::string(kRedacted) : mask_credentials(text, kRedacted);
   };
   return {change_text(change_strings(before.shown, mask), change_strings(after.shown, mask))};
 }

@@ -324,6 +324,7 @@ Json predicted_upgrade(const Call& call, const UpgradePlan& plan) {
 }  // namespace
 
 Task<Preview> preview_upgrade(Call& call) {
+  reject_masked_values(call);
   const UpgradePlan plan = co_await plan_upgrade(call);
   Preview preview = Preview::unchanged(predicted_upgrade(call, plan));
   name_release(call, plan.deployed);

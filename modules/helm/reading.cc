@@ -26,7 +26,7 @@ void add_hidden(const Call& call, const Json& record, Json& result) {
     if (call.flag("manifest")) {
       throw;
     }
-    notes = kubectl::kRedacted;  // which secrets may stand in it is not known
+    notes = kRedacted;  // which secrets may stand in it is not known
   }
   const HiddenSecrets hidden(objects);
   const Json values = kubectl::at_path(record, "/config");
@@ -120,6 +120,7 @@ Function status_function() {
                         "suggests a secret, or if the value appears in one of the chart's Secrets"},
                        {"manifest", "table[]?", "one table per object"}}},
           .errors = with_errors({Code::yaml_invalid}),
+          .returns_configuration = true,
           .run = status};
 }
 

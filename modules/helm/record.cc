@@ -8,6 +8,7 @@
 #include "engine/base/clock.h"
 #include "engine/base/error.h"
 #include "engine/base/hash.h"
+#include "engine/base/json_exchange.h"
 #include "engine/base/shown_text.h"
 #include "modules/kubectl/progress.h"
 #include "modules/kubectl/workload.h"
@@ -58,7 +59,7 @@ Json record_in(const std::string& data) {
     RB_CHECK(error.code == Code::encoding_invalid);
     return nullptr;
   }
-  const Json record = Json::parse(text, nullptr, false);
+  const Json record = try_parse_json(text).value_or(Json());
   return record.is_object() ? record : Json();
 }
 

@@ -24,6 +24,7 @@ namespace {
 Task<Intent> prepare_upgrade(Call& call) {
   co_await call.remember(Memory::run, attempted_upgrade_key(call), true);
   upgrade_command(call, {});  // refuses what is wrong with the options
+  reject_masked_values(call);
   const std::vector<Revision> history = co_await history_of(call);
   if (std::optional<Intent> cut_off = cut_off_intent(call, history)) {
     co_return std::move(*cut_off);
@@ -139,7 +140,7 @@ Function upgrade_function() {
                                  Code::helm_owned, Code::helm_hook, Code::kubernetes_not_ready,
                                  Code::kubernetes_will_not_heal, Code::kubernetes_conflict,
                                  Code::kubernetes_invalid, Code::kubernetes_not_found,
-                                 Code::secret_in_arguments}),
+                                 Code::secret_in_arguments, Code::mask_in_input}),
           .identity = change_identity,
           .run = upgrade,
           .prepare = prepare_upgrade,

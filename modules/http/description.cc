@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "engine/base/secrets/credential_fields.h"
 #include "engine/base/secrets/secret_name.h"
 #include "engine/base/url.h"
 #include "engine/io/http/http_text.h"
@@ -26,21 +27,11 @@ std::string described_url(const Call& call) {
   return text;
 }
 
-void hide_credentials(Json& value) {
-  if (!value.is_structured()) {
-    return;
-  }
-  const bool is_secret_pair = value.is_object() && (names_secret(string_field(value, "name")) ||
-                                                    names_secret(string_field(value, "key")));
-  for (const auto& [name, item] : value.items()) {
-    const bool is_url =
-        item.is_string() && item.get<std::string>().find("://") != std::string::npos;
-    if (is_url || field_suggests_secret(name) || (is_secret_pair && name == "value")) {
-      item = "(hidden)";
-    } else {
-      hide_credentials(item);
-    }
-  }
+bool may_be_credential(const DataField& field) {
+  const bool is_url =
+      field.value.is_string() && field.value.get<std::string>().find("://") != std::string::npos;
+  return is_url || field_suggests_secret(field.name) ||
+         (field.key == "value" && names_secret(string_field(field.parent, "key")));
 }
 
 std::string described_fields(Json fields) {
@@ -48,7 +39,8 @@ std::string described_fields(Json fields) {
   if (size > kLongestDescribedBody || !fields.is_structured()) {
     return fmt::format("(about {} bytes)", size);
   }
-  hide_credentials(fields);
+  walk_fields(fields, may_be_credential,
+              [](const std::string& /*name*/, Json& value) { value = "(hidden)"; });
   return fields.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 

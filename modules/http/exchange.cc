@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/base/json_exchange.h"
 #include "engine/base/unusable.h"
 #include "engine/base/utf8.h"
 #include "engine/io/http/http_text.h"
@@ -61,9 +62,8 @@ Json decode(const std::string& what, const HttpResponse& response, Decode how) {
   if (how == Decode::text || (how == Decode::if_json && !says_json(response))) {
     return nullptr;
   }
-  Json value = Json::parse(response.body, nullptr, /*allow_exceptions=*/false);
-  if (!value.is_discarded()) {
-    return value;
+  if (std::optional<Json> value = try_parse_json(response.body)) {
+    return std::move(*value);
   }
   if (how == Decode::if_json) {
     return nullptr;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/json_exchange.h"
 #include "engine/io/http/http_headers.h"
 #include "engine/io/http/http_url.h"
 
@@ -14,7 +15,7 @@ std::string scalar(const char* option, const std::string& key, const Json& value
     return value.get<std::string>();
   }
   if (value.is_number() || value.is_boolean()) {
-    return value.dump();
+    return dump_request_json(value);
   }
   refuse(Code::option_invalid, std::string("option \"") + option + "\": " + key +
                                    " must be a string, a number, a boolean, or a list of them");
@@ -59,7 +60,7 @@ void set_body(const Call& call, HttpRequest& request) {
   if (call.has("body")) {
     request.body = call.text("body");
   } else if (call.has("json")) {
-    request.body = dump_json(call.options().at("json"));
+    request.body = dump_request_json(call.options().at("json"));
     type = "application/json";
   } else if (call.has("form")) {
     request.body = encode_pairs("form", call.options().at("form"));

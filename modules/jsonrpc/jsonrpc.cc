@@ -7,6 +7,8 @@
 #include <algorithm>
 
 #include "engine/base/id.h"
+#include "engine/base/session_masking.h"
+#include "engine/base/shown_text.h"
 #include "engine/io/http/http_headers.h"
 #include "engine/io/rpc/chain_forks.h"
 #include "engine/io/rpc/chain_resets.h"
@@ -132,7 +134,15 @@ Task<Json> ask(Call& call, int retries, std::function<Task<Json>()> attempt) {
 Task<Json> send_call(HttpClient& http, const JsonRpcEndpoint& endpoint, JsonRpcCall request,
                      CancelPtr cancel) {
   JsonRpcClient client(http);
-  co_return co_await client.call(endpoint, std::move(request), std::move(cancel));
+  try {
+    co_return co_await client.call(endpoint, std::move(request), std::move(cancel));
+  } catch (Error& error) {
+    if (error.code == Code::jsonrpc_error && !error.detail.at("data").is_null()) {
+      const std::string data = mask_session_secrets(value_text(error.detail.at("data")));
+      error.message += fmt::format(" (data: {})", one_line(data));
+    }
+    throw;
+  }
 }
 
 Task<Json> send_batch(HttpClient& http, const JsonRpcEndpoint& endpoint,
@@ -241,7 +251,10 @@ Function call_function() {
                positional({"method", Type::string, Required::yes,
                            "the method name, such as \"eth_blockNumber\""}),
                {"params", Type::data, Required::no,
-                "a list of positional parameters, or a table of named parameters"}}),
+                "a list of positional parameters, or a table of named parameters"},
+               {"keep", Type::data, Required::no,
+                "store the result, such as a login token, as a secret with this name, or select "
+                "fields with { name = \"/json/pointer\" }"}}),
           .returns =
               {"any",
                "the result as returned by the node; quantities are hex strings such as \"0x10\""},

@@ -13,6 +13,7 @@
 #include "modules/kubectl/previewed_objects.h"
 #include "modules/kubectl/recreated_jobs.h"
 #include "modules/kubectl/workload.h"
+#include "modules/kubectl/secret_update.h"
 
 namespace runbook::kubectl {
 
@@ -47,6 +48,7 @@ Task<tool::Command> apply_command(Call& call) {
     command.arguments.push_back("--field-manager=" + call.text("field_manager"));
   }
   co_await add_manifests(call, command);
+  co_await reject_decoded_secrets(call);
   co_return command;
 }
 
@@ -237,7 +239,7 @@ Function apply_function() {
           .errors = with_errors({Code::kubernetes_invalid, Code::kubernetes_conflict,
                                  Code::kubernetes_type_unknown, Code::kubernetes_terminating,
                                  Code::kubernetes_not_found, Code::file_not_found,
-                                 Code::encoding_invalid}),
+                                 Code::encoding_invalid, Code::mask_in_input}),
           .run = apply,
           .describe = describe_apply,
           .preview = if_permitted<preview_apply>};

@@ -50,6 +50,7 @@ std::string value_of(const std::string& key, const Json& value) {
 
 /// "tier=front", or "tier-" for false.
 std::vector<std::string> marks_of(const Call& call, const char* option) {
+  reject_masks(call.options().at(option), option, kMaskHint);
   std::vector<std::string> marks;
   for (const auto& [key, value] : call.options().at(option).items()) {
     refuse_option_like(option, key);

@@ -1,6 +1,6 @@
 // Namespaces and Secrets that shall be there.
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "modules/declaration.h"
 #include "modules/kubectl/describe.h"
@@ -8,6 +8,7 @@
 #include "modules/kubectl/outcome.h"
 #include "modules/kubectl/preview.h"
 #include "modules/kubectl/previewed_objects.h"
+#include "modules/kubectl/secret_update.h"
 
 namespace runbook::kubectl {
 
@@ -34,28 +35,70 @@ Json encoded(const Json& data) {
   return result;
 }
 
+Json secret_object(const Call& call) {
+  return {{"apiVersion", "v1"},
+          {"kind", "Secret"},
+          {"metadata", metadata_of(call)},
+          {"type", call.text("type")},
+          {"data", encoded(call.options().at("data"))}};
+}
+
 // The cluster merges it: the other way of applying keeps a copy of the data in an annotation.
 tool::Command secret_command(Call& call) {
+  reject_masks(call.options(), "", kMaskHint);
   tool::Command command = command_of(call, {.name = "apply", .words = {"apply", "--server-side"}});
   if (call.flag("force_conflicts")) {
     command.arguments.emplace_back("--force-conflicts");
   }
-  add_object({{"apiVersion", "v1"},
-              {"kind", "Secret"},
-              {"metadata", metadata_of(call)},
-              {"type", call.text("type")},
-              {"data", encoded(call.options().at("data"))}},
-             command);
+  add_object(secret_object(call), command);
+  return command;
+}
+
+std::string removal_warning(const Call& call, const SecretUpdate& update) {
+  return fmt::format(
+      "warning: create_secret removes these keys from secret/{}: {}. To change only some keys, use "
+      "kubectl.patch with stringData",
+      call.text("name"), fmt::join(update.removed_keys, ", "));
+}
+
+/// Returns a command whose dry run behaves as if the Secret had already been migrated.
+tool::Command as_if_migrated(tool::Command command, const SecretUpdate& update) {
+  if (!update.migration.is_null() && !update.has_conflict) {
+    command.arguments.emplace_back("--force-conflicts");
+  }
   return command;
 }
 
 Task<Json> create_secret(Call& call) {
-  const tool::Output ran = co_await run(call, secret_command(call));
+  tool::Command command = secret_command(call);
+  const SecretUpdate update = co_await plan_secret_update(call, secret_object(call));
+  if (!update.migration.is_null()) {
+    // If the server rejects the new data, the Secret must keep its annotation.
+    co_await run(call, on_server_only(as_if_migrated(command, update)));
+    tool::Command patch = command_of(call, {.name = "patch",
+                                            .words = {"patch", "secret/" + call.text("name"),
+                                                      "--type=merge", "--patch-file=/dev/stdin"}});
+    patch.input = dump_json(update.migration);
+    co_await run(call, std::move(patch));
+  }
+  if (!update.removed_keys.empty()) {
+    call.announce(removal_warning(call, update));
+  }
+  const tool::Output ran = co_await run(call, std::move(command));
   co_return outcome_of(call, ran.out);
 }
 
 Task<Preview> preview_secret(Call& call) {
-  Preview preview = co_await preview_manifests(call, secret_command(call));
+  const tool::Command command = secret_command(call);
+  const SecretUpdate update = co_await plan_secret_update(call, secret_object(call));
+  Preview preview = co_await preview_manifests(call, as_if_migrated(command, update));
+  if (!update.migration.is_null()) {
+    preview.verdict = Preview::Verdict::change;
+    add_note(preview, "removes the last-applied-configuration annotation");
+  }
+  if (!update.removed_keys.empty()) {
+    add_note(preview, removal_warning(call, update));
+  }
   preview.result = Json(preview.result.at(0));
   co_return preview;
 }
@@ -144,7 +187,9 @@ Function create_secret_function() {
   return {.name = "create_secret",
           .effect = Effect::idempotent,
           .summary =
-              "Creates or updates a Secret. Its values never appear in a command line, log or "
+              "Creates a Secret or replaces its data: keys that an earlier create_secret or "
+              "kubectl apply set are removed unless given again. Its values never appear in a "
+              "command line, log or "
               "annotation.",
           .options = with_namespace(
               {kNameOption,
@@ -159,7 +204,7 @@ Function create_secret_function() {
           .returns = table_with(object_fields({{"outcome", "string", "serverside-applied"}})),
           .errors = with_errors({Code::kubernetes_invalid, Code::kubernetes_conflict,
                                  Code::kubernetes_terminating, Code::kubernetes_not_found,
-                                 Code::tool_output}),
+                                 Code::tool_output, Code::mask_in_input}),
           .run = create_secret,
           .describe = describe_create_secret,
           .preview = if_permitted<preview_secret>};

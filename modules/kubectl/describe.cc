@@ -2,7 +2,9 @@
 
 #include <fmt/core.h>
 
+#include "engine/base/secrets/credential_masker.h"
 #include "engine/base/shown_text.h"
+#include "modules/kubectl/kustomize.h"
 #include "modules/kubectl/redaction.h"
 
 namespace runbook::kubectl {
@@ -15,11 +17,8 @@ std::string without_url_credentials(const std::string& text) {
     return text;
   }
   const std::size_t host = scheme + 3;
-  std::string shown = text.substr(0, text.find('?', host));
-  const std::size_t at = shown.rfind('@', shown.find('/', host));
-  if (at != std::string::npos && at >= host) {
-    shown.erase(host, at + 1 - host);
-  }
+  const std::string shown =
+      mask_credentials(replace_url_logins(text.substr(0, text.find('?', host)), ""), "...");
   return text.find('?', host) == std::string::npos ? shown : shown + "?...";
 }
 
@@ -31,10 +30,16 @@ std::string shown_value(const Json& value) {
 }
 
 std::string shown_assignment(const std::string& name, const Json& value) {
-  return fmt::format("{}={}", name, is_credential(name) ? "..." : shown_value(value));
+  const std::string shown = shown_value(value);
+  const bool is_hidden = is_credential(name) || is_credential_field(name, shown);
+  return fmt::format("{}={}", name, is_hidden ? "..." : shown);
 }
 
-void show_manifests(const Call& call, ShownCommand& line) {
+void show_manifests(Call& call, ShownCommand& line) {
+  if (uses_kustomize(call)) {
+    line.option("file", "--kustomize=");
+    return;
+  }
   line.option("file", "--filename=").option("url", "--filename=").flag("recursive", "--recursive");
   if (call.has("text") || call.has("objects")) {
     line.word("--filename=-");

@@ -1,10 +1,16 @@
 #include "modules/kubectl/manifests.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 
+#include "engine/base/secrets/credential_fields.h"
 #include "engine/base/text_file.h"
 #include "modules/declaration.h"
 #include "modules/kubectl/file_modes.h"
+#include "modules/kubectl/kustomize.h"
+#include "modules/kubectl/redaction.h"
+#include "modules/kubectl/workload.h"
 
 namespace runbook::kubectl {
 
@@ -14,8 +20,9 @@ namespace fs = std::filesystem;
 
 constexpr std::array<const char*, 4> kSources{"file", "url", "text", "objects"};
 
-const Option kFileOption = positional({"file", Type::string, Required::no,
-                                       "manifest file or directory, relative to the project root"});
+const Option kFileOption =
+    positional({"file", Type::string, Required::no,
+                "manifest file, directory or kustomize directory, relative to the project root"});
 const Option kUrlOption{"url", Type::url, Required::no, "URL of a manifest"};
 const Option kTextOption{
     "text", Type::string, Required::no,
@@ -45,22 +52,61 @@ std::vector<fs::path> files_at(const fs::path& path, bool is_recursive) {
   return files;
 }
 
-/// kubectl puts a replacement character where a text is not UTF-8, and says nothing.
-void check_encoding(const std::vector<fs::path>& files) {
-  for (const fs::path& file : files) {
-    try {
-      read_text_file(file);
-    } catch (const Error& error) {
-      if (error.code == Code::encoding_invalid) {
-        throw;
-      }
+/// Client-side apply regenerates this annotation, so masks in it are not written.
+void ignore_last_applied(Json& objects) {
+  walk_scalars(objects, [](const std::string& name, Json& value) {
+    if (name == kLastApplied) {
+      value = nullptr;
+    }
+  });
+}
+
+void reject_masked_manifest(const Call& call, const std::string& text, const std::string& name) {
+  reject_masks_in_text(text, name, kMaskHint,
+                       call.flag("server_side") ? nullptr : ignore_last_applied);
+}
+
+/// Rejects what kubectl would accept with a wrong result: kustomize patches, masks, and text that
+/// is not UTF-8.
+void check_file(Call& call, const fs::path& file, bool is_written) {
+  const fs::path& root = call.host().root;
+  const fs::path name = file.lexically_proximate(root);
+  if (is_kustomization(file)) {
+    refuse(Code::option_invalid,
+           fmt::format("{} configures kustomize, and is not a manifest", name.string()),
+           fmt::format("pass its directory: file = \"{}\"",
+                       file.parent_path().lexically_proximate(root).string()));
+  }
+  std::string text;
+  try {
+    text = read_text_file(file);
+  } catch (const Error& error) {  // kubectl reports an unreadable file
+    if (error.code == Code::encoding_invalid) {
+      throw;
     }
   }
+  if (is_written) {
+    reject_masked_manifest(call, text, name.string());
+  }
+}
+
+void check_input(const Call& call, const std::string& input) {
+  if (!call.has("objects")) {
+    reject_masked_manifest(call, input, call.text_or("file", "text"));
+    return;
+  }
+  Json objects = call.options().at("objects");
+  ignore_last_applied(objects);
+  reject_masks(objects, "objects", kMaskHint);
 }
 
 std::string list_of(Json objects) {
   for (Json& object : objects) {
     read_file_modes(object);
+    const Json annotations = at_path(object, "/metadata/annotations");
+    if (contains_mask(string_field(annotations, kLastApplied))) {
+      object["metadata"]["annotations"].erase(kLastApplied);
+    }
   }
   return dump_json({{"apiVersion", "v1"}, {"kind", "List"}, {"items", std::move(objects)}});
 }
@@ -86,18 +132,29 @@ Task<void> add_manifests(Call& call, tool::Command& command) {
            "set one of these options: file = \"web.yaml\", url, text, or objects = { { apiVersion "
            "= \"v1\", … } }");
   }
-  if (call.has("file")) {
-    std::function<void()> check = [&call] {
-      check_encoding(files_at(call.host().root / call.text("file"), call.flag("recursive")));
+  const bool is_written =
+      command.name != "delete" && command.name != "diff" && command.name != "get";
+  std::string source = "-";
+  if (uses_kustomize(call)) {
+    command.input = co_await build_kustomization(call);
+  } else if (call.has("file")) {
+    std::function<void()> check = [&call, is_written] {
+      const fs::path& root = call.host().root;
+      for (const fs::path& file : files_at(root / call.text("file"), call.flag("recursive"))) {
+        check_file(call, file, is_written);
+      }
     };
     co_await call.host().loop.blocking(std::move(check));
-  }
-  if (call.has("file") || call.has("url")) {
-    command.arguments.push_back("--filename=" + call.text(call.has("file") ? "file" : "url"));
+    source = call.text("file");
+  } else if (call.has("url")) {
+    source = call.text("url");
   } else {
     command.input = call.has("text") ? call.text("text") : list_of(call.options().at("objects"));
-    command.arguments.emplace_back("--filename=-");
   }
+  if (is_written) {
+    check_input(call, command.input);
+  }
+  command.arguments.push_back("--filename=" + source);
   if (call.flag("recursive")) {
     command.arguments.emplace_back("--recursive");
   }

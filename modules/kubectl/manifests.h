@@ -15,6 +15,8 @@ bool has_manifests(const Call& call);
 /// Adds --filename=… to the command, and text or objects as its stdin. Throws as has_manifests()
 /// and dump_json(), Error(Code::option_missing) without a manifest, and
 /// Error(Code::encoding_invalid) as read_text_file(). Kubectl refuses a file that cannot be read.
+/// A kustomize directory is built and passed on stdin. Unless the command is named delete, diff or
+/// get, throws Error(Code::mask_in_input) for redacted values.
 Task<void> add_manifests(Call& call, tool::Command& command);
 
 /// Gives the command --filename=- and the object on stdin. Throws as dump_json().

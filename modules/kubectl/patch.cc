@@ -38,6 +38,7 @@ Json patch_of(const Call& call) {
         "patch: must be a list of operations for a JSON patch, and a table of fields otherwise",
         "type = \"json\" takes { { op = \"add\", path = \"/metadata/labels/a\", value = \"b\" } }");
   }
+  reject_masks(patch, "patch", kMaskHint);
   return patch;
 }
 
@@ -198,7 +199,7 @@ Function patch_function() {
                                     {"changed", "boolean", "false if the patch changed nothing"}})),
       .errors = with_errors({Code::kubernetes_not_found, Code::kubernetes_invalid,
                              Code::kubernetes_conflict, Code::kubernetes_type_unknown,
-                             Code::json_invalid, Code::tool_output}),
+                             Code::json_invalid, Code::tool_output, Code::mask_in_input}),
       .run = patch,
       .prepare = prepare_patch,
       .probe = probe_patch,

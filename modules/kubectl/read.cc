@@ -81,6 +81,7 @@ Function get_function() {
           .returns = {"table?", "the live object, or nil if it does not exist"},
           .errors = with_errors(
               {Code::kubernetes_type_unknown, Code::kubernetes_not_found, Code::secret_missing}),
+          .returns_configuration = true,
           .run = get};
 }
 
@@ -99,6 +100,7 @@ Function list_function() {
           .returns = {"table[]", "the live objects"},
           .errors = with_errors(
               {Code::kubernetes_type_unknown, Code::kubernetes_invalid, Code::secret_missing}),
+          .returns_configuration = true,
           .run = list};
 }
 

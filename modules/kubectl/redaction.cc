@@ -13,8 +13,6 @@ namespace runbook::kubectl {
 
 namespace {
 
-constexpr const char* kLastApplied = "kubectl.kubernetes.io/last-applied-configuration";
-
 bool is_kind(const Json& object, const char* kind) {
   return object.is_object() && object.value("kind", Json()) == kind;
 }

@@ -3,10 +3,16 @@
 // credentials, and both in the copy that kubectl apply keeps in an annotation.
 
 #include "engine/base/json.h"
+#include "engine/base/secrets/mask.h"
 
 namespace runbook::kubectl {
 
-inline constexpr std::string_view kRedacted = "(redacted)";
+inline constexpr const char* kLastApplied = "kubectl.kubernetes.io/last-applied-configuration";
+
+/// The hint of Error(mask_in_input).
+inline constexpr std::string_view kMaskHint =
+    "kubectl.get and kubectl.list redact credentials. Change single fields with kubectl.patch, or "
+    "read the real values with keep = { password = \"/data/password\" }";
 
 /// Returns whether a key of a ConfigMap names a credential: node-password, apicredentials, tls.key.
 bool is_credential(std::string_view key);

@@ -6,6 +6,7 @@
 #include "modules/declaration.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/program.h"
+#include "modules/nomad/shown_job.h"
 #include "modules/nomad/variables.h"
 
 namespace runbook::nomad {
@@ -218,6 +219,7 @@ Task<JobFile> read_job(Call& call, Agent& agent) {
       refuse(Code::option_invalid, "variables apply only to HCL, and this job is JSON");
     }
     file.job = job_of_json(call, source);
+    drop_submission_fields(file.job);
   } else {
     check_declared(variables, source, source_name(call));
     file.job = co_await named_job_of_hcl(call, agent, source, variable_file(variables));

@@ -233,6 +233,7 @@ Function job_function() {
              "list of { id, name, node, status, version, why }; `why` is the failure reason"},
             {"spec", "table", "the job specification in the API's format"}}},
       .errors = with_agent_errors({Code::secret_missing}),
+      .returns_configuration = true,
       .run = job};
 }
 

@@ -2,11 +2,13 @@
 
 #include <fmt/format.h>
 
+#include "engine/base/json_exchange.h"
 #include "engine/io/http/http_url.h"
 #include "modules/declaration.h"
 #include "modules/nomad/agent.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/preview.h"
+#include "modules/nomad/shown_job.h"
 #include "modules/tool.h"
 
 namespace runbook::nomad {
@@ -39,6 +41,28 @@ std::string with_query(const Call& call, std::string path) {
   return path;
 }
 
+std::string checked_body(const Call& call) {
+  if (!call.has("json")) {
+    return {};
+  }
+  Json body = call.options().at("json");
+  if (body.contains("Job")) {
+    drop_submission_fields(body.at("Job"));
+  }
+  if (effect_of_method(call.options()) != Effect::read) {
+    reject_masked_job(body, "json");
+  }
+  return dump_request_json(body);
+}
+
+Task<Preview> preview_request(Call& call) {
+  checked_body(call);
+  if (effect_of_method(call.options()) == Effect::once) {
+    co_return Preview::change();
+  }
+  co_return Preview::unknown("will run; it has no preview, so it may or may not change anything");
+}
+
 Task<Json> run_request(Call& call) {
   Agent agent(call);
   std::string path = with_query(call, call.text("path"));
@@ -46,15 +70,12 @@ Task<Json> run_request(Call& call) {
   if (call.is_dry_run() && endpoint.starts_with("/v1/client/") && endpoint.ends_with("/gc")) {
     abandon_step(endpoint + " deletes allocation directories, even as a GET request");
   }
-  std::string body = call.has("json") ? dump_json(call.options().at("json")) : "";
+  std::string body = checked_body(call);
   const HttpResponse response = co_await agent.ask(method_in(call.options()), std::move(path),
                                                    std::move(body), std::chrono::milliseconds{0});
   Json result = {{"status", response.status},
                  {"body", tool::plain_output(response.body)},
-                 {"value", Json::parse(response.body, nullptr, /*allow_exceptions=*/false)}};
-  if (result["value"].is_discarded()) {  // a log, a metric
-    result["value"] = nullptr;
-  }
+                 {"value", try_parse_json(response.body).value_or(Json())}};
   co_return result;
 }
 
@@ -81,10 +102,12 @@ Function run_function() {
           .returns = table_with({{"status", "integer"},
                                  {"body", "string"},
                                  {"value", "any", "the decoded body; nil if it is not JSON"}}),
-          .errors = with_agent_errors(
-              {Code::nomad_job_invalid, Code::nomad_changed, Code::secret_missing}),
+          .errors = with_agent_errors({Code::nomad_job_invalid, Code::nomad_changed,
+                                       Code::secret_missing, Code::mask_in_input}),
+          .returns_configuration = true,
           .run = run_request,
-          .describe = describe_api_request};
+          .describe = describe_api_request,
+          .preview = preview_request};
 }
 
 }  // namespace runbook::nomad

@@ -10,6 +10,7 @@
 #include "modules/nomad/fields.h"
 #include "modules/nomad/plan.h"
 #include "modules/nomad/preview.h"
+#include "modules/nomad/shown_job.h"
 
 namespace runbook::nomad {
 
@@ -202,6 +203,7 @@ Task<void> note_registration(Call& call, const Agent& agent, const JobFile& file
 
 Task<Json> begin_run_job(Call& call, Agent& agent) {
   const JobFile file = co_await read_job(call, agent);
+  reject_masked_job(file.job, "job");
   Json versions;
   const Plan plan = co_await plan_with_versions(agent, file, versions);
   co_await note_registration(call, agent, file, plan, versions);
@@ -261,6 +263,7 @@ Task<Json> run_job(Call& call) {
 Task<Preview> preview_run_job(Call& call) {
   Agent agent(call);
   const JobFile file = co_await read_job(call, agent);
+  reject_masked_job(file.job, "job");
   Json versions;
   const Plan plan = co_await plan_with_versions(agent, file, versions);
   if (call.integer_or("check_index", plan.index) != plan.index) {
@@ -314,7 +317,8 @@ Function run_job_function() {
             "how long to wait for a suitable node; by default, a job that cannot be placed is "
             "rejected before anything changes"}})),
       .returns = table_with(rollout_fields()),
-      .errors = joined(rollout_errors(), {Code::nomad_job_invalid, Code::file_not_found}),
+      .errors = joined(rollout_errors(),
+                       {Code::nomad_job_invalid, Code::file_not_found, Code::mask_in_input}),
       .identity = job_identity,
       .run = run_job,
       .prepare = prepare_change<begin_run_job>,

@@ -7,6 +7,7 @@
 #include <charconv>
 
 #include "engine/base/error.h"
+#include "engine/base/secrets/credential_fields.h"
 #include "engine/base/secrets/credential_masker.h"
 #include "engine/base/secrets/secret_name.h"
 #include "engine/base/session_masking.h"
@@ -43,15 +44,7 @@ bool is_hidden(std::string_view name) {
 
 /// "postgres://user:password@host" in any text.
 std::string without_login(std::string text) {
-  for (std::size_t at = text.find("://"); at != std::string::npos; at = text.find("://", at + 1)) {
-    const std::size_t begin = at + 3;
-    const std::size_t end = text.find_first_of("/ \t\n\"'", begin);
-    const std::size_t sign = text.substr(begin, end - begin).rfind('@');
-    if (sign != std::string::npos) {
-      text.replace(begin, sign, kRedacted);
-    }
-  }
-  return text;
+  return replace_url_logins(std::move(text), fmt::format("{}@", kRedacted));
 }
 
 /// Returns the list element before "args[2]" among the fields of a diff; empty if there is none.
@@ -108,18 +101,17 @@ void add_differences(const Json& node, const std::string& where, bool is_new,
   }
 }
 
-void hide_in(Json& value, bool is_secret) {
+void redact_strings(const std::string& /*name*/, Json& values) {
+  walk_scalars(values, [](const std::string& /*name*/, Json& value) {
+    if (value.is_string()) {
+      value = kRedacted;
+    }
+  });
+}
+
+void redact_logins(const std::string& /*name*/, Json& value) {
   if (value.is_string()) {
-    value = is_secret ? std::string(kRedacted) : without_login(value.get<std::string>());
-  }
-  if (value.is_object()) {
-    for (const auto& [name, child] : value.items()) {
-      hide_in(child, is_secret || is_hidden(name));
-    }
-  } else if (value.is_array()) {
-    for (Json& child : value) {
-      hide_in(child, is_secret);
-    }
+    value = without_login(value.get<std::string>());
   }
 }
 
@@ -127,7 +119,8 @@ void hide_in(Json& value, bool is_secret) {
 
 Json shown_job(const Json& job, const Json& keep) {
   Json shown = job;
-  hide_in(shown, false);
+  const FieldTest is_redacted = [](const DataField& one) { return is_hidden(one.key); };
+  walk_fields(shown, is_redacted, redact_strings, redact_logins);
   for (const auto& [name, pointer] : keep.items()) {
     const Json::json_pointer at(pointer.get<std::string>());
     if (!job.contains(at) || !job.at(at).is_string()) {
@@ -137,6 +130,24 @@ Json shown_job(const Json& job, const Json& keep) {
     shown[at] = job.at(at);
   }
   return shown;
+}
+
+void drop_submission_fields(Json& job) {
+  if (!string_field(job, "SubmitTime").empty()) {
+    job.erase("SubmitTime");
+  }
+  for (const char* name :
+       {"ConsulToken", "DispatchIdempotencyToken", "NomadTokenID", "VaultToken"}) {
+    if (string_field(job, name) == kRedacted) {
+      job.erase(name);
+    }
+  }
+}
+
+void reject_masked_job(const Json& job, const std::string& name) {
+  reject_masks(job, name,
+               "nomad.job redacts credentials and templates. To edit a live job, read it with "
+               "cluster:run(\"GET\", \"/v1/job/ID\").value");
 }
 
 std::vector<std::string> differences(const Json& diff) {

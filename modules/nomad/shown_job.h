@@ -4,16 +4,22 @@
 #include <vector>
 
 #include "engine/base/json.h"
+#include "engine/base/secrets/mask.h"
 
 namespace runbook::nomad {
-
-inline constexpr std::string_view kRedacted = "(redacted)";
 
 /// Returns a job without the texts of templates and payloads, the options of downloads, texts whose
 /// names are those of credentials, and logins in URLs. It keeps the texts that `keep` names with
 /// pointers, which the adapter makes secrets of the run. Throws Error(Code::secret_missing) if
 /// there is no such text.
 Json shown_job(const Json& job, const Json& keep = Json::object());
+
+/// Removes the fields of a live job that a recipe cannot write back: its tokens, which shown_job()
+/// redacts even if they are empty, and SubmitTime, which is a string in Lua because of its size.
+void drop_submission_fields(Json& job);
+
+/// Throws Error(mask_in_input) if a job or request body, called `name`, has redacted values.
+void reject_masked_job(const Json& job, const std::string& name);
 
 /// Returns the differences that a plan has under "Diff", one line each: "~ group g, task t,
 /// Env[PORT]: 80 -> 81". Empty if the job stays as it is.

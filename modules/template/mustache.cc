@@ -152,15 +152,19 @@ class Renderer {
   void render_children(const Source& source, const Component& parent) {
     for (const Component& child : parent.children) {
       render(source, child);
+      check_size(source, child);
     }
   }
 
-  void render(const Source& source, const Component& part) {
+  void check_size(const Source& source, const Component& part) const {
     if (out_.size() + line_.size() > kLargestInput) {
       source.refuse(part.position,
                     fmt::format("the result is larger than {} MiB", kLargestInput >> 20),
                     "split the template and render the parts separately");
     }
+  }
+
+  void render(const Source& source, const Component& part) {
     if (part.is_newline()) {
       end_line(part.text);
       return;

@@ -98,6 +98,12 @@ test('limits', { concurrency: 2 }, async (t) => {
   await Promise.all(sampled(table).map(([, input, error]) => t.test(input, (own) => check(own, input, error))));
 });
 
+test('the last tag of a template counts towards the limit', async (t) => {
+  const project = new Project(t);
+  project.write('recipe.lua', render(`text = ('{{a}}'):rep(65), values = { a = ('x'):rep(2^20) }`));
+  assert.match((await project.runbook('run', 'recipe.lua')).output, /larger than 64 MiB/);
+});
+
 test('check reports source that is nested too deeply', async (t) => {
   const project = new Project(t);
   for (const depth of [300, 3000, 100_000]) {

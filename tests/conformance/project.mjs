@@ -1,4 +1,5 @@
 // A scratch project that runs the real program, and the servers that tests start for it.
+import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import * as fs from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
@@ -99,6 +100,13 @@ export class Project {
 
   runbook(...args) {
     return this.start(runbook, ...args).ended;
+  }
+
+  /** Runs runbook, which must end with this exit code, and returns both output streams. */
+  async exits(expected, ...args) {
+    const { code, output } = await this.runbook(...args);
+    assert.equal(code, expected, output);
+    return output;
   }
 
   /** Runs a shell command that must succeed, and returns its standard output. */

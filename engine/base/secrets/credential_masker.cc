@@ -241,6 +241,18 @@ bool has_private_key(std::string_view text) {
          text.find("AGE-SECRET-KEY") != std::string_view::npos;
 }
 
+std::string replace_url_logins(std::string text, std::string_view replacement) {
+  for (std::size_t at = text.find("://"); at != std::string::npos; at = text.find("://", at + 1)) {
+    const std::size_t begin = at + 3;
+    const std::size_t end = text.find_first_of("/ \t\n\"'", begin);
+    const std::size_t sign = text.substr(begin, end - begin).rfind('@');
+    if (sign != std::string::npos) {
+      text.replace(begin, sign + 1, replacement);
+    }
+  }
+  return text;
+}
+
 bool is_credential_field(std::string_view name, std::string_view value) {
   return is_credential_key(name) && !is_harmless_value(name, value);
 }

@@ -11,6 +11,9 @@ namespace runbook {
 /// Mask the run's secrets first: the redactor does not find one that is partly hidden.
 std::string mask_credentials(std::string_view text, std::string_view marker);
 
+/// Returns the text with `replacement` in place of the "user:password@" of each URL.
+std::string replace_url_logins(std::string text, std::string_view replacement);
+
 /// Returns whether the value of a field or variable with this name looks like a credential.
 bool is_credential_field(std::string_view name, std::string_view value);
 

@@ -6,6 +6,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/hash.h"
+#include "engine/base/secrets/protected_values.h"
 #include "engine/base/secrets/secret_forms.h"
 
 namespace runbook {
@@ -102,6 +103,14 @@ std::string SecretVault::add_made(std::string_view name, std::string_view value)
       numbering.made.emplace(*this->value(next), next);
     }
     ++numbering.taken;
+  }
+}
+
+void SecretVault::add_stored(std::string_view name, std::string_view value) {
+  if (is_protected_name(name)) {
+    declare(name);
+  } else {
+    add_made(name, value);
   }
 }
 

@@ -34,6 +34,8 @@ class SecretVault {
   /// `name`, or "name (2)" if another secret has that. Nothing is replaced, so what is recorded
   /// keeps its meaning. A value that is too short is not masked.
   std::string add_made(std::string_view name, std::string_view value);
+  /// Adds an entry of the run's secret file. Of a protected value, it only declares the name.
+  void add_stored(std::string_view name, std::string_view value);
   /// Declares a secret whose value is not known yet, and returns its placeholder. To reveal() that
   /// is Error(secret_missing) until add(). If the name has a value, it keeps it.
   std::string declare(std::string_view name);

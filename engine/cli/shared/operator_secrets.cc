@@ -37,7 +37,7 @@ void OperatorSecrets::load() {
     }
   }
   for (const auto& [name, value] : kept_) {
-    vault_.add_made(name, value);
+    vault_.add_stored(name, value);
   }
 }
 

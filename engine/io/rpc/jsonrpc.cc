@@ -6,6 +6,7 @@
 #include <charconv>
 #include <optional>
 
+#include "engine/base/json_exchange.h"
 #include "engine/base/log.h"
 #include "engine/base/shown_text.h"
 #include "engine/io/http/http_text.h"
@@ -17,9 +18,6 @@ namespace runbook {
 namespace {
 
 constexpr int kOk = 200;
-/// A trace of calls has two levels for each, and a chain allows 1,024. The stack ends where
-/// something much deeper is copied.
-constexpr int kDeepest = 2500;
 constexpr std::size_t kEnvelopeSize = 80;  ///< of a call without method and parameters, and more
 
 void append_text(std::string& out, const std::string& text) {
@@ -36,7 +34,7 @@ void append_text(std::string& out, const std::string& text) {
 }
 
 void append_call(std::string& out, const JsonRpcCall& call, std::int64_t id) {
-  const std::string params = dump_json(call.params);
+  const std::string params = dump_request_json(call.params);
   out.reserve(out.size() + call.method.size() + params.size() + kEnvelopeSize);
   out += R"({"jsonrpc":"2.0","id":)";
   out += std::to_string(id);
@@ -141,19 +139,17 @@ Json error_of(const Json& answer) {
 
 /// The body as JSON: any status may carry an answer.
 Json parse_body(const Context& context, const HttpResponse& response) {
-  const auto check_depth = [&](int depth, Json::parse_event_t, const Json&) {
-    if (depth > kDeepest) {
-      throw invalid_answer(context, fmt::format("is nested deeper than {} levels", kDeepest));
-    }
-    return true;
-  };
-  Json body = Json::parse(response.body, check_depth, /*allow_exceptions=*/false);
-  const bool is_json_rpc = is_answer(body) || body.is_array();
+  bool is_too_deep = false;
+  std::optional<Json> body = try_parse_json(response.body, &is_too_deep);
+  if (is_too_deep) {
+    throw invalid_answer(context, fmt::format("is nested deeper than {} levels", kDeepestResponse));
+  }
+  const bool is_json_rpc = body && (is_answer(*body) || body->is_array());
   if (!is_json_rpc && response.status != kOk) {
     throw_status(context, response);
   }
   if (!is_json_rpc) {
-    if (!body.is_discarded()) {
+    if (body) {
       throw invalid_answer(context, "is JSON but not JSON-RPC");
     }
     if (response.body.starts_with('{') || response.body.starts_with('[')) {
@@ -163,7 +159,7 @@ Json parse_body(const Context& context, const HttpResponse& response) {
     }
     throw invalid_answer(context, "is not JSON");
   }
-  return body;
+  return std::move(*body);
 }
 
 /// For a request that the server could not even read, it answers with id null.

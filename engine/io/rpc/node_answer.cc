@@ -83,6 +83,9 @@ constexpr Meaning kMeanings[] = {
     {"not authorized to send", Read::refused, Send::refused},
     {"unknown account", Read::refused, Send::refused},
     {"authentication needed", Read::refused, Send::refused},
+    {"wallet is locked", Read::refused, Send::refused},
+    {"account is locked", Read::refused, Send::refused},
+    {"enter the wallet passphrase", Read::refused, Send::refused},
     {"not supported", Read::refused, Send::refused},
     // The node is not ready.
     {"node is syncing", Read::later, Send::later},

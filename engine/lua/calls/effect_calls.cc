@@ -11,6 +11,7 @@
 #include "engine/lua/calls/child_recipe.h"
 #include "engine/lua/calls/file_recorder.h"
 #include "engine/lua/calls/kept_secrets.h"
+#include "engine/lua/calls/live_credentials.h"
 #include "engine/lua/calls/outside.h"
 #include "engine/lua/calls/plain_hint.h"
 #include "engine/lua/calls/probed_options.h"
@@ -142,10 +143,12 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   if (session_.dry_run != nullptr) {
     plan(asked, spec, std::move(concealed), std::move(caller));
   }
+  warn_of_masks(session_, scope, primitive, asked->options);
   record_rotations(session_, spec);
   Task<Json> call = make_call(session_, scope, std::move(spec));
   Json result = co_await with_plain_hint(vault, asked->options, std::move(call));
   throw_unusable(result);
+  protect_credentials(session_, primitive, result);
   co_return result;
 }
 

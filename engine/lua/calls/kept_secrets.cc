@@ -16,6 +16,10 @@ struct Place {
 };
 
 std::string all_output(const Json& result) {
+  if (!result.is_string() && !result.contains("stdout") && !result.contains("body")) {
+    throw Error(Code::secret_missing, "keep: the result is not a string",
+                "select a field: keep = { token = \"/token\" }");
+  }
   std::string all =
       result.is_string()  // of a function in Lua that a test answers
           ? result.get<std::string>()

@@ -3,10 +3,12 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
 #include <sstream>
 #include <utility>
 
+#include "engine/base/secrets/protected_values.h"
 #include "engine/base/secrets/secret_forms.h"
 #include "engine/base/secrets/secret_name.h"
 #include "engine/journal/records/kinds.h"
@@ -23,10 +25,11 @@ MadeSecrets::MadeSecrets(Session& session, SourceIndex& sources, std::string fil
     : session_(session), sources_(sources), file_(std::move(file)) {
   SecretVault& vault = session_.vault;
   for (const auto& [name, value] : file_.values()) {
-    vault.add_made(name, value);
+    vault.add_stored(name, value);
   }
   if (session_.journal.shared_store() != nullptr) {  // after a crash, or a move from SQLite
     unlisted_ = file_.values();
+    std::erase_if(unlisted_, [](const auto& entry) { return is_protected_name(entry.first); });
     for (const auto& listed : kept_fingerprints(session_.state())) {
       unlisted_.erase(listed.first);
     }
@@ -34,10 +37,32 @@ MadeSecrets::MadeSecrets(Session& session, SourceIndex& sources, std::string fil
   vault.keep_found = [this](const std::string& name, const std::string& found) {
     return keep_form(name, found);
   };
+  if (ProtectedValues* values = session_.journal.protected_values()) {
+    values->store = std::bind_front(&MadeSecrets::store_protected, this);
+  }
 }
 
 MadeSecrets::~MadeSecrets() {
   session_.vault.keep_found = nullptr;
+  if (ProtectedValues* values = session_.journal.protected_values()) {
+    values->store = nullptr;
+  }
+}
+
+// Reading a live object does not require the team key, and a resume needs the value.
+bool MadeSecrets::store_protected(const std::string& name, const std::string& value) {
+  const SharedStore* shared = session_.journal.shared_store();
+  if (shared != nullptr && shared->keys().empty()) {
+    if (!std::exchange(has_warned_, true)) {
+      session_.warn(
+          "warning: a value that looks like a credential is recorded in the shared store in plain "
+          "text. To encrypt such values, set RUNBOOK_STATE_KEY");
+    }
+    return false;
+  }
+  file_.set(name, value);
+  file_.save();
+  return true;
 }
 
 void MadeSecrets::require_key(const Scope& scope, const std::string& primitive, const Json& options,

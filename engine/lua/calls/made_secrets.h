@@ -56,6 +56,8 @@ class MadeSecrets {
   void set(const std::string& name, const std::string& value);
   /// Writes the file and, in a shared store, the fingerprints (kept_fingerprints.h).
   void save();
+  /// Implements ProtectedValues::store.
+  bool store_protected(const std::string& name, const std::string& value);
   /// Implements SecretVault::keep_found.
   std::string keep_form(const std::string& name, const std::string& found);
   /// Keeps a value that a field rule has found (secret_fields.h), and returns its placeholder.
@@ -69,6 +71,7 @@ class MadeSecrets {
   Session& session_;
   SourceIndex& sources_;
   SecretFile file_;
+  bool has_warned_ = false;                      ///< that protected values cannot be stored
   std::map<std::string, std::string> unlisted_;  ///< in a shared store: not in the journal's list
 };
 

@@ -96,7 +96,7 @@ PlanItem item_of_failed_preview(const DryRun& dry_run, const Error& error, Sourc
                             ? dry_run.may_cure_rejection(objects.names)
                             : dry_run.is_stale(source) || !dry_run.assumption().empty();
   const bool follows_pause = is_on_fork && dry_run.has_paused() && dry_run.is_stale(Source::world);
-  if (!is_stale && !follows_pause) {
+  if (error.code == Code::mask_in_input || (!is_stale && !follows_pause)) {
     return {.preview = Preview::unknown("would fail: " + error.message), .failure = certain};
   }
   if (is_on_fork) {
@@ -198,6 +198,7 @@ Task<Json> PlannedCalls::skip(PlannedCall call) {
     item.text = item.preview.text.empty() ? describe(call) : item.preview.text;
     item.primitive = call.primitive.name;
     item.options = call.primitive.function->takes_tagged ? call.options : escape_keys(call.options);
+    item.options = session_.journal.protect(std::move(item.options));
     dry_run.add_call(std::move(item), source);
   }
   if (failure) {
@@ -302,7 +303,7 @@ void PlannedCalls::add_executed(const PlannedCall& call, Source source) {
 
 std::string PlannedCalls::describe(const PlannedCall& call) {
   LiveCall live(session_, nullptr, host_, call.options, call.scope.cancel, {}, {});
-  return describe_call(call.primitive, live);
+  return session_.journal.protect(describe_call(call.primitive, live)).get<std::string>();
 }
 
 }  // namespace runbook::lua

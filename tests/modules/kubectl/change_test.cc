@@ -136,7 +136,7 @@ TEST_CASE("A JSON patch is bound to the object that was looked at, and examined 
 
 TEST_CASE("kubectl.create_secret hands the data over on stdin and never keeps a copy",
           "[kubectl]") {
-  KubectlCalls calls({"secret-applied", "secret-conflict", "secret-forced"});
+  KubectlCalls calls({"secret-absent", "secret-applied", "secret-conflict", "secret-forced"});
   Json options =
       in_web({{"name", "login"}, {"data", {{"user", "web"}, {"password", "hunter2-hunter2"}}}});
   RecordedCall call = calls.make("create_secret", options);
@@ -149,7 +149,7 @@ TEST_CASE("kubectl.create_secret hands the data over on stdin and never keeps a 
 
 TEST_CASE("kubectl.create_secret leaves alone what somebody else has changed, unless told",
           "[kubectl]") {
-  KubectlCalls calls({"secret-conflict", "secret-forced"});
+  KubectlCalls calls({"secret-absent", "secret-conflict", "secret-forced"});
   Json options =
       in_web({{"name", "login"}, {"data", {{"user", "web"}, {"password", "hunter2-hunter2"}}}});
   CHECK(calls.error_of("create_secret", options).code == Code::kubernetes_conflict);
@@ -158,7 +158,7 @@ TEST_CASE("kubectl.create_secret leaves alone what somebody else has changed, un
 }
 
 TEST_CASE("kubectl.create_secret says which value is no text, and that a type stays", "[kubectl]") {
-  KubectlCalls calls({"secret-type"});
+  KubectlCalls calls({"secret-absent", "secret-type"});
   const Json data{{"user", "web"}, {"password", "hunter2-hunter2"}};
   CHECK(calls.error_of("create_secret", in_web({{"name", "login"}, {"data", {{"n", 1}}}})).code ==
         Code::option_invalid);

@@ -118,7 +118,7 @@ step("hand over", function()
 end)
 output { user = login.user }
 )lua");
-  project.kubectl.play({"config-view", "get-secret", "secret-applied"});
+  project.kubectl.play({"config-view", "get-secret", "secret-absent", "secret-applied"});
   const Ran ran = project.type({"run", "r.lua"});
   INFO(ran.err);
   CHECK(ran.exit == 0);  // secret-applied wants the value itself on stdin

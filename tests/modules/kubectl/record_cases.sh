@@ -69,6 +69,7 @@ printf %s "$job" | kubectl --context=admin --namespace=web apply --filename=- >/
 printf %s "$job" | sed s/web:1/web:2/ | web apply-job-again apply --filename=-
 
 # Secrets
+web secret-absent get secret/login --output=json --show-managed-fields --ignore-not-found
 printf %s "$secret" | web secret-applied apply --server-side --filename=-
 printf %s "$secret" | sed s/Opaque/example.test.other/ | web secret-type apply --server-side --filename=-
 web secret-edited patch secret/login --type=merge --patch-file=/dev/stdin <<END

@@ -1,0 +1,85 @@
+// A mask never reaches a system, and credentials in live objects never reach the journal.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+
+import { CLUSTER, CREDENTIALS, DATA, RECIPE, installKubectl } from './live_config.mjs';
+import { Project } from './project.mjs';
+
+function projectFor(t, recipe) {
+  const project = new Project(t);
+  installKubectl(project);
+  for (const tool of ['helm', 'devspace']) project.install(tool, 'echo "$*" >>commands');
+  project.write('r.lua', recipe);
+  return project;
+}
+
+const inStep = (body) => `${CLUSTER} step('write', function() ${body} end)`;
+const TARGET = `context = 'test', namespace = 'web'`;
+const NOMAD = `address = 'http://127.0.0.1:1'`;
+const WRITES = {
+  'objects[1].data.url': `k:apply { objects = { { data = { url = 'db://app:(redacted)@db' } } } }`,
+  'data.a, data.b, data.c': `local encode = require('crypto').base64_encode
+    k:apply { text = ('data: {a: %s, b: %s, c: %s}'):format(encode '(redacted)', encode ':(redacted)', encode 'u:(redacted)') }`,
+  'line 2': `k:apply { text = 'a: &a {}\\nb: {<<: *a, c: (redacted)}' }`,
+  'patch.data.a': `k:patch { 'configmap/app', patch = { data = { a = '(redacted)' } } }`,
+  'annotations.a': `k:annotate { 'configmap/app', annotations = { a = '(redacted)' } }`,
+  'data.word': `k:create_secret('copy', { word = '(redacted)' })`,
+  'values.users[1]': `require('helm').upgrade { 'shop', './chart', values = { users = { '(redacted)' } }, ${TARGET} }`,
+  'db.password': `require('helm').upgrade { 'shop', './chart', value_files = { 'saved.yaml' }, ${TARGET} }`,
+  'job.Meta.a': `require('nomad').run_job { job = { ID = 'a', TaskGroups = { { Name = 'g' } }, Meta = { a = '(redacted)' } }, ${NOMAD} }`,
+  'json.Items.a': `require('nomad').run { 'PUT', '/v1/var/a', json = { Items = { a = '(redacted)' } }, ${NOMAD} }`,
+  'vars.TOKEN': `require('devspace').deploy { vars = { TOKEN = '(redacted)' }, ${TARGET} }`,
+};
+
+for (const [field, call] of Object.entries(WRITES)) {
+  test(`a run and its plan reject the mask in ${field}`, async (t) => {
+    const project = projectFor(t, inStep(`require('process').run { 'true' }; ${call}`));
+    project.write('saved.yaml', 'db: {password: (redacted)}\n');
+    for (const command of ['plan', 'run']) {
+      const output = await project.exits(1, command, 'r.lua');
+      assert.ok(output.includes('RB1323') && output.includes(field), output);
+    }
+    assert.deepEqual(project.lines('commands'), []);
+  });
+}
+
+test('comments and descriptions in a manifest may mention the mask', async (t) => {
+  const project = projectFor(t, inStep(`k:apply 'app.yaml'`));
+  project.write('app.yaml', '# shown as (redacted)\nspec: {description: It is (redacted) in logs}\n');
+  assert.doesNotMatch(await project.exits(0, 'run', 'r.lua'), /warning/);
+  assert.match(project.read('commands'), /apply --filename=app.yaml/);
+});
+
+test('a file and stdin receive the mask with a warning', async (t) => {
+  const project = projectFor(t, inStep(`require('fs').write('report', 'a: (redacted)')
+    require('process').run { 'cat', stdin = '(redacted)' }`));
+  for (const command of ['plan', 'run']) {
+    assert.match(await project.exits(0, command, 'r.lua'), /fs\.write received the text[^]*process\.run received the text/);
+  }
+  assert.equal(project.read('report'), 'a: (redacted)');
+});
+
+test('a recipe sees live credentials in every session, but the journal and displays do not', async (t) => {
+  const project = projectFor(t, RECIPE);
+  const hides = async (code, ...args) => assert.doesNotMatch(await project.exits(code, ...args), CREDENTIALS);
+  await hides(1, 'run', 'r.lua', '--output', 'json');
+  project.write('ok', '');
+  project.write('live.json', '{}');
+  await hides(0, 'resume', '--dry-run', '--output', 'json');
+  await hides(10, 'resume');
+  await hides(0, 'resume', '--approve', 'go');
+  assert.deepEqual(project.lines('used').map((line) => JSON.parse(line)), [DATA, DATA]);
+
+  const shown = await project.exits(0, 'show', '@last', 'read');
+  assert.doesNotMatch(shown + project.read('.runbook/state.db') + project.read('.runbook/state.db-wal'), CREDENTIALS);
+  for (const visible of [/secret apiKey/, /login\.internal/, /color = blue/]) assert.match(shown, visible);
+});
+
+test('without the secret file, a resume fails instead of sending placeholders', async (t) => {
+  const project = projectFor(t, RECIPE);
+  project.write('ok', '');
+  await project.exits(10, 'run', 'r.lua');
+  await project.sh('rm .runbook/runs/*/secrets.json');
+  assert.match((await project.runbook('resume', '--approve', 'go')).output, /RB1321/);
+  assert.equal(project.lines('used').length, 1);
+});
