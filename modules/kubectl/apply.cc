@@ -12,8 +12,8 @@
 #include "modules/kubectl/preview.h"
 #include "modules/kubectl/previewed_objects.h"
 #include "modules/kubectl/recreated_jobs.h"
-#include "modules/kubectl/workload.h"
 #include "modules/kubectl/secret_update.h"
+#include "modules/kubectl/workload.h"
 
 namespace runbook::kubectl {
 

@@ -46,7 +46,7 @@ prove_conformance() {
     offline env CONFORMANCE="$systems" node tests/conformance/elsewhere_test.mjs
 }
 
-prove_equivalence() { offline node tests/conformance/equivalence_test.mjs; }
+prove_equivalence() { offline node tests/conformance/equivalence_test.mjs && offline node tests/modules/kubectl/updates_test.mjs; }
 
 prove_campaign() {
   RUNBOOK_CAMPAIGN_SECONDS=$((240 * RUNBOOK_SHARE / 100)) program modules/eth/campaign/test_campaign '[.campaign]'
