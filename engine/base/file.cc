@@ -54,14 +54,6 @@ void write_all(int fd, std::string_view content, const fs::path& path) {
   }
 }
 
-void sync_folder(const fs::path& folder) {
-  const FileDescriptor fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  // Some filesystems know no fsync of a folder (EINVAL); there the rename is as durable as it gets.
-  if (!fd.valid() || (::fsync(fd.get()) != 0 && errno != EINVAL)) {
-    fail(Code::file_unwritable, folder, "syncing", errno);
-  }
-}
-
 /// Removes the temporary file unless it was renamed away.
 class Temporary {
  public:
@@ -103,21 +95,6 @@ void write_synced(int fd, std::string_view content, int mode, const fs::path& pa
   if (::fchmod(fd, static_cast<mode_t>(mode)) != 0 || ::fsync(fd) != 0) {
     fail(Code::file_unwritable, path, "writing", errno);
   }
-}
-
-/// A link is written through, also one to nowhere: replacing it would cut off what it leads to.
-fs::path link_target(const fs::path& path) {
-  constexpr int kMostLinks = 40;  // as the kernel
-  fs::path target = path;
-  std::error_code failed;
-  for (int links = 0; fs::is_symlink(target, failed); ++links) {
-    const fs::path next = fs::read_symlink(target, failed);
-    if (failed || links == kMostLinks) {
-      fail(Code::file_unwritable, path, "following the link", failed ? failed.value() : ELOOP);
-    }
-    target = folder_of(target) / next;
-  }
-  return target;
 }
 
 bool has_wildcard(std::string_view part) {
@@ -266,6 +243,28 @@ std::string read_file(const fs::path& path, std::size_t limit) {
   }
 }
 
+void sync_directory_entries(const fs::path& folder) {
+  const FileDescriptor fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  // Some filesystems know no fsync of a folder (EINVAL); there the rename is as durable as it gets.
+  if (!fd.valid() || (::fsync(fd.get()) != 0 && errno != EINVAL)) {
+    fail(Code::file_unwritable, folder, "syncing", errno);
+  }
+}
+
+fs::path link_target(const fs::path& path) {
+  constexpr int kMostLinks = 40;  // as the kernel
+  fs::path target = path;
+  std::error_code failed;
+  for (int links = 0; fs::is_symlink(target, failed); ++links) {
+    const fs::path next = fs::read_symlink(target, failed);
+    if (failed || links == kMostLinks) {
+      fail(Code::file_unwritable, path, "following the link", failed ? failed.value() : ELOOP);
+    }
+    target = folder_of(target) / next;
+  }
+  return target;
+}
+
 void write_file_atomically(const fs::path& path, std::string_view content, int mode) {
   const fs::path target = link_target(path);
   const fs::path folder = folder_of(target);
@@ -277,7 +276,7 @@ void write_file_atomically(const fs::path& path, std::string_view content, int m
     fail(Code::file_unwritable, path, "writing", errno);
   }
   temporary.keep();
-  sync_folder(folder);
+  sync_directory_entries(folder);
 }
 
 bool write_new_file(const fs::path& path, std::string_view content, int mode) {
@@ -299,7 +298,7 @@ bool write_new_file(const fs::path& path, std::string_view content, int mode) {
     fail(Code::file_unwritable, path, "writing", errno);
   }
   temporary.reset();
-  sync_folder(folder);
+  sync_directory_entries(folder);
   return true;
 }
 

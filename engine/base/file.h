@@ -46,6 +46,11 @@ void write_file_atomically(const std::filesystem::path& path, std::string_view c
 /// if anything has its name, be it a link to nowhere. Throws Error(file_unwritable): there is no
 /// new file, unless only the folder could not be synced.
 bool write_new_file(const std::filesystem::path& path, std::string_view content, int mode = 0600);
+/// Follows symbolic links at the end of `path`, even to a missing file. A file that is renamed to
+/// the result leaves the links intact. Throws Error(file_unwritable).
+std::filesystem::path link_target(const std::filesystem::path& path);
+/// Makes a rename in the directory durable. Throws Error(file_unwritable).
+void sync_directory_entries(const std::filesystem::path& folder);
 /// Makes the folder and those above it, for this user alone; one that is there stays as it is.
 /// Throws Error(file_unwritable).
 void make_private_directory(const std::filesystem::path& path);

@@ -60,6 +60,10 @@ struct Simulation {
   bool forks = false;  ///< --fork
   /// Absolute, normal paths that exist differently in the file overlay than on disk.
   std::set<std::filesystem::path> changed_files;
+  /// The `stdout_file` of each skipped command, until the file overlay has taken it over.
+  std::vector<std::filesystem::path> streamed_files;
+  /// Output of executed commands that the plan must not show, such as a Terraform state.
+  std::vector<std::string> private_outputs;
   /// Paragraphs for the end of the plan, sorted by key. A module may replace its own.
   std::map<std::string, std::string> notes;
 

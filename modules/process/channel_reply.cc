@@ -11,7 +11,7 @@ ChannelReply::ChannelReply(Stream stream, std::string token, const ProcessSpec& 
     : token_(std::move(token) + ' '),
       spec_(spec),
       result_(result),
-      text_(stream == Stream::out ? result.out : result.err),
+      stream_(stream),
       sink_([&spec, stream](std::string_view line) { spec.on_line(stream, line); }) {}
 
 void ChannelReply::feed(std::string_view bytes) {
@@ -45,11 +45,7 @@ void ChannelReply::finish() {
 
 void ChannelReply::deliver(std::size_t count) {
   const std::string_view output = std::string_view(pending_).substr(0, count);
-  const std::size_t space = spec_.capture - text_.size();
-  if (count > space) {
-    result_.truncated = true;
-  }
-  text_ += output.substr(0, space);
+  result_.capture(stream_, output, spec_.capture);
   if (spec_.on_line) {
     lines_.feed(output, sink_);
   }

@@ -28,7 +28,7 @@ class ChannelReply {
   std::string token_;
   const ProcessSpec& spec_;
   ProcessResult& result_;
-  std::string& text_;
+  Stream stream_;
   LineSplitter::Sink sink_;
   LineSplitter lines_;
   std::string pending_;  // may be the start of the final line

@@ -32,6 +32,7 @@ namespace {
 constexpr std::chrono::milliseconds kSweepInterval{20};
 constexpr std::chrono::milliseconds kAfterKill{1'000};  // for what sleeps uninterruptibly
 constexpr std::chrono::milliseconds kLook{500};         // whether a script's terraform still saves
+constexpr int kStreamPipeBytes = 1 << 20;
 
 }  // namespace
 
@@ -39,8 +40,8 @@ Child::Child(ChildHost& host, ProcessSpec spec, CancelPtr cancel)
     : host_(host),
       spec_(std::move(spec)),
       cancel_(std::move(cancel)),
-      out_(Stream::out, result_.out, host.loop.context().get_executor()),
-      err_(Stream::err, result_.err, host.loop.context().get_executor()),
+      out_(Stream::out, host.loop.context().get_executor()),
+      err_(Stream::err, host.loop.context().get_executor()),
       process_(host.loop.context().get_executor()),
       deadline_(host.loop.context().get_executor()),
       drain_(host.loop.context().get_executor()),
@@ -78,6 +79,12 @@ void Child::launch(LaunchPlan plan, std::string command, const std::function<voi
     out = make_pipe(program);
     err = make_pipe(program);
     plan.streams[0] = input.valid() ? input.get() : host_.null.get();
+    if (spec_.input_file >= 0) {
+      plan.streams[0] = spec_.input_file;
+    }
+    if (spec_.on_stdout) {
+      fcntl(out.read_end.get(), F_SETPIPE_SZ, kStreamPipeBytes);  // failure only costs speed
+    }
     plan.streams[1] = out.write_end.get();
     plan.streams[2] = err.write_end.get();
   }
@@ -157,16 +164,18 @@ void Child::read(Output& output) {
 }
 
 void Child::receive(Output& output, std::string_view chunk) {
-  const std::size_t space = spec_.capture - output.text.size();
-  if (chunk.size() > space) {
-    result_.truncated = true;
-  }
-  output.text.append(chunk.substr(0, space));
-  if (!output.sink || failure_) {
+  if (failure_) {
     return;
   }
   try {
-    output.lines.feed(chunk, output.sink);
+    if (output.stream == Stream::out && spec_.on_stdout) {
+      spec_.on_stdout(chunk);
+      return;
+    }
+    result_.capture(output.stream, chunk, spec_.capture);
+    if (output.sink) {
+      output.lines.feed(chunk, output.sink);
+    }
   } catch (...) {  // rethrown by finish() once the child is gone
     report_failure();
   }
@@ -358,6 +367,7 @@ void Child::settle() {
   drain_.async_wait([self = shared_from_this()](const error_code& failure) {
     if (!failure && !self->completed_) {
       self->result_.drained = false;
+      self->result_.out_drained = !self->out_.open;
       self->complete();
     }
   });

@@ -71,6 +71,16 @@ class TerminalTaken {
 
 }  // namespace
 
+void ProcessResult::capture(Stream stream, std::string_view bytes, std::size_t limit) {
+  std::string& text = stream == Stream::out ? out : err;
+  const std::size_t space = limit - text.size();
+  if (bytes.size() > space) {
+    truncated = true;
+    out_truncated = out_truncated || stream == Stream::out;
+  }
+  text.append(bytes.substr(0, space));
+}
+
 struct Processes::Impl {
   Impl(Loop& loop, Reaper* the_reaper, const Variables& base_env)
       : host(loop, the_reaper), reaper(the_reaper), base(Environment::inherited()) {

@@ -35,6 +35,7 @@ struct ProcessSpec {
       env;                         ///< added to or replacing the inherited environment
   std::vector<std::string> unset;  ///< removed from it
   std::string input;               ///< what it reads from stdin; empty = /dev/null
+  int input_file = -1;  ///< a descriptor of the caller that replaces `input`
   std::string attached;      ///< if not empty: what it reads from /dev/fd/3 (a script, so that
                              ///< no secret in it stands in argv)
   bool interactive = false;  ///< the child gets the terminal itself; nothing is captured
@@ -50,6 +51,9 @@ struct ProcessSpec {
   /// Every line as it comes, without its newline (the last one may lack it in the source); bytes,
   /// not checked for UTF-8. A line longer than 1 MiB is delivered in pieces.
   std::function<void(Stream, std::string_view line)> on_line;
+  /// If set, receives all of stdout, which is then neither captured nor passed to `on_line`. What
+  /// it throws is handled as for `on_line`.
+  std::function<void(std::string_view bytes)> on_stdout;
 };
 
 struct ProcessResult {
@@ -60,10 +64,15 @@ struct ProcessResult {
   bool signalled = false;  ///< we sent it a signal (so only exit 0 proves that it ended by itself)
   bool drained = true;     ///< false: the drain limit passed while somebody held its pipes
   bool truncated = false;  ///< a stream exceeded `capture`; its beginning is kept
+  bool out_truncated = false;  ///< stdout did
+  bool out_drained = true;  ///< like `drained`, for stdout alone
   std::string out;
   std::string err;
   std::chrono::milliseconds duration{0};
   int pid = 0;
+
+  /// Appends to `out` or `err`, up to `limit` bytes in total, and notes any truncation.
+  void capture(Stream stream, std::string_view bytes, std::size_t limit);
 };
 
 class Reaper;
