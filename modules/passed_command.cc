@@ -13,8 +13,6 @@
 namespace runbook::tool {
 namespace {
 
-constexpr std::size_t kDecodedOutput = std::size_t{64} << 20;
-
 std::vector<std::string> split_lines(std::string_view text) {
   std::vector<std::string> lines;
   while (!text.empty()) {
@@ -26,9 +24,9 @@ std::vector<std::string> split_lines(std::string_view text) {
 
 Json decoded(const Call& call, const Output& ran, const std::string& what) {
   const std::string format = call.text_or("decode", "");
-  if (ran.truncated && (call.keeps() || !format.empty())) {
+  if ((ran.truncated && call.keeps()) || (ran.loss.out_truncated && !format.empty())) {
     throw Error(Code::tool_output, fmt::format("{} is too large to read", what),
-                "reduce the command's output");
+                "reduce the output, or write it to a file with the stdout_file option");
   }
   if (format.empty() || ran.exit != 0) {
     return nullptr;
@@ -46,6 +44,8 @@ Function run_function(std::vector<Option> target, std::vector<Code> errors) {
        .help = "command-line arguments, without the program name",
        .rest = true},
       {"stdin", Type::bytes, Required::no, "standard input; may contain secrets"},
+      kStdinFileOption,
+      kStdoutFileOption,
       kTimeoutOption,
       kCheckOption,
       kDecodeOption,
@@ -66,7 +66,7 @@ Function run_function(std::vector<Option> target, std::vector<Code> errors) {
           .returns = table_with(with_decoded_output({{"code", "integer", "the exit status"}})),
           .errors = joined(std::move(errors), {Code::process_timed_out, Code::process_signalled,
                                                Code::secret_in_arguments, Code::tool_output,
-                                               Code::json_invalid, Code::yaml_invalid})};
+                                               Code::json_invalid, Code::yaml_invalid, Code::stream_failed})};
 }
 
 void leave_to_recipe(const Call& call, Command& command) {
@@ -74,16 +74,29 @@ void leave_to_recipe(const Call& call, Command& command) {
   command.timeout = call.duration_or("timeout", std::chrono::milliseconds{0});
   command.accepted.resize(256);
   std::iota(command.accepted.begin(), command.accepted.end(), 0);
-  command.logged = call.keeps() ? Logged::nothing : Logged::all;
-  command.capture = call.has("decode") ? kDecodedOutput : command.capture;
+  command.logged = command.is_private ? Logged::errors : Logged::all;
+  if (call.keeps()) {
+    command.logged = Logged::nothing;
+  }
+  command.capture = capture_limit(call);
+  command.is_redirected = Redirection::is_requested(call);
+}
+
+bool has_argument(const Call& call, std::initializer_list<std::string_view> wanted) {
+  const auto argv = call.options().at("argv").get<std::vector<std::string>>();
+  return std::ranges::find_first_of(argv, wanted) != argv.end();
 }
 
 Task<Json> pass(Call& call, const Tool& tool, Command command) {
   const std::string name = fmt::format("{} {}", tool.program.name, command.name);
   leave_to_recipe(call, command);
+  const bool is_private = command.is_private;
   const Output ran = co_await run(call, tool, std::move(command));
+  if (is_private && call.is_dry_run()) {
+    call.host().simulation->private_outputs.push_back(ran.out);
+  }
   if (ran.exit != 0 && call.flag("check")) {
-    Error error = tool.diagnose({name, call.keeps() ? "" : ran.out, ran.err, ran.exit});
+    Error error = tool.diagnose({name, call.keeps() || is_private ? "" : ran.out, ran.err, ran.exit});
     if (error.code == Code::tool_failed && !error.detail.is_array()) {
       error.detail["exit"] = ran.exit;  // it ran, so it may have acted: no retry unasked
     }
@@ -109,9 +122,7 @@ Json output_of(const Call& call, const Output& ran, const std::string& what) {
               {"stderr", ran.err},
               {"value", nullptr},
               {"ms", ran.duration.count()}};
-  if (ran.truncated) {
-    result["truncated"] = true;
-  }
+  result = ran.loss.added_to(std::move(result));
   try {
     result["value"] = decoded(call, ran, what);
   } catch (const Error& error) {  // what keep asks for may stand anywhere in what was printed
@@ -122,7 +133,6 @@ Json output_of(const Call& call, const Output& ran, const std::string& what) {
 
 std::vector<Field> with_decoded_output(std::vector<Field> own) {
   own.push_back({"value", "any", "stdout, parsed as specified by the decode option"});
-  own.push_back({"truncated", "boolean?", "true if the output was truncated"});
   return with_output(std::move(own));
 }
 

@@ -14,6 +14,9 @@ Function run_function(std::vector<Option> target, std::vector<Code> errors);
 /// (none is a failure yet), and whether its output is a secret.
 void leave_to_recipe(const Call& call, Command& command);
 
+/// Returns whether the option `argv` has one of these arguments. Flags may precede a subcommand.
+bool has_argument(const Call& call, std::initializer_list<std::string_view> wanted);
+
 /// Runs the command and returns what output_of() does. Throws as tool::run() and output_of(), and
 /// the error that the tool's words mean if the status is not 0, unless check = false. REQUIRES:
 /// `tool` outlives the task.

@@ -64,9 +64,25 @@ class ToolLog {
   bool out_in_pieces_ = false, err_in_pieces_ = false;
 };
 
-std::string text_of(const Call& call, const ProcessResult& result, const std::string& stream) {
-  const std::size_t whole = result.truncated ? call.whole_length(stream) : stream.size();
+std::string text_of(const Call& call, const std::string& stream, bool is_truncated) {
+  const std::size_t whole = is_truncated ? call.whole_length(stream) : stream.size();
   return plain_output(stream.substr(0, whole));
+}
+
+bool is_binary_output(const std::string& stream) {
+  return !is_utf8(stream) || stream.find('\0') != std::string::npos;
+}
+
+Output readable_output(const Call& call, const ProcessResult& result) {
+  return {.exit = result.exit.value_or(-1),
+          .out = text_of(call, result.out, result.out_truncated),
+          .err = text_of(call, result.err, result.truncated),
+          .duration = result.duration,
+          .truncated = result.truncated,
+          .loss = {.truncated = result.truncated,
+                   .out_truncated = result.out_truncated,
+                   .out_replaced = is_binary_output(result.out),
+                   .err_replaced = is_binary_output(result.err)}};
 }
 
 // A command that exits before any signal of ours has ended, whatever its code.
@@ -88,8 +104,8 @@ void judge(Call& call, const Tool& tool, const Command& command, const ProcessRe
   const int exit = result.exit.value_or(-1);
   if (std::ranges::find(command.accepted, exit) == command.accepted.end()) {
     Error error = tool.diagnose({.command = name,
-                                 .out = text_of(call, result, result.out),
-                                 .err = text_of(call, result, result.err),
+                                 .out = text_of(call, result.out, result.out_truncated),
+                                 .err = text_of(call, result.err, result.truncated),
                                  .exit = exit});
     if (!interrupting_signal(exit).empty()) {
       error.effect = EffectDone::unknown;
@@ -166,10 +182,11 @@ void refuse_secrets(const Call& call, std::string_view command,
 }
 
 std::vector<Field> with_output(std::vector<Field> own) {
-  return joined(std::move(own), {{"stdout", "string", "standard output, up to 1 MiB"},
-                                 {"stderr", "string", "standard error, up to 1 MiB"},
+  own = joined(std::move(own), {{"stdout", "string", "standard output, up to 1 MiB (64 MiB with reads)"},
+                                 {"stderr", "string", "standard error, with the same limit"},
                                  {"text", "string", "stdout without its trailing newline"},
                                  {"ms", "integer", "duration in milliseconds"}});
+  return joined(std::move(own), loss_fields());
 }
 
 void set_environment(const Tool& tool, const Command& command, ProcessSpec& spec) {
@@ -230,10 +247,24 @@ Task<Output> run(Call& call, const Tool& tool, Command command) {
       command.on_line(stream, line);
     }
   };
-  const ProcessResult result = co_await call.host().processes.run(std::move(spec), command.cancel);
+  std::optional<Redirection> redirection;
+  ProcessResult result;
+  if (command.is_redirected) {
+    redirection.emplace(call);
+    result = co_await redirection->run(std::move(spec), command.cancel);
+  } else {
+    result = co_await call.host().processes.run(std::move(spec), command.cancel);
+  }
   judge(call, tool, command, result);
-  co_return Output{result.exit.value_or(-1), text_of(call, result, result.out),
-                   text_of(call, result, result.err), result.duration, result.truncated};
+  Output output = readable_output(call, result);
+  if (command.verify) {
+    command.verify(output);
+  }
+  if (redirection) {
+    output.has_streamed = redirection->has_output();
+    co_await redirection->finish(result);
+  }
+  co_return output;
 }
 
 void expect_json(Command& command) {

@@ -6,6 +6,7 @@
 #include <initializer_list>
 #include <span>
 
+#include "modules/streams.h"
 #include "engine/lua/module.h"
 
 namespace runbook::tool {
@@ -54,6 +55,8 @@ struct Tool {
 /// The part of a command's output that goes into the step's log; `errors` is stderr.
 enum class Logged { all, errors, nothing };
 
+struct Output;
+
 /// A command of a tool.
 struct Command {
   std::vector<std::string> arguments;  ///< without the program
@@ -71,6 +74,10 @@ struct Command {
   std::size_t capture = std::size_t{1} << 20;                ///< bytes kept of each stream
   std::function<void(Stream, std::string_view)> on_line{};   ///< each line, besides the log
   std::function<std::string(std::string_view)> as_logged{};  ///< a line, for the log
+  bool is_redirected = false;  ///< the call's `stdin_file` and `stdout_file` apply to it
+  bool is_private = false;  ///< for pass(): stdout appears in no log, error or plan
+  /// Throws if the command has failed despite its exit status. Called before `stdout_file` appears.
+  std::function<void(const Output&)> verify{};
 };
 
 /// The output of a command that has ended.
@@ -79,6 +86,8 @@ struct Output {
   std::string out, err;  ///< UTF-8, without the codes of a terminal
   std::chrono::milliseconds duration{0};
   bool truncated = false;  ///< it printed more than was captured
+  OutputLoss loss{};
+  bool has_streamed = false;  ///< it printed something into `stdout_file`
 };
 
 /// Runs a command to its end. Throws Error: tool_missing and secret_in_arguments, effect none;

@@ -4,6 +4,7 @@
 #include "engine/lua/nulls.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/value_builder.h"
+#include "engine/lua/output_text.h"
 #include "engine/lua/values.h"
 
 namespace runbook::lua {
@@ -15,17 +16,16 @@ char kText = 0;
 char used_flag_key = 0;
 
 int lazy_index(lua_State* L) {
-  fill(L, 1);
+  parse_lazy(L, 1);
   lua_settop(L, 2);
   lua_gettable(L, 1);  // it may have a metatable of its own now
   return 1;
 }
 
 int lazy_newindex(lua_State* L) {
-  fill(L, 1);
+  parse_lazy(L, 1);
   lua_settop(L, 3);
-  drop_null_field(L, 1, 2);
-  lua_rawset(L, 1);
+  lua_settable(L, 1);
   return 0;
 }
 
@@ -97,6 +97,11 @@ void push_watched(lua_State* L, Json value, const char* field, bool* is_used) {
 }
 
 void fill(lua_State* L, int index) {
+  parse_lazy(L, index);
+  unwatch_output(L, index);
+}
+
+void parse_lazy(lua_State* L, int index) {
   if (!has_metatable(L, index, kLazyMetatable)) {
     return;
   }

@@ -15,6 +15,8 @@ void push_lazy(lua_State* L, const RawJson& value);
 /// Pushes an object as a table that lacks `field` until it is filled, which sets `*is_used`.
 void push_watched(lua_State* L, Json value, const char* field, bool* is_used);
 /// Fills the table at `index`, if it is such a one. Throws Error(journal_corrupt).
+void parse_lazy(lua_State* L, int index);
+/// Prepares any table for raw access: parse_lazy(), then unwatch_output() (output_text.h).
 void fill(lua_State* L, int index);
 
 /// Prepares a new Lua for them. Called once, by State.

@@ -38,7 +38,7 @@ std::string_view type_name(Type type) {
 
 Effect effect_by_options(const Json& options) {
   if (options.value("reads", false)) {
-    return Effect::read;
+    return options.contains("stdout_file") ? Effect::idempotent : Effect::read;
   }
   return options.value("idempotent", false) ? Effect::idempotent : Effect::once;
 }

@@ -49,13 +49,9 @@ void register_nulls(lua_State* L) {
   lua_setfield(L, -2, "__mode");
   lua_setmetatable(L, -2);
   lua_pop(L, 1);
-  for (const RegistrySlot slot : {kNullsMetatable, kOutputMetatable}) {
-    push_slot(L, slot);
-    lua_pushcfunction(L, assign);
-    lua_setfield(L, -2, "__newindex");
-    lua_pop(L, 1);
-  }
   push_slot(L, kNullsMetatable);
+  lua_pushcfunction(L, assign);
+  lua_setfield(L, -2, "__newindex");
   lua_pushcfunction(L, read);
   lua_setfield(L, -2, "__index");
   lua_pop(L, 1);

@@ -1,38 +1,193 @@
 #include "engine/lua/output_text.h"
 
+#include <array>
 #include <string_view>
 
 #include <lua.hpp>
 
+#include "engine/lua/error_value.h"
 #include "engine/lua/nulls.h"
 #include "engine/lua/registry.h"
 
 namespace runbook::lua {
 namespace {
 
-int output_index(lua_State* L) {
-  if (lua_type(L, 2) != LUA_TSTRING || std::string_view(lua_tostring(L, 2)) != "text") {
-    push_absent_field(L);
-    return 1;
-  }
-  lua_pushliteral(L, "stdout");
-  lua_rawget(L, 1);
+constexpr std::array kWatchedFields{"stdout", "text", "value", "truncated", "replaced", "stdout_state"};
+
+char watched_key = 0;   // of the table with the watched fields, in a result
+char listener_key = 0;  // in the registry
+
+void push_raw_field(lua_State* L, int table, const char* name) {
+  lua_pushstring(L, name);
+  lua_rawget(L, table);
+}
+
+/// The view is valid while the table has the field. It is empty unless the field is a string.
+std::string_view raw_string_field(lua_State* L, int table, const char* name) {
+  push_raw_field(L, table, name);
   std::size_t length = 0;
-  const char* bytes = lua_tolstring(L, -1, &length);
-  std::string_view text(bytes == nullptr ? "" : bytes, length);
+  const char* bytes = lua_type(L, -1) == LUA_TSTRING ? lua_tolstring(L, -1, &length) : "";
+  lua_pop(L, 1);
+  return {bytes, length};
+}
+
+bool has_raw_flag(lua_State* L, int table, const char* name) {
+  push_raw_field(L, table, name);
+  const bool is_set = lua_toboolean(L, -1) != 0;
+  lua_pop(L, 1);
+  return is_set;
+}
+
+std::string_view trimmed_stdout(lua_State* L, int table) {
+  std::string_view text = raw_string_field(L, table, "stdout");
   if (text.ends_with('\n')) {
     text.remove_suffix(text.ends_with("\r\n") ? 2 : 1);
   }
-  lua_pushlstring(L, text.data(), text.size());
+  return text;
+}
+
+/// Returns the flag that applies to stdout, or an empty string.
+std::string flag_of_stdout(lua_State* L, int table) {
+  if (const std::string_view state = raw_string_field(L, table, "stdout_state"); !state.empty()) {
+    return std::string(state == "complete" ? "" : state);
+  }
+  // Mocks, and the journals of earlier versions, do not name the stream.
+  const std::string_view out = raw_string_field(L, table, "stdout");
+  if (has_raw_flag(L, table, "truncated") && out.size() >= raw_string_field(L, table, "stderr").size()) {
+    return "truncated";
+  }
+  if (has_raw_flag(L, table, "replaced") && out.find("\xEF\xBF\xBD") != std::string_view::npos) {
+    return "replaced";
+  }
+  return {};
+}
+
+void move_watched_fields(lua_State* L, int from, int to) {
+  for (const char* name : kWatchedFields) {
+    lua_pushstring(L, name);
+    push_raw_field(L, from, name);
+    lua_rawset(L, to);
+    lua_pushstring(L, name);
+    lua_pushnil(L);
+    lua_rawset(L, from);
+  }
+}
+
+/// Pushes the table with a result's watched fields, or nil. Returns whether there is one.
+bool push_watched_fields(lua_State* L, int result) {
+  lua_pushlightuserdata(L, &watched_key);
+  lua_rawget(L, result);
+  return lua_istable(L, -1);
+}
+
+/// A built-in module that inspects a result does not do so on the recipe's behalf.
+bool is_indexed_by_project(lua_State* L) {
+  lua_Debug record{};
+  for (int level = 1; lua_getstack(L, level, &record) != 0; ++level) {
+    lua_getinfo(L, "S", &record);
+    if (std::string_view(record.source) != "=[C]") {
+      return record.source[0] == '@';
+    }
+  }
+  return false;
+}
+
+void report_access(lua_State* L, int fields, std::string_view key) {
+  lua_pushlightuserdata(L, &listener_key);
+  lua_rawget(L, LUA_REGISTRYINDEX);
+  auto* listener = static_cast<OutputListener*>(lua_touserdata(L, -1));
+  lua_pop(L, 1);
+  if (listener == nullptr || !is_indexed_by_project(L)) {
+    return;
+  }
+  const std::string flag = flag_of_stdout(L, fields);
+  if (key == flag || key == "stdout_state") {
+    listener->flag_tested(trimmed_stdout(L, fields));
+  } else if (key == "stdout" || key == "text" || key == "value") {
+    // The listener hashes the output, which a loop must not repeat.
+    if (!has_raw_flag(L, fields, "was_read")) {
+      listener->stdout_read(trimmed_stdout(L, fields), flag, where(L));
+    }
+    lua_pushboolean(L, 1);
+    lua_setfield(L, fields, "was_read");
+  }
+}
+
+int output_index(lua_State* L) {
+  const std::string_view key = lua_type(L, 2) == LUA_TSTRING ? lua_tostring(L, 2) : "";
+  int fields = 1;
+  if (push_watched_fields(L, 1)) {
+    fields = lua_gettop(L);
+    report_access(L, fields, key);
+    push_raw_field(L, fields, key.data());
+    if (!lua_isnil(L, -1)) {
+      return 1;
+    }
+  }
+  if (key == "text") {
+    const std::string_view text = trimmed_stdout(L, fields);
+    lua_pushlstring(L, text.data(), text.size());
+  } else {
+    push_absent_field(L);
+  }
   return 1;
+}
+
+int output_newindex(lua_State* L) {
+  const bool was_watched = unwatch_output(L, 1);
+  const bool replaces_stdout = lua_type(L, 2) == LUA_TSTRING && std::string_view(lua_tostring(L, 2)) == "stdout";
+  drop_null_field(L, 1, 2);
+  lua_settop(L, 3);
+  lua_rawset(L, 1);
+  if (was_watched && !replaces_stdout) {
+    watch_output(L, 1);
+  }
+  return 0;
 }
 
 }  // namespace
 
+void set_output_listener(lua_State* L, OutputListener* listener) {
+  lua_pushlightuserdata(L, &listener_key);
+  lua_pushlightuserdata(L, listener);
+  lua_rawset(L, LUA_REGISTRYINDEX);
+}
+
+void watch_output(lua_State* L, int index) {
+  index = absolute(L, index);
+  if (flag_of_stdout(L, index).empty()) {
+    return;
+  }
+  luaL_checkstack(L, 5, "value");
+  lua_pushlightuserdata(L, &watched_key);
+  lua_newtable(L);
+  move_watched_fields(L, index, lua_gettop(L));
+  lua_rawset(L, index);
+}
+
+bool unwatch_output(lua_State* L, int index) {
+  if (!has_metatable(L, index, kOutputMetatable)) {
+    return false;
+  }
+  index = absolute(L, index);
+  luaL_checkstack(L, 5, "value");
+  const bool is_watched = push_watched_fields(L, index);
+  if (is_watched) {
+    move_watched_fields(L, lua_gettop(L), index);
+    lua_pushlightuserdata(L, &watched_key);
+    lua_pushnil(L);
+    lua_rawset(L, index);
+  }
+  lua_pop(L, 1);
+  return is_watched;
+}
+
 void register_output(lua_State* L) {
   push_slot(L, kOutputMetatable);
-  lua_pushcfunction(L, output_index);
+  lua_pushcfunction(L, guarded<output_index>);
   lua_setfield(L, -2, "__index");
+  lua_pushcfunction(L, output_newindex);
+  lua_setfield(L, -2, "__newindex");
   lua_pop(L, 1);
 }
 

@@ -9,6 +9,7 @@
 #include "engine/lua/nulls.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/state.h"
+#include "engine/lua/output_text.h"
 #include "engine/lua/unknown.h"
 
 namespace runbook::lua {
@@ -175,6 +176,9 @@ bool ValueBuilder::end_object() {
   } else if (frame.streams == 2 || frame.has_nulls) {
     push_slot(L_, frame.streams == 2 ? kOutputMetatable : kNullsMetatable);
     lua_setmetatable(L_, -2);
+    if (frame.streams == 2) {
+      watch_output(L_, -1);
+    }
   }
   add();
   return true;

@@ -13,6 +13,7 @@
 #include "engine/lua/registry.h"
 #include "engine/lua/unknown.h"
 #include "engine/lua/value_builder.h"
+#include "engine/lua/output_text.h"
 #include "engine/step/dry_run.h"
 
 namespace runbook::lua {
@@ -160,13 +161,17 @@ class Reader {
       refuse_value(place, fmt::format("is nested more than {} levels deep", kDeepest));
     }
     luaL_checkstack(L_, 6, "value");
-    fill(L_, index);
+    parse_lazy(L_, index);
+    const bool was_watched = unwatch_output(L_, index);
     const int top = lua_gettop(L_);
     if (push_viewed(L_, index)) {
       index = lua_gettop(L_);
     }
     Json value = is_array(L_, index) || lua_objlen(L_, index) > 0 ? list(index, place)
                                                                   : object(index, place);
+    if (was_watched) {
+      watch_output(L_, index);
+    }
     lua_settop(L_, top);
     return value;
   }

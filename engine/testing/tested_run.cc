@@ -108,7 +108,7 @@ class LinkedAnswers final : public CallAnswers {
   /// Returns whether the recipe claims that this real call only reads, and a crash test checks it.
   bool is_watched(const ToldCall& call) const {
     return !watched_.empty() && !call.is_probe && !call.is_within && call.options.is_object() &&
-           call.options.value("reads", Json()) == true;
+           call.options.value("reads", Json()) == true && !call.options.contains("stdout_file");
   }
 
   Json ask(const char* what, const ToldCall& call, const Json& result = nullptr,

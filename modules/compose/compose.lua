@@ -227,6 +227,8 @@ end
 --- @field check? boolean if false, a non-zero exit status is returned in the result instead of raising an error
 --- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the `value` field
 --- @field stdin? string standard input of the command
+--- @field stdin_file? path a local file to use as standard input, of any size and encoding
+--- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
 --- @field keep? any name of a secret in which to store the command's output
 
 --- @class compose.Output
@@ -235,6 +237,9 @@ end
 --- @field stderr string
 --- @field text string stdout without its trailing newline
 --- @field value any stdout, parsed as specified by the decode option
+--- @field truncated? boolean true if stdout or stderr was truncated
+--- @field replaced? boolean true if binary data in stdout or stderr was replaced
+--- @field stdout_state? string with either flag: "truncated", "replaced" or "complete"
 --- @field ms integer duration in milliseconds
 
 local STARTS_CONTAINERS = { create = true, run = true, scale = true, up = true }
@@ -255,7 +260,7 @@ function M.run(options)
     containers_of(options)
   end
   local call = joined({ remote = true }, options)
-  for _, word in ipairs { 'reads', 'idempotent', 'check', 'decode', 'stdin', 'keep' } do
+  for _, word in ipairs { 'reads', 'idempotent', 'check', 'decode', 'stdin', 'stdin_file', 'stdout_file', 'keep' } do
     call[word] = options[word]
   end
   return compose(options, call)

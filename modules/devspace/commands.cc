@@ -47,10 +47,11 @@ Task<Json> pass_through(Call& call, std::vector<std::string> arguments, std::str
     }
     throw Error(std::move(error));
   }
-  co_return Json{{"code", ran.exit},
+  Json result{{"code", ran.exit},
                  {"stdout", without_greeting(ran.out)},
                  {"stderr", ran.err},
                  {"ms", ran.duration.count()}};
+  co_return ran.loss.added_to(std::move(result));
 }
 
 void append_words(std::vector<std::string>& arguments, const Call& call, const char* option) {

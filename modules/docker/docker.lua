@@ -50,6 +50,8 @@ end
 
 --- @class docker.run.Options: docker.Words
 --- @field stdin? string standard input of the command
+--- @field stdin_file? path a local file to use as standard input, of any size and encoding
+--- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
 --- @field reads? boolean the command is read-only, so it can be repeated at any time
 --- @field idempotent? boolean the command is safe to repeat
 --- @field check? boolean if false, a non-zero exit status is returned in the result instead of raising an error
@@ -60,6 +62,9 @@ end
 --- @field stderr string
 --- @field text string stdout without its trailing newline
 --- @field value any stdout, parsed as specified by the decode option
+--- @field truncated? boolean true if stdout or stderr was truncated
+--- @field replaced? boolean true if binary data in stdout or stderr was replaced
+--- @field stdout_state? string with either flag: "truncated", "replaced" or "complete"
 
 -- With these nothing would be left to tell what became of the command.
 local NOT_ONCE = { ['--rm'] = true, ['--detach'] = true, ['-d'] = true }
@@ -81,11 +86,13 @@ end
 --- @return docker.Output
 function M.run(options)
   local words, env = words_of(options)
+  local stream_flags = flags.for_streams(options)
   local function run(call)
     return client.logged_in(options, function(login)
-      local more = joined(options.stdin and { 'run', '--interactive' } or { 'run' }, call)
+      local more = joined({ 'run' }, stream_flags, call)
       return client.run(options, joined(handles.over(handles.over(call, more), {
-        stdin = options.stdin, env = handles.over(env, login),
+        stdin = options.stdin, stdin_file = options.stdin_file, stdout_file = options.stdout_file,
+        env = handles.over(env, login),
       }), words))
     end)
   end
@@ -110,10 +117,14 @@ function M.run(options)
   -- The call is settled before the step runs again, so a container of an earlier attempt is no longer evidence.
   containers.remove(options, containers.find(options, 'label=' .. mark), '--volumes')
   local cidfile = #flags.values(options.flags, '--cidfile') == 0 and fs.temp() .. '/container-id' or nil
+  local identity = { words, env, options.stdin or '', options.context or '' }
+  if options.stdin_file or options.stdout_file then
+    joined(identity, { options.stdin_file or '', options.stdout_file or '' })
+  end
   -- The container must outlive an interrupted client. Recent clients then ignore SIGINT, hence the short grace period.
   local ended, result = pcall(run, joined({
     '--label', mark, '--sig-proxy=false', grace = '1s', as = 'docker.run', intent = {
-      identity = { words, env, options.stdin or '', options.context or '' }, id = id, image = options[1],
+      identity = identity, id = id, image = options[1],
       check = options.check, context = options.context, daemon = containers.daemon(options), built_in = true,
       cidfile = cidfile, outlives_client = true,
     },
@@ -294,6 +305,8 @@ end
 --- @field check? boolean if false, a non-zero exit status is returned in the result instead of raising an error
 --- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the `value` field
 --- @field stdin? string standard input of the command
+--- @field stdin_file? path a local file to use as standard input, of any size and encoding
+--- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
 --- @field keep? any name of a secret in which to store the command's output
 
 --- Runs any other docker command.

@@ -1,5 +1,5 @@
 -- Reads the `flags` of a container where they affect runbook: above all the env files, whose content can change.
-local flags = ...
+local flags, handles = ...
 local crypto, fs, json = require 'crypto', require 'fs', require 'json'
 local client = require 'runbook.docker.client'
 
@@ -19,6 +19,27 @@ function flags.values(list, name)
     end
   end
   return values
+end
+
+--- Returns the flags of docker run that its input and output need.
+--- @param options docker.run.Options
+--- @return string[]
+function flags.for_streams(options)
+  local needed, has_log_flag = {}, false
+  for _, flag in ipairs(options.flags or {}) do
+    if options.stdout_file and (flag == '--tty' or flag:find '^%-i?ti?$') then
+      handles.refuse('RB0306', ('docker.run: %s would corrupt stdout_file, because a terminal changes line endings')
+        :format(flag), 'remove the flag')
+    end
+    has_log_flag = has_log_flag or flag:find '^%-%-log%-' ~= nil
+  end
+  if options.stdin or options.stdin_file then
+    needed[#needed + 1] = '--interactive'
+  end
+  if options.stdout_file and not has_log_flag then -- the daemon would copy all of the data into its log
+    needed[#needed + 1] = '--log-driver=none'
+  end
+  return needed
 end
 
 --- @class docker.EnvFiles

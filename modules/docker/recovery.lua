@@ -78,6 +78,10 @@ local function interruption(call, state)
   local code, client_status = state.ExitCode, call.failure and (call.failure.detail or {}).exit
   if code ~= 0 and not call.intent.outlives_client then
     return 'the signal that stopped the run was also sent to the container'
+  elseif call.arguments.stdin_file and client_status ~= code then
+    return 'the docker client was interrupted, so the command may have received only a part of stdin_file'
+  elseif call.arguments.stdout_file and code == 0 then -- a log may be rotated, and does not preserve binary data
+    return 'its output did not reach stdout_file, and cannot be recovered'
   elseif call.intent.check == false then
     return nil
   elseif handles.interrupting_signal(code) then
@@ -85,6 +89,22 @@ local function interruption(call, state)
   elseif code == LOST_WITH_DAEMON and client_status ~= code then
     return 'docker also reports this status if the daemon stopped while the container was running'
   end
+end
+
+--- Returns what the container printed, as a result of process.run.
+--- @param call docker.RunCall
+--- @param container table
+--- @return table
+local function output_of(call, container)
+  if call.arguments.stdout_file then -- there is no log, but the client's error has the end of stderr
+    local lines = call.failure and (call.failure.detail or {}).lines or {}
+    return { code = 0, stdout = '', stderr = table.concat(lines, '\n'), truncated = true, stdout_state = 'complete' }
+  end
+  local logs = client.run(call.intent, { 'logs', container.id, reads = true, quiet = true, check = false })
+  if logs.stdout_state ~= 'truncated' and logs.stdout:find('\239\191\189', 1, true) then
+    logs.replaced, logs.stdout_state = true, 'replaced' -- the json-file driver stores U+FFFD for invalid bytes
+  end
+  return logs
 end
 
 --- @param call docker.RunCall
@@ -97,12 +117,15 @@ local function of_exited(call, container)
   if why then
     return unknown(('%s: %s (docker logs %s)'):format(exited, why, container.name))
   end
-  local logs = client.run(intent, { 'logs', container.id, reads = true, quiet = true, check = false })
+  local logs = output_of(call, container)
   if code == 0 or intent.check == false then
     if logs.code ~= 0 then
       return outcome.cannot_tell(('%s, but its output cannot be read: %s'):format(exited, logs.stderr:match '[^\n]*'))
     end
-    return outcome.done { code = code, stdout = logs.stdout, stderr = logs.stderr }
+    return outcome.done {
+      code = code, stdout = logs.stdout, stderr = logs.stderr, truncated = logs.truncated, replaced = logs.replaced,
+      stdout_state = logs.stdout_state,
+    }
   end
   local lines = call.failure and (call.failure.detail or {}).lines -- with some log drivers only the client saw them
   if logs.code == 0 then

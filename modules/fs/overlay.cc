@@ -150,11 +150,25 @@ class OverlayGlob {
   std::set<std::string> found_;
 };
 
+/// Adds the files that skipped commands would have written. Like downloads, they have no content.
+void add_streamed_files(Simulation& simulation, SharedOverlay& shared) {
+  for (const fs::path& path : simulation.streamed_files) {
+    const std::lock_guard lock(shared.mutex);
+    const Resolved place = shared.overlay.resolve(path, Follow::yes);
+    const bool is_new = place.node.type == Node::Type::absent;
+    if (place.error == 0 && (is_new || place.node.type == Node::Type::file)) {
+      const int mode = is_new ? 0600 : place.node.mode;
+      shared.overlay.put(place.path, {.type = Node::Type::file, .mode = mode, .is_download = true});
+    }
+  }
+  simulation.streamed_files.clear();
+}
+
 }  // namespace
 
 std::string Node::read() const {
   if (is_download) {
-    abandon_step("the step reads a file that a dry run does not download");
+    abandon_step("the step reads a file that a dry run does not download or write");
   }
   return content != nullptr ? *content : read_file(source);
 }
@@ -237,7 +251,7 @@ Json Overlay::stat(const fs::path& path) const {
     return look(found.path);
   }
   if (node.is_download) {
-    abandon_step(fmt::format("the size of {} is unknown, because a dry run does not download it",
+    abandon_step(fmt::format("the size of {} is unknown, because a dry run does not download or write it",
                              path.filename().string()));
   }
   Json result = {{"type", node.type == Node::Type::directory ? "folder" : "file"},
@@ -286,6 +300,7 @@ std::vector<std::string> Overlay::glob(const fs::path& root, std::string_view pa
 Task<void> with_overlay(Call& call, std::function<void(Overlay&)> work) {
   call.set_source(Source::simulation);
   SharedOverlay& shared = call.host().of_session<SharedOverlay>();
+  add_streamed_files(*call.host().simulation, shared);
   co_await call.host().loop.blocking([&shared, &work] {
     const std::lock_guard lock(shared.mutex);
     work(shared.overlay);

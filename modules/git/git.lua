@@ -141,6 +141,8 @@ end
 --- @field check? boolean if false, a non-zero exit status is returned instead of raising an error
 --- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the value field of the result
 --- @field stdin? string data for standard input
+--- @field stdin_file? path a local file to use as standard input, of any size and encoding
+--- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
 --- @field keep? any store the whole output as a secret with this name
 
 --- @class git.Output
@@ -149,6 +151,9 @@ end
 --- @field stderr string
 --- @field text string stdout without the trailing newline
 --- @field value any stdout parsed in the format given by the decode option
+--- @field truncated? boolean true if stdout or stderr was truncated
+--- @field replaced? boolean true if binary data in stdout or stderr was replaced
+--- @field stdout_state? string with either flag: "truncated", "replaced" or "complete"
 --- @field ms integer duration in milliseconds
 
 -- Commands that print the URLs of remotes as they are configured.

@@ -127,6 +127,7 @@ Task<Output> run_program(Call& call, Program program) {
   command.program = program.argv.front();
   command.env.insert(command.env.end(), program.env.begin(), program.env.end());
   command.timeout = call.duration_or("timeout", std::chrono::milliseconds{0});
+  command.capture = tool::capture_limit(call);
   command.logged = program.is_logged ? tool::Logged::all : tool::Logged::nothing;
   command.on_line = [&](Stream stream, std::string_view line) {
     if (!line.empty() && !line.starts_with("    at ")) {  // where in Hardhat it failed

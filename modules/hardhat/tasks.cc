@@ -76,16 +76,10 @@ Task<Json> compile(Call& call) {
                  {"ms", ran.duration.count()}};
 }
 
-Effect effect_of_task(const Json& options) {
-  if (options.value("reads", false)) {
-    return Effect::read;
-  }
-  return options.value("idempotent", false) ? Effect::idempotent : Effect::once;
-}
-
 Json output_of(const Call& call, const Output& ran) {
   Json output{
       {"stdout", ran.out}, {"stderr", ran.err}, {"value", nullptr}, {"ms", ran.duration.count()}};
+  output = ran.loss.added_to(std::move(output));
   if (call.flag("json")) {
     try {
       output["value"] = tool::parse_printed(ran.out, "the task's output");
@@ -172,7 +166,7 @@ Function run_function() {
   return {
       .name = "run",
       .effect = Effect::once,
-      .effect_of = effect_of_task,
+      .effect_of = effect_by_options,
       .summary =
           "Runs a script with hardhat run. After a failure, only the call's network is checked for "
           "transactions, so set the network option even if the script connects by name.",
@@ -220,7 +214,7 @@ Function test_function() {
 Function task_function() {
   return {.name = "task",
           .effect = Effect::once,
-          .effect_of = effect_of_task,
+          .effect_of = effect_by_options,
           .summary = "Runs any other Hardhat task of the project.",
           .options = {positional({"name", Type::string, Required::yes,
                                   "task name, as listed by `hardhat help`"}),

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <sstream>
 
 #include "engine/base/shown_text.h"
 #include "engine/io/process/last_lines.h"
@@ -41,13 +42,27 @@ std::vector<std::string> argv_of(const Call& call) {
   return argv;
 }
 
+/// If copying a stream fails, client-go only logs an error from remotecommand/v2.go, and kubectl
+/// may still exit with 0.
+void require_whole_transfer(const tool::Output& ran) {
+  std::istringstream lines(ran.err);
+  for (std::string line; ran.exit == 0 && std::getline(lines, line);) {
+    if (line.starts_with('E') && line.find(" v2.go:") != std::string::npos) {
+      throw tool::with_prospect(
+          Error(Code::stream_failed, "kubectl exec: the transfer was interrupted: " + one_line(line, 300),
+                "check the connection to the cluster, then runbook resume"),
+          tool::Prospect::unclear);
+    }
+  }
+}
+
 tool::Command exec_command(Call& call) {
   const std::string object = object_of(call);
   std::vector<std::string> words{"exec", object};
   if (call.has("container")) {
     words.push_back("--container=" + call.text("container"));
   }
-  if (call.has("stdin")) {
+  if (call.has("stdin") || call.has("stdin_file")) {
     words.emplace_back("--stdin");
   }
   words.emplace_back("--");
@@ -57,6 +72,9 @@ tool::Command exec_command(Call& call) {
   tool::Command command =
       command_of(call, {.name = "exec", .words = std::move(words), .lasts = true});
   tool::leave_to_recipe(call, command);
+  if (command.is_redirected) {
+    command.verify = require_whole_transfer;
+  }
   return command;
 }
 
@@ -87,7 +105,7 @@ bool has_begun(const tool::Output& ran) {
   const std::vector<std::string> lines = telling_lines(ran.err);
   const auto foreign = std::ranges::count_if(
       lines, [](const std::string& line) { return !line.starts_with("Defaulted container "); });
-  return !ran.out.empty() || foreign > 1;
+  return !ran.out.empty() || ran.has_streamed || foreign > 1;
 }
 
 /// Returns whether kubectl failed on an established connection. Such a line may end like a failure
@@ -167,6 +185,8 @@ std::vector<Option> exec_options() {
         "\"pod/web-1\", or \"deployment/web\" to use one of its pods"},
        {"container", Type::string, Required::no, "default: the first container of the pod"},
        {"stdin", Type::bytes, Required::no, "standard input of the command; may contain secrets"},
+       tool::kStdinFileOption,
+       tool::kStdoutFileOption,
        {"timeout", Type::duration, Required::no,
         "time after which kubectl is stopped; the command may keep running in the container"},
        kCheckOption,
@@ -195,7 +215,7 @@ Function exec_function() {
       .errors = with_errors(
           {Code::kubernetes_exec_failed, Code::kubernetes_not_found, Code::kubernetes_not_ready,
            Code::kubernetes_will_not_heal, Code::kubernetes_invalid, Code::process_timed_out,
-           Code::secret_in_arguments, Code::tool_output, Code::json_invalid, Code::yaml_invalid}),
+           Code::secret_in_arguments, Code::tool_output, Code::json_invalid, Code::yaml_invalid, Code::stream_failed}),
       .run = exec,
       .prepare = prepare_exec,
       .probe = probe_exec,

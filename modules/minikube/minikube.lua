@@ -191,6 +191,8 @@ end
 --- @field check? boolean if false, a non-zero exit status is returned in the result instead of raising an error
 --- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the `value` field
 --- @field stdin? string standard input of the command
+--- @field stdin_file? path a local file to use as standard input, of any size and encoding
+--- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
 
 --- @class minikube.Output
 --- @field code integer exit status
@@ -198,6 +200,9 @@ end
 --- @field stderr string
 --- @field text string stdout without its trailing newline
 --- @field value any stdout, parsed as specified by the decode option
+--- @field truncated? boolean true if stdout or stderr was truncated
+--- @field replaced? boolean true if binary data in stdout or stderr was replaced
+--- @field stdout_state? string with either flag: "truncated", "replaced" or "complete"
 
 --- Runs any other minikube command.
 --- Effect: once

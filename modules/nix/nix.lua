@@ -117,6 +117,8 @@ end
 --- @field check? boolean if false, a non-zero exit status is returned instead of raising an error
 --- @field decode? 'json'|'yaml'|'lines' parse stdout in this format and return it in the value field of the result
 --- @field stdin? string data for standard input
+--- @field stdin_file? path a local file to use as standard input, of any size and encoding
+--- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
 --- @field keep? any store the whole output as a secret with this name
 
 --- @class nix.Output
@@ -125,6 +127,9 @@ end
 --- @field stderr string
 --- @field text string stdout without the trailing newline
 --- @field value any stdout parsed in the format given by the decode option
+--- @field truncated? boolean true if stdout or stderr was truncated
+--- @field replaced? boolean true if binary data in stdout or stderr was replaced
+--- @field stdout_state? string with either flag: "truncated", "replaced" or "complete"
 --- @field ms integer duration in milliseconds
 
 --- Runs a program from a flake, in the flake's directory.
@@ -134,7 +139,7 @@ end
 --- @return nix.Output
 function M.run(options)
   local call = { installable(options, options[1] or ''), '--', remote = true, unpack(options, 2) }
-  for _, word in ipairs { 'reads', 'idempotent', 'check', 'decode', 'stdin', 'keep' } do
+  for _, word in ipairs { 'reads', 'idempotent', 'check', 'decode', 'stdin', 'stdin_file', 'stdout_file', 'keep' } do
     call[word] = options[word]
   end
   return nix(options, 'run', call)

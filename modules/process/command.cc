@@ -18,14 +18,12 @@
 #include "modules/interruption.h"
 #include "modules/passed_command.h"
 #include "modules/process/channel_pool.h"
+#include "modules/streams.h"
 #include "modules/process/start_marker.h"
 
 namespace runbook::command {
 
 namespace {
-
-/// Of each stream: as much as a step may give back. What is decoded may be longer.
-constexpr std::size_t kTextKept = std::size_t{1} << 20;
 
 bool is_plain(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
@@ -249,10 +247,10 @@ Json decoded(const Ended& ended) {
   if ((format.empty() && !is_bytes) || result.exit != 0) {
     return nullptr;
   }
-  if (result.truncated) {
+  if (result.out_truncated) {
     throw failure(Code::process_failed,
                   fmt::format("the output of {} is too large to decode", ended.name()), ended,
-                  "reduce the output, or write it to a file");
+                  "reduce the output, or write it to a file with the stdout_file option");
   }
   if (is_bytes) {
     return to_base64(result.out);
@@ -262,6 +260,13 @@ Json decoded(const Ended& ended) {
     make_recordable(text);
   }
   return tool::decode(format, text, "the output of " + ended.name());
+}
+
+Task<ProcessResult> run_process(Call& call, ProcessSpec spec) {
+  if (tool::Redirection::is_requested(call)) {
+    return tool::run_redirected(call, std::move(spec));
+  }
+  return run_on_channel_or_alone(call, std::move(spec));
 }
 
 std::string input_of(const Call& call) {
@@ -293,9 +298,7 @@ ProcessSpec spec_of(Call& call) {
   if (call.has("decode") && call.flag("bytes")) {
     refuse(Code::option_invalid, "use only one of \"decode\" and \"bytes\"");
   }
-  if (!call.has("decode") && !call.flag("bytes")) {
-    spec.capture = kTextKept;
-  }
+  spec.capture = tool::capture_limit(call);
   tool::Command variables;
   tool::add_environment(call, variables);
   spec.env = std::move(variables.env);
@@ -358,7 +361,7 @@ Task<Json> execute(Call& call, ProcessSpec spec, std::string shown, const Failed
   const bool is_seen = says && !spec.interactive;
   const std::chrono::milliseconds timeout = spec.timeout;
   const std::size_t capture = spec.capture;
-  ProcessResult result = co_await run_on_channel_or_alone(call, std::move(spec));
+  ProcessResult result = co_await run_process(call, std::move(spec));
   log.finish();
   if (result.truncated) {
     drop_cut_secrets(call, capture, result);
@@ -376,14 +379,11 @@ Task<Json> execute(Call& call, ProcessSpec spec, std::string shown, const Failed
     unreadable = error;
   }
   value["ms"] = result.duration.count();
-  const bool replaced_out = make_recordable(result.out);
-  const bool replaced_err = make_recordable(result.err);
-  if (replaced_out || replaced_err) {
-    value["replaced"] = true;
-  }
-  if (result.truncated) {
-    value["truncated"] = true;
-  }
+  const tool::OutputLoss loss{.truncated = result.truncated,
+                              .out_truncated = result.out_truncated,
+                              .out_replaced = make_recordable(result.out),
+                              .err_replaced = make_recordable(result.err)};
+  value = loss.added_to(std::move(value));
   if (!unreadable || !call.keeps()) {  // or a secret would be recorded
     value["stdout"] = std::move(result.out);
     value["stderr"] = std::move(result.err);

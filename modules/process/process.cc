@@ -9,6 +9,7 @@
 #include "modules/modules.h"
 #include "modules/plain_option.h"
 #include "modules/process/command.h"
+#include "modules/streams.h"
 #include "modules/process/preview.h"
 
 namespace runbook {
@@ -263,24 +264,23 @@ const Option kChannel{"channel", Type::table, Required::no,
                       "command with its last argument replaced by `server`"};
 
 Result output() {
-  return table_with({{"code", "integer", "the exit status"},
-                     {"stdout", "string", "standard output, up to 1 MiB (64 MiB with decode)"},
+  std::vector<Field> fields{{"code", "integer", "the exit status"},
+                     {"stdout", "string", "standard output, up to 1 MiB (64 MiB with reads or decode)"},
                      {"stderr", "string", "standard error, with the same limit as stdout"},
                      {"text", "string", "stdout without its trailing newline"},
                      {"value", "any",
                       "stdout, parsed as specified by the decode option; null fields read as nil "
                       "(see json.decode)"},
                      {"ms", "integer", "duration in milliseconds"},
-                     {"truncated", "boolean?", "true if the output was truncated"},
-                     {"replaced", "boolean?", "true if invalid UTF-8 bytes were replaced"},
                      {"skipped", "boolean?",
-                      "true if the command was skipped because the `creates` path existed"}});
+                      "true if the command was skipped because the `creates` path existed"}};
+  return table_with(joined(std::move(fields), tool::loss_fields()));
 }
 
 std::vector<Code> errors() {
   return {Code::program_not_found, Code::process_failed, Code::process_timed_out,
           Code::process_signalled, Code::spawn_failed,   Code::json_invalid,
-          Code::yaml_invalid,      Code::option_invalid};
+          Code::yaml_invalid,      Code::option_invalid, Code::stream_failed};
 }
 
 }  // namespace
@@ -315,6 +315,8 @@ Module process_module() {
                 kEnv,
                 kStdin,
                 kJson,
+ tool::kStdinFileOption,
+ tool::kStdoutFileOption,
                 kTimeout,
                 kGrace,
                 kCheckOption,
@@ -355,6 +357,8 @@ Module process_module() {
                        kEnv,
                        kStdin,
                        kJson,
+ tool::kStdinFileOption,
+ tool::kStdoutFileOption,
                        kTimeout,
                        kGrace,
                        kCheckOption,

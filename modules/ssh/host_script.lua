@@ -9,7 +9,8 @@ return [==[
 # Installed by runbook, which removes it when its session ends.
 #   call hello REUSED
 #   call run EFFECT RECORD STEP SETTLED SUDO LIMIT CHECK no|yes|pipe|LINES COMMAND...
-#   call ask RECORD
+#   call ask RECORD [streamed]
+#   call fetch RECORD
 #   call serve
 set -u
 session=$PWD/${0%/*} verb=$1 end=runbook-end
@@ -226,8 +227,12 @@ ask() {
   if is_running "$record" && [ ! -s "${record}exit" ]; then
     say "runs as process $its_pid since $(since "$record")"
   elif [ -s "${record}exit" ] && [ -e "${record}out" ]; then # only now: it may have ended since the line before
+    if [ "${2:-}" = streamed ] && [ "$its_boot" != "$boot" ]; then
+      say 'the host has restarted since the command ended, and may have lost part of its output'
+      return
+    fi
     say "exit status $(cat "${record}exit")"
-    cat "${record}out"
+    [ "${2:-}" = streamed ] || cat "${record}out"
     cat "${record}err" >&2
   elif [ "$its_pid" = void ]; then
     say 'not begun'
@@ -238,6 +243,11 @@ ask() {
   else
     say 'it was killed before it recorded an exit status'
   fi
+}
+
+fetch() {
+  begin_output
+  cat "$state/${1}out" || exit 1
 }
 
 # A shared connection keeps the groups that the user had when it logged in.

@@ -83,7 +83,7 @@ local function kind_of_input(options)
   local text = options.stdin or ''
   if options.env then
     return 'pipe'
-  elseif type(options.sudo) == 'string' then
+  elseif type(options.sudo) == 'string' or options.stdin_file then
     return 'yes'
   elseif text == '' then
     return 'no'
@@ -128,9 +128,11 @@ local function new_request(link, options, words, input_kind)
   if options.timeout then
     limit = tostring(math.ceil(time.duration(options.timeout)))
   end
+  -- A file is written only if ssh succeeds, so ssh must fail with the command.
+  local hides_failure = options.check == false and not options.stdout_file
   request.words = pool.script_words(link, handles.shell_line {
     'run', effect, request.record or '-', request.step or '-', table.concat(request.discarded, ' '), sudo, limit,
-    options.check == false and 'no' or 'yes', input_kind,
+    hides_failure and 'no' or 'yes', input_kind,
   } .. ' ' .. quoted(words))
   return request
 end
@@ -200,8 +202,11 @@ local function intent_of(options, words, shown, request)
     identity = {
       options.host, options.user or '', options.sudo and 'sudo' or '', words, options.stdin or '', options.env,
     },
-    built_in = true,
+    built_in = true, stdout_file = options.stdout_file,
   }
+  if options.stdin_file or options.stdout_file then
+    own.identity = { own.identity, options.stdin_file or '', options.stdout_file or '' }
+  end
   if options.as then
     return handles.over({ identity = own.identity, command = own }, options.intent)
   end
@@ -213,9 +218,9 @@ end
 --- @param options ssh.CommandOptions
 --- @param shown string
 local function complete(result, options, shown)
-  if result.truncated and (options.decode or options.check == false) then
-    refuse('RB0612', ('on %s, %s printed more than 1 MiB'):format(options.host, shown), 'redirect the output to a file '
-      .. 'on the host')
+  if result.truncated and (options.decode and result.stdout_state ~= 'complete' or options.check == false) then
+    refuse('RB0612', ('on %s, %s printed more than %d MiB'):format(options.host, shown, options.reads and 64 or 1),
+      'write the output to a file with the stdout_file option')
   end
   if options.check == false then
     local before, status = result.stderr:match '^(.*)runbook: exit status (%d+)\n$'
@@ -231,6 +236,43 @@ local function complete(result, options, shown)
       'convert it on the host, for example with iconv -f latin1 -t utf-8')
   end
   result.value = DECODERS[options.decode](result.stdout)
+end
+
+-- Sends $RUNBOOK_INPUT, its own stdin and END to ssh. The variable may contain secrets, so ssh does not inherit it.
+local SEND_FILE = 'input=$RUNBOOK_INPUT; unset RUNBOOK_INPUT; { printf %%s "$input" && cat && printf %%s %s; } | %s'
+
+--- Runs ssh with the command's input.
+--- @param request ssh.Request
+--- @param call table options of process.run
+--- @param input string precedes the content of stdin_file
+--- @param input_kind string
+--- @return table
+local function run_ssh(request, call, input, input_kind)
+  if call.stdin_file then
+    call.script = SEND_FILE:format(handles.shell_line { END }, handles.shell_line(request.words))
+    if call.script:find 'rbsecret%-%x' then -- a script would be given its value
+      refuse('RB0616', 'an argument of ssh contains a secret', 'pass the secret with the env option')
+    end
+    call.env = handles.over(call.env, { RUNBOOK_INPUT = request.password .. input })
+    return process.sh(call)
+  elseif tonumber(input_kind) then
+    call.stdin = input
+  elseif input_kind ~= 'no' then
+    call.stdin = request.password .. input .. END
+  end
+  return process.run(handles.over(request.words, call))
+end
+
+--- Raises an error if the status of an unchecked ssh is not that of the command.
+--- @param result table of process.run
+--- @param options ssh.CommandOptions
+--- @param shown string
+local function require_command_status(result, options, shown)
+  local lines = connection.lines_of(result.stderr)
+  local report = connection.take_report(lines, result.code)
+  if result.code ~= 0 and not connection.status_in(report or '') then
+    error(connection.explained(options, shown, { unpack(lines, math.max(1, #lines - 19)) }, report), 0)
+  end
 end
 
 --- Runs a command on the host, and waits for it to end.
@@ -253,19 +295,21 @@ function command.run(options, words, shown, name)
   end
   local input_kind = kind_of_input(options)
   local result = exchange(options, sent, shown, input_kind, function(request)
-    local call = handles.over(request.words, {
+    local call = {
       env = QUIET, start_marker = MARKER, reads = options.reads, idempotent = options.idempotent, keep = options.keep,
       channel = request.channel, changes = options.changes,
-    })
-    if tonumber(input_kind) then
-      call.stdin = input
-    elseif input_kind ~= 'no' then
-      call.stdin = request.password .. input .. END
-    end
+      stdin_file = options.stdin_file, stdout_file = options.stdout_file,
+    }
     if is_once then
       call.as, call.intent = options.as or name or 'ssh.run', intent_of(options, words, shown, request)
+    elseif options.stdout_file then
+      call.check = options.check
     end
-    return process.run(call)
+    local ended = run_ssh(request, call, input, input_kind)
+    if call.check == false then
+      require_command_status(ended, options, shown)
+    end
+    return ended
   end)
   if has_streams(result) then
     complete(result, options, shown)
@@ -291,88 +335,6 @@ function command.pipe(options, words, shown, here)
     end
     return process.sh(call)
   end)
-end
-
---- Asks the host for a record. A command that has not begun never will.
---- @param intent table
---- @param record string
---- @return string report
---- @return table result whose streams are those of the command
-local function ask(intent, record)
-  local link = pool.acquire(intent.host)
-  local call = handles.over(pool.script_words(link, handles.shell_line { 'ask', record }),
-    { env = QUIET, start_marker = MARKER, reads = true })
-  local is_done, result = pcall(process.run, call)
-  pool.release(link)
-  if not is_done then
-    pool.invalidate(link)
-    error(connection.translated(result, intent.host, 'the check of ' .. intent.shown), 0)
-  end
-  local report, stderr = result.stderr:match '^runbook: ([^\n]*)\n(.*)$'
-  result.stderr = stderr
-  return report or 'the host did not report its status', result
-end
-
---- @param intent table
---- @param reason string
---- @return table
-local function unknown(intent, reason)
-  return outcome.cannot_tell(('%s: %s, so it may have taken effect (to decide such cases automatically, set the step '
-    .. 'option on_unknown)')
-    :format(intent.text, reason))
-end
-
---- Returns the outcome of a command that did not succeed. One that was interrupted may have done any part of its work.
---- @param intent table
---- @param lines string[] its last lines
---- @param report string of the host script
---- @return table
-local function outcome_of_failure(intent, lines, report)
-  local status = connection.status_in(report)
-  local signal = handles.interrupting_signal(status)
-  if status == 124 and intent.host.timeout then
-    return unknown(intent, 'it did not finish within ' .. intent.host.timeout)
-  elseif signal then
-    return unknown(intent, ('it was interrupted by %s (exit status %d)'):format(signal, status))
-  end
-  return outcome.failed(connection.explained(intent.host, intent.shown, lines, report))
-end
-
---- Finds out what became of a once command: from the host's report in ssh's output, else from the host's record.
---- @param call table as a probe gets it
---- @return table of outcome
-function command.outcome_of(call)
-  local intent = call.intent
-  if intent.command then -- as = 'ssh.run', with a text and an identity of the caller's
-    intent = handles.over(intent.command, { text = intent.text })
-  end
-  local ended = call.failure and call.failure.detail or {}
-  local lines = ended.lines or {}
-  local report = connection.take_report(lines, ended.exit)
-  if report then
-    return outcome_of_failure(intent, lines, report)
-  end
-  local record = intent.record or intent.id .. '/' -- the layout of earlier versions
-  local asked
-  report, asked = ask(intent, record)
-  local status = connection.status_in(report)
-  if report == 'not begun' and ended.exit == 255 then
-    -- After not_done, a step would retry this very call, whose record is void now.
-    return outcome.failed(connection.explained(intent.host, intent.shown, lines))
-  elseif report == 'not begun' then
-    return outcome.not_done()
-  elseif report:find '^runs' then
-    return outcome.in_progress(('%s; on %s it %s'):format(intent.shown, intent.host.host, report))
-  elseif not status then
-    return unknown(intent, report)
-  elseif status ~= 0 and intent.check then
-    lines = connection.lines_of(asked.stdout .. asked.stderr)
-    return outcome_of_failure(intent, { unpack(lines, math.max(1, #lines - 19)) }, report)
-  end
-  return outcome.done {
-    code = status, stdout = asked.stdout, stderr = asked.stderr, ms = asked.ms, truncated = asked.truncated,
-    replaced = asked.replaced, record = record,
-  }
 end
 
 return command

@@ -8,7 +8,7 @@ M.preview = {}
 local fs, service = require 'fs', require 'service'
 local command, connection = require 'runbook.ssh.remote_command', require 'runbook.ssh.connection'
 local files, pool = require 'runbook.ssh.file_scripts', require 'runbook.ssh.pool'
-local preview = require 'runbook.ssh.preview'
+local preview, recovery = require 'runbook.ssh.preview', require 'runbook.ssh.recovery'
 local QUIET, refuse = connection.QUIET, handles.refuse
 
 --- @class ssh.HostOptions
@@ -45,14 +45,19 @@ end
 
 --- @class ssh.run.Result
 --- @field code integer the exit status
---- @field stdout string the first MiB of standard output
---- @field stderr string the first MiB of standard error
+--- @field stdout string standard output, up to 1 MiB (64 MiB with reads)
+--- @field stderr string standard error, with the same limit
 --- @field text string stdout without the trailing newline
 --- @field value any stdout, parsed as the decode option specifies
+--- @field truncated? boolean true if stdout or stderr was truncated
+--- @field replaced? boolean true if binary data in stdout or stderr was replaced
+--- @field stdout_state? string with either flag: "truncated", "replaced" or "complete"
 --- @field ms integer the duration in milliseconds
 
 --- @class ssh.CommandOptions: ssh.HostOptions
 --- @field stdin? string standard input; may contain secrets
+--- @field stdin_file? path a local file to use as standard input, of any size and encoding
+--- @field stdout_file? path a local file that receives all of stdout, if the command succeeds
 --- @field env? table environment variables; may contain secrets (they are sent through stdin); false unsets one
 --- @field timeout? duration kill the command after this time; a non-idempotent command then has an unknown outcome
 --- @field check? boolean false: return a non-zero exit status instead of raising an error
@@ -80,7 +85,7 @@ end
 --- Runs a command in the home directory on a host and waits for it. If the connection is lost, the command keeps
 --- running and its result is recovered.
 --- Effect: once
---- Errors: RB0612 the command failed · RB0613 · RB0616 · RB1404 the host cannot be reached
+--- Errors: RB0612 the command failed · RB0613 · RB0616 · RB0618 · RB1404 the host cannot be reached
 --- @param options ssh.run.Options
 --- @return ssh.run.Result
 function M.run(options)
@@ -108,7 +113,7 @@ end
 
 --- Evidence: remote
 function M.probe.run(call)
-  return command.outcome_of(call)
+  return recovery.outcome_of(call)
 end
 
 -- Reads a script up to the line $0, and runs it with the rest of the input.
@@ -119,7 +124,7 @@ local READ_SCRIPT = [[script=; while IFS= read -r line && [ "$line" != "$0" ]; d
 
 --- Runs a bash script on a host. The script stops at the first failed command, and may contain secrets.
 --- Effect: once
---- Errors: RB0612 the script failed · RB0613 · RB1404 the host cannot be reached
+--- Errors: RB0612 the script failed · RB0613 · RB0618 · RB1404 the host cannot be reached
 --- @param script string the text of the script
 --- @param options? ssh.CommandOptions
 --- @return ssh.sh.Result
@@ -128,9 +133,9 @@ function M.sh(script, options)
   -- bash reads it as descriptor 3, so that no command in it reads the rest of it.
   local input = 'exec 3<&-; ' .. script .. '\n'
   local words = { 'bash', '-c', 'exec 3<&0 </dev/null; exec bash -euo pipefail /dev/fd/3' }
-  if (options.stdin or '') ~= '' then
+  if (options.stdin or '') ~= '' or options.stdin_file then
     local delimiter = 'stdin-' .. uuid 'ssh.sh'
-    words, input = { 'bash', '-c', READ_SCRIPT, delimiter }, input .. delimiter .. '\n' .. options.stdin
+    words, input = { 'bash', '-c', READ_SCRIPT, delimiter }, input .. delimiter .. '\n' .. (options.stdin or '')
   end
   options.stdin = input
   return command.run(options, words, ('sh [[%s%s]]'):format(first, more:find '%S' and ' …' or ''), 'ssh.sh')
@@ -142,7 +147,7 @@ end
 
 --- Evidence: remote
 function M.probe.sh(call)
-  return command.outcome_of(call)
+  return recovery.outcome_of(call)
 end
 
 --- Returns a path of a host as an argument of a command. The host replaces a leading ~ with the home directory.
@@ -164,17 +169,17 @@ end
 
 --- Reads a text file from a host.
 --- Effect: read
---- Errors: RB0612 the read failed · RB0804 more than 1 MiB · RB0815 not UTF-8 · RB1404 the host cannot be reached
+--- Errors: RB0612 the read failed · RB0804 more than 64 MiB · RB0815 not UTF-8 · RB1404 the host cannot be reached
 --- @param path string relative to the home directory
 --- @param options? ssh.read.Options
 --- @return string content
 function M.read(path, options)
   options.reads = true
   local result = command.run(options, { 'cat', '--', remote_path(path) }, 'cat ' .. path)
-  if result.truncated then
-    refuse('RB0804', ('%s on %s is larger than 1 MiB'):format(path, options.host), 'use copy_from for large files')
+  if result.truncated and result.stdout_state ~= 'complete' then
+    refuse('RB0804', ('%s on %s is larger than 64 MiB'):format(path, options.host), 'use copy_from for large files')
   end
-  if result.replaced then
+  if result.replaced and result.stdout_state ~= 'complete' then
     refuse('RB0815', ('%s on %s is not valid UTF-8'):format(path, options.host),
       'use copy_from, which also transfers binary files; to edit the file in place, run sed on the host')
   end

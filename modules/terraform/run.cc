@@ -55,12 +55,13 @@ Task<Json> run_other(Call& call) {
   tool::Command command = command_of(call, std::move(argv));
   add_variables_beside_stdin(call, command, variables);
   const tool::Tool tool = tool_of(call);
-  Json result = co_await pass_and_record(call, tool, std::move(command));
-  const std::string err = result.at("stderr");
-  if (checks_errors && reports_error(err)) {
-    throw tool.diagnose({name, "", err, 0});
-  }
-  co_return result;
+  command.is_private = tool::has_argument(call, {"pull", "show", "output", "console"});
+  command.verify = [&](const tool::Output& ran) {
+    if (checks_errors && ran.exit == 0 && reports_error(ran.err)) {
+      throw tool.diagnose({name, "", ran.err, 0});
+    }
+  };
+  co_return co_await pass_and_record(call, tool, std::move(command));
 }
 
 }  // namespace

@@ -131,7 +131,7 @@ void add_variables_beside_stdin(const Call& call, tool::Command& command,
   if (command.attached.empty()) {
     return;
   }
-  if (call.has("stdin")) {
+  if (call.has("stdin") || call.has("stdin_file")) {
     std::ranges::replace(command.arguments, std::string(kOnStdin), "-var-file=/dev/fd/3");
     return;
   }

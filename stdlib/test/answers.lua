@@ -236,12 +236,31 @@ local function failure_code(name)
   return 'RB1404'
 end
 
+-- Moves the mock's stdout into the call's stdout_file. Returns a failure if that is not possible.
+local function redirect(name, call, result)
+  local path, content = call.stdout_file, result.stdout
+  result.stdout, result.text = '', ''
+  if result.code ~= 0 or path == '/dev/null' then
+    return nil
+  elseif path:find(call.folder:match '^.*/', 1, true) ~= 1 then -- the parent also has the run's temporary files
+    return failure.new('RB0618', ("%s would write %s, which is outside the test's directory"):format(name, path))
+  end
+  local is_written, problem = pcall(fs.write, path, content, { mode = not fs.exists(path) and '0600' or nil })
+  if not is_written then
+    return failure.new('RB0618', problem.message)
+  end
+end
+
 local function command(name, call, given)
   local result = filled({ code = 0, stdout = '', stderr = '', ms = 0 }, given)
   if result.code ~= 0 and call.check ~= false then
     local shown = command_text(name, call)
     return failure.new(failure_code(name), ('%s exited with status %d'):format(shown, result.code),
       { detail = { command = shown, exit = result.code, lines = { result.stderr } } })
+  end
+  local problem = call.stdout_file and redirect(name, call, result)
+  if problem then
+    return problem
   end
   if module_of(name) == 'process' and call.creates and not fs.exists(call.creates) then
     fs.write(call.creates, '')

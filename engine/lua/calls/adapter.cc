@@ -24,42 +24,14 @@
 #include "engine/lua/registry.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
+#include "engine/lua/calls/stream_options.h"
+#include "engine/lua/calls/incomplete_outputs.h"
+#include "engine/lua/calls/call_stack.h"
 #include "engine/lua/watchdog.h"
 
 namespace runbook::lua {
 
 namespace {
-
-/// Is the call inside a pcall of the recipe? That looks at its error and goes on. A module in Lua
-/// catches an error only to say it better, below the function that the recipe has called.
-bool is_in_pcall(lua_State* L) {
-  push_slot(L, kGlobals);
-  lua_getfield(L, -1, "pcall");
-  const int pcall = lua_gettop(L);
-  bool found = false;
-  lua_Debug record{};
-  for (int level = 1; lua_getstack(L, level, &record) != 0; ++level) {
-    lua_getinfo(L, "Sf", &record);
-    const bool is_declared = std::string_view(record.source) == "=stdlib/core/declared";
-    found = !is_declared && (found || lua_rawequal(L, -1, pcall) != 0);
-    lua_settop(L, pcall);
-  }
-  lua_pop(L, 2);
-  return found;
-}
-
-/// Returns whether a function of stdlib/core with this name is on the stack.
-bool is_called_by(lua_State* L, std::string_view marker) {
-  lua_Debug record{};
-  for (int level = 1; lua_getstack(L, level, &record) != 0; ++level) {
-    lua_getinfo(L, "Sn", &record);
-    if (record.name != nullptr && record.name == marker &&
-        std::string_view(record.source).starts_with("=stdlib/core/")) {
-      return true;
-    }
-  }
-  return false;
-}
 
 /// In a test: is the call made by a function in Lua that is made for real, or by its probe?
 bool is_in_real_body(lua_State* L) {
@@ -98,7 +70,8 @@ struct Adapter::Impl {
         primitives(modules),
         secrets(session, scheduler.state().sources(), std::move(secret_file)),
         effects(scheduler, session, host, primitives, secrets),
-        traced(scheduler, session, host) {}
+        traced(scheduler, session, host),
+ incomplete(scheduler.state().main(), session, host) {}
 
   static int call(lua_State* L);
   static int end_body(lua_State* L);
@@ -111,6 +84,7 @@ struct Adapter::Impl {
                           const Json& options, bool is_told);
   int begin_traced_body(lua_State* L, const Primitive& primitive, Json options, bool is_told);
   TracedSpec traced_spec(lua_State* L, const Primitive& primitive);
+  void check_input(const Primitive& primitive, const Json& options);
   int invoke(lua_State* L, const Primitive& primitive);
   Json compute(Scope& scope, const Function& function, const Json& options);
   Task<Json> compute_apart(Scope& scope, const Function& function, Json options);
@@ -127,6 +101,7 @@ struct Adapter::Impl {
   MadeSecrets secrets;
   EffectCalls effects;
   TracedCalls traced;
+  IncompleteOutputs incomplete;
 };
 
 int Adapter::Impl::call(lua_State* L) {
@@ -227,6 +202,21 @@ TracedSpec Adapter::Impl::traced_spec(lua_State* L, const Primitive& primitive) 
   return traced.spec_of(primitive, where(L), is_polling);
 }
 
+void Adapter::Impl::check_input(const Primitive& primitive, const Json& options) {
+  const Effect effect = declared_effect(*primitive.function, options);
+  if (effect == Effect::pure) {
+    return;
+  }
+  check_stream_options(primitive.name, options);
+  if (effect == Effect::read || incomplete.empty()) {
+    return;
+  }
+  // An earlier version may have finished this call, which is then only replayed.
+  if (effect != Effect::once || !has_unclaimed_call(session.state(), *scheduler.scope().attempt)) {
+    incomplete.check(primitive.name, options);
+  }
+}
+
 int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
   const Function& function = *primitive.function;
   Json options;
@@ -234,6 +224,7 @@ int Adapter::Impl::invoke(lua_State* L, const Primitive& primitive) {
   try {
     options = read_arguments(L, primitive.name, function, host.root);
     traced.inherit_reads(function, options);
+    check_input(primitive, options);
   } catch (const Error& error) {
     refused = error;
   }

@@ -10,6 +10,7 @@
 #include <lua.hpp>
 
 #include "engine/base/secrets/secret_name.h"
+#include "engine/lua/calls/stream_options.h"
 #include "engine/lua/calls/live_call.h"
 
 namespace runbook::lua {
@@ -72,7 +73,7 @@ bool has_side_effect(const Function& function, const Json& options) {
 std::string describe_call(const Primitive& primitive, Call& call) {
   const Function& function = *primitive.function;
   if (function.describe != nullptr) {
-    return function.describe(call);
+    return function.describe(call) + redirection_text(call.options(), call.host().root);
   }
   const std::string root = call.host().root.string();
   std::vector<std::string> parts;

@@ -22,6 +22,7 @@
 #include "engine/lua/calls/told_calls.h"
 #include "engine/lua/calls/unusable.h"
 #include "engine/lua/values.h"
+#include "engine/lua/calls/stream_options.h"
 #include "engine/step/once_matching.h"
 
 namespace runbook::lua {
@@ -90,6 +91,9 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
   CallSpec& spec = *owned;
   spec.is_handled = caller.handles_error;
   spec.effect = declared_effect(function, options);
+  if (scope.mode == Mode::look && only_writes_stdout_file(options)) {
+    spec.effect = Effect::read;  // a probe may recover the output of an interrupted command
+  }
   secrets_.require_key(scope, primitive.name, options, spec.effect);
   const std::string name = spec.effect == Effect::once ? options.value("as", "") : "";
   const Json known = name.empty() ? Json() : options.value("intent", Json::object());

@@ -37,6 +37,16 @@ void check_host(const Permissions& permissions, const std::string& name, const s
   }
 }
 
+void check_write(const Permissions& permissions, const std::string& name, const std::string& path,
+                 const std::filesystem::path& root) {
+  const bool allowed = std::ranges::any_of(permissions.write, [&](const std::string& folder) {
+    return is_inside(path, (root / folder).lexically_normal());
+  });
+  if (permissions.limited && !allowed) {
+    refuse_access(permissions, name, "write", path);
+  }
+}
+
 void check_reach(const Permissions& permissions, const std::string& name,
                  const OptionReach& reach) {
   if (!reach.program.empty() && !matches(permissions.run, reach.program)) {
@@ -88,15 +98,9 @@ void check_permissions(const Permissions& permissions, const std::string& name,
       check_reach(permissions, name, option.reaches(*value));
     } else if (option.type == Type::url) {
       check_host(permissions, name, *value);
-    } else if (option.type == Type::path &&
+    } else if (option.type == Type::path && option.name != "stdin_file" &&
                (effect == Effect::idempotent || effect == Effect::once)) {
-      const bool allowed = std::any_of(
-          permissions.write.begin(), permissions.write.end(), [&](const std::string& folder) {
-            return is_inside(value->get<std::string>(), (root / folder).lexically_normal());
-          });
-      if (!allowed) {
-        refuse_access(permissions, name, "write", *value);
-      }
+      check_write(permissions, name, *value, root);
     }
   }
 }
@@ -121,6 +125,9 @@ void check_call(const Permissions& permissions, const Primitive& primitive, cons
       check_permissions(*limit, primitive.name, *primitive.function, options, root);
     } else {
       check_tools(*limit, primitive.name, tools, *primitive.function, options);
+      if (options.contains("stdout_file")) {
+        check_write(*limit, primitive.name, string_field(options, "stdout_file"), root);
+      }
     }
   }
 }

@@ -5,11 +5,13 @@
 #include <optional>
 #include <utility>
 
+#include <boost/algorithm/string/replace.hpp>
 #include <lua.hpp>
 
 #include "engine/io/rpc/skipped_time.h"
 #include "engine/lua/calls/call_description.h"
 #include "engine/lua/calls/outside.h"
+#include "engine/lua/calls/stream_options.h"
 #include "engine/lua/values.h"
 
 namespace runbook::lua {
@@ -123,6 +125,45 @@ void withdraw_unfounded_verdict(const DryRun& dry_run, const Json& options, Plan
   preview.text = std::move(text);
 }
 
+/// Abandons the step instead of executing a call that would write a file, or read a simulated one.
+void require_no_streamed_file(const Simulation& simulation, const PlannedCall& call) {
+  const std::string input = string_field(call.options, "stdin_file");
+  if (call.options.contains("stdout_file") ||
+      (!input.empty() && !simulation.changed_file_at(input).empty())) {
+    abandon_step(call.primitive.name + " uses a file that a dry run does not write");
+  }
+}
+
+/// Lets later calls find the file that a skipped command would write.
+void simulate_stdout_file(Simulation& simulation, const Json& options, PlanItem& item) {
+  const std::string path = string_field(options, "stdout_file");
+  if (path.empty() || item.failure != PlanItem::Failure::none ||
+      item.preview.verdict == Preview::Verdict::unchanged) {
+    return;
+  }
+  simulation.changed_files.insert(path);
+  simulation.streamed_files.emplace_back(path);
+  if (only_writes_stdout_file(options)) {
+    item.preview.verdict = Preview::Verdict::change;
+    item.preview.note.clear();
+    item.preview.is_simulated = true;
+  }
+}
+
+/// Returns the value with a note in place of all private output.
+Json without_private_output(const Simulation& simulation, Json value) {
+  for (std::string_view output : simulation.private_outputs) {
+    constexpr std::size_t kShortest = 6;  // as for secrets
+    output = output.substr(0, output.find_last_not_of('\n') + 1);
+    if (output.size() >= kShortest) {
+      value = change_strings(std::move(value), [output](std::string_view text) {
+        return boost::algorithm::replace_all_copy(std::string(text), output, "(not shown)");
+      });
+    }
+  }
+  return value;
+}
+
 }  // namespace
 
 bool lacks_input(const Scope& scope, const Function& function, const Json& options) {
@@ -148,6 +189,7 @@ void PlannedCalls::adapt(CallSpec& spec, PlannedCall call, std::shared_ptr<const
     spec.skip = [this, call = std::move(call)] { return skip(call); };
     return;
   }
+  require_no_streamed_file(session_.dry_run->simulation, call);
   if (call.primitive.function->executes_in_dry_run) {
     require_current_files(call);
   }
@@ -159,8 +201,13 @@ void PlannedCalls::adapt(CallSpec& spec, PlannedCall call, std::shared_ptr<const
 
 Task<Json> PlannedCalls::execute(PlannedCall call, Task<Json> work,
                                  std::shared_ptr<const Source> source) {
+  const std::vector<std::string>& private_outputs = session_.dry_run->simulation.private_outputs;
+  const std::size_t count = private_outputs.size();
   try {
     Json result = co_await std::move(work);
+    if (private_outputs.size() > count) {
+      private_steps_.insert(call.scope.attempt->path);
+    }
     add_executed(call, *source);
     co_return result;
   } catch (const Error&) {
@@ -175,6 +222,11 @@ Task<Json> PlannedCalls::skip(PlannedCall call) {
   Source source = Source::world;
   PreviewedObjects objects;
   std::optional<Error> failure;
+  Json shown_options = without_private_output(dry_run.simulation, call.options);
+  const bool is_private = shown_options != call.options || private_steps_.contains(call.scope.attempt->path);
+  if (is_private) {
+    call.options["diff"] = false;  // also hides later copies of a file
+  }
   try {
     item.preview = co_await preview(call, source, objects);
   } catch (const Error& error) {
@@ -189,13 +241,18 @@ Task<Json> PlannedCalls::skip(PlannedCall call) {
   }
   item.objects = std::move(objects.names);
   withdraw_unfounded_verdict(dry_run, call.options, item);
+  simulate_stdout_file(dry_run.simulation, call.options, item);
+  for (Difference& difference : item.preview.differences) {
+    difference.is_sensitive = difference.is_sensitive || is_private;
+  }
+  call.options = std::move(shown_options);
   Json result = std::exchange(item.preview.result, nullptr);
   const bool is_complete = item.preview.is_complete;
   const bool is_stale = dry_run.is_stale(source);
   if (item.preview.verdict != Preview::Verdict::scratch) {
     item.step = call.scope.attempt->path;
     item.site = call.site;
-    item.text = item.preview.text.empty() ? describe(call) : item.preview.text;
+    item.text = item.preview.text.empty() ? describe(call) : item.preview.text + redirection_text(call.options, host_.root);
     item.primitive = call.primitive.name;
     item.options = call.primitive.function->takes_tagged ? call.options : escape_keys(call.options);
     item.options = session_.journal.protect(std::move(item.options));

@@ -2,6 +2,7 @@
 // Calls in a dry run: a call with a side effect is previewed and listed instead of being made.
 
 #include <memory>
+#include <set>
 #include <string>
 
 #include "engine/lua/calls/live_call.h"
@@ -59,6 +60,8 @@ class PlannedCalls {
   Session& session_;
   Host& host_;
   MadeSecrets& secrets_;
+  /// Steps that have read private output, and may pass it on in another encoding.
+  std::set<std::string> private_steps_;
 };
 
 }  // namespace runbook::lua

@@ -10,7 +10,7 @@ CallState with_present_paths(const RunLocations& locations, CallState call,
   const Primitive* known = primitives.find(call.primitive);
   std::vector<std::string> names;
   if (known == nullptr || known->function->in_lua) {  // a Lua module has named the call with `as`
-    names = {"cwd", "creates"};  // the path options of process.run and process.sh
+    names = {"cwd", "creates", "stdin_file", "stdout_file"};  // of process.run and process.sh
   } else {
     for (const Option& option : known->function->options) {
       if (option.type == Type::path) {

@@ -1,0 +1,58 @@
+#pragma once
+// Keeps truncated or altered stdout from being passed on as if it were complete. Lua strings cannot
+// carry a mark, so output that the recipe has read is recognized by its size and hash.
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "engine/lua/module.h"
+#include "engine/lua/output_text.h"
+#include "engine/step/session.h"
+
+namespace runbook::lua {
+
+class IncompleteOutputs final : public OutputListener {
+ public:
+  /// Listens to `L`. All arguments must outlive it.
+  IncompleteOutputs(lua_State* L, Session& session, Host& host);
+  ~IncompleteOutputs() override;
+  IncompleteOutputs(const IncompleteOutputs&) = delete;
+  IncompleteOutputs& operator=(const IncompleteOutputs&) = delete;
+
+  void stdout_read(std::string_view text, const std::string& flag, const std::string& site) override;
+  void flag_tested(std::string_view text) override;
+
+  bool empty() const { return outputs_.empty(); }
+  /// Throws Error(output_incomplete) if a string in `options` contains such output.
+  void check(const std::string& primitive, const Json& options) const;
+
+ private:
+  struct Identity {
+    std::size_t size;
+    std::uint64_t hash;
+
+    static Identity of(std::string_view text);
+    bool occurs_in(std::string_view text) const;
+    auto operator<=>(const Identity&) const = default;
+  };
+  struct Use {
+    std::string flag;  ///< empty if the recipe has tested it
+    std::string site;
+  };
+
+  void load();
+  void save() const;
+
+  lua_State* state_;
+  Session& session_;
+  Host& host_;
+  std::map<Identity, Use> outputs_;
+  std::set<std::string> warned_sites_;
+};
+
+}  // namespace runbook::lua

@@ -1,0 +1,45 @@
+#include "engine/lua/calls/stream_options.h"
+
+#include <fmt/core.h>
+
+#include <initializer_list>
+#include <utility>
+
+#include "engine/base/error.h"
+#include "engine/base/file.h"
+#include "engine/base/shown_text.h"
+
+namespace runbook::lua {
+
+void check_stream_options(const std::string& primitive, const Json& options) {
+  const auto exclude = [&](const char* file, std::initializer_list<const char*> others) {
+    if (!options.contains(file)) {
+      return;
+    }
+    for (const char* other : others) {
+      if (options.contains(other) && options.at(other) != false) {
+        refuse(Code::option_invalid, fmt::format(R"({}: use only one of "{}" and "{}")", primitive, file, other));
+      }
+    }
+  };
+  exclude("stdin_file", {"stdin", "json", "interactive"});
+  exclude("stdout_file", {"keep", "decode", "bytes", "interactive"});
+}
+
+bool only_writes_stdout_file(const Json& options) {
+  return options.contains("stdout_file") && options.value("reads", Json()) == true;
+}
+
+std::string redirection_text(const Json& options, const std::filesystem::path& root) {
+  std::string text;
+  for (const auto& [option, sign] : {std::pair{"stdin_file", '<'}, std::pair{"stdout_file", '>'}}) {
+    const std::filesystem::path path = string_field(options, option);
+    if (!path.empty()) {
+      const std::filesystem::path shown = lies_below(path, root) ? path.lexically_relative(root) : path;
+      text += fmt::format(" {} {}", sign, shell_word(shown.string()));
+    }
+  }
+  return text;
+}
+
+}  // namespace runbook::lua

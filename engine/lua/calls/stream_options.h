@@ -1,0 +1,21 @@
+#pragma once
+// The engine's rules for the options `stdin_file` and `stdout_file`. They apply to every primitive,
+// also when it is mocked or planned. modules/streams.h transfers the data.
+
+#include <filesystem>
+#include <string>
+
+#include "engine/base/json.h"
+
+namespace runbook::lua {
+
+/// Throws Error(option_invalid) if another option needs the same stream.
+void check_stream_options(const std::string& primitive, const Json& options);
+
+/// Returns whether the call's only side effect is its `stdout_file`.
+bool only_writes_stdout_file(const Json& options);
+
+/// Returns " < in > out", or the parts of it that apply.
+std::string redirection_text(const Json& options, const std::filesystem::path& root);
+
+}  // namespace runbook::lua
