@@ -203,7 +203,9 @@ function connection.translated(problem, options, shown)
   if not report and detail.exit ~= 255 then
     report = 'exit status ' .. detail.exit
   end
-  return connection.explained(options, shown, lines, report)
+  local explained = connection.explained(options, shown, lines, report)
+  explained.detail.file, explained.detail.line = detail.file, detail.line
+  return explained
 end
 
 --- Splits text into lines, without their newlines.

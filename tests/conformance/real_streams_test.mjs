@@ -88,7 +88,7 @@ test('kubectl.exec streams binary data', async (t) => {
   const project = new Project(t, (await kubernetes.start(new Project(t))).env);
   await project.sh('kubectl create deployment web --image=web:1; kubectl rollout status deployment/web');
   writeRecipe(project, `step('s', function()
-    kubectl.exec { 'cat', object = 'deployment/web', context = 'admin', stdin_file = 'in', stdout_file = 'out' }
+    kubectl.exec { 'cat', object = 'deployment/web', context = 'admin', namespace = 'default', stdin_file = 'in', stdout_file = 'out' }
   end)`);
   await exits(project, 0, 'run', 'r.lua');
   assertCopied(project, 'out');

@@ -33,12 +33,12 @@ test('every primitive with stdin and stdout has the file options and the flags',
 
 test('a read returns more than 1 MiB', async (t) => {
   const project = create(t, inStep(`
-    fs.write('local', process.run { 'seq', '200000', reads = true }.stdout)
-    fs.write('remote', ssh.run { 'seq', '200000', host = 'db', reads = true }.stdout)
-    fs.write('tool', kubectl.run { 'kustomize', reads = true }.stdout)`));
-  project.install('kubectl', 'seq 200000');
+    fs.write('local', process.run { 'kubectl', reads = true }.stdout)
+    fs.write('remote', ssh.run { 'kubectl', host = 'db', reads = true }.stdout)
+    fs.write('tool', kubectl.run { 'kustomize', context = 'test', namespace = 'shop', reads = true }.stdout)`));
+  project.install('kubectl', 'seq -f %0999g 1100');
   assert.doesNotMatch(await run(project), /warning/);
-  for (const name of ['local', 'remote', 'tool']) assert.equal(project.lines(name).length, 200000);
+  for (const name of ['local', 'remote', 'tool']) assert.equal(project.lines(name).length, 1100);
 });
 
 const LONG = 'printf %01100000d 7';
@@ -46,7 +46,7 @@ const BINARY = String.raw`printf 'PGDMP \377\376 and the rest of a dump'`;
 const PRODUCERS = {
   process: `process.run { 'kubectl' }`,
   ssh: `ssh.run { 'kubectl', host = 'db' }`,
-  kubectl: `kubectl.run { 'export' }`,
+  kubectl: `kubectl.run { 'export', context = 'test', namespace = 'shop' }`,
 };
 
 for (const [name, call] of Object.entries(PRODUCERS)) {
@@ -90,8 +90,9 @@ test('binary files pass through every kind of command, and reach neither log nor
     `process.sh { 'exec > >(sleep 0.1; cat); cat', reads = true`,
     `ssh.run { 'cat', host = 'db'`,
     `ssh.sh { script = '[ $A = b ]; cat', host = 'db', env = { A = 'b' }, reads = true`,
-    `kubectl.exec { 'cat', object = 'pod/db'`,
-    ...['kubectl', 'helm', 'git', 'nix', 'minikube'].map((name) => `require('${name}').run { 'cat'`),
+    `kubectl.exec { 'cat', object = 'pod/db', context = 'test', namespace = 'shop'`,
+    ...['kubectl', 'helm'].map((name) => `require('${name}').run { 'cat', context = 'test', namespace = 'shop'`),
+    ...['git', 'nix', 'minikube'].map((name) => `require('${name}').run { 'cat'`),
     `docker.command { 'cat'`,
   ];
   const lines = calls.map((call, index) => `assert(${call}, stdin_file = 'in', stdout_file = 'out${index}' }.stdout == '')`);
@@ -121,13 +122,18 @@ test('a command that does not succeed keeps the earlier file', async (t) => {
       local result = ssh.sh(script, { host = 'db', stdout_file = 'out', check = false, reads = reads })
       assert(result.code == 3 and result.stdout == '' and result.stderr == 'why\\n', result.stderr)
     end
-    local _, lost = pcall(kubectl.exec, { 'dump', object = 'pod/db', stdout_file = 'out', reads = true })
+    local _, lost = pcall(kubectl.exec, { 'dump', object = 'pod/db', context = 'test', namespace = 'shop', stdout_file = 'out', reads = true })
     assert(lost.code == 'RB0618')
     process.sh { 'trap "exit 0" INT; echo part; sleep 600', stdout_file = 'out', reads = true, timeout = '300ms' }`));
   project.install('kubectl', `echo part; echo 'E0102 15:04:05.000000 7 v2.go:150] "Unhandled Error" err="unexpected EOF"' >&2`);
   project.write('out', 'earlier');
   assert.match(await run(project, 1), /RB0613/);
   assert.equal(project.read('out'), 'earlier');
+});
+
+test('a failed ssh command is reported at the line of its call', async (t) => {
+  const project = create(t, inStep(`ssh.run { 'false', host = 'db', reads = true, stdout_file = 'out' }`));
+  assert.match(await run(project, 1), /at +r\.lua:3 /);
 });
 
 test('unusable files and options are rejected before the command starts', async (t) => {
@@ -214,7 +220,7 @@ test('the stdout of a mock goes into the file, also in crash tests', async (t) =
 for (const [tool, args] of [['helm', `'get', 'values', 'shop'`], ['kubectl', `'get', 'secret/db', '-o', 'json'`]]) {
   test(`values that ${tool} prints appear in no log or plan`, async (t) => {
     const project = create(t, `local values = step('read', function()
-        local result = require('${tool}').run { ${args}, reads = true, decode = 'json' }
+        local result = require('${tool}').run { ${args}, context = 'test', namespace = 'shop', reads = true, decode = 'json' }
         fs.write('encoded', require('yaml').encode(result.value))
         return result.stdout
       end)
