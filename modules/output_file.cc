@@ -46,7 +46,8 @@ void OutputFile::create_temporary() {
   temporary_ = directory / fmt::format(".runbook-{}.tmp", new_uuid());
   file_ = FileDescriptor(::open(directory.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
   if (!file_.valid()) {
-    file_ = FileDescriptor(::open(temporary_.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0600));
+    file_ =
+        FileDescriptor(::open(temporary_.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0600));
     require(file_.valid());
     has_name_ = true;
   }
@@ -82,7 +83,8 @@ void OutputFile::commit() {
   require(::fsync(file_.get()) == 0);
   if (!has_name_) {
     const std::string source = fmt::format("/proc/self/fd/{}", file_.get());
-    require(::linkat(AT_FDCWD, source.c_str(), AT_FDCWD, temporary_.c_str(), AT_SYMLINK_FOLLOW) == 0);
+    require(::linkat(AT_FDCWD, source.c_str(), AT_FDCWD, temporary_.c_str(), AT_SYMLINK_FOLLOW) ==
+            0);
     has_name_ = true;
   }
   require(::close(file_.release()) == 0 && ::rename(temporary_.c_str(), target_.c_str()) == 0);

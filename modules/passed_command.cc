@@ -64,9 +64,10 @@ Function run_function(std::vector<Option> target, std::vector<Code> errors) {
           .effect_of = effect_by_options,
           .options = std::move(options),
           .returns = table_with(with_decoded_output({{"code", "integer", "the exit status"}})),
-          .errors = joined(std::move(errors), {Code::process_timed_out, Code::process_signalled,
-                                               Code::secret_in_arguments, Code::tool_output,
-                                               Code::json_invalid, Code::yaml_invalid, Code::stream_failed})};
+          .errors = joined(
+              std::move(errors),
+              {Code::process_timed_out, Code::process_signalled, Code::secret_in_arguments,
+               Code::tool_output, Code::json_invalid, Code::yaml_invalid, Code::stream_failed})};
 }
 
 void leave_to_recipe(const Call& call, Command& command) {
@@ -96,7 +97,8 @@ Task<Json> pass(Call& call, const Tool& tool, Command command) {
     call.host().simulation->private_outputs.push_back(ran.out);
   }
   if (ran.exit != 0 && call.flag("check")) {
-    Error error = tool.diagnose({name, call.keeps() || is_private ? "" : ran.out, ran.err, ran.exit});
+    Error error =
+        tool.diagnose({name, call.keeps() || is_private ? "" : ran.out, ran.err, ran.exit});
     if (error.code == Code::tool_failed && !error.detail.is_array()) {
       error.detail["exit"] = ran.exit;  // it ran, so it may have acted: no retry unasked
     }

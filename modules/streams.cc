@@ -64,9 +64,10 @@ Json OutputLoss::added_to(Json result) const {
 }
 
 std::vector<Field> loss_fields() {
-  return {{"truncated", "boolean?", "true if stdout or stderr was truncated"},
-          {"replaced", "boolean?", "true if binary data in stdout or stderr was replaced"},
-          {"stdout_state", "string?", R"(with either flag: "truncated", "replaced" or "complete")"}};
+  return {
+      {"truncated", "boolean?", "true if stdout or stderr was truncated"},
+      {"replaced", "boolean?", "true if binary data in stdout or stderr was replaced"},
+      {"stdout_state", "string?", R"(with either flag: "truncated", "replaced" or "complete")"}};
 }
 
 bool Redirection::is_requested(const Call& call) {
@@ -151,7 +152,8 @@ Task<void> Redirection::commit(const ProcessResult& result) {
 }
 
 EffectDone Redirection::effect_of_failure() const {
-  return effect_by_options(call_.options()) == Effect::once ? EffectDone::unknown : EffectDone::none;
+  return effect_by_options(call_.options()) == Effect::once ? EffectDone::unknown
+                                                            : EffectDone::none;
 }
 
 Task<ProcessResult> run_redirected(Call& call, ProcessSpec spec) {

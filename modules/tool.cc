@@ -182,10 +182,11 @@ void refuse_secrets(const Call& call, std::string_view command,
 }
 
 std::vector<Field> with_output(std::vector<Field> own) {
-  own = joined(std::move(own), {{"stdout", "string", "standard output, up to 1 MiB (64 MiB with reads)"},
-                                 {"stderr", "string", "standard error, with the same limit"},
-                                 {"text", "string", "stdout without its trailing newline"},
-                                 {"ms", "integer", "duration in milliseconds"}});
+  own = joined(std::move(own),
+               {{"stdout", "string", "standard output, up to 1 MiB (64 MiB with reads)"},
+                {"stderr", "string", "standard error, with the same limit"},
+                {"text", "string", "stdout without its trailing newline"},
+                {"ms", "integer", "duration in milliseconds"}});
   return joined(std::move(own), loss_fields());
 }
 

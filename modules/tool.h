@@ -6,8 +6,8 @@
 #include <initializer_list>
 #include <span>
 
-#include "modules/streams.h"
 #include "engine/lua/module.h"
+#include "modules/streams.h"
 
 namespace runbook::tool {
 
@@ -75,7 +75,7 @@ struct Command {
   std::function<void(Stream, std::string_view)> on_line{};   ///< each line, besides the log
   std::function<std::string(std::string_view)> as_logged{};  ///< a line, for the log
   bool is_redirected = false;  ///< the call's `stdin_file` and `stdout_file` apply to it
-  bool is_private = false;  ///< for pass(): stdout appears in no log, error or plan
+  bool is_private = false;     ///< for pass(): stdout appears in no log, error or plan
   /// Throws if the command has failed despite its exit status. Called before `stdout_file` appears.
   std::function<void(const Output&)> verify{};
 };

@@ -2,9 +2,9 @@
 
 #include "engine/lua/error_value.h"
 #include "engine/lua/nulls.h"
+#include "engine/lua/output_text.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/value_builder.h"
-#include "engine/lua/output_text.h"
 #include "engine/lua/values.h"
 
 namespace runbook::lua {

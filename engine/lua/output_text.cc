@@ -12,7 +12,8 @@
 namespace runbook::lua {
 namespace {
 
-constexpr std::array kWatchedFields{"stdout", "text", "value", "truncated", "replaced", "stdout_state"};
+constexpr std::array kWatchedFields{"stdout",    "text",     "value",
+                                    "truncated", "replaced", "stdout_state"};
 
 char watched_key = 0;   // of the table with the watched fields, in a result
 char listener_key = 0;  // in the registry
@@ -53,7 +54,8 @@ std::string flag_of_stdout(lua_State* L, int table) {
   }
   // Mocks, and the journals of earlier versions, do not name the stream.
   const std::string_view out = raw_string_field(L, table, "stdout");
-  if (has_raw_flag(L, table, "truncated") && out.size() >= raw_string_field(L, table, "stderr").size()) {
+  if (has_raw_flag(L, table, "truncated") &&
+      out.size() >= raw_string_field(L, table, "stderr").size()) {
     return "truncated";
   }
   if (has_raw_flag(L, table, "replaced") && out.find("\xEF\xBF\xBD") != std::string_view::npos) {
@@ -135,7 +137,8 @@ int output_index(lua_State* L) {
 
 int output_newindex(lua_State* L) {
   const bool was_watched = unwatch_output(L, 1);
-  const bool replaces_stdout = lua_type(L, 2) == LUA_TSTRING && std::string_view(lua_tostring(L, 2)) == "stdout";
+  const bool replaces_stdout =
+      lua_type(L, 2) == LUA_TSTRING && std::string_view(lua_tostring(L, 2)) == "stdout";
   drop_null_field(L, 1, 2);
   lua_settop(L, 3);
   lua_rawset(L, 1);

@@ -17,7 +17,8 @@ class OutputListener {
  public:
   virtual ~OutputListener() = default;
   /// `flag` is "truncated" or "replaced", and `site` is "file:line".
-  virtual void stdout_read(std::string_view text, const std::string& flag, const std::string& site) = 0;
+  virtual void stdout_read(std::string_view text, const std::string& flag,
+                           const std::string& site) = 0;
   virtual void flag_tested(std::string_view text) = 0;
 };
 

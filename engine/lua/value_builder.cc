@@ -7,9 +7,9 @@
 #include "engine/base/error.h"
 #include "engine/lua/bigint.h"
 #include "engine/lua/nulls.h"
+#include "engine/lua/output_text.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/state.h"
-#include "engine/lua/output_text.h"
 #include "engine/lua/unknown.h"
 
 namespace runbook::lua {

@@ -10,10 +10,10 @@
 #include "engine/lua/bigint.h"
 #include "engine/lua/lazy.h"
 #include "engine/lua/nulls.h"
+#include "engine/lua/output_text.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/unknown.h"
 #include "engine/lua/value_builder.h"
-#include "engine/lua/output_text.h"
 #include "engine/step/dry_run.h"
 
 namespace runbook::lua {

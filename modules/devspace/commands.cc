@@ -48,9 +48,9 @@ Task<Json> pass_through(Call& call, std::vector<std::string> arguments, std::str
     throw Error(std::move(error));
   }
   Json result{{"code", ran.exit},
-                 {"stdout", without_greeting(ran.out)},
-                 {"stderr", ran.err},
-                 {"ms", ran.duration.count()}};
+              {"stdout", without_greeting(ran.out)},
+              {"stderr", ran.err},
+              {"ms", ran.duration.count()}};
   co_return ran.loss.added_to(std::move(result));
 }
 

@@ -251,8 +251,9 @@ Json Overlay::stat(const fs::path& path) const {
     return look(found.path);
   }
   if (node.is_download) {
-    abandon_step(fmt::format("the size of {} is unknown, because a dry run does not download or write it",
-                             path.filename().string()));
+    abandon_step(
+        fmt::format("the size of {} is unknown, because a dry run does not download or write it",
+                    path.filename().string()));
   }
   Json result = {{"type", node.type == Node::Type::directory ? "folder" : "file"},
                  {"size", node.size},

@@ -22,7 +22,8 @@ Task<Json> run_other(Call& call) {
   const auto argv = call.options().at("argv").get<std::vector<std::string>>();
   tool::Command command = command_of(call, argv.empty() ? "" : argv.front(), argv);
   command.is_private = tool::has_argument(call, {"get", "template"}) ||
-                       (tool::has_argument(call, {"status", "install", "upgrade"}) && std::ranges::any_of(argv, prints_release));
+                       (tool::has_argument(call, {"status", "install", "upgrade"}) &&
+                        std::ranges::any_of(argv, prints_release));
   const tool::Tool helm = tool_of(call);
   co_return co_await tool::pass(call, helm, std::move(command));
 }

@@ -49,7 +49,8 @@ void require_whole_transfer(const tool::Output& ran) {
   for (std::string line; ran.exit == 0 && std::getline(lines, line);) {
     if (line.starts_with('E') && line.find(" v2.go:") != std::string::npos) {
       throw tool::with_prospect(
-          Error(Code::stream_failed, "kubectl exec: the transfer was interrupted: " + one_line(line, 300),
+          Error(Code::stream_failed,
+                "kubectl exec: the transfer was interrupted: " + one_line(line, 300),
                 "check the connection to the cluster, then runbook resume"),
           tool::Prospect::unclear);
     }
@@ -212,10 +213,11 @@ Function exec_function() {
       .options = exec_options(),
       .returns = table_with(
           tool::with_decoded_output({{"code", "integer", "exit status of the command"}})),
-      .errors = with_errors(
-          {Code::kubernetes_exec_failed, Code::kubernetes_not_found, Code::kubernetes_not_ready,
-           Code::kubernetes_will_not_heal, Code::kubernetes_invalid, Code::process_timed_out,
-           Code::secret_in_arguments, Code::tool_output, Code::json_invalid, Code::yaml_invalid, Code::stream_failed}),
+      .errors = with_errors({Code::kubernetes_exec_failed, Code::kubernetes_not_found,
+                             Code::kubernetes_not_ready, Code::kubernetes_will_not_heal,
+                             Code::kubernetes_invalid, Code::process_timed_out,
+                             Code::secret_in_arguments, Code::tool_output, Code::json_invalid,
+                             Code::yaml_invalid, Code::stream_failed}),
       .run = exec,
       .prepare = prepare_exec,
       .probe = probe_exec,

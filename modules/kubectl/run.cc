@@ -14,7 +14,8 @@ namespace {
 
 /// Recognizes "secret", "Secrets", "secret/db" and "configmaps,secrets".
 bool names_secret_kind(const std::string& argument) {
-  return boost::algorithm::istarts_with(argument, "secret") || boost::algorithm::icontains(argument, ",secret");
+  return boost::algorithm::istarts_with(argument, "secret") ||
+         boost::algorithm::icontains(argument, ",secret");
 }
 
 bool selects_output_format(const std::string& flag) {
@@ -28,7 +29,8 @@ bool prints_credentials(const Call& call, const std::vector<std::string>& argv) 
   if (tool::has_argument(call, {"create"}) && tool::has_argument(call, {"token"})) {
     return true;
   }
-  return std::ranges::any_of(argv, names_secret_kind) && std::ranges::any_of(argv, selects_output_format);
+  return std::ranges::any_of(argv, names_secret_kind) &&
+         std::ranges::any_of(argv, selects_output_format);
 }
 
 Task<Json> run_other(Call& call) {

@@ -18,8 +18,8 @@
 #include "modules/interruption.h"
 #include "modules/passed_command.h"
 #include "modules/process/channel_pool.h"
-#include "modules/streams.h"
 #include "modules/process/start_marker.h"
+#include "modules/streams.h"
 
 namespace runbook::command {
 

@@ -9,8 +9,8 @@
 #include "modules/modules.h"
 #include "modules/plain_option.h"
 #include "modules/process/command.h"
-#include "modules/streams.h"
 #include "modules/process/preview.h"
+#include "modules/streams.h"
 
 namespace runbook {
 
@@ -264,16 +264,17 @@ const Option kChannel{"channel", Type::table, Required::no,
                       "command with its last argument replaced by `server`"};
 
 Result output() {
-  std::vector<Field> fields{{"code", "integer", "the exit status"},
-                     {"stdout", "string", "standard output, up to 1 MiB (64 MiB with reads or decode)"},
-                     {"stderr", "string", "standard error, with the same limit as stdout"},
-                     {"text", "string", "stdout without its trailing newline"},
-                     {"value", "any",
-                      "stdout, parsed as specified by the decode option; null fields read as nil "
-                      "(see json.decode)"},
-                     {"ms", "integer", "duration in milliseconds"},
-                     {"skipped", "boolean?",
-                      "true if the command was skipped because the `creates` path existed"}};
+  std::vector<Field> fields{
+      {"code", "integer", "the exit status"},
+      {"stdout", "string", "standard output, up to 1 MiB (64 MiB with reads or decode)"},
+      {"stderr", "string", "standard error, with the same limit as stdout"},
+      {"text", "string", "stdout without its trailing newline"},
+      {"value", "any",
+       "stdout, parsed as specified by the decode option; null fields read as nil "
+       "(see json.decode)"},
+      {"ms", "integer", "duration in milliseconds"},
+      {"skipped", "boolean?",
+       "true if the command was skipped because the `creates` path existed"}};
   return table_with(joined(std::move(fields), tool::loss_fields()));
 }
 
@@ -315,8 +316,8 @@ Module process_module() {
                 kEnv,
                 kStdin,
                 kJson,
- tool::kStdinFileOption,
- tool::kStdoutFileOption,
+                tool::kStdinFileOption,
+                tool::kStdoutFileOption,
                 kTimeout,
                 kGrace,
                 kCheckOption,
@@ -357,8 +358,8 @@ Module process_module() {
                        kEnv,
                        kStdin,
                        kJson,
- tool::kStdinFileOption,
- tool::kStdoutFileOption,
+                       tool::kStdinFileOption,
+                       tool::kStdoutFileOption,
                        kTimeout,
                        kGrace,
                        kCheckOption,

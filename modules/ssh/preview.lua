@@ -4,6 +4,7 @@ local process = require 'process'
 local command, files = require 'runbook.ssh.remote_command', require 'runbook.ssh.file_scripts'
 
 local MOST_DIFFS, MOST_NOTES, LARGEST_DIFFED = 20, 50, 256 * 1024
+local LONGEST_LISTING = 1024 * 1024 -- bytes; comparing more could exceed the Lua time limit
 local PERMISSIONS, READ_BITS, OTHERS_READ = tonumber('777', 8), tonumber('444', 8), 4
 local DEFAULT_MODE = tonumber('644', 8)
 
@@ -26,7 +27,7 @@ end
 local function problem_of(result)
   if result.code ~= 0 then
     return result.stderr:match '([^\n]+)\n*$' or ('exit status %d'):format(result.code)
-  elseif result.truncated then
+  elseif result.truncated or #result.stdout > LONGEST_LISTING then
     return 'there are too many files'
   end
 end

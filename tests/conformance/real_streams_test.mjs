@@ -32,6 +32,7 @@ for (const [name, { runner, reads, dumps }] of Object.entries(DUMPS)) {
     await source.sql('CREATE TABLE item AS SELECT n, sha512(n::text::bytea) AS data FROM generate_series(1, 40000) n');
     const project = new Project(t);
     await project.serveReal('ssh_server.sh');
+    project.install('ssh', 'exec /usr/bin/ssh -o ControlPersist=3 "$@"'); // the connection ends with the test
     const tree = join(cache, 'debian/postgres/usr/lib');
     const programs = `LD_LIBRARY_PATH=$(echo ${tree}/*-linux-gnu) ${tree}/postgresql/15/bin`;
     project.install('pg_restore', `${programs}/pg_restore "$@"`);

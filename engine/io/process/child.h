@@ -50,8 +50,7 @@ class Child : public std::enable_shared_from_this<Child> {
       std::chrono::steady_clock, boost::asio::wait_traits<std::chrono::steady_clock>, Executor>;
 
   struct Output {
-    Output(Stream the_stream, const Executor& executor)
-        : stream(the_stream), pipe(executor) {}
+    Output(Stream the_stream, const Executor& executor) : stream(the_stream), pipe(executor) {}
     Stream stream;
     Descriptor pipe;
     FileDescriptor held;  // our own copy of the write end: see on_exit

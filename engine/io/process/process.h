@@ -35,7 +35,7 @@ struct ProcessSpec {
       env;                         ///< added to or replacing the inherited environment
   std::vector<std::string> unset;  ///< removed from it
   std::string input;               ///< what it reads from stdin; empty = /dev/null
-  int input_file = -1;  ///< a descriptor of the caller that replaces `input`
+  int input_file = -1;             ///< a descriptor of the caller that replaces `input`
   std::string attached;      ///< if not empty: what it reads from /dev/fd/3 (a script, so that
                              ///< no secret in it stands in argv)
   bool interactive = false;  ///< the child gets the terminal itself; nothing is captured
@@ -65,7 +65,7 @@ struct ProcessResult {
   bool drained = true;     ///< false: the drain limit passed while somebody held its pipes
   bool truncated = false;  ///< a stream exceeded `capture`; its beginning is kept
   bool out_truncated = false;  ///< stdout did
-  bool out_drained = true;  ///< like `drained`, for stdout alone
+  bool out_drained = true;     ///< like `drained`, for stdout alone
   std::string out;
   std::string err;
   std::chrono::milliseconds duration{0};

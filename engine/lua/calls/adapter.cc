@@ -10,8 +10,10 @@
 #include <lua.hpp>
 
 #include "engine/lua/calls/call_answers.h"
+#include "engine/lua/calls/call_stack.h"
 #include "engine/lua/calls/effect_calls.h"
 #include "engine/lua/calls/escaped_secrets.h"
+#include "engine/lua/calls/incomplete_outputs.h"
 #include "engine/lua/calls/live_call.h"
 #include "engine/lua/calls/made_secrets.h"
 #include "engine/lua/calls/passing.h"
@@ -19,14 +21,12 @@
 #include "engine/lua/calls/primitive.h"
 #include "engine/lua/calls/relocated_options.h"
 #include "engine/lua/calls/secret_numbers.h"
+#include "engine/lua/calls/stream_options.h"
 #include "engine/lua/calls/traced_calls.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/registry.h"
 #include "engine/lua/state.h"
 #include "engine/lua/values.h"
-#include "engine/lua/calls/stream_options.h"
-#include "engine/lua/calls/incomplete_outputs.h"
-#include "engine/lua/calls/call_stack.h"
 #include "engine/lua/watchdog.h"
 
 namespace runbook::lua {
@@ -71,7 +71,7 @@ struct Adapter::Impl {
         secrets(session, scheduler.state().sources(), std::move(secret_file)),
         effects(scheduler, session, host, primitives, secrets),
         traced(scheduler, session, host),
- incomplete(scheduler.state().main(), session, host) {}
+        incomplete(scheduler.state().main(), session, host) {}
 
   static int call(lua_State* L);
   static int end_body(lua_State* L);

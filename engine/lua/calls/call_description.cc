@@ -10,8 +10,8 @@
 #include <lua.hpp>
 
 #include "engine/base/secrets/secret_name.h"
-#include "engine/lua/calls/stream_options.h"
 #include "engine/lua/calls/live_call.h"
+#include "engine/lua/calls/stream_options.h"
 
 namespace runbook::lua {
 namespace {

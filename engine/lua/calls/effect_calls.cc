@@ -19,10 +19,10 @@
 #include "engine/lua/calls/relocated_options.h"
 #include "engine/lua/calls/resumed_secrets.h"
 #include "engine/lua/calls/secret_numbers.h"
+#include "engine/lua/calls/stream_options.h"
 #include "engine/lua/calls/told_calls.h"
 #include "engine/lua/calls/unusable.h"
 #include "engine/lua/values.h"
-#include "engine/lua/calls/stream_options.h"
 #include "engine/step/once_matching.h"
 
 namespace runbook::lua {

@@ -20,8 +20,9 @@ std::string_view loss_text(const std::string& flag) {
 }
 
 std::string loss_advice(const std::string& flag) {
-  return fmt::format("give that command stdout_file = PATH{}. To accept the loss, test result.{} first",
-                     flag == "truncated" ? ", or reads = true (64 MiB) if it only reads" : "", flag);
+  return fmt::format(
+      "give that command stdout_file = PATH{}. To accept the loss, test result.{} first",
+      flag == "truncated" ? ", or reads = true (64 MiB) if it only reads" : "", flag);
 }
 
 }  // namespace
@@ -64,13 +65,15 @@ IncompleteOutputs::~IncompleteOutputs() {
   set_output_listener(state_, nullptr);
 }
 
-void IncompleteOutputs::stdout_read(std::string_view text, const std::string& flag, const std::string& site) {
+void IncompleteOutputs::stdout_read(std::string_view text, const std::string& flag,
+                                    const std::string& site) {
   const auto [output, is_new] = outputs_.try_emplace(Identity::of(text), Use{flag, site});
   if (is_new) {
     save();
   }
   if (!output->second.flag.empty() && warned_sites_.insert(site).second) {
-    session_.warn(fmt::format("warning: {} reads stdout that {}. For all of it, {}", site, loss_text(flag), loss_advice(flag)));
+    session_.warn(fmt::format("warning: {} reads stdout that {}. For all of it, {}", site,
+                              loss_text(flag), loss_advice(flag)));
   }
 }
 
@@ -94,7 +97,8 @@ void IncompleteOutputs::check(const std::string& primitive, const Json& options)
   for (const auto& [identity, use] : outputs_) {
     if (!use.flag.empty() && identity.occurs_in(options.get_ref<const std::string&>())) {
       refuse(Code::output_incomplete,
-             fmt::format("{} was given a command's stdout (read at {}) that {}", primitive, use.site, loss_text(use.flag)),
+             fmt::format("{} was given a command's stdout (read at {}) that {}", primitive,
+                         use.site, loss_text(use.flag)),
              loss_advice(use.flag) + ". If its step has finished: runbook resume --rerun STEP");
     }
   }
@@ -108,7 +112,8 @@ void IncompleteOutputs::load() {
     return;
   }
   for (const Json& entry : parse_json(read_file(path), path.string())) {
-    const Identity identity{entry.at("size").get<std::size_t>(), std::stoull(string_field(entry, "hash"))};
+    const Identity identity{entry.at("size").get<std::size_t>(),
+                            std::stoull(string_field(entry, "hash"))};
     outputs_[identity] = {string_field(entry, "flag"), string_field(entry, "site")};
   }
 }
@@ -119,7 +124,10 @@ void IncompleteOutputs::save() const {
   Json entries = Json::array();
   for (const auto& [identity, use] : outputs_) {
     if (use.flag != "truncated") {
-      entries.push_back({{"size", identity.size}, {"hash", std::to_string(identity.hash)}, {"flag", use.flag}, {"site", use.site}});
+      entries.push_back({{"size", identity.size},
+                         {"hash", std::to_string(identity.hash)},
+                         {"flag", use.flag},
+                         {"site", use.site}});
     }
   }
   if (!entries.empty()) {

@@ -24,7 +24,8 @@ class IncompleteOutputs final : public OutputListener {
   IncompleteOutputs(const IncompleteOutputs&) = delete;
   IncompleteOutputs& operator=(const IncompleteOutputs&) = delete;
 
-  void stdout_read(std::string_view text, const std::string& flag, const std::string& site) override;
+  void stdout_read(std::string_view text, const std::string& flag,
+                   const std::string& site) override;
   void flag_tested(std::string_view text) override;
 
   bool empty() const { return outputs_.empty(); }

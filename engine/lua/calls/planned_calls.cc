@@ -223,7 +223,8 @@ Task<Json> PlannedCalls::skip(PlannedCall call) {
   PreviewedObjects objects;
   std::optional<Error> failure;
   Json shown_options = without_private_output(dry_run.simulation, call.options);
-  const bool is_private = shown_options != call.options || private_steps_.contains(call.scope.attempt->path);
+  const bool is_private =
+      shown_options != call.options || private_steps_.contains(call.scope.attempt->path);
   if (is_private) {
     call.options["diff"] = false;  // also hides later copies of a file
   }
@@ -252,7 +253,9 @@ Task<Json> PlannedCalls::skip(PlannedCall call) {
   if (item.preview.verdict != Preview::Verdict::scratch) {
     item.step = call.scope.attempt->path;
     item.site = call.site;
-    item.text = item.preview.text.empty() ? describe(call) : item.preview.text + redirection_text(call.options, host_.root);
+    item.text = item.preview.text.empty()
+                    ? describe(call)
+                    : item.preview.text + redirection_text(call.options, host_.root);
     item.primitive = call.primitive.name;
     item.options = call.primitive.function->takes_tagged ? call.options : escape_keys(call.options);
     item.options = session_.journal.protect(std::move(item.options));

@@ -18,7 +18,8 @@ void check_stream_options(const std::string& primitive, const Json& options) {
     }
     for (const char* other : others) {
       if (options.contains(other) && options.at(other) != false) {
-        refuse(Code::option_invalid, fmt::format(R"({}: use only one of "{}" and "{}")", primitive, file, other));
+        refuse(Code::option_invalid,
+               fmt::format(R"({}: use only one of "{}" and "{}")", primitive, file, other));
       }
     }
   };
@@ -35,7 +36,8 @@ std::string redirection_text(const Json& options, const std::filesystem::path& r
   for (const auto& [option, sign] : {std::pair{"stdin_file", '<'}, std::pair{"stdout_file", '>'}}) {
     const std::filesystem::path path = string_field(options, option);
     if (!path.empty()) {
-      const std::filesystem::path shown = lies_below(path, root) ? path.lexically_relative(root) : path;
+      const std::filesystem::path shown =
+          lies_below(path, root) ? path.lexically_relative(root) : path;
       text += fmt::format(" {} {}", sign, shell_word(shown.string()));
     }
   }

@@ -37,7 +37,7 @@ constexpr const char* kIndependentCalls = R"lua(
     assert(sh 'cat'.stdout == '')
     assert(web:run { 'true', stdin = 'unread\ninput\n', reads = reads }.stdout == '')
     assert(sh 'head -c 300000 /dev/zero | tr "\\0" x'.stdout == ('x'):rep(300000))
-    assert(sh 'head -c 1100000 /dev/zero | tr "\\0" x'.truncated)
+    assert(sh 'head -c 1100000 /dev/zero | tr "\\0" x'.truncated == (not reads or nil))
     assert(sh 'for fd in 3 4 5 6; do [ ! -e /proc/$$/fd/$fd ] || echo $fd; done'.text == '')
   end
   assert(web:sh { '(sleep 0.1; echo late) &', reads = true }.text == 'late')
