@@ -4,6 +4,7 @@
 
 #include <boost/algorithm/string/predicate.hpp>
 
+#include "modules/kubectl/attempted_changes.h"
 #include "modules/kubectl/connection.h"
 #include "modules/kubectl/describe.h"
 #include "modules/passed_command.h"
@@ -34,6 +35,7 @@ bool prints_credentials(const Call& call, const std::vector<std::string>& argv) 
 }
 
 Task<Json> run_other(Call& call) {
+  co_await note_other_command(call);
   const auto argv = call.options().at("argv").get<std::vector<std::string>>();
   tool::Command command = command_of(call, {.name = argv.empty() ? "" : argv.front(),
                                             .words = argv,

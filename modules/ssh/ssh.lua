@@ -270,7 +270,8 @@ end
 
 function M.preview.copy_to(from, to, options)
   check_copy(from, options)
-  return handles.over(preview.copy_to(from, remote_path(to), options), { result = to })
+  local text = described(options, ('copy %s to %s'):format(from, to))
+  return handles.over(preview.copy_to(from, remote_path(to), options), { result = to, text = text })
 end
 
 --- Copies a file or directory from a host. Symbolic links are preserved; other files at the destination are kept.

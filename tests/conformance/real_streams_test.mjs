@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { startHost } from '../modules/ssh/planning.mjs';
 import { startPostgres } from '../support/postgres.mjs';
 import { cache, Project, runbook, waitUntil } from './project.mjs';
 import { assertCopied, exits, HOLD, writeRecipe } from './streams.mjs';
@@ -31,14 +32,13 @@ for (const [name, { runner, reads, dumps }] of Object.entries(DUMPS)) {
     const copy = await source.database('restored');
     await source.sql('CREATE TABLE item AS SELECT n, sha512(n::text::bytea) AS data FROM generate_series(1, 40000) n');
     const project = new Project(t);
-    await project.serveReal('ssh_server.sh');
-    project.install('ssh', 'exec /usr/bin/ssh -o ControlPersist=3 "$@"'); // the connection ends with the test
+    await startHost(project);
     const tree = join(cache, 'debian/postgres/usr/lib');
     const programs = `LD_LIBRARY_PATH=$(echo ${tree}/*-linux-gnu) ${tree}/postgresql/15/bin`;
     project.install('pg_restore', `${programs}/pg_restore "$@"`);
     project.install('pg_dump', `cd ${project.root}; echo ran >>ledger
       ${programs}/pg_dump "$@" | { head -c 1500000; ${HOLD}; cat; }`);
-    writeRecipe(project, `local host = ssh.host { 'server', config = 'config' }
+    writeRecipe(project, `local host = ssh.host 'server'
       step('dump', function() ${runner} { 'pg_dump', '-Fc', '${source.url('postgres')}', reads = ${reads}, stdout_file = 'dump' } end)
       step('restore', function() ${runner} { 'pg_restore', '-1', '-d', '${copy.url('postgres')}', stdin_file = 'dump' } end)`);
     project.write('dump', 'earlier');

@@ -50,6 +50,7 @@ test('ssh in a dry run', async (t) => {
     end)`);
     const fresh = await plan(project, 'r.lua');
     assert.deepEqual(fresh.verdicts, ['change', 'change'], fresh.output);
+    assert.match(fresh.output, /on server: copy \S*site to ~\/site/);
     assert.ok(!project.exists('home/site'));
     await run(project, 'r.lua');
     project.write('home/site/extra', 'a copy keeps this file');
