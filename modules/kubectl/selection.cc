@@ -12,7 +12,7 @@ Task<LiveSelection> read_selection(Call& call, tool::Command change) {
   for (const std::string& argument : change.arguments) {
     const std::string flag = argument.substr(0, argument.find('='));
     if (flag == "--namespace" || flag == "--all-namespaces" || flag == "--filename" ||
-        flag == "--kustomize" || flag == "--recursive" || flag == "--selector" ||
+        flag == "--recursive" || flag == "--selector" ||
         argument == call.text_or("object", call.text_or("kind", ""))) {
       get.arguments.push_back(argument);
     }

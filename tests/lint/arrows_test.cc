@@ -150,14 +150,22 @@ std::string second_level(const std::string& path) {
 }
 
 bool may_module_include(const std::string& module, const std::string& included) {
-  static const Folders kDeclaring = {"engine/lua/module.h",         "engine/step/effect.h",
-                                     "engine/store/store.h",        "engine/service/service.h",
-                                     "modules/modules.h",           "modules/declaration.h",
-                                     "modules/plain_option.h",      "modules/tool.h",
-                                     "modules/passed_command.h",    "modules/hcl.h",
-                                     "modules/interruption.h",      "engine/store/shared_store.h",
-                                     "engine/step/masked_diff.h",   "modules/diff_option.h",
-                                     "engine/lua/planned_objects.h"};
+  static const Folders kDeclaring = {"engine/lua/module.h",
+                                     "engine/step/effect.h",
+                                     "engine/store/store.h",
+                                     "engine/service/service.h",
+                                     "modules/modules.h",
+                                     "modules/declaration.h",
+                                     "modules/plain_option.h",
+                                     "modules/tool.h",
+                                     "modules/passed_command.h",
+                                     "modules/hcl.h",
+                                     "modules/interruption.h",
+                                     "engine/store/shared_store.h",
+                                     "engine/step/masked_diff.h",
+                                     "modules/diff_option.h",
+                                     "engine/lua/planned_objects.h",
+                                     "engine/step/replay/conflict.h"};
   return kDeclaring.contains(included) || included.starts_with("engine/base/") ||
          included.starts_with("engine/io/") ||
          (included.starts_with("modules/") &&

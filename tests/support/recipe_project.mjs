@@ -16,7 +16,11 @@ export class RecipeProject extends Project {
   constructor(t, env) {
     super(t, { PATH: `${cache}/bin:${process.env.PATH}`, ...env });
     this.install('runbook', `exec '${runbook}' "$@"`);
-    this.diagnostic = (text) => process.env.RUNBOOK_TEST_TRANSCRIPT && console.error(text);
+  }
+
+  /** Prints `text` if the environment variable RUNBOOK_TEST_TRANSCRIPT is set. */
+  diagnostic(text) {
+    if (process.env.RUNBOOK_TEST_TRANSCRIPT) console.error(text);
   }
 
   /** Runs a shell command, checks its exit code, and returns its output on one line. */

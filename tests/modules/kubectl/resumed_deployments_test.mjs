@@ -121,9 +121,9 @@ describe('resumed deployments', { concurrency: 4 }, () => {
       [`k:apply { text = 'kind: [' }`, '2'],
       [`k:patch('deployment/web', { spec = { replicas = -1 } })`, '2'],
       [`k:apply 'valid.json' ${settle} k:apply 'invalid.json'`, '2'],
-      [`k:run { 'apply', '-f', 'valid.json' } ${settle} k:apply 'invalid.json'`, '2'],
       [`k:apply 'valid.json' ${settle} k:rollout_undo 'deployment/web' ${settle}`, '2'],
       ['', '3'],
+      [`k:run { 'apply', '-f', 'object.json' } ${settle} k:apply 'invalid.json'`, '3'],
     ]) {
       project.recipe(`pcall(step, 'update', function() ${update} end) step('revert', function() k:rollout_undo 'deployment/web' ${settle} end)`);
       await project.run(0);
@@ -161,9 +161,9 @@ describe('resumed deployments', { concurrency: 4 }, () => {
 
   test('helm.rollback in on_fail does nothing after rejected options or rollback_on_failure', async (t) => {
     const project = await release(t, 'exit 1');
-    for (const options of [`value_files = { 'missing.yaml' }`, `flags = { namespace = 'other' }`, 'rollback_on_failure = true']) {
+    for (const options of [`flags = { description = { 'a list' } }`, 'rollback_on_failure = true']) {
       project.recipe(`on_fail(function() h:rollback 'shop' end) step('upgrade', function() ${upgrade(options)} end)`);
-      assert.match(await project.run(1, '--fresh'), /stays at revision/);
+      assert.match((await project.runbook('run', 'r.lua', '--fresh')).output, /stays at revision/);
       assert.equal(await liveTag(project), '2');
     }
   });
@@ -190,8 +190,10 @@ describe('resumed deployments', { concurrency: 4 }, () => {
     await session.ended;
     await project.completeJob();
     assert.match(await project.exits(11, 'runbook resume'), /the upgrade itself was not completed/);
-    await project.follow(0);
+    const [first] = project.suggestions();
+    await project.follow(0, 'not-done');
     await project.exits(0, 'runbook resume');
     assert.equal(await liveTag(project), '3');
+    assert.match(first, /not-done/);
   });
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { describe, test } from 'node:test';
 
-import { runbook } from '../../conformance/project.mjs';
+import { runbook, waitUntil } from '../../conformance/project.mjs';
 import { FAILS_UNTIL_FIXED, HELD_WORK, JobProject, WORK, container } from './job_project.mjs';
 
 const RUN_JOB = `k:run_job 'migrate.yaml'`;
@@ -54,9 +54,14 @@ describe('kubectl.run_job', { concurrency: 4 }, () => {
   test('each log line is copied once, and a retry follows a failed init container', async (t) => {
     const project = await JobProject.create(t);
     const init = container('test -e tried || { touch tried; exit 4; }; echo line 0', { name: 'init' });
-    project.job('for n in $(seq 20); do echo line $n; sleep 0.3; done', { pod: { initContainers: [init] } });
+    const script = 'for n in $(seq 20); do echo line $n; until [ $n != 10 ] || test -e release; do sleep 0.3; done; done';
+    project.job(script, { pod: { initContainers: [init] } });
     project.step(RUN_JOB, `{ retry = { attempts = 2, on = { 'RB3114' } } }`);
-    assert.match(await project.run(0), /container init of pod \S+ exited with code 4/);
+    const running = project.run(0);
+    const isLogged = async () => (await project.start('sh', '-c', 'sleep 1; grep -q "line 10" .runbook/runs/*/logs/*').ended).code === 0;
+    assert.ok(await waitUntil(isLogged, 600), 'the log is not copied while the Job runs');
+    project.write('release', '');
+    assert.match(await running, /container init of pod \S+ exited with code 4/);
     const log = await project.exits(0, 'runbook logs');
     assert.deepEqual(log.match(/line \d+/g), Array.from({ length: 21 }, (_, n) => `line ${n}`));
   });
