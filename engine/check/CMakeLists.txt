@@ -12,7 +12,7 @@ runbook_embed_bytecode(check_source check_files check/ ${CMAKE_CURRENT_SOURCE_DI
   shapes.lua declared.lua flows.lua names.lua calls.lua arguments.lua results.lua probes.lua comparisons.lua steps.lua slips.lua texts.lua spelling.lua near.lua step_paths.lua nested_recipes.lua
   string_results.lua
   effect_sites.lua recipe_calls.lua rollouts.lua step_sites.lua
-  replay/calls.lua replay/conflicts.lua replay/targets.lua replay/trace.lua replay/values.lua replay/variables.lua)
+  replay/calls.lua replay/conflicts.lua replay/rollbacks.lua replay/targets.lua replay/trace.lua replay/values.lua replay/variables.lua)
 # Common English words, to tell words from slips of the pen.
 runbook_embed(english_source check_english_words ${CMAKE_SOURCE_DIR}/modules/eth ${CMAKE_SOURCE_DIR}/modules/eth/bip39_english.txt)
 runbook_library(runbook_check

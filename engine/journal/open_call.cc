@@ -51,4 +51,25 @@ std::string arguments_text(const CallState& call) {
                   kLongestArguments);
 }
 
+std::string call_command(const CallState& call) {
+  if (const std::string text = intent_text(call); !text.empty()) {
+    return fmt::format("{} ({})", call.primitive, one_line(text, kLongestArguments));
+  }
+  std::string command = string_field(call.arguments, "script");
+  if (call.arguments.contains("argv")) {
+    for (const Json& argument : call.arguments.at("argv")) {
+      command += (command.empty() ? "" : " ") + shell_word(value_text(argument));
+    }
+  }
+  return command.empty() ? call.primitive : "`" + one_line(command, kLongestArguments) + "`";
+}
+
+std::string listed_calls(const std::vector<std::string>& names) {
+  std::string text;
+  for (std::size_t i = 0; i < names.size() && i < kNamed; ++i) {
+    text += (i == 0 ? "" : ", ") + names[i];
+  }
+  return names.size() > kNamed ? text + " and more" : text;
+}
+
 }  // namespace runbook

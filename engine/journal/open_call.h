@@ -2,6 +2,7 @@
 // A once call whose end is not recorded, in the words of its intent.
 
 #include <string>
+#include <vector>
 
 #include "engine/journal/run_state.h"
 
@@ -19,5 +20,9 @@ std::string left_out_text(const CallState& call);
 std::string open_payments_text(const RunState& state);
 /// Returns the call's arguments on one line, cut if they are long; a single one without its name.
 std::string arguments_text(const CallState& call);
+/// Returns the call's command line in backquotes, or else its primitive and the text of its intent.
+std::string call_command(const CallState& call);
+/// Joins the first three names with commas, and says whether there are more.
+std::string listed_calls(const std::vector<std::string>& names);
 
 }  // namespace runbook

@@ -21,7 +21,9 @@ std::vector<OpenConflict> conflicts_in_error(const Error& error) {
         {.step = step,
          .kind = string_field(detail, "conflict"),
          .text = text,
-         .can_reuse = !detail.contains("can_reuse") || detail.at("can_reuse") == true});
+         .can_reuse = !detail.contains("can_reuse") || detail.at("can_reuse") == true,
+         .prefers_repeat = detail.contains("prefers_repeat"),
+         .rewind_to = string_field(detail, "rewind_to")});
   };
   add(error.path, error.message, error.detail);
   for (const Json& other : error.detail.value("other_conflicts", Json::array())) {
@@ -60,6 +62,12 @@ void load_conflict_details(std::vector<OpenConflict>& conflicts,
     const Json details = parse_json(*text, kConflictDetailsFile);
     for (OpenConflict& conflict : conflicts) {
       conflict.details = string_field(details, conflict.step.c_str());
+      if (details.contains("") && details.at("").contains(conflict.step)) {
+        const Json& fields = details.at("").at(conflict.step);
+        conflict.headline = string_field(fields, "headline");
+        conflict.earlier = string_field(fields, "earlier");
+        conflict.present = string_field(fields, "present");
+      }
     }
   } catch (const Error& error) {
     conflicts.front().details = error.code == Code::file_not_found
@@ -68,38 +76,15 @@ void load_conflict_details(std::vector<OpenConflict>& conflicts,
   }
 }
 
-std::vector<ConflictAnswer> conflict_answers(const OpenConflict& conflict) {
-  std::vector<ConflictAnswer> answers;
-  if (conflict.kind == "changed_read") {
-    answers = {{"--reuse", "continues with the earlier result"},
-               {"--repeat", "continues with the present result"}};
-  } else if (conflict.kind == "caught_failure") {
-    answers = {{"--reuse", "continues with the earlier error"},
-               {"--repeat", "tries the call again"}};
-  } else if (conflict.kind == "changed_call") {
-    answers = {{"--reuse", "continues with the recorded call instead"}};
-    if (!is_under(conflict.step, "undo")) {  // undo has no --new
-      answers.push_back({"--new", "makes the new call as well"});
-    }
-  } else {
-    answers = {{"--reuse", "continues without repeating the change"},
-               {"--repeat", "makes the change again"}};
+Json conflict_details_json(const std::vector<OpenConflict>& conflicts) {
+  Json details = Json::object();
+  for (const OpenConflict& conflict : conflicts) {
+    details[conflict.step] = conflict.details;
+    details[""][conflict.step] = {{"headline", conflict.headline},
+                                  {"earlier", conflict.earlier},
+                                  {"present", conflict.present}};
   }
-  if (!conflict.can_reuse) {
-    answers.erase(answers.begin());
-  }
-  answers.push_back({"--rerun", "starts the step over, and repeats all its side effects"});
-  return answers;
-}
-
-std::string conflict_prevention(std::string_view kind) {
-  if (kind == "changed_call") {
-    return "read or compute the call's arguments in an earlier step, whose result is always kept. "
-           "Put a call that you add in a new step";
-  }
-  return std::string(kind == "changed_read" ? "move the read" : "move the call") +
-         " into its own step, whose result is always kept, or set on_replay = 'reuse' or 'repeat' "
-         "on this step";
+  return details;
 }
 
 }  // namespace runbook

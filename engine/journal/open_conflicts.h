@@ -1,10 +1,9 @@
 #pragma once
-// The replay conflicts that have stopped a session, and the answers that an operator can give.
+// The replay conflicts that have stopped a session.
 
 #include <cstddef>
 #include <filesystem>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "engine/base/error.h"
@@ -17,17 +16,17 @@ class SharedStore;
 struct OpenConflict {
   std::string step, kind, text;  ///< as in ReplayConflict
   bool can_reuse = false;
-  std::string details{};  ///< never in the journal; see load_conflict_details()
-};
+  bool prefers_repeat = false;
+  std::string rewind_to{};
+  /// Never in the journal; see load_conflict_details().
+  std::string details{}, headline{}, earlier{}, present{};
 
-struct ConflictAnswer {
-  std::string flag;  ///< "--reuse", "--repeat", "--new" or "--rerun"
-  std::string meaning;
+  const std::string& shown_text() const { return headline.empty() ? text : headline; }
 };
 
 /// An error report shows this many conflicts, and its commands answer only those.
 inline constexpr std::size_t kShownConflicts = 5;
-/// In the run's directory: the details of the open conflicts, as a JSON object by step.
+/// In the run's directory: the details of the open conflicts, from conflict_details_json().
 inline constexpr const char* kConflictDetailsFile = "until_end/conflicts.json";
 
 /// Returns the conflicts that the error of a stopped session lists; none for any other error.
@@ -38,9 +37,7 @@ std::vector<OpenConflict> unanswered_conflicts(const RunState& state);
 /// is null.
 void load_conflict_details(std::vector<OpenConflict>& conflicts,
                            const std::filesystem::path& run_directory, SharedStore* source);
-
-std::vector<ConflictAnswer> conflict_answers(const OpenConflict& conflict);
-/// Returns how to change the recipe so that a conflict of this kind does not occur again.
-std::string conflict_prevention(std::string_view kind);
+/// Returns the details by step. The other private fields are under the empty key, also by step.
+Json conflict_details_json(const std::vector<OpenConflict>& conflicts);
 
 }  // namespace runbook

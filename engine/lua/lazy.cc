@@ -86,6 +86,16 @@ void push_lazy(lua_State* L, const RawJson& value) {
 }
 
 void push_watched(lua_State* L, Json value, const char* field, bool* is_used) {
+  if (value.is_array()) {
+    push(L, value);
+    for (std::size_t i = 0; i < value.size(); ++i) {
+      if (value[i].contains(field)) {
+        push_watched(L, std::move(value[i]), field, is_used);
+        lua_rawseti(L, -2, static_cast<int>(i) + 1);
+      }
+    }
+    return;
+  }
   const std::string withheld = Json{{field, value.at(field)}}.dump();
   value.erase(field);
   luaL_checkstack(L, 4, "value");

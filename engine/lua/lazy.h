@@ -13,6 +13,7 @@ namespace runbook::lua {
 /// or raised in Lua when such a table is used.
 void push_lazy(lua_State* L, const RawJson& value);
 /// Pushes an object as a table that lacks `field` until it is filled, which sets `*is_used`.
+/// In an array, each object with that field becomes such a table.
 void push_watched(lua_State* L, Json value, const char* field, bool* is_used);
 /// Fills the table at `index`, if it is such a one. Throws Error(journal_corrupt).
 void parse_lazy(lua_State* L, int index);

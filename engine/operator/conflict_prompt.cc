@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "engine/base/shown_text.h"
+#include "engine/journal/conflict_answers.h"
 #include "engine/session/conflict_report.h"
 
 namespace runbook {
@@ -28,18 +29,25 @@ constexpr std::array<ConflictKey, 4> kConflictKeys{
      {"--new", 'w', "ne[w]", &RunOptions::as_new},
      {"--rerun", 'o', "[o] rerun", &RunOptions::rerun}}};
 
-Prompt conflict_prompt(const OpenConflict& conflict) {
+Prompt conflict_prompt(const EngineParts& parts, const OpenConflict& conflict) {
   Prompt prompt;
   prompt.step = conflict.step;
   prompt.lines = {conflict.step + " conflicts with its earlier attempt"};
-  std::istringstream lines(plain_text(conflict.text + "\n" + conflict.details));
+  std::istringstream lines(plain_text(conflict.shown_text() + "\n" + conflict.details));
   for (std::string line; std::getline(lines, line);) {
     prompt.lines.push_back("  " + line);
   }
   prompt.lines.push_back("To fix the recipe, " + conflict_prevention(conflict.kind) + ".");
-  for (const ConflictAnswer& answer : conflict_answers(conflict)) {
+  prompt.lines.push_back(conflict_advice(conflict));
+  for (const ConflictAnswer& answer : conflict_answers(parts.session.state(), conflict)) {
+    if (!answer.is_flag()) {
+      prompt.lines.push_back(
+          "Or leave, and run: " + conflict_command(conflict, answer, parts.run_id) + "  # " +
+          answer.meaning);
+      continue;
+    }
     const ConflictKey& key =
-        *std::ranges::find(kConflictKeys, std::string_view(answer.flag), &ConflictKey::flag);
+        *std::ranges::find(kConflictKeys, std::string_view(answer.name), &ConflictKey::flag);
     prompt.choices.push_back({key.key, key.word, answer.meaning});
   }
   prompt.choices.push_back({'x', "[x] leave", "decide later; the state is saved"});
@@ -50,7 +58,7 @@ Prompt conflict_prompt(const OpenConflict& conflict) {
 Task<bool> ask_about_conflict(OperatorDialog& dialog, const OpenConflict& conflict,
                               RunOptions& next) {
   const OperatorDialog::Turn turn(dialog, conflict.step, dialog.parts.session.root.cancel);
-  Prompt shown = conflict_prompt(conflict);
+  Prompt shown = conflict_prompt(dialog.parts, conflict);
   std::optional<std::string> typed;
   try {
     typed = co_await dialog.prompt(std::move(shown), turn.node());

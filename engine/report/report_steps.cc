@@ -15,7 +15,7 @@
 
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
-#include "engine/journal/open_conflicts.h"
+#include "engine/journal/conflict_answers.h"
 #include "engine/journal/suspended_waits.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/view/excerpt.h"

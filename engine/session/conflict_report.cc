@@ -13,8 +13,10 @@
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
 #include "engine/base/valid_text.h"
+#include "engine/journal/conflict_answers.h"
 #include "engine/session/repeated_command.h"
 #include "engine/session/session_options.h"
+#include "engine/step/replay_conflicts.h"
 #include "engine/store/shared_store.h"
 
 namespace runbook {
@@ -43,13 +45,28 @@ std::vector<std::string> unused_answers(std::vector<std::string> names, const Ru
   return names;
 }
 
-std::string conflict_hint(const OpenConflict& conflict, const std::string& command) {
+std::string conflict_hint(const EngineParts& parts, const OpenConflict& conflict,
+                          const std::string& resume) {
   std::string hint;
-  for (const ConflictAnswer& answer : conflict_answers(conflict)) {
-    hint += fmt::format("{}{} {} {}  # {}", hint.empty() ? "" : "\n", command, answer.flag,
-                        shell_word(conflict.step), answer.meaning);
+  for (const ConflictAnswer& answer : conflict_answers(parts.session.state(), conflict)) {
+    hint += fmt::format("{}{}  # {}", hint.empty() ? "" : "\n",
+                        conflict_command(conflict, answer, parts.run_id, resume), answer.meaning);
   }
   return hint;
+}
+
+OpenConflict with_private_fields(const Redactor& redactor, const ReplayConflict& conflict) {
+  const auto masked = [&](const std::string& text) { return valid_text(redactor.redact(text)); };
+  return {.step = conflict.step,
+          .kind = conflict.kind,
+          .text = conflict.text,
+          .can_reuse = conflict.can_reuse,
+          .prefers_repeat = conflict.prefers_repeat,
+          .rewind_to = conflict.rewind_to,
+          .details = masked(conflict.details),
+          .headline = masked(conflict.headline),
+          .earlier = masked(conflict.earlier),
+          .present = masked(conflict.present)};
 }
 
 }  // namespace
@@ -60,8 +77,9 @@ void print_conflict_warning(RunReporter& reporter, const ReplayConflict& conflic
       "the recipe, {}.",
       conflict.step, conflict.text, conflict_prevention(conflict.kind));
   const Redactor& redactor = *reporter.observer.redactor;
+  const std::string headline = conflict.headline.empty() ? "" : conflict.headline + "\n";
   reporter.observer.warning(redactor.redact(text),
-                            indented_details(redactor.redact(conflict.details)));
+                            indented_details(redactor.redact(headline + conflict.details)));
 }
 
 std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
@@ -74,33 +92,30 @@ std::vector<OpenConflict> complete_conflict_report(const EngineParts& parts,
   if (conflicts.empty()) {
     return conflicts;
   }
+  const OpenConflict first = conflicts.front();  // without values, because the hint is recorded
   for (const ReplayConflict& open : parts.session.open_conflicts) {
-    const std::string details = valid_text(parts.redactor.redact(open.details));
     if (open.step == error.path) {
-      conflicts.front().details = details;
-      conflicts.front().can_reuse = open.can_reuse;
-      error.detail["can_reuse"] = open.can_reuse;
+      conflicts.front() = with_private_fields(parts.redactor, open);
     } else {
-      conflicts.push_back({open.step, open.kind, open.text, open.can_reuse, details});
-      error.detail["other_conflicts"].push_back({{"step", open.step},
-                                                 {"conflict", open.kind},
-                                                 {"call", open.call},
-                                                 {"text", open.text},
-                                                 {"can_reuse", open.can_reuse}});
+      conflicts.push_back(with_private_fields(parts.redactor, open));
+      Json other = conflict_fields_json(open);
+      other["step"] = open.step;
+      other["text"] = open.text;
+      error.detail["other_conflicts"].push_back(other);
     }
   }
   if (options.dry_run != nullptr) {  // nothing is recorded, so every option is needed again
-    error.message += indented_details(conflicts.front().details);
-    error.hint = options.run.empty()
-                     ? conflict_prevention(conflicts.front().kind)
-                     : conflict_hint(conflicts.front(),
-                                     repeated_command(options, parts.run_id, "--dry-run"));
+    error.message = conflicts.front().shown_text() + indented_details(conflicts.front().details);
+    error.hint =
+        options.run.empty()
+            ? conflict_prevention(conflicts.front().kind)
+            : conflict_hint(parts, first, repeated_command(options, parts.run_id, "--dry-run"));
     return conflicts;
   }
   const std::string flags = remaining_flags(options_after_question(options, parts.session.state()));
   error.detail["flags"] = flags;
   error.hint = conflict_hint(
-      conflicts.front(),
+      parts, first,
       command_text(options.purpose == Purpose::undo ? "undo" : "resume", {parts.run_id}, flags));
   return conflicts;
 }
@@ -116,20 +131,16 @@ void save_conflict_details(EngineParts& parts, RunReporter& reporter,
   if (conflicts.empty()) {
     return;
   }
-  Json details = Json::object();
-  for (const OpenConflict& conflict : conflicts) {
-    details[conflict.step] = conflict.details;
-  }
   try {
     require_state_key(parts.journal.shared_store(), "the description of a conflict");
     make_private_directory(file.parent_path());
-    write_file_atomically(file, dump_json(details), 0600);
+    write_file_atomically(file, dump_json(conflict_details_json(conflicts)), 0600);
   } catch (const Error& error) {
     reporter.notice(error.message);
     for (const OpenConflict& conflict : conflicts) {
       reporter.observer.warning(
           parts.redactor.redact(fmt::format("conflict in step \"{}\"", conflict.step)),
-          indented_details(conflict.details));
+          indented_details(conflict.shown_text() + "\n" + conflict.details));
     }
   }
 }

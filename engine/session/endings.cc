@@ -12,6 +12,7 @@
 #include "engine/session/opened_run.h"
 #include "engine/session/run_services.h"
 #include "engine/step/examination.h"
+#include "engine/step/rollback_watch.h"
 #include "engine/step/steps.h"
 
 namespace runbook {
@@ -88,11 +89,16 @@ Task<void> run_on_fail(EngineParts& parts, lua::Globals& globals, const RunRepor
   for (std::size_t number = 1; number <= globals.on_fail.size(); ++number) {
     all.push_back({.number = number, .function = globals.on_fail[number - 1]});
   }
+  RollbackWatch& rollbacks = RollbackWatch::of(parts.session);
+  if (report.error) {
+    rollbacks.note_failed_run(*report.error);
+  }
   for (const lua::ChildEnding& ending : all) {
     Body body = globals.body(ending.function);
     std::string own = ending_prefix(prefix, ending);
     co_await run_ending(parts.session, std::move(own), Kind::on_fail, ending.number,
                         std::move(body), told);
+    rollbacks.update_failed_run();
   }
 }
 

@@ -155,8 +155,9 @@ EngineParts::EngineParts(const RunContext& context, const RunOptions& options, c
     session.settings.trace_folder = options.state_folder / "runs" / run_id;
   }
   session.settings.root = host.root;
+  session.settings.has_operator = options.is_attended || context.reporter.observer.can_ask();
   session.settings.is_attended =
-      options.is_attended || context.reporter.observer.can_ask() ||
+      session.settings.has_operator ||
       (string_field(journal.state().error, "code") == code_text(Code::replay_conflict) &&
        !unanswered_conflicts(journal.state()).empty());
   session.settings.has_terminal = context.reporter.observer.can_ask();

@@ -9,6 +9,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/step/examination.h"
 #include "engine/step/replayed_call.h"
+#include "engine/step/rollback_watch.h"
 
 namespace runbook {
 namespace {
@@ -155,10 +156,8 @@ Task<void> AttemptReplay::end(bool has_succeeded, Error* error) {
         fmt::format("{}: if the failure is due to a reused result, resume with --repeat {}",
                     attempt.path, shell_word(attempt.path)));
   }
-  const bool is_decided =
-      attempt.on_replay == OnReplay::reuse || attempt.on_replay == OnReplay::repeat;
-  if (error != nullptr && !is_decided && takes_details(*error)) {
-    list_repeated_changes(*error);
+  if (error != nullptr) {
+    review_failure(*error);
   }
 }
 
@@ -168,7 +167,7 @@ Task<void> AttemptReplay::clean_up() {
   }
 }
 
-void AttemptReplay::list_repeated_changes(Error& error) {
+void AttemptReplay::review_failure(Error& error) {
   replay::Trace whole;
   try {
     whole = tracer.stored.load();
@@ -176,6 +175,15 @@ void AttemptReplay::list_repeated_changes(Error& error) {
     session.notice("warning: " + unreadable.message);
     return;
   }
+  if (!whole.attempts.empty()) {
+    RollbackWatch::of(session).note_failed_attempt(attempt, whole);
+  }
+  if (!conflicts.is_decided_by_recipe() && takes_details(error)) {
+    list_repeated_changes(whole, error);
+  }
+}
+
+void AttemptReplay::list_repeated_changes(const replay::Trace& whole, Error& error) const {
   const replay::EarlierCalls calls =
       replay::analyze(whole, finality_of(session.state(), attempt.path, whole));
   for (const replay::TracedCall& call : whole.calls) {

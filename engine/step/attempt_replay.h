@@ -79,7 +79,8 @@ class AttemptReplay {
  private:
   Task<void> examine_nested_calls(const Scope& scope);
   bool has_passed(const replay::TracedCall& follower) const;
-  void list_repeated_changes(Error& error);
+  void review_failure(Error& error);
+  void list_repeated_changes(const replay::Trace& whole, Error& error) const;
 
   replay::EarlierCalls earlier_;
   std::set<std::string> matched_;

@@ -16,6 +16,7 @@
 #include "engine/step/examination.h"
 #include "engine/step/recorded_ends.h"
 #include "engine/step/retry_rules.h"
+#include "engine/step/rollback_watch.h"
 #include "engine/step/step_events.h"
 #include "engine/step/waits.h"
 
@@ -168,6 +169,9 @@ Task<AttemptEnd> AttemptRunner::run_once() {
   try {
     if (number > 1 && AttemptReplay::has_trace(session, attempt)) {
       co_await AttemptReplay::of(session, attempt).begin(scope);
+    }
+    if (!is_question(spec.kind)) {
+      RollbackWatch::of(session).resolve(attempt);
     }
     result = co_await body(scope);
     if (outer.cancel->requested() || (deadline && deadline->passed())) {

@@ -13,6 +13,10 @@ bool CallTracing::is_traced_only_on_failure() const {
       return false;
     }
   }
+  const ReplayTraits& traits = *spec_.traced.traits;
+  if (traits.deploys != nullptr || traits.rolls_back != nullptr || is_ending(scope_.path)) {
+    return false;  // see rollback_watch.h
+  }
   return spec_.effect == Effect::once && !session_.settings.resumed && !spec_.confirm;
 }
 

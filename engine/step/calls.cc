@@ -303,6 +303,12 @@ Task<Json> make_call(Session& session, Scope& scope, CallSpec&& spec) {
   if (std::optional<Json> earlier = tracing.start()) {
     co_return std::move(*earlier);
   }
+  if (tracing.own() != nullptr && tracing.own()->needs_preview()) {
+    const bool is_unchanged = co_await spec.traced.changes_nothing();
+    if (std::optional<Json> earlier = tracing.own()->replay_after_preview(is_unchanged)) {
+      co_return std::move(*earlier);
+    }
+  }
   if (session.settings.replay_only && scope.mode == Mode::act &&
       (tracing.own() == nullptr || spec.effect != Effect::read)) {
     co_return co_await replay_call(session, scope, spec);

@@ -12,14 +12,17 @@
 #include "engine/base/clock.h"
 #include "engine/base/secrets/secret_name.h"
 #include "engine/base/shown_text.h"
+#include "engine/base/utf8.h"
 #include "engine/step/masked_diff.h"
 #include "engine/step/replay/values.h"
+#include "engine/step/stored_trace.h"
 
 namespace runbook {
 namespace {
 
 constexpr std::size_t kMostDiffLines = 15;  // of each kind: removed, added and unchanged
 constexpr std::size_t kMostListedEffects = 8;
+constexpr std::size_t kLongestShortResult = 16;
 
 std::string masked_description(const Session& session, const replay::TracedCall& call) {
   return session.redactor.redact(call.text.empty() ? call.name() : call.text);
@@ -61,6 +64,29 @@ std::string_view status_word(replay::CallStatus status) {
 
 }  // namespace
 
+std::string command_and_site(const Session& session, const replay::TracedCall& call) {
+  if (call.text.empty() || call.site.empty()) {
+    return call.name();
+  }
+  return fmt::format("`{}` at {}", masked_description(session, call), call.site);
+}
+
+std::string short_result(const Session& session, const replay::TracedCall& call) {
+  if (call.end.status == replay::CallStatus::failed) {
+    return "an error";
+  }
+  const Json& whole = call.end.value;
+  const Json& value = whole.contains("text") ? whole.at("text") : whole;
+  if (!call.end.has_value || value.is_structured() ||
+      (!value.is_boolean() && may_return_credential(call))) {
+    return {};
+  }
+  // A single word has no key or URL in which the diff would have masked a credential.
+  const std::string text(trimmed(session.redactor.redact(value_text(value))));
+  const bool is_word = text.find_first_of(" \t\n=:") == std::string::npos;
+  return is_word && text.size() <= kLongestShortResult ? one_line(text) : "";
+}
+
 std::string repeated_change_text(const replay::Trace& trace, const replay::TracedCall* follower,
                                  bool is_identical) {
   const bool follows_failure =
@@ -69,20 +95,18 @@ std::string repeated_change_text(const replay::Trace& trace, const replay::Trace
                call.end.status == replay::CallStatus::failed;
       });
   return fmt::format(
-      "is about to be repeated{}, but the later {} will not be{}",
+      "{{}} is about to be repeated{}, but the later {{}} will not be{}",
       is_identical ? "" : " with other arguments",
-      follower == nullptr ? "fs.copy" : follower->name(),
       follows_failure ? ". That call followed a failure: if it was a rollback, repeating is right"
                       : "");
 }
 
 std::string call_details(const Session& session, const replay::TracedCall& earlier,
                          const replay::TracedCall& present) {
-  std::string lines = fmt::format("call: {}\n", masked_description(session, present));
-  if (!earlier.text.empty() && earlier.text != present.text) {
-    lines += fmt::format("earlier call: {}\n", masked_description(session, earlier));
+  if (earlier.text.empty() || earlier.text == present.text) {
+    return {};
   }
-  return lines;
+  return fmt::format("earlier call: {}\n", masked_description(session, earlier));
 }
 
 std::string difference_details(const Session& session, const Json& earlier, Timestamp time,
@@ -132,8 +156,8 @@ std::string result_details(const Session& session, const replay::TracedCall& ear
                             replay::comparable(present.end), false);
 }
 
-std::string later_effects_details(const Session& session, const replay::Trace& trace,
-                                  const replay::TracedCall& call) {
+std::string later_effects_details(const Session& session, const std::string& step,
+                                  const replay::Trace& trace, const replay::TracedCall& call) {
   std::vector<const replay::TracedCall*> effects;  // the latest execution of each
   std::map<std::string, std::size_t> positions;
   std::set<std::string> preceding;
@@ -152,7 +176,7 @@ std::string later_effects_details(const Session& session, const replay::Trace& t
     if (i == kMostListedEffects) {
       return lines + fmt::format("  ... and {} more\n", effects.size() - i);
     }
-    lines += fmt::format("  {}: {}{}\n", status_word(effects[i]->end.status),
+    lines += fmt::format("  {}: {}{}\n", status_word(status_of(session.state(), step, *effects[i])),
                          masked_description(session, *effects[i]),
                          effects[i]->is_own() ? "" : " in step " + effects[i]->step);
   }

@@ -8,10 +8,14 @@
 
 namespace runbook {
 
-/// Returns ReplayConflict::text for a repeated change, without the call's name.
+/// Returns the call's command and its source line, for ReplayConflict::headline.
+std::string command_and_site(const Session& session, const replay::TracedCall& call);
+/// Returns the result of a read if it is a short value that may be shown; else an empty string.
+std::string short_result(const Session& session, const replay::TracedCall& call);
+/// Returns ReplayConflict::text for a repeated change, with `{}` in place of both calls.
 std::string repeated_change_text(const replay::Trace& trace, const replay::TracedCall* follower,
                                  bool is_identical);
-/// Describes the call, and also the earlier one if that had other arguments.
+/// Describes the earlier call if it had other arguments.
 std::string call_details(const Session& session, const replay::TracedCall& earlier,
                          const replay::TracedCall& present);
 /// Returns the difference between an earlier value and the present one, with their times.
@@ -21,7 +25,7 @@ std::string difference_details(const Session& session, const Json& earlier, Time
 std::string result_details(const Session& session, const replay::TracedCall& earlier,
                            const replay::TracedCall& present);
 /// Lists the side effects that began after a call of the trace.
-std::string later_effects_details(const Session& session, const replay::Trace& trace,
-                                  const replay::TracedCall& call);
+std::string later_effects_details(const Session& session, const std::string& step,
+                                  const replay::Trace& trace, const replay::TracedCall& call);
 
 }  // namespace runbook

@@ -7,6 +7,7 @@
 
 #include "engine/base/path.h"
 #include "engine/journal/records/replay_warning.h"
+#include "engine/journal/rollbacks.h"
 #include "engine/journal/suspended_waits.h"
 
 namespace runbook {
@@ -36,6 +37,18 @@ std::size_t longest_name(const std::vector<std::string>& names, const std::strin
 }
 
 }  // namespace
+
+Json conflict_fields_json(const ReplayConflict& conflict) {
+  Json fields{
+      {"conflict", conflict.kind}, {"call", conflict.call}, {"can_reuse", conflict.can_reuse}};
+  if (conflict.prefers_repeat) {
+    fields["prefers_repeat"] = true;
+  }
+  if (!conflict.rewind_to.empty()) {
+    fields["rewind_to"] = conflict.rewind_to;
+  }
+  return fields;
+}
 
 OnReplay ReplayConflicts::take_flag() {
   SessionSettings& settings = session_.settings;
@@ -146,14 +159,28 @@ Error ReplayConflicts::ask_about_call(ReplayConflict conflict, const CallState& 
   return error;
 }
 
+bool ReplayConflicts::denies_rollback() const {
+  const auto answer = answers_.by_subject.find(kRollbackKind);
+  return answer != answers_.by_subject.end() && answer->second == OnReplay::reuse;
+}
+
+void ReplayConflicts::ask_about_rollback(ReplayConflict conflict) {
+  conflict.step = attempt_.path;
+  answers_.by_subject.erase(kRollbackKind);  // it was about another one
+  throw SessionStop(RunPhase::unknown,
+                    ask(std::move(conflict), kRollbackKind, Code::replay_conflict));
+}
+
+bool ReplayConflicts::is_decided_by_recipe() const {
+  return attempt_.on_replay == OnReplay::reuse || attempt_.on_replay == OnReplay::repeat;
+}
+
 Error ReplayConflicts::ask(ReplayConflict conflict, const std::string& subject, Code code) {
   has_asked_ = true;
   answers_.question = subject;
   tracer_.flush();
   tracer_.stored.add(replay::answers_record(answers_));
-  Error error(
-      code, conflict.text, {},
-      {{"conflict", conflict.kind}, {"call", conflict.call}, {"can_reuse", conflict.can_reuse}});
+  Error error(code, conflict.text, {}, conflict_fields_json(conflict));
   error.path = attempt_.path;
   session_.open_conflicts.push_back(std::move(conflict));
   return error;

@@ -16,6 +16,9 @@ inline constexpr const char* kAllChanges = "changes";
 /// Followed by the key of a call that an edit has changed or inserted.
 inline constexpr const char* kEditedCall = "edited ";
 
+/// Returns the fields of the conflict that the detail of its error has.
+Json conflict_fields_json(const ReplayConflict& conflict);
+
 class ReplayConflicts {
  public:
   /// All must outlive this.
@@ -42,6 +45,13 @@ class ReplayConflicts {
   /// Records the question for keeps_call(), and returns the error to stop with.
   Error ask_about_call(ReplayConflict conflict, const CallState& recorded);
 
+  /// Returns whether an operator has answered the question about a rollback with --reuse.
+  bool denies_rollback() const;
+  /// Records that question, and throws SessionStop.
+  [[noreturn]] void ask_about_rollback(ReplayConflict conflict);
+
+  /// Returns whether `on_replay` is 'reuse' or 'repeat'.
+  bool is_decided_by_recipe() const;
   bool has_asked() const { return has_asked_; }
   bool has_reused() const { return has_reused_; }
   bool has_repeated() const { return has_repeated_; }

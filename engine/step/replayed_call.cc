@@ -6,8 +6,10 @@
 #include <filesystem>
 #include <system_error>
 
+#include "engine/step/applied_plan.h"
 #include "engine/step/changed_field.h"
 #include "engine/step/conflict_details.h"
+#include "engine/step/rollback_watch.h"
 
 namespace runbook {
 namespace {
@@ -26,10 +28,12 @@ CallClass class_of(Effect effect) {
   return effect == Effect::idempotent ? CallClass::idempotent : CallClass::read;
 }
 
-bool has_several_commands(std::string_view script) {
-  script = script.substr(0, script.find_last_not_of(" ;\n") + 1);
-  return script.find_first_of(";\n", script.find_first_not_of(" \n")) != std::string_view::npos ||
-         script.find("&&") != std::string_view::npos;
+/// Returns whether the read failed, and its attempt ended with `fail` without another read.
+bool has_led_to_fail(const replay::Trace& trace, const TracedCall& read) {
+  return read.end.status == CallStatus::failed && trace.attempts[read.attempt].called_fail &&
+         std::ranges::none_of(trace.calls, [&read](const TracedCall& call) {
+           return &call > &read && call.attempt == read.attempt && call.type == CallClass::read;
+         });
 }
 
 }  // namespace
@@ -43,6 +47,7 @@ bool ReplayedCall::is_traced(const Session& session, const Scope& scope) {
 ReplayedCall::ReplayedCall(Session& session, Attempt& attempt, CallSpec& spec)
     : replay_(AttemptReplay::of(session, attempt)),
       in_lua_(!spec.run),
+      can_preview_(spec.traced.changes_nothing),
       will_change_(std::move(spec.traced.will_change)),
       nested_steps_(attempt.nested_steps) {
   call_.type = class_of(spec.effect);
@@ -90,12 +95,14 @@ std::optional<Json> ReplayedCall::replay() {
   if (replay_.session.settings.replay_only) {
     return replay_for_undo();
   }
-  if (earlier_ != nullptr && earlier_->caught != nullptr && !call_.reverts_nothing &&
-      resolve("caught_failure", kAllChanges, *earlier_->caught,
-              "is about to be retried, although the step caught its failure and continued with "
-              "other side effects",
-              true)) {
-    return reuse(*earlier_->caught);
+  if (earlier_ != nullptr && earlier_->caught != nullptr && !call_.reverts_nothing) {
+    if (resolve("caught_failure", kAllChanges, *earlier_->caught,
+                "{} is about to be retried, although the step caught its failure and continued "
+                "with other side effects",
+                true)) {
+      return reuse(*earlier_->caught);
+    }
+    RollbackWatch::of(replay_.session).resolve_new_branch(replay_.attempt, *earlier_->caught);
   }
   if (call_.type == CallClass::idempotent && replay_.has_earlier_calls()) {
     return replay_change();
@@ -149,16 +156,41 @@ std::optional<Json> ReplayedCall::replay_change() {
   if (verdict == replay::Verdict::changed_source) {
     call_.keeps_record = true;
     is_kept = resolve("changed_read", call_.key, finished,
-                      "is about to copy its source again, which the step may have changed since",
+                      "{} is about to copy its source again, which the step may have changed since",
                       is_in_place(*earlier, present));
   } else if (verdict == replay::Verdict::repeated_change) {
-    const bool may_be_inserted =
-        !present.is_identical && call_.target.empty() && replay_.is_edited_since(finished.sequence);
-    is_kept = resolve(
-        "repeated_change", may_be_inserted ? kEditedCall + call_.key : kAllChanges, finished,
-        repeated_change_text(replay_.trace, earlier->follower, present.is_identical), true);
+    const OnReplay policy = replay_.conflicts.policy_for(kAllChanges, true);
+    if (policy != OnReplay::reuse && find_applied_plan(replay_, call_) != nullptr) {
+      return std::nullopt;  // the new plan shows whether the applied one is still right
+    }
+    if (can_preview_ && (policy == OnReplay::ask || policy == OnReplay::unset)) {
+      conflicting_ = earlier;
+      return std::nullopt;
+    }
+    return resolve_repeated_change(*earlier);
   }
   if (!is_kept) {
+    return std::nullopt;
+  }
+  call_.key = finished.key;
+  return reuse(finished);
+}
+
+std::optional<Json> ReplayedCall::replay_after_preview(bool is_unchanged) {
+  if (is_unchanged) {
+    return std::nullopt;
+  }
+  return resolve_repeated_change(*conflicting_);
+}
+
+std::optional<Json> ReplayedCall::resolve_repeated_change(const replay::EarlierCall& earlier) {
+  const TracedCall& finished = *earlier.finished;
+  const bool is_identical = &earlier == earlier_;
+  const bool may_be_inserted =
+      !is_identical && call_.target.empty() && replay_.is_edited_since(finished.sequence);
+  if (!resolve("repeated_change", may_be_inserted ? kEditedCall + call_.key : kAllChanges, finished,
+               repeated_change_text(replay_.trace, earlier.follower, is_identical), true,
+               earlier.follower)) {
     return std::nullopt;
   }
   call_.key = finished.key;
@@ -177,19 +209,28 @@ std::string ReplayedCall::earlier_directory() const {
 }
 
 bool ReplayedCall::resolve(const char* kind, const std::string& subject, const TracedCall& earlier,
-                           const std::string& problem, bool can_reuse) {
+                           const std::string& problem, bool can_reuse, const TracedCall* follower) {
   const Session& session = replay_.session;
   const auto details = [&] {
     std::string lines = call_details(session, earlier, call_);
     if (call_.type == CallClass::read) {
       lines += result_details(session, earlier, call_);
     }
-    return lines + later_effects_details(session, replay_.trace, earlier);
+    return lines + later_effects_details(session, replay_.attempt.path, replay_.trace, earlier);
   };
-  const ReplayConflict conflict{.kind = kind,
-                                .call = call_.name(),
-                                .text = call_.name() + " " + problem,
-                                .can_reuse = can_reuse && earlier.end.has_value};
+  const TracedCall backup{.primitive = "fs.copy"};  // the only later work that is not a follower
+  const TracedCall& later = follower == nullptr ? backup : *follower;
+  ReplayConflict conflict{.kind = kind,
+                          .call = call_.name(),
+                          .text = fmt::format(fmt::runtime(problem), call_.name(), later.name()),
+                          .can_reuse = can_reuse && earlier.end.has_value};
+  conflict.headline = fmt::format(fmt::runtime(problem), command_and_site(session, call_),
+                                  command_and_site(session, later));
+  if (call_.type == CallClass::read) {
+    conflict.earlier = short_result(session, earlier);
+    conflict.present = short_result(session, call_);
+    conflict.prefers_repeat = has_led_to_fail(replay_.trace, earlier);
+  }
   const bool is_reused = replay_.conflicts.resolve(conflict, subject, details);
   if (!is_reused && conflict.kind == "changed_read") {
     replay_.misread.insert(call_.source.empty() ? call_.target : call_.source);
@@ -231,6 +272,9 @@ bool ReplayedCall::begin_effect() {
       replay_.session.dry_run != nullptr || std::exchange(has_begun_, true)) {
     return false;
   }
+  if (!call_.reverts_nothing) {
+    RollbackWatch::of(replay_.session).note_effect(replay_.attempt, call_.name());
+  }
   if (will_change_ && will_change_()) {
     record_change(replay_, change_key_, earlier_);
   }
@@ -259,135 +303,6 @@ Task<void> ReplayedCall::save() {
 
 bool ReplayedCall::ends_in_journal() const {
   return !open_.empty() && !call_.traits->key.empty();
-}
-
-void ReplayedCall::set_end(CallStatus status, std::optional<Json> value) {
-  const Attempt& attempt = replay_.attempt;
-  if (in_lua_ && call_.type == CallClass::once && !has_inner_effect_) {
-    call_.type = CallClass::read;  // such as a GET request by vault.run
-  }
-  call_.end.status = status;
-  call_.end.sequence = replay_.session.state().last;
-  call_.end.has_value = value && attempt.nested_steps == nested_steps_;
-  if (!call_.end.has_value) {
-    return;
-  }
-  call_.end.value = std::move(*value);
-  if (in_lua_ || !once_calls_.empty()) {
-    call_.end.counters = saved_counters(attempt, once_calls_);
-  }
-}
-
-/// Returns the earlier execution if its result is to be reused.
-const TracedCall* ReplayedCall::compare_read() {
-  if (call_.type != CallClass::read || earlier_ == nullptr || call_.reverts_nothing) {
-    return nullptr;
-  }
-  const CallTracer& tracer = replay_.tracer;
-  const bool is_undo = replay_.session.settings.replay_only;
-  const TracedCall* earlier = is_undo ? earlier_->latest : earlier_->acted_on;
-  if (earlier == nullptr || earlier->end.digest.empty() || !call_.end.has_value) {
-    return nullptr;
-  }
-  // A value in the earlier result may have been declared as a secret since.
-  const std::string digest = tracer.digest_of(call_.end);
-  call_.keeps_record = true;
-  if (digest == earlier->end.digest) {
-    return nullptr;
-  }
-  const bool can_reuse = tracer.has_reusable_value(earlier->end);
-  if (can_reuse && digest == tracer.digest_of(earlier->end)) {
-    return nullptr;
-  }
-  if (is_undo) {
-    throw RecordEnds();
-  }
-  if (!replay_.conflicts.awaits_kept_call() || !can_reuse) {
-    call_.keeps_record = depends_on_input(*earlier_, replay_.present(call_));
-    if (!call_.keeps_record ||
-        !resolve("changed_read", call_.key, *earlier,
-                 "gives a different result than in the earlier attempt, which had already acted "
-                 "on that result",
-                 can_reuse)) {
-      replay_.has_new_input = true;
-      return nullptr;
-    }
-  }
-  replay_.reused.insert(call_.target);
-  return earlier;
-}
-
-bool ReplayedCall::finish(Json& result, bool is_data) {
-  if (has_ended_) {
-    return false;
-  }
-  bool is_replaced = false;
-  if (call_.type == CallClass::idempotent) {
-    replay_.has_change = true;
-    is_replaced = restore_changed_field(replay_, call_, change_key_, earlier_, result);
-  }
-  if (call_.traits->is_temporary) {
-    call_.target = result.get<std::string>();
-  }
-  const bool is_in_journal = call_.type == CallClass::once && !in_lua_;
-  set_end(CallStatus::ok, is_data && !is_in_journal ? std::optional<Json>(std::in_place, result)
-                                                    : std::optional<Json>());
-  if (const TracedCall* earlier = compare_read()) {
-    result = reuse(*earlier);
-    return true;
-  }
-  std::error_code unknown;  // a copy of a directory keeps the other files at its destination
-  if (call_.type == CallClass::idempotent && !call_.reverts_nothing && !call_.target.empty() &&
-      (call_.source.empty() || std::filesystem::is_regular_file(call_.target, unknown))) {
-    replay_.rewritten.insert(call_.target);
-  }
-  record();
-  return is_replaced;
-}
-
-std::optional<Json> ReplayedCall::fail(const Error& error) {
-  if (has_ended_) {
-    return std::nullopt;
-  }
-  if (call_.type == CallClass::once && has_begun_ &&
-      has_several_commands(string_field(call_.arguments, "script"))) {
-    replay_.failed_script = replay_.session.vault.conceal(error.message);
-  }
-  set_end(CallStatus::failed, std::optional<Json>(std::in_place, error.to_json()));
-  if (const TracedCall* earlier = compare_read()) {
-    return reuse(*earlier);
-  }
-  record();
-  return std::nullopt;
-}
-
-void ReplayedCall::interrupt() {
-  if (!has_ended_ && !open_.empty()) {
-    set_end(CallStatus::interrupted, std::nullopt);
-    record();
-  }
-}
-
-void ReplayedCall::record() {
-  has_ended_ = true;
-  replay_.has_reader |= call_.type == CallClass::read || call_.end.status == CallStatus::failed;
-  bool is_recorded = false;
-  for (const auto& [traced, effect] : open_) {
-    replay::CallEnd end{.status = call_.end.status, .sequence = call_.end.sequence};
-    if (traced == &replay_) {
-      end = call_.end;
-      is_recorded = true;
-    }
-    for (std::string& target : traced->tracer.end_effect(effect, std::move(end))) {
-      traced->touched.insert(std::move(target));
-    }
-  }
-  const bool is_in_journal =
-      call_.type == CallClass::once && !in_lua_ && call_.end.status != CallStatus::failed;
-  if (!is_recorded && !is_in_journal) {
-    call_.is_skipped = call_.type == CallClass::once && !has_begun_;
-    replay_.tracer.add(std::move(call_));
-  }
 }
 
 }  // namespace runbook

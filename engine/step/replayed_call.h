@@ -4,6 +4,7 @@
 //
 // Call replay(). If that returns nothing, make the call, with begin_effect() before a side effect,
 // and end it with finish(), fail() or interrupt(). All but the last may throw SessionStop.
+// replayed_call_end.cc implements the end of a call.
 
 #include <functional>
 #include <optional>
@@ -30,6 +31,10 @@ class ReplayedCall {
   /// Returns the earlier result, or throws the earlier Error, if the call must not be made. While
   /// the session only replays, throws RecordEnds if the call has no record.
   std::optional<Json> replay();
+  /// Returns whether replay() has left a conflict open that a preview may remove.
+  bool needs_preview() const { return conflicting_ != nullptr; }
+  /// Completes replay() in that case.
+  std::optional<Json> replay_after_preview(bool is_unchanged);
   const std::string& site() const { return call_.site; }
   std::string name() const { return call_.name(); }
   /// Returns whether this very call has failed before, and may be retried. If the step caught the
@@ -57,8 +62,12 @@ class ReplayedCall {
   std::optional<Json> replay_for_undo();
   std::optional<Json> replay_change();
   const replay::TracedCall* compare_read();
+  std::optional<Json> resolve_repeated_change(const replay::EarlierCall& earlier);
+  void note_deployments(const Json& result);
+  /// `problem` has `{}` for this call, and may have another for `follower`.
   bool resolve(const char* kind, const std::string& subject, const replay::TracedCall& earlier,
-               const std::string& problem, bool can_reuse);
+               const std::string& problem, bool can_reuse,
+               const replay::TracedCall* follower = nullptr);
   Json reuse(const replay::TracedCall& earlier);
   void set_end(replay::CallStatus status, std::optional<Json> value);
   void record();
@@ -66,9 +75,11 @@ class ReplayedCall {
   AttemptReplay& replay_;
   MadeCall call_;
   bool in_lua_ = false;
+  bool can_preview_ = false;
   std::function<bool()> will_change_;
   std::string change_key_;  ///< see changed_field.h
   const replay::EarlierCall* earlier_ = nullptr;
+  const replay::EarlierCall* conflicting_ = nullptr;  ///< see needs_preview()
   std::vector<std::pair<AttemptReplay*, CallTracer::OpenEffect>> open_;
   OnceCalls once_calls_;
   std::size_t nested_steps_ = 0;

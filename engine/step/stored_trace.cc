@@ -63,16 +63,12 @@ replay::Finality finality_of_call(const RunState& state, const std::string& trac
       return replay::Finality::finished_step;
     }
   }
-  const auto begun = [&state](std::uint32_t index) { return state.calls[index].begun; };
-  auto index = std::ranges::upper_bound(owner->calls, call.sequence, {}, begun);
-  for (; index != owner->calls.end() && begun(*index) <= call.end.sequence; ++index) {
-    const CallState& once = state.calls[*index];
-    if (!once.forgotten && once.end != CallState::End::failed) {
-      return once.end == CallState::End::ok ? replay::Finality::finished_call
-                                            : replay::Finality::unresolved;
-    }
+  const CallState* once = once_call_of(state, traced, call);
+  if (once == nullptr || once->end == CallState::End::failed) {
+    return replay::Finality::repeated;
   }
-  return replay::Finality::repeated;
+  return once->end == CallState::End::ok ? replay::Finality::finished_call
+                                         : replay::Finality::unresolved;
 }
 
 }  // namespace
@@ -177,6 +173,34 @@ std::string StoredTrace::hash_of(const Json& value) const {
       replay::canonical_bytes(value, {settings.trace_folder.string(), settings.root.string()});
   const std::string hash = to_hex(sha256(bytes));
   return is_private() ? hash.substr(0, 32) : session_.vault.fingerprint(hash);
+}
+
+const CallState* once_call_of(const RunState& state, const std::string& step,
+                              const replay::TracedCall& call) {
+  const StepState* owner = state.find_step(call.is_own() ? step : join_path(step, call.step));
+  if (owner == nullptr) {
+    return nullptr;
+  }
+  const CallState* found = nullptr;
+  const auto begun = [&state](std::uint32_t index) { return state.calls[index].begun; };
+  auto index = std::ranges::upper_bound(owner->calls, call.sequence, {}, begun);
+  for (; index != owner->calls.end() && begun(*index) <= call.end.sequence; ++index) {
+    const CallState& once = state.calls[*index];
+    if (!once.forgotten && (found == nullptr || found->end == CallState::End::failed)) {
+      found = &once;
+    }
+  }
+  return found;
+}
+
+replay::CallStatus status_of(const RunState& state, const std::string& step,
+                             const replay::TracedCall& call) {
+  const CallState* once = once_call_of(state, step, call);
+  if (call.end.status != replay::CallStatus::interrupted || once == nullptr ||
+      once->end == CallState::End::open) {
+    return call.end.status;
+  }
+  return once->end == CallState::End::ok ? replay::CallStatus::ok : replay::CallStatus::failed;
 }
 
 std::vector<replay::Finality> finality_of(const RunState& state, const std::string& step,

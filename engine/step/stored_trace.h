@@ -50,6 +50,13 @@ class StoredTrace {
   std::size_t synced_files_ = 0;
 };
 
+/// Returns the journal's record of a call in the trace of this step; null if it has none. Of
+/// several records, prefers one that has not failed.
+const CallState* once_call_of(const RunState& state, const std::string& step,
+                              const replay::TracedCall& call);
+/// Returns the status of such a call, which a probe or an operator may have settled since.
+replay::CallStatus status_of(const RunState& state, const std::string& step,
+                             const replay::TracedCall& call);
 /// Returns the finality of each call in the trace of this step.
 std::vector<replay::Finality> finality_of(const RunState& state, const std::string& step,
                                           const replay::Trace& trace);

@@ -3,9 +3,11 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <map>
 #include <span>
 
 #include "engine/base/shown_text.h"
+#include "engine/journal/conflict_answers.h"
 #include "engine/view/after_failure.h"
 
 namespace runbook {
@@ -15,22 +17,32 @@ std::span<const OpenConflict> shown_conflicts(const std::vector<OpenConflict>& c
   return std::span(conflicts).first(std::min(conflicts.size(), kShownConflicts));
 }
 
-/// Appends the flag for each step that accepts it. The meaning is empty if none does.
-NextStep answer_for_all(const std::vector<OpenConflict>& conflicts, const std::string& command,
-                        const std::string& flag) {
-  NextStep step{command, {}};
+/// Returns one command for each kind of answer, with its flag for every step that accepts it.
+std::vector<NextStep> answer_commands(const RunState& state, const std::string& run,
+                                      const std::vector<OpenConflict>& conflicts) {
+  const std::string resume =
+      continue_command(state, run, string_field(state.error.at("detail"), "flags"));
+  std::vector<NextStep> steps;
+  std::map<std::string, std::size_t> positions;
   for (const OpenConflict& conflict : shown_conflicts(conflicts)) {
-    const std::vector<ConflictAnswer> answers = conflict_answers(conflict);
-    const auto answer = std::ranges::find(answers, flag, &ConflictAnswer::flag);
-    if (answer == answers.end()) {
-      continue;
-    }
-    step.command += fmt::format(" {} {}", flag, shell_word(conflict.step));
-    if (step.meaning.find(answer->meaning) == std::string::npos) {
-      step.meaning += (step.meaning.empty() ? "" : "; ") + answer->meaning;
+    for (const ConflictAnswer& answer : conflict_answers(state, conflict)) {
+      const auto [position, is_first] = positions.try_emplace(answer.name, steps.size());
+      if (is_first) {
+        steps.push_back({resume, answer.meaning});
+      } else if (!answer.is_flag()) {
+        continue;
+      }
+      NextStep& step = steps[position->second];
+      step.command = conflict_command(conflict, answer, run, step.command);
+      if (step.meaning.find(answer.meaning) == std::string::npos) {
+        step.meaning += "; " + answer.meaning;
+      }
     }
   }
-  return step;
+  if (state.cancel) {
+    steps.push_back(forced_end(run));
+  }
+  return steps;
 }
 
 }  // namespace
@@ -44,7 +56,7 @@ std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict
                 : "");
   for (const OpenConflict& conflict : shown_conflicts(conflicts)) {
     card.exact("step", conflict.step);
-    card.block("why", conflict.text);
+    card.block("why", conflict.shown_text());
     if (!conflict.details.empty()) {
       card.block("details", conflict.details);
     }
@@ -57,29 +69,19 @@ std::string conflict_card(const CardFacts& facts, const std::vector<OpenConflict
   card.block("hint", "to fix the recipe, " + conflict_prevention(conflicts.front().kind));
   card.exact("more", "runbook explain " + code_text(facts.error.code));
   card.say(kept_sentence(facts.state) +
-           (conflicts.size() == 1 ? " Choose how the step continues."
+           (conflicts.size() == 1 ? " " + conflict_advice(conflicts.front())
                                   : " Choose how each step continues; you can mix the options."));
-  card.next(next_steps(facts.state, facts.run, facts.phase, facts.now));
+  if (unanswered_conflicts(facts.state).empty()) {  // the run was cancelled or marked meanwhile
+    card.next(next_steps(facts.state, facts.run, facts.phase, facts.now));
+  } else {
+    card.next(answer_commands(facts.state, facts.run, conflicts));
+  }
   return card.take();
 }
 
 std::vector<NextStep> steps_for_conflicts(const RunState& state, const std::string& run) {
   const std::vector<OpenConflict> conflicts = unanswered_conflicts(state);
-  std::vector<NextStep> steps;
-  if (conflicts.empty()) {
-    return steps;
-  }
-  const std::string command =
-      continue_command(state, run, string_field(state.error.at("detail"), "flags"));
-  for (const char* flag : {"--reuse", "--repeat", "--new", "--rerun"}) {
-    if (const NextStep step = answer_for_all(conflicts, command, flag); !step.meaning.empty()) {
-      steps.push_back(step);
-    }
-  }
-  if (state.cancel) {
-    steps.push_back(forced_end(run));
-  }
-  return steps;
+  return conflicts.empty() ? std::vector<NextStep>() : answer_commands(state, run, conflicts);
 }
 
 }  // namespace runbook

@@ -5,6 +5,7 @@
 #include "engine/base/shown_text.h"
 #include "engine/journal/kept_options.h"
 #include "engine/journal/open_requests.h"
+#include "engine/journal/records/replay_warning.h"
 #include "engine/view/conflict_card.h"
 #include "engine/view/decision_cards.h"
 #include "engine/view/failure_card.h"
@@ -55,6 +56,7 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
   is_question_ = ended->state == RunPhase::unknown;
   if (ended->state == RunPhase::ok) {
     results_ = output_lines(state);
+    failure_ += final_warning_lines(state);
   }
   if (!ended->error.is_null()) {
     failure_ = card(event, state, *ended);

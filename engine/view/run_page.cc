@@ -307,8 +307,7 @@ std::vector<std::string> warning_lines(const RunState& state, std::size_t limit)
       lines.push_back(fmt::format("and {} more", warnings.size() - limit));
       break;
     }
-    lines.push_back(
-        fmt::format("{}: {} (repeated, because on_replay is not set)", warning.step, warning.text));
+    lines.push_back(warning.line());
   }
   return lines;
 }

@@ -9,6 +9,7 @@
 #include "modules/declaration.h"
 #include "modules/helm/change.h"
 #include "modules/helm/connection.h"
+#include "modules/helm/deployment_ids.h"
 #include "modules/helm/describe.h"
 #include "modules/helm/record.h"
 #include "modules/helm/settle.h"
@@ -180,7 +181,8 @@ Function rollback_function() {
           .prepare = prepare_rollback,
           .probe = probe_change,
           .evidence = Evidence::remote,
-          .describe = describe_rollback};
+          .describe = describe_rollback,
+          .replay = {.rolls_back = rolled_back_ids}};
 }
 
 }  // namespace runbook::helm

@@ -11,6 +11,7 @@
 #include "modules/helm/connection.h"
 #include "modules/helm/crd_changes.h"
 #include "modules/helm/crds.h"
+#include "modules/helm/deployment_ids.h"
 #include "modules/helm/describe.h"
 #include "modules/helm/preview.h"
 #include "modules/helm/settle.h"
@@ -147,7 +148,8 @@ Function upgrade_function() {
           .probe = probe_change,
           .evidence = Evidence::remote,
           .describe = describe_upgrade,
-          .preview = kubectl::if_permitted<preview_upgrade>};
+          .preview = kubectl::if_permitted<preview_upgrade>,
+          .replay = {.deploys = deployed_ids}};
 }
 
 }  // namespace runbook::helm

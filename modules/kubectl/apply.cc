@@ -5,6 +5,7 @@
 #include "modules/declaration.h"
 #include "modules/diff_option.h"
 #include "modules/kubectl/attempted_changes.h"
+#include "modules/kubectl/deployment_ids.h"
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/diagnosis.h"
 #include "modules/kubectl/manifests.h"
@@ -242,7 +243,8 @@ Function apply_function() {
                                  Code::encoding_invalid, Code::mask_in_input}),
           .run = apply,
           .describe = describe_apply,
-          .preview = if_permitted<preview_apply>};
+          .preview = if_permitted<preview_apply>,
+          .replay = {.previews_repeat = true, .deploys = deployed_ids}};
 }
 
 Function delete_function() {

@@ -186,7 +186,8 @@ Function label_function() {
                              Code::kubernetes_invalid, Code::kubernetes_type_unknown}),
       .run = label,
       .describe = describe_label,
-      .preview = if_permitted<preview_label>};
+      .preview = if_permitted<preview_label>,
+      .replay = {.previews_repeat = true}};
 }
 
 Function annotate_function() {
@@ -202,7 +203,8 @@ Function annotate_function() {
                              Code::kubernetes_invalid, Code::kubernetes_type_unknown}),
       .run = annotate,
       .describe = describe_annotate,
-      .preview = if_permitted<preview_annotate>};
+      .preview = if_permitted<preview_annotate>,
+      .replay = {.previews_repeat = true}};
 }
 
 Function scale_function() {
@@ -217,7 +219,8 @@ Function scale_function() {
               {Code::kubernetes_not_found, Code::kubernetes_type_unknown, Code::tool_output}),
           .run = scale,
           .describe = describe_scale,
-          .preview = if_permitted<preview_scale>};
+          .preview = if_permitted<preview_scale>,
+          .replay = {.previews_repeat = true}};
 }
 
 }  // namespace

@@ -207,7 +207,8 @@ Function create_secret_function() {
                                  Code::tool_output, Code::mask_in_input}),
           .run = create_secret,
           .describe = describe_create_secret,
-          .preview = if_permitted<preview_secret>};
+          .preview = if_permitted<preview_secret>,
+          .replay = {.previews_repeat = true}};
 }
 
 Function create_namespace_function() {
@@ -223,7 +224,8 @@ Function create_namespace_function() {
           .errors = with_errors({Code::kubernetes_terminating, Code::kubernetes_invalid}),
           .run = create_namespace,
           .describe = describe_create_namespace,
-          .preview = if_permitted<preview_namespace>};
+          .preview = if_permitted<preview_namespace>,
+          .reverts_nothing = true};
 }
 
 }  // namespace

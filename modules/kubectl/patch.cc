@@ -10,6 +10,7 @@
 #include "modules/declaration.h"
 #include "modules/kubectl/attempted_changes.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/deployment_ids.h"
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/diagnosis.h"
 #include "modules/kubectl/outcome.h"
@@ -205,7 +206,8 @@ Function patch_function() {
       .probe = probe_patch,
       .evidence = Evidence::remote,
       .describe = describe_patch,
-      .preview = if_permitted<preview_patch>};
+      .preview = if_permitted<preview_patch>,
+      .replay = {.previews_repeat = true, .deploys = deployed_ids}};
 }
 
 }  // namespace runbook::kubectl

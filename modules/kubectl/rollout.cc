@@ -6,6 +6,7 @@
 #include "modules/declaration.h"
 #include "modules/kubectl/attempted_changes.h"
 #include "modules/kubectl/connection.h"
+#include "modules/kubectl/deployment_ids.h"
 #include "modules/kubectl/describe.h"
 #include "modules/kubectl/outcome.h"
 #include "modules/kubectl/progress.h"
@@ -178,7 +179,8 @@ Function restart_function() {
       .prepare = prepare_restart,
       .probe = probe_restart,
       .evidence = Evidence::remote,
-      .describe = describe_restart};
+      .describe = describe_restart,
+      .replay = {.deploys = deployed_ids}};
 }
 
 Function undo_function() {
@@ -202,7 +204,8 @@ Function undo_function() {
       .prepare = prepare_undo,
       .probe = probe_undo,
       .evidence = Evidence::remote,
-      .describe = describe_undo};
+      .describe = describe_undo,
+      .replay = {.rolls_back = rolled_back_ids}};
 }
 
 }  // namespace

@@ -65,6 +65,10 @@ Task<std::vector<std::string>> unlisted_differences(Agent& agent, const JobFile&
   co_return lines;
 }
 
+bool is_empty_plan(const Json& plan) {
+  return field(plan, "changed") == false;
+}
+
 Task<Json> plan(Call& call) {
   Agent agent(call);
   const JobFile file = co_await read_job(call, agent);
@@ -133,7 +137,9 @@ Function plan_function() {
            {"warnings", "string?"},
            {"next_launch", "string?", "next launch time of a periodic job"}}),
       .errors = with_agent_errors({Code::nomad_job_invalid, Code::file_not_found}),
-      .run = plan};
+      .run = plan,
+      .replay = {
+          .plan = {.applied_by = "nomad.run_job", .id_field = "id", .is_empty = is_empty_plan}}};
 }
 
 }  // namespace runbook::nomad

@@ -4,6 +4,7 @@
 
 #include "modules/declaration.h"
 #include "modules/nomad/change.h"
+#include "modules/nomad/deployment_ids.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/job_file.h"
 #include "modules/nomad/preview.h"
@@ -95,7 +96,8 @@ Function revert_function() {
           .prepare = prepare_change<begin_revert>,
           .probe = probe_change,
           .evidence = Evidence::remote,
-          .describe = describe_revert};
+          .describe = describe_revert,
+          .replay = {.rolls_back = rolled_back_ids}};
 }
 
 }  // namespace runbook::nomad

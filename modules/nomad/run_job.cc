@@ -7,6 +7,7 @@
 #include "engine/step/replay/conflict.h"
 #include "modules/declaration.h"
 #include "modules/nomad/change.h"
+#include "modules/nomad/deployment_ids.h"
 #include "modules/nomad/fields.h"
 #include "modules/nomad/plan.h"
 #include "modules/nomad/preview.h"
@@ -325,7 +326,8 @@ Function run_job_function() {
       .probe = probe_change,
       .evidence = Evidence::remote,
       .describe = describe_run_job,
-      .preview = preview_run_job};
+      .preview = preview_run_job,
+      .replay = {.deploys = deployed_ids}};
 }
 
 }  // namespace runbook::nomad

@@ -90,6 +90,10 @@ Task<tool::Output> run_plan(Call& call, const SavedPlan& made, const PlanRequest
   co_return ran;
 }
 
+bool is_empty_plan(const Json& plan) {
+  return plan.contains("empty") && plan.at("empty") == true;
+}
+
 Task<Json> plan(Call& call) {
   co_await make_ready(call);
   PlanRequest request = request_of(call, call.flag("destroy"));
@@ -170,7 +174,10 @@ Function plan_function() {
            {"empty", "boolean", "true if the plan has no changes"}}),
       .errors = with_errors({Code::terraform_locked, Code::terraform_state_unsaved}),
       .run = plan,
-      .executes_in_dry_run = true};
+      .executes_in_dry_run = true,
+      .replay = {.plan = {.applied_by = "terraform.apply",
+                          .id_field = "plan",
+                          .is_empty = is_empty_plan}}};
 }
 
 }  // namespace runbook::terraform

@@ -167,6 +167,9 @@ local function check(reference, looked, cut, ignored)
   local found = looked.ending
   if looked.run.is_undecidable then
     local step = looked.error.path
+    if operator.conflict_in(looked.error) then
+      return { [step] = ('a crash point was not compared: step %q cannot continue after its rollback'):format(step) }
+    end
     return { [step] = ('a crash point was not compared: a real call in step %q had not returned yet'):format(step) }
   end
   local is_expected = cut.question and cut.question == operator.key_of(operator.conflict_in(looked.error))

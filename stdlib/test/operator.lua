@@ -52,6 +52,9 @@ function M.answer(run, cut)
   local step, conflict = problem.path, M.conflict_in(problem)
   if conflict and M.key_of(conflict) == cut.question then
     return nil
+  elseif conflict and conflict.kind == 'rollback' then
+    run.is_undecidable = true
+    return nil
   elseif problem.code == 'RB1227' then
     cut.was_asked = true
     return { [problem.detail.can_reuse and cut.answer or 'repeat'] = { step } }

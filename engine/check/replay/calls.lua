@@ -1,6 +1,7 @@
 -- Adds a call to a trace, as a step, a call of a primitive, or the calls of a function.
 
 local declared = require 'check.declared'
+local rollbacks = require 'check.replay.rollbacks'
 local shapes = require 'check.shapes'
 local values = require 'check.replay.values'
 local variables = require 'check.replay.variables'
@@ -44,6 +45,10 @@ local globals = {}
 --- @return TracedCall? nil if no step will be checked for it
 local function record(trace, call, name, effect, arguments)
   local step = trace.step
+  trace.ends_with_effect = false
+  if step and (effect == 'once' or effect == 'idempotent') and not trace.program.host.reverts_nothing[name] then
+    rollbacks.note_effect(trace, { name = name, call = call, step = step, is_once = effect == 'once' })
+  end
   if not step or step.is_decided and not step.parent or #step.calls >= MOST_CALLS then
     return nil
   end
@@ -202,6 +207,10 @@ function globals.finally(trace, call, arguments)
   add_handler(trace, 'a finally function', body_of(call, arguments))
 end
 
+function globals.on_fail(trace, call, arguments)
+  rollbacks.check_on_fail(trace, body_of(call, arguments))
+end
+
 function globals.group(trace, call, arguments)
   return enter_named(trace, { arguments[1].text }, body_of(call, arguments), {})
 end
@@ -224,6 +233,9 @@ end
 globals.ask, globals.manual, globals.sleep = globals.gate, globals.gate, globals.gate
 
 function globals.fail(trace, call, arguments, name)
+  if not option_of(call.arguments[1], 'final') then
+    rollbacks.note_raise(trace, name)
+  end
   record(trace, call, name, 'other', arguments)
   trace.has_left = true
 end
@@ -243,6 +255,7 @@ function globals.pcall(trace, call, arguments, name)
     result = trace_call(trace, inner, arguments[1], { unpack(arguments, name == 'xpcall' and 3 or 2) })
   end)
   trace.caught = outer
+  rollbacks.note_catch(trace, caught)
   return values.new(nil, values.union(result.from, { [caught] = 'truthy' }))
 end
 globals.xpcall = globals.pcall

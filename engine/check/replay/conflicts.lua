@@ -123,7 +123,8 @@ local RULES = {
     advice = SPLIT_CHANGE,
     find = function(step, change)
       return change.effect == 'idempotent' and has_side_effects(change) and find_after(step, change, function(call)
-        return is_kept(step, call) and can_stop_after(step, call)
+        local applies_plan = change.name == 'terraform.plan' and call.name == 'terraform.apply'
+        return is_kept(step, call) and can_stop_after(step, call) and not applies_plan
           and (not is_local(change) or targets.reverts(change, call) and not is_corrected(step, change, call))
       end)
     end,

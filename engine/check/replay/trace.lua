@@ -23,6 +23,10 @@ local variables = require 'check.replay.variables'
 --- @field has_left boolean the present block has returned or raised an error
 --- @field returns table[] { value, earlier } of the present function
 --- @field caught? table stands for the result of the enclosing pcall
+--- @field last_caught? table the same for the latest pcall that has returned
+--- @field last_effect? TracedEffect
+--- @field previous_effect? TracedEffect the one before it
+--- @field ends_with_effect? boolean no call has followed `last_effect`
 --- @field is_decided? boolean as in TracedStep, for the recipe's header
 local Trace = {}
 Trace.__index = Trace

@@ -33,6 +33,7 @@ local p = recipe {
   summary = 'Write a report of the free disk space',
   params = { directory = param.string { default = '.', help = 'a directory on the disk to measure' } },
   -- Ask before a resumed step reverts or misreads its own work. See `runbook explain on_replay`.
+  -- Unattended, a question exits with code 11, and blocks later runs until someone answers it.
   on_replay = 'ask',
 }
 

@@ -97,6 +97,7 @@ std::vector<int> candidate_states(const Arguments& arguments) {
   if (arguments.has("failed")) {
     states.push_back(static_cast<int>(RunPhase::cancelled));
     states.push_back(static_cast<int>(RunPhase::running));  // a rejected tick
+    states.push_back(static_cast<int>(RunPhase::unknown));  // a replay conflict
   }
   return states;
 }
@@ -229,7 +230,8 @@ Command runs_command() {
       "runs",
       "list the project's runs",
       {{"--failed", "",
-        "only failed runs, including runs cancelled because of an error, and skipped ticks",
+        "only failed runs, including runs cancelled because of an error or blocked by a replay "
+        "conflict, and skipped ticks",
         optional},
        {"--waiting", "", "only runs that are waiting for operator input or a condition", optional},
        {"--unknown", "", "only runs with an unknown outcome", optional},

@@ -12,6 +12,7 @@
 #include "engine/io/loop.h"
 #include "engine/journal/damaged_run.h"
 #include "engine/journal/lost_work.h"
+#include "engine/journal/open_conflicts.h"
 #include "engine/journal/pseudo_run.h"
 #include "engine/journal/submission.h"
 #include "engine/service/service.h"
@@ -97,10 +98,15 @@ RunPhase row_phase(const RunRow& row, int driver) {
 }
 
 std::string listed_failure(Store& store, const RunRow& row) {
-  if (static_cast<RunPhase>(row.state) != RunPhase::cancelled && tick_scope(row.once_for).empty()) {
+  const auto phase = static_cast<RunPhase>(row.state);
+  if (phase != RunPhase::cancelled && phase != RunPhase::unknown &&
+      tick_scope(row.once_for).empty()) {
     return {};
   }
   const std::optional<RunState> state = read_intact_run_state(store, row.id);
+  if (state && !unanswered_conflicts(*state).empty()) {
+    return "blocked by a replay conflict";
+  }
   return state ? indirect_failure(*state) : std::string();
 }
 

@@ -18,7 +18,7 @@ int listed_driver(Store& store, const RunRow& row);
 /// the run is submitted; else that
 /// of the row, but `interrupted` if the row says `running`.
 RunPhase row_phase(const RunRow& row, int driver);
-/// Returns indirect_failure() of a listed run.
+/// Returns indirect_failure() of a listed run, or says that a replay conflict blocks it.
 std::string listed_failure(Store& store, const RunRow& row);
 /// Returns a run as a line of a list, with a newline at its end: id, state, when it last moved,
 /// name, recipe and, in a shared store, who started it.

@@ -2,11 +2,20 @@
 
 #include <algorithm>
 
+#include "engine/base/shown_text.h"
 #include "engine/base/valid_text.h"
 #include "engine/journal/journal.h"
 #include "engine/journal/records/kinds.h"
+#include "engine/journal/rollbacks.h"
 
 namespace runbook {
+
+std::string ReplayWarning::line() const {
+  if (kind == kRollbackKind) {
+    return text;
+  }
+  return step + ": " + text + " (repeated, because on_replay is not set)";
+}
 
 void record_replay_warning(Journal& journal, const ReplayWarning& warning, std::uint32_t attempt) {
   const std::string key = valid_text(warning.kind + " " + warning.call);  // as it is stored
@@ -26,6 +35,33 @@ std::vector<ReplayWarning> replay_warnings(const RunState& state) {
     return step == nullptr ? std::uint32_t{0} : step->index;
   });
   return warnings;
+}
+
+std::string final_warning_lines(const RunState& state) {
+  constexpr std::size_t kMostLines = 5;
+  std::vector<std::string> warnings;
+  for (const Rollback& rollback : recorded_rollbacks(state)) {
+    // After `mark` or `skip`, no step may have been left to ask about the run's rollback.
+    if (rollback.status == Rollback::Status::continued ||
+        (rollback.failed.empty() && rollback.status != Rollback::Status::dismissed)) {
+      warnings.push_back(rollback.text() + ". Check that the change is in place.");
+    }
+  }
+  for (const ReplayWarning& warning : replay_warnings(state)) {
+    if (warning.kind != kRollbackKind) {
+      warnings.push_back(warning.line() + ". Check the step's result.");
+    }
+  }
+  if (warnings.size() > kMostLines) {
+    warnings[kMostLines] =
+        std::to_string(warnings.size() - kMostLines) + " more; see runbook status";
+    warnings.resize(kMostLines + 1);
+  }
+  std::string lines;
+  for (const std::string& warning : warnings) {
+    lines += "warning: " + plain_text(warning) + "\n";
+  }
+  return lines;
 }
 
 }  // namespace runbook

@@ -21,8 +21,10 @@
 #include "engine/lua/calls/secret_numbers.h"
 #include "engine/lua/calls/stream_options.h"
 #include "engine/lua/calls/told_calls.h"
+#include "engine/lua/calls/traced_calls.h"
 #include "engine/lua/calls/unusable.h"
 #include "engine/lua/values.h"
+#include "engine/step/deployments.h"
 #include "engine/step/once_matching.h"
 
 namespace runbook::lua {
@@ -135,6 +137,12 @@ Task<Json> EffectCalls::perform(Scope& scope, const Primitive& primitive, Json o
     spec.traced.will_change = [this, asked] {
       LiveCall call(session_, nullptr, host_, asked->options, nullptr, {}, {});
       return asked->primitive.function->will_change(call);
+    };
+  }
+  if (function.replay.previews_repeat && !asked->is_answered) {
+    spec.traced.changes_nothing = [this, asked] {
+      return previews_no_change(session_, host_, asked->scope, *asked->primitive.function,
+                                asked->options);
     };
   }
   if (function.replay.is_temporary) {
@@ -363,6 +371,9 @@ Task<std::optional<Outcome>> EffectCalls::probe(const CallState& recorded, Cance
     outcome.value = function.tagged ? without_placeholders(vault, std::move(outcome.value))
                                     : stored_from_outside(vault, std::move(outcome.value));
     outcome.error = stored_from_outside(vault, std::move(outcome.error));
+    if (outcome.kind == Outcome::Kind::done) {
+      record_deployments(session_, call, function.replay, outcome.value);
+    }
     outcome.evidence = outcome.evidence.value_or(function.evidence);
     co_return outcome;
   } catch (const Error& error) {

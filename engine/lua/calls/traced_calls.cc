@@ -12,6 +12,7 @@
 #include "engine/lua/calls/passing.h"
 #include "engine/lua/error_value.h"
 #include "engine/lua/lazy.h"
+#include "engine/lua/planned_objects.h"
 #include "engine/lua/values.h"
 #include "engine/step/replayed_call.h"
 
@@ -122,6 +123,20 @@ int TracedCalls::end_body(lua_State* L) {
   return calls->scheduler_.await(L, [end = read_body_end(L)](Scope& scope) mutable {
     return finish_body(*scope.attempt, std::move(end));
   });
+}
+
+Task<bool> previews_no_change(Session& session, Host& host, Scope& scope, const Function& function,
+                              Json options) {
+  LiveCall call(session, nullptr, host, std::move(options), scope.cancel, {}, {});
+  bool is_unchanged = false;
+  try {
+    const Preview preview = co_await function.preview(call);
+    is_unchanged = preview.verdict == Preview::Verdict::unchanged;
+  } catch (const Error& error) {
+    session.log(scope, "cannot preview the repeated call: " + error.message);
+  }
+  host.of_session<ObjectsByPreview>().erase(&call);
+  co_return is_unchanged;
 }
 
 void push_call_result(lua_State* L, Attempt& attempt, const Json& result) {

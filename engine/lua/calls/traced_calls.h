@@ -39,6 +39,9 @@ class TracedCalls {
   Host& host_;
 };
 
+/// Implements TracedSpec::changes_nothing. `options` have the values of secrets.
+Task<bool> previews_no_change(Session& session, Host& host, Scope& scope, const Function& function,
+                              Json options);
 /// Pushes the result of the attempt's latest call, and takes Attempt::watched_field.
 void push_call_result(lua_State* L, Attempt& attempt, const Json& result);
 

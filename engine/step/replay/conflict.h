@@ -18,7 +18,7 @@ struct ReplayConflict {
   /// Lines with the arguments, the difference between the results, and the finished calls. Secrets
   /// are masked. They may be shown, but must not reach the journal or a notification.
   std::string details;
-  bool can_reuse = true;  ///< false if the earlier result could not be kept
+  bool can_reuse = true;        ///< false if the earlier result could not be kept
   bool prefers_repeat = false;  ///< the earlier result would only lead to the same failure
   std::string rewind_to{};      ///< where to start over, if --rerun of the step is not enough
 

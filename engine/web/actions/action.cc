@@ -8,6 +8,7 @@
 
 #include "engine/base/error.h"
 #include "engine/base/secrets/secret.h"
+#include "engine/journal/conflict_answers.h"
 #include "engine/journal/open_conflicts.h"
 #include "engine/journal/records/session_context.h"
 #include "engine/journal/submission.h"
@@ -209,8 +210,9 @@ class RunActionReader {
       if (!form_.has(field)) {
         continue;
       }
-      if (std::ranges::count(conflict_answers(conflict), form_.text(field),
-                             &ConflictAnswer::flag) == 0) {
+      if (!form_.text(field).starts_with("--") ||
+          std::ranges::count(conflict_answers(run_.state, conflict), form_.text(field),
+                             &ConflictAnswer::name) == 0) {
         reject(400, "the conflict has no such answer");
       }
       command().add_option(form_.text(field), conflict.step, run_.text.line(conflict.step));

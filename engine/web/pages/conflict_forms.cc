@@ -4,12 +4,14 @@
 #include <string>
 #include <vector>
 
+#include "engine/journal/conflict_answers.h"
+
 namespace runbook::web {
 namespace {
 
 /// Returns "Reuse" for --reuse.
 std::string conflict_answer_label(const ConflictAnswer& answer) {
-  std::string label = answer.flag.substr(2);
+  std::string label = answer.name.substr(2);
   label.front() = static_cast<char>(std::toupper(label.front()));
   return label;
 }
@@ -18,10 +20,13 @@ std::string conflict_answer_label(const ConflictAnswer& answer) {
 
 Html conflict_buttons(const RunView& run, const StepState& step, const OpenConflict& conflict) {
   Html buttons;
-  for (const ConflictAnswer& answer : conflict_answers(conflict)) {
+  for (const ConflictAnswer& answer : conflict_answers(run.state, conflict)) {
+    if (!answer.is_flag()) {
+      continue;
+    }
     const std::string form = page_link({}, {{"run", run.id},
                                             {"action", "resume"},
-                                            {"c." + std::to_string(step.index + 1), answer.flag}});
+                                            {"c." + std::to_string(step.index + 1), answer.name}});
     buttons += html(R"(<button type="button" data-form="{}">{}…</button>)",
                     {form, conflict_answer_label(answer)});
   }
@@ -35,17 +40,23 @@ Html conflict_fields(const Site& site, Store& store, const RunView& run, const F
   for (const OpenConflict& conflict : conflicts) {
     const std::string name = "c." + std::to_string(run.state.find_step(conflict.step)->index + 1);
     Html choices;
-    for (const ConflictAnswer& answer : conflict_answers(conflict)) {
+    for (const ConflictAnswer& answer : conflict_answers(run.state, conflict)) {
+      if (!answer.is_flag()) {
+        choices += html("<p><code>{}</code> {}.</p>",
+                        {run.text.line(conflict_command(conflict, answer, run.id)),
+                         run.text.line(answer.meaning)});
+        continue;
+      }
       choices += html(
           R"(<label class="choice"><input type="radio" name="{}" value="{}" {}><span><b>{}</b> {}.</span></label>)",
-          {name, answer.flag, query.text(name) == answer.flag ? "checked" : "",
-           conflict_answer_label(answer), answer.meaning});
+          {name, answer.name, query.text(name) == answer.name ? "checked" : "",
+           conflict_answer_label(answer), run.text.line(answer.meaning)});
     }
     fields += html(
-        R"(<fieldset><legend>Conflict in {}</legend><p>{}</p>{}{}<p class="muted">To fix the recipe, {}.</p></fieldset>)",
-        {run.text.line(conflict.step), run.text.block(conflict.text),
-         html_if("<pre>{}</pre>", run.text.block(conflict.details)), choices,
-         conflict_prevention(conflict.kind)});
+        R"(<fieldset><legend>Conflict in {}</legend><p>{}</p>{}<p>{}</p>{}<p class="muted">To fix the recipe, {}.</p></fieldset>)",
+        {run.text.line(conflict.step), run.text.block(conflict.shown_text()),
+         html_if("<pre>{}</pre>", run.text.block(conflict.details)), conflict_advice(conflict),
+         choices, conflict_prevention(conflict.kind)});
   }
   return fields;
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 
 import { sampledTest as test } from '../../support/share.mjs';
 import { TerminalRun } from '../../support/terminal_run.mjs';
-import { asks, assertFiles, create, exits, failAndRepair, reuseAll } from './session.mjs';
+import { asks, assertFiles, create, exits, failAndRepair, follow, reuseAll } from './session.mjs';
 
 const files = { a: 'alpha', b: 'beta' };
 const append = (file) => `fs.write('${file}', fs.read '${file}' .. '+')`;
@@ -48,10 +48,28 @@ test('a question shows the call, both results, the finished calls and the answer
   const project = await failed(t, { body: `local old = fs.read 'a'\nfs.write('a', fs.read 'b')\nverify() return old` }, 'ask');
   const { report, error } = await asks(project, 'changed_read');
   assert.equal(error.code, 'RB1227');
-  for (const part of [/fs\.read at a\.lua:\d+/, /alpha/, /beta/, /\d\d:\d\d:\d\d/, /finished.*write/, /--reuse s/, /--repeat s/, /--rerun s/]) {
+  for (const part of [/read.*` at a\.lua:\d+/, /keeps the earlier result \(alpha\)/, /reads again \(beta\)/, /\d\d:\d\d:\d\d/, /finished.*write/, /--reuse s/, /--repeat s/, /--rerun s/]) {
     assert.match(report, part);
   }
   await asks(project, 'changed_read');
+});
+
+test('a question names the commands, lists a settled call as finished, and says that --rerun repeats it', async (t) => {
+  const body = `process.run { 'ln', '-sfn', 'v2', 'current', idempotent = true } process.sh 'echo x >>restarts; kill -9 $$'`;
+  const project = await failed(t, { body, exit: 11 }, 'ask');
+  await project.runbook('mark', '@last', 's', 'call-done', '--reason', 'seen');
+  const question = await asks(project, 'repeated_change');
+  for (const part of [/why +`ln -sfn v2 current`/, /finished: .*restarts/, /Choose reuse/, /--rerun s .*repeat.*restarts/]) {
+    assert.match(question.report, part);
+  }
+  assert.match((await project.runbook('runs', '--failed')).stdout, /blocked by a replay conflict/);
+  await follow(project, question, /./);
+  assertFiles(project, { restarts: 'x' });
+});
+
+test('the last line of a successful run repeats a warning', async (t) => {
+  const { output } = await (await failed(t, { body: ONE_READ })).runbook('resume');
+  assert.match(output, /\nwarning: s: fs\.read .*on_replay is not set.*\n$/);
 });
 
 test('an answer covers one read, and outlasts the next question', async (t) => {

@@ -5,13 +5,14 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { Project } from '../../conformance/project.mjs';
 import { startPostgres } from '../../support/postgres.mjs';
-import { Random, generatePlan, generateSteps, recipeText } from './generator.mjs';
+import { Random, generatePlan, generateRecipe, recipeText } from './generator.mjs';
 import { runTrial } from './trial.mjs';
 
 const SEED = process.env.RUNBOOK_SEED ?? '1';
 const COUNT = Number(process.env.REPLAY_CASES ?? 40);
 const SELECTED = process.env.REPLAY_CASE?.split(',').map(Number);
 const POSTGRES_PERCENT = Number(process.env.REPLAY_POSTGRES ?? 0);
+const SHAPES = (process.env.REPLAY_SHAPES ?? 'random,random,random,random,rollback,rollback,alert,job').split(',');
 const CASES_PER_RECIPE = 4;
 const WORKERS = 2;
 const MAX_REPORTS = 10;
@@ -29,14 +30,26 @@ async function runInNewProject(steps, plan, database, name) {
 }
 
 // A killed session may not have printed its last events, but it has printed the warning itself.
-const hasWarned = ({ code, warnings, report }) => warnings.length > 0 || (code === null && report.includes('on_replay'));
+function hasWarned({ code, warnings, report }) {
+  return warnings.some(({ kind }) => kind !== 'rollback') || (code === null && report.includes('on_replay'));
+}
 
 /** Whether an idempotent command that also reads was repeated, and read another value. Each line is "COMMAND VALUE". */
 function hasHiddenChangedRead({ hiddenReads }) {
   return new Set(hiddenReads).size > new Set(hiddenReads.map((line) => line.split(' ')[0])).size;
 }
 
-function judge(trial, reference, { onReplay }) {
+/** A rollback may be passed only by a session that has warned of it, and the run's last lines must say so again. */
+function judgeRollback({ sessions, ending }, { startsOver }) {
+  if (ending.code !== 0) return 'FAILED: dead end';
+  if (startsOver && sessions.at(-2)?.code === 1 && sessions.at(-2).rollbacks.length > 0 && sessions.at(-1).faults.length === 0) {
+    return 'FAILED: starting over did not help';
+  }
+  return /may have rolled back.*Check that/.test(sessions.at(-1).report) ? 'different, with a warning' : 'FAILED: silent rollback';
+}
+
+function judge(shape, trial, reference, plan) {
+  const { onReplay } = plan;
   const { sessions, ending } = trial;
   const isWarned = sessions.some(hasWarned);
   if (![0, 1, 11, 12].includes(ending.code)) return `FAILED: exit code ${ending.code}`;
@@ -45,7 +58,10 @@ function judge(trial, reference, { onReplay }) {
   // Once an operator has answered --reuse, a result that cannot be reused is a question in any recipe.
   const first = sessions.find(({ args, error }) => args.includes('--reuse') || error?.code === 'RB1227');
   if (!onReplay && first && !first.args.includes('--reuse')) return 'FAILED: a question in an unattended run';
+  if (sessions.some(({ conflict }) => conflict === 'rollback')) return 'FAILED: a question about a rollback in an unattended run';
   if (isDeepStrictEqual(ending, reference.ending)) return 'same ending';
+  if (shape === 'alert') return 'FAILED: an alert changed the ending';
+  if (shape === 'rollback') return judgeRollback(trial, plan);
   if (isWarned) return 'different, with a warning';
   if (ending.code !== 0) return 'FAILED: dead end';
   return hasHiddenChangedRead(trial) ? 'different, within the limits' : 'FAILED: silent difference';
@@ -65,7 +81,7 @@ function describeCase(steps, plan, { sessions, ending }, reference) {
     .filter((name) => !isDeepStrictEqual(ending[name], reference.ending[name]))
     .map((name) => `  ${name}: ${JSON.stringify(ending[name])}, but uninterrupted ${JSON.stringify(reference.ending[name])}`);
   const lines = recipeText(steps, plan).split('\n').map((line, index) => `${String(index + 1).padStart(4)} ${line}`);
-  const generated = lines.slice(lines.findIndex((line) => line.includes('results.first'))).slice(0, steps.split('\n').length);
+  const generated = lines.slice(lines.findIndex((line) => line.includes('local v, results')) + 1).slice(0, steps.split('\n').length);
   const lastReport = ending.code === 0 ? '' : sessions.at(-1).report;
   return [...generated, JSON.stringify(plan), ...sessions.slice(0, 15).map(describeSession), ...differences, lastReport].join('\n');
 }
@@ -78,14 +94,15 @@ test('an interrupted run of a generated recipe ends like an uninterrupted one, o
   const failed = [];
   const count = (name, amount = 1) => (totals[name] = (totals[name] ?? 0) + amount);
 
-  async function runCase(number, steps, reference) {
+  async function runCase(number, generated, reference) {
+    const { shape, steps } = generated;
     const random = new Random(SEED, 'case', number);
-    const plan = { onReplay: number % 2 === 0 ? 'ask' : undefined, ...generatePlan(random, reference.reached) };
+    const plan = { onReplay: number % 2 === 0 ? 'ask' : undefined, ...generatePlan(random, generated, reference.reached) };
     const isShared = random.below(100) < POSTGRES_PERCENT;
     const trial = await runInNewProject(steps, plan, isShared && database, `case-${number}`);
-    const verdict = judge(trial, reference, plan);
+    const verdict = judge(shape, trial, reference, plan);
 
-    count(`on_replay ${plan.onReplay ?? 'not set'}: ${verdict}`);
+    count(`${shape}, on_replay ${plan.onReplay ?? 'not set'}: ${verdict}`);
     count(`cases on ${isShared ? 'PostgreSQL' : 'SQLite'}`);
     count('cases with retry', Number(plan.retry !== 'none'));
     for (const { kind } of trial.injected) count(`faults: ${kind}`);
@@ -106,10 +123,11 @@ test('an interrupted run of a generated recipe ends like an uninterrupted one, o
   const recipes = new Set(numbers.map(recipeOf)).values();
   async function work() {
     for (const recipe of recipes) {
-      const steps = generateSteps(SEED, 'recipe', recipe);
+      const generated = generateRecipe(SHAPES, SEED, 'recipe', recipe);
+      const { steps } = generated;
       const reference = await runInNewProject(steps, { faults: [], isReference: true });
       assert.equal(reference.ending.code, 0, `the uninterrupted run failed:\n${steps}\n${reference.sessions[0].report}`);
-      for (const number of numbers.filter((other) => recipeOf(other) === recipe)) await runCase(number, steps, reference);
+      for (const number of numbers.filter((other) => recipeOf(other) === recipe)) await runCase(number, generated, reference);
     }
   }
 

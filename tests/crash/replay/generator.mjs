@@ -1,6 +1,7 @@
 // Generates recipes whose steps make several calls on the same few files and keys, and the faults to inject into them.
 import { createHash } from 'node:crypto';
 
+import { alertSteps, jobSteps, rollbackSteps } from './deployments.mjs';
 import { header } from './session.mjs';
 
 /** Choices that depend only on the constructor's arguments. */
@@ -128,10 +129,18 @@ class Generator extends Random {
   }
 }
 
-export function generateSteps(...seed) {
-  const generator = new Generator(...seed);
+function randomSteps(generator) {
   const names = generator.below(8) === 0 ? ['first', 'second'] : ['first'];
   return names.map((name) => `results.${name} = step('${name}', options, ${generator.stepFunction({ depth: 0 })})`).join('\n');
+}
+
+const SHAPES = { random: randomSteps, rollback: rollbackSteps, alert: alertSteps, job: jobSteps };
+
+/** Returns the `steps` of a recipe, and their `shape`, which is one of `shapes`. */
+export function generateRecipe(shapes, ...seed) {
+  const generator = new Generator(...seed);
+  const shape = generator.pick(...shapes);
+  return { shape, steps: SHAPES[shape](generator) };
 }
 
 /** The whole recipe. The reference run passes its gates without stopping. */
@@ -146,14 +155,26 @@ function generateFault(random, reached) {
   // A late fault leaves more calls to replay.
   const index = Math.max(random.below(candidates.length), random.below(candidates.length));
   const id = candidates[index];
-  // A once call that fails counts as not done, so it must fail before its side effect.
-  const when = kind === 'failure' && id.startsWith('once') ? 'before' : random.pick('before', 'after');
+  // A once call or rollback that fails counts as not done, so it must fail before its side effect.
+  const when = kind === 'failure' && /^once|react/.test(id) ? 'before' : random.pick('before', 'after');
   const passes = candidates.slice(0, index).filter((other) => other === id).length;
   return { kind, at: id.startsWith('point') ? id : `${id}.${when}`, passes };
 }
 
+/** The check fails, and a second fault may hit the check or the recipe's reaction to it. */
+function generateFailedCheck(random, steps) {
+  const [check] = /\w+-check/.exec(steps);
+  const [reaction] = /\w+-react/.exec(steps) ?? [check];
+  const failure = { kind: 'failure', at: `${check}.before`, passes: 0 };
+  return random.below(2) === 0 ? [failure] : [failure, generateFault(random, [check, reaction])];
+}
+
 /** One or two faults, at places that the reference run has reached. */
-export function generatePlan(random, reached) {
+export function generatePlan(random, { shape, steps }, reached) {
+  if (shape === 'rollback' || shape === 'alert') {
+    const startsOver = shape === 'rollback' && random.below(2) === 0;
+    return { faults: generateFailedCheck(random, steps), retry: random.pick('none', 'none', 'step'), failsCheck: true, startsOver };
+  }
   const faults = Array.from({ length: 1 + random.below(2) }, () => generateFault(random, reached));
   return { faults, retry: random.pick('none', 'none', 'none', 'none', 'step', 'call'), answersInAdvance: random.below(4) === 0 };
 }

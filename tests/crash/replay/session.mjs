@@ -35,9 +35,10 @@ export async function session(project, args, program = runbook) {
   const events = stdout.split('\n').slice(0, -1).map((line) => JSON.parse(line));
   const error = events.find(({ type }) => type === 'session.ended')?.error;
   const warnings = events.filter((event) => event.function === 'replay warning').map(({ value }) => value);
+  const rollbacks = events.filter(({ key }) => key?.startsWith('rollback ')).map(({ value }) => value);
   const outputs = events.find(({ type }) => type === 'output.set')?.values;
   const report = output.replace(/^\{"v":.*\n/gm, '');
-  return { code, events, error, conflict: error?.detail?.conflict, warnings, outputs, report };
+  return { code, events, error, conflict: error?.detail?.conflict, warnings, rollbacks, outputs, report };
 }
 
 /** Runs a session that must end with `code`. */
@@ -61,6 +62,21 @@ export async function reuseAll(project, question) {
     ended = await session(project, ['resume', '--reuse', ended.error.path]);
   }
   assert.equal(ended.code, 0, ended.report);
+}
+
+/** Runs the first of a session's suggested commands that matches `pattern`. It must succeed. Returns its output. */
+export function follow(project, { report }, pattern, flags = '') {
+  const commands = report.slice(report.lastIndexOf('Next:')).match(/(?<=runbook )[^#\n]*/g);
+  const command = commands.find((line) => pattern.test(line));
+  assert.ok(command, report);
+  return project.sh(`'${runbook}' ${command} ${flags} 2>&1`);
+}
+
+/** Follows a question's suggestion to start over, until the run has succeeded. Returns the last session's output. */
+export async function startOver(project, question) {
+  if (!question.error.detail.rewind_to) return follow(project, question, /--rerun/);
+  await follow(project, question, /^rewind/, '--yes');
+  return (await exits(project, 0, 'resume')).report;
 }
 
 /** Runs a situation's first session, which ends with `exit`, and then its shell command `repair`. */

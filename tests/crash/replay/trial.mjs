@@ -1,4 +1,4 @@
-// Takes a generated recipe through its faults, with an operator who resumes it and runs the --reuse command of every question.
+// Takes a generated recipe through its faults, with an operator who resumes it and runs a suggested command for every question.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 
@@ -6,6 +6,7 @@ import { INITIAL_FILES, recipeText } from './generator.mjs';
 import { filesUnder, session } from './session.mjs';
 
 const COMMAND = readFileSync(new URL('command.sh', import.meta.url));
+const KUBECTL = readFileSync(new URL('kubectl.sh', import.meta.url));
 const MAX_SESSIONS = 100;
 
 function arm(project, faults) {
@@ -29,8 +30,15 @@ function takeInjected(project, pending, { events }) {
 }
 
 /** The operator's reaction to a session's end: the flags of the next resume, or null if nothing can help. */
-async function react(project, ended, wasInjected) {
-  if (ended.conflict) return /runbook resume \S+ (.*--reuse \S+)/.exec(ended.report)?.[1].split(' ') ?? null;
+async function react(project, plan, ended, wasInjected) {
+  if (ended.conflict) {
+    const answer = plan.failsCheck ? /runbook resume \S+ ([^#\n]*--(?:repeat|new) \S+)/ : /runbook resume \S+ ([^#\n]*--reuse \S+)/;
+    return answer.exec(ended.report)?.[1].split(' ') ?? null;
+  }
+  if (plan.startsOver && ended.code === 1 && ended.rollbacks.length > 0) {
+    const rewound = await project.runbook('rewind', '@last', '--to', ended.rollbacks.at(-1).restart, '--yes');
+    assert.equal(rewound.code, 0, rewound.output);
+  }
   if (ended.code === 10) return ['--approve', ended.events.findLast(({ kind }) => kind === 'gate').step];
   if (ended.code === 11 && /was interrupted in/.test(ended.error.message)) {
     // A kill in a later read can also leave a call open, if its end has not been committed yet.
@@ -46,6 +54,7 @@ async function react(project, ended, wasInjected) {
 export async function runTrial(project, steps, plan) {
   project.write('a.lua', recipeText(steps, plan));
   project.write('command.sh', COMMAND);
+  project.write('bin/kubectl', KUBECTL, 0o755);
   for (const [name, content] of Object.entries(INITIAL_FILES)) project.write(`data/${name}`, content);
 
   const pending = [...plan.faults];
@@ -53,13 +62,15 @@ export async function runTrial(project, steps, plan) {
   const injected = [];
   let args = ['run', 'a.lua'];
   while (sessions.length < MAX_SESSIONS) {
-    // One at a time, so that the second fault can come earlier in the step. A retry needs both within one session.
-    arm(project, plan.retry === 'none' ? pending.slice(0, 1) : pending);
+    // One at a time, so that the second fault can come earlier in the step. A retry or rollback needs both within one session.
+    arm(project, plan.retry === 'none' && !plan.failsCheck ? pending.slice(0, 1) : pending);
     const ended = await session(project, args);
     const faults = takeInjected(project, pending, ended);
     injected.push(...faults);
     sessions.push({ ...ended, args, faults });
-    const flags = await react(project, ended, faults.length > 0);
+    // A session that finishes an interrupted reaction to a failed step raises that step's recorded error.
+    const finishesReaction = plan.failsCheck && sessions.filter(({ code }) => code === 1).length <= injected.length;
+    const flags = await react(project, plan, ended, faults.length > 0 || finishesReaction);
     if (flags === null) break;
     const isInAdvance = plan.onReplay === 'ask' && plan.answersInAdvance && ended.code === 1;
     args = ['resume', ...(isInAdvance ? ['--reuse', ended.error.path] : flags)];

@@ -10,7 +10,22 @@ const rolledBack = (check) => ({
   expected: { conf: 'new' },
 });
 
+const PAY = `once 'echo x >>ledger'`;
+const ALERT = `fs.write('logs', query 'ls') once 'echo x >>alerts'`;
+const PAID_ONCE = { ledger: 'x', alerts: 'x' };
+
 const RESUMED = {
+  'a step that collected logs, sent an alert and raised its error again continues': {
+    body: `${PAY} local ok, problem = pcall(verify) if not ok then ${ALERT} error(problem, 0) end`, expected: PAID_ONCE,
+  },
+  'a run continues after an alert in a step of its own': {
+    recipe: `step('pay', function() ${PAY} end) local ok, problem = pcall(step, 'check', function() verify() end)
+      if not ok then step('alert', function() ${ALERT} end) error(problem, 0) end`,
+    expected: PAID_ONCE,
+  },
+  'a run continues after an alert in on_fail': {
+    recipe: `on_fail(function() ${ALERT} end) step('pay', function() ${PAY} verify() end)`, expected: PAID_ONCE,
+  },
   'a change that was rolled back after a wait is made again': rolledBack(`wait_until, 'w', { timeout = '1ms' }, function() return fs.exists 'online' end`),
   'a change that was rolled back after a loop is made again': rolledBack(`each, 'e', { 'online' }, function(file) verify(file) end`),
   'a change that was rolled back after a failed copy is made again': rolledBack(`fs.copy, 'online', 'copy'`),

@@ -113,6 +113,39 @@ step('raised again', function()
   verify()
 end)`,
 
+  rollbacks: `
+on_fail(function() process.sh 'alert' end)
+on_fail(function() cluster:rollout_undo 'deployment/web' end) --! rolled back in on_fail
+step('raised again', function()
+  process.sh 'deploy'
+  local ok, problem = pcall(verify)
+  if not ok then process.sh 'roll back' error(problem, 0) end --! does not repeat process.sh on line 8
+end)
+step('stopped for a backup', function()
+  process.sh 'stop'
+  local ok = pcall(process.sh, 'back up')
+  process.sh 'start' --! may have rolled back
+  if not ok then fail 'no backup' end
+end)
+step('final', function()
+  process.sh 'deploy'
+  if not pcall(verify) then process.sh 'roll back' fail { 'rolled back', final = true } end
+end)
+step('decided', { on_replay = 'repeat' }, function()
+  process.sh 'pay'
+  if not pcall(verify) then process.sh 'alert' fail 'unconfirmed' end
+end)
+step('repeated', function()
+  fs.write('conf', 'new')
+  if not pcall(verify) then fs.write('conf', 'old') fail 'invalid' end
+end)
+step('deploy', function() cluster:apply 'web.yaml' end)
+local ok, problem = pcall(step, 'verify', verify)
+if not ok then
+  step('roll back', function() cluster:rollout_undo 'deployment/web' end) --! does not repeat kubectl.apply
+  error(problem, 0)
+end`,
+
   options: `
 step('own', { on_replay = 'reuse' }, function() fs.write('a', fs.read 'a' .. 'x') end)
 each('loop', { 'a' }, { on_replay = 'repeat', batches = 1, canary = true }, function()

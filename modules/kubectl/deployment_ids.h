@@ -1,0 +1,14 @@
+#pragma once
+// Identifies the workloads that a call has changed or rolled back. See ReplayTraits::deploys.
+
+#include <string>
+#include <vector>
+
+#include "engine/base/json.h"
+
+namespace runbook::kubectl {
+
+std::vector<std::string> deployed_ids(const Json& options, const Json& result);
+std::vector<std::string> rolled_back_ids(const Json& options, const Json& result);
+
+}  // namespace runbook::kubectl

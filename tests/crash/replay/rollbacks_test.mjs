@@ -1,0 +1,113 @@
+// A recipe's own commands roll a change back, and the run is resumed.
+import assert from 'node:assert/strict';
+
+import { sampledTest as test } from '../../support/share.mjs';
+import { TerminalRun } from '../../support/terminal_run.mjs';
+import { asks, assertFiles, create, exits, failAndRepair, follow, startOver } from './session.mjs';
+
+const DEPLOY = `process.sh 'echo v2 >live'`;
+const UNDO = `process.sh 'echo v1 >live'`;
+const step = (name, body) => `step('${name}', function() ${body} end)`;
+const guarded = (check, reaction) => `local ok, problem = pcall(function() ${check} end) if not ok then ${reaction} error(problem, 0) end`;
+const RETHROWN = { body: `${DEPLOY} ${guarded('verify()', UNDO)}` };
+const NAMES_BOTH = /`echo v1 >live` may have rolled back `echo v2 >live`/;
+
+const ROLLBACKS = {
+  'raised again': RETHROWN,
+  'followed by fail': { body: `${DEPLOY} if not pcall(fs.read, 'online') then ${UNDO} fail 'unhealthy' end` },
+  'chosen by the result of a read': { body: `${DEPLOY} if not fs.exists 'online' then ${UNDO} fail 'unhealthy' end` },
+  'in nested steps': { body: `${step('deploy', DEPLOY)} ${guarded(step('check', 'verify()'), step('back', UNDO))}` },
+  'in three steps': { recipe: `${step('deploy', DEPLOY)} ${guarded(step('check', 'verify()'), step('back', UNDO))}` },
+  'in the step of the check': { recipe: `${step('deploy', DEPLOY)} ${step('check', guarded('verify()', UNDO))}` },
+  'of a loop': { recipe: `each('deploy', { 'a' }, function() ${DEPLOY} end) ${guarded(step('check', 'verify()'), step('back', UNDO))}` },
+  'in on_fail': { recipe: `on_fail(function() ${UNDO} end) ${step('s', `${DEPLOY} verify()`)}` },
+  'in on_fail, of an earlier step': { recipe: `on_fail(function() ${UNDO} end) ${step('deploy', DEPLOY)} ${step('check', 'verify()')}` },
+};
+
+async function failed(t, situation, onReplay) {
+  const project = create(t, situation, onReplay);
+  await failAndRepair(project, situation);
+  return project;
+}
+
+/** Leaves the question open at a terminal, and returns the unattended session that stops at it. */
+async function leaveOpen(project) {
+  const terminal = new TerminalRun(project, ['resume']);
+  await terminal.answer(/may have rolled back/, 'x');
+  await terminal.exits(11);
+  return asks(project, 'rollback');
+}
+
+for (const [name, situation] of Object.entries(ROLLBACKS)) {
+  test(`a rollback ${name}: a terminal asks, and the suggested command deploys again`, async (t) => {
+    const project = await failed(t, situation);
+    const question = await leaveOpen(project);
+    assert.match(question.report, NAMES_BOTH);
+    assert.match(question.report, /Next: +runbook cancel[^]*repeat.*`echo v2 >live`/);
+    assert.doesNotMatch(await startOver(project, question), /warning/);
+    assertFiles(project, { live: 'v2' });
+  });
+
+  test(`a rollback ${name}: an unattended run continues, and names both commands in its last line`, async (t) => {
+    const project = await failed(t, situation, 'ask');
+    const { report, warnings } = await exits(project, 0, 'run a.lua --continue');
+    assert.match(report.trim().split('\n').at(-1), NAMES_BOTH);
+    assert.deepEqual(warnings.map(({ kind, call }) => [kind, call]), [['rollback', '`echo v1 >live`']]);
+  });
+}
+
+test('the first suggestion ends the run, and --repeat is not an answer', async (t) => {
+  const project = await failed(t, RETHROWN);
+  await leaveOpen(project);
+  await follow(project, await asks(project, 'rollback', 'resume --repeat s'), /./);
+  assert.match((await project.runbook('status')).output, /cancelled/);
+});
+
+test('after an alert and fail, --reuse and then the first suggestion finish the run without a warning', async (t) => {
+  const project = await failed(t, { body: `once 'echo x >>ledger' if not pcall(verify) then once ': >alert' fail 'unconfirmed' end` });
+  await leaveOpen(project);
+  assert.doesNotMatch(await follow(project, await asks(project, 'changed_read', 'resume --reuse s'), /./), /warning/);
+  assertFiles(project, { ledger: 'x' });
+});
+
+test('a backup is not retried after the stopped service was started again', async (t) => {
+  const body = `once 'echo stopped >job' local ok, problem = pcall(once, 'test -e online; cp job backup')
+    once 'echo running >job' if not ok then error(problem, 0) end`;
+  const project = await failed(t, { body });
+  await startOver(project, await leaveOpen(project));
+  assertFiles(project, { backup: 'stopped', job: 'running' });
+});
+
+test('a retry at a terminal asks', async (t) => {
+  const project = create(t, { options: `retry = { initial = '1ms', on = { 'RB0612' } }`, body: `${DEPLOY} ${guarded('verify()', `${UNDO} fs.write('online', '')`)}` });
+  const terminal = new TerminalRun(project, ['run', 'a.lua']);
+  await terminal.answer(/may have rolled back/, 'rerun');
+  await terminal.exits(0);
+  assertFiles(project, { live: 'v2' });
+});
+
+test('on_replay replaces the question with a warning', async (t) => {
+  const terminal = new TerminalRun(await failed(t, RETHROWN, 'repeat'), ['resume']);
+  await terminal.exits(0);
+  assert.match(terminal.screen, NAMES_BOTH);
+});
+
+test('neither a rerun of the check nor a rename hides a rollback', async (t) => {
+  assert.match((await exits(await failed(t, ROLLBACKS['in three steps']), 0, 'resume --rerun check')).report, NAMES_BOTH);
+  const repair = `sed -i "s/step('s', {/step('t', { renamed_from = 's'/" a.lua`;
+  assert.match((await exits(await failed(t, { ...RETHROWN, repair }), 0, 'resume')).report, NAMES_BOTH);
+});
+
+const NO_ROLLBACKS = {
+  'an on_fail function that only reads': `on_fail(function() log(query 'ls') end) ${step('s', `${DEPLOY} verify()`)}`,
+  'an alert without an earlier change': `${step('list', `query 'ls'`)} ${step('s', guarded('verify()', UNDO))}`,
+  'a fallback before another failure': `${step('a', DEPLOY)} pcall(step, 'b', function() fail 'no' end) ${step('c', UNDO)} ${step('d', 'verify()')}`,
+  'the work of other items': `each('e', { 1, 2, 3 }, { keep_going = true }, function(n) if n == 2 then verify() end ${DEPLOY} end)`,
+  'restoring a file that the step writes again': `${step('a', DEPLOY)} ${step('s', `fs.write('f', '2') ${guarded('verify()', `fs.write('f', '1')`)}`)}`,
+};
+
+for (const [name, recipe] of Object.entries(NO_ROLLBACKS)) {
+  test(`${name} is not a possible rollback`, async (t) => {
+    assert.doesNotMatch((await exits(await failed(t, { recipe }), 0, 'resume')).report, /warning/);
+  });
+}
