@@ -3,6 +3,16 @@ local fs = require 'fs'
 local teranode = require 'for_tests'
 local test = require 'test'
 
+-- The output of commands that do not change the mock's state, by pattern.
+local OUTPUTS = {
+  ['teranode%.run %-%-version'] = 'teranode version v0.14.4',
+  ['^cat /proc/net/tcp '] = '',
+  ['^du %-sh '] = '1M',
+  ['^hostname %-I$'] = '192.0.2.1',
+  ['^make build%-teranode build%-teranode%-cli$'] = '',
+  ['systemctl .* daemon%-reload'] = '',
+}
+
 --- Mocks the processes of nodes, their supervisor, and their responses.
 --- @param told? table refuses: states that the state machine refuses; unwell: what a health page says, by its port
 local function machine(told)
@@ -32,7 +42,12 @@ local function machine(told)
     elseif call.argv[1] == 'realpath' then
       return { stdout = call.argv[2] }
     end
-    return { stdout = 'the last line' }
+    for pattern, stdout in pairs(OUTPUTS) do
+      if words:find(pattern) then
+        return { stdout = stdout }
+      end
+    end
+    return teranode.unknown(call.argv)
   end
   return {
     ['service.start'] = function(call)
@@ -60,9 +75,9 @@ local function machine(told)
     ['jsonrpc.call'] = function(call)
       if call.method == 'generate' then
         state.height = state.height + 1
+        return { 'of ' .. state.height }
       end
-      local answers = { getmininginfo = { blocks = state.height }, getbestblockhash = 'of ' .. state.height }
-      return answers[call.method] or {}
+      return teranode.rpc(call, state.height)
     end,
     state = function()
       return state
@@ -152,8 +167,10 @@ test('a node that stands still behind its peers fails its status, once it has ha
   local its, height, step = machine(), 0, 1
   its['jsonrpc.call'] = function(call)
     height = height + (call.method == 'getmininginfo' and step or 0)
-    local answers = { getmininginfo = { blocks = height }, getpeerinfo = { { currentheight = 100 } } }
-    return answers[call.method] or 'hash ' .. height
+    if call.method == 'getpeerinfo' then
+      return { { currentheight = 100 } }
+    end
+    return teranode.rpc(call, height)
   end
   local run = test.run('binary.lua', options(its, { network = 'testnet' }))
   local rises = test.run('status.lua', { after = run })
@@ -289,7 +306,7 @@ test('a public node archives blocks only on request, and keeps that choice', fun
   local its, height = machine(), 0
   its['jsonrpc.call'] = function(call)
     height = height + 1
-    return call.method == 'getmininginfo' and { blocks = height } or {}
+    return teranode.rpc(call, height)
   end
   local run = test.run('binary.lua', options(its, { network = 'testnet' }))
   local function archive()

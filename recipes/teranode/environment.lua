@@ -78,19 +78,18 @@ local ids = each('make the secrets', names, function(name)
     return { blockchain_store = postgres, utxostore = p.utxo_store == 'aerospike' and AEROSPIKE or postgres }
   end)
 end)
-each('write the settings', miners, { key = 'name' }, function(one)
-  local others = {}
-  for _, name in ipairs(names) do
-    if name ~= one.name then
-      others[#others + 1] = { host = ('peer.%s.svc.cluster.local'):format(name), port = 9905, id = ids[name] }
-    end
-  end
-  local values = peers.settings({ id = ids[one.name] }, others)
+local members = {}
+for index, name in ipairs(names) do
+  members[index] = { host = ('peer.%s.svc.cluster.local'):format(name), port = 9905, id = ids[name] }
+end
+local function write_settings(one)
+  local values = peers.settings({ id = ids[one.name] }, members)
   values.network, values.KAFKA_HOSTS = 'regtest', 'queue:9092'
   values.KAFKA_REPLICATION_FACTOR, values.KAFKA_PARTITIONS_HIGH = '1', '1' -- there is one broker
   definitions.add_settings(values, config.services, config.settings)
   miner.configure(one, values)
-end)
+end
+each('write the settings', miners, { key = 'name' }, write_settings)
 each('bring up the dependencies', names, { jobs = #names, timeout = '30m' }, function(name)
   local there = releases:in_namespace(name):status 'dependencies'
   if there and there.status == 'deployed' then

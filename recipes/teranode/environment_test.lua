@@ -183,3 +183,11 @@ test('a resume still reports that new settings need a restart', function()
   local logged = table.concat(run:resume().log, '\n')
   assert(logged:find('miner1 has new settings', 1, true), logged)
 end)
+
+test('a miner announces its own address, and never has an empty list of bootstrap peers', function()
+  for count, expected in ipairs { '^none$', '^/dns4/peer%.miner2%.svc%.cluster%.local/tcp/9905/p2p/%w+$' } do
+    local settings = installed(count).objects()['miner1/configmap/teranode-config'].data
+    assert(settings.p2p_bootstrap_peers:find(expected), settings.p2p_bootstrap_peers)
+    test.equal(settings.p2p_advertise_addresses, '/dns4/peer.miner1.svc.cluster.local/tcp/9905')
+  end
+end)

@@ -34,6 +34,7 @@ case $1 in
     echo "{\"manifests\":[${list#,}]}" >"$WORLD/tag-${4##*:}"
     echo "$4@sha256:$(sha256sum <"$WORLD/tag-${4##*:}" | cut -c 1-64)"
     ;;
+  *) echo "unknown command: $1" >&2; exit 1 ;;
 esac
 ]]
 
@@ -93,6 +94,8 @@ local function page(place, release)
         return release and not release.draft and { status = 200, value = shown() } or { status = 404 }
       elseif path == '' then
         return { status = 200, value = { release and shown() } }
+      elseif path ~= '/1' then
+        error('the mock does not implement ' .. call.url)
       end
       return { status = 200, value = shown() }
     end,

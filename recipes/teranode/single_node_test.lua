@@ -33,8 +33,7 @@ test('a public network has older nodes to fetch from, a store for its coins, and
   local height = 0
   docker['jsonrpc.call'] = function(call)
     height = height + 1
-    local answers = { getmininginfo = { blocks = height }, getbestblockhash = 'hash ' .. height, getpeerinfo = {} }
-    return answers[call.method]
+    return teranode.rpc(call, height)
   end
   local run = test.run('single_node.lua', teranode.options(docker, { network = 'testnet' }))
   test.equal({ run.status, #docker.state().up['teranode-single-testnet'] }, { 'ok', 10 })

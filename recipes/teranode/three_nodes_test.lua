@@ -36,5 +36,6 @@ test('each node is told where the others are, and where they fetch its blocks', 
   assert(second.p2p_static_peers:find('/dns4/node1-peer/tcp/9905/p2p/' .. first.p2p_peer_id, 1, true))
   assert(not second.p2p_static_peers:find(second.p2p_peer_id, 1, true))
   test.equal(first.asset_httpPublicAddress, 'http://node1-asset:8090/api/v1')
-  test.equal({ #first.p2p_private_key, first.p2p_bootstrap_peers }, { 128, '' })
+  test.equal({ #first.p2p_private_key, first.p2p_bootstrap_peers }, { 128, first.p2p_static_peers })
+  test.equal(first.p2p_advertise_addresses, '/dns4/node1-peer/tcp/9905')
 end)

@@ -29,11 +29,43 @@ local function rest_of(services, words)
   return rest[1] and rest
 end
 
---- @param told? table unwell: what a health page says, by its port
---- @return table of calls, whose `state()` has projects, height and what the newest block says
+--- Fails the test, because a mock received a command that it does not implement.
+--- @param words string[]
+function M.unknown(words)
+  error('the mock does not implement: ' .. table.concat(words, ' '))
+end
+
+--- Responds to a read-only JSON-RPC call, like a node at this height that has one peer.
+--- @param call { method: string, params: any[] }
+--- @param height integer
+--- @return any
+function M.rpc(call, height)
+  if call.method == 'getmininginfo' then
+    return { blocks = height }
+  elseif call.method == 'getblockhash' and call.params[1] <= height then
+    return 'of ' .. call.params[1]
+  elseif call.method == 'getblockhash' then
+    return test.failure('RB0711', 'block not found at height')
+  elseif call.method == 'getbestblockhash' then
+    return 'of 0' -- Teranode caches this response
+  elseif call.method == 'getpeerinfo' then
+    return { { currentheight = height } }
+  end
+  return M.unknown { call.method }
+end
+
+--- The settings of a single node. Compose recreates the containers when they change.
+local function settings_of(folder)
+  local path = folder .. '/local.env'
+  return fs.exists(path) and fs.read(path) or ''
+end
+
+--- Mocks docker and the nodes in its containers.
+--- @param told? { unwell: table<string, string>?, log: string? } health errors by port, and the log of every service
+--- @return table calls its `state()` has the running services by project, the height, and the text of each block
 function M.docker(told)
   told = told or {}
-  local state = { up = {}, loaded = {}, height = 0, says = {} }
+  local state = { up = {}, loaded = {}, height = 0, says = {}, starts = 0 }
   local function status(call)
     local found = {}
     for index, name in ipairs(state.up[call.project] or {}) do
@@ -44,24 +76,36 @@ function M.docker(told)
   return {
     ['compose.status'] = status,
     ['compose.up'] = function(call)
-      state.up[call.project] = services_of(call.folder)
-      local local_settings = fs.exists(call.folder .. '/local.env') and fs.read(call.folder .. '/local.env') or ''
-      state.text = local_settings:match "coinbase_arbitrary_text='([^']*)'" or '/teranode/'
+      local settings = settings_of(call.folder)
+      if not state.up[call.project] or settings ~= state.settings then
+        state.starts = state.starts + 1
+      end
+      state.up[call.project], state.settings = services_of(call.folder), settings
+      local text = settings:match "coinbase_arbitrary_text='([^']*)'" or '/teranode/'
+      state.text = text:match '/.-/' or text .. 'Yd_5,Hf' -- without slashes, the random bytes after it are shown too
       return status(call)
     end,
     ['compose.run'] = function(call)
       if call.list[1] == 'stop' or call.list[1] == 'rm' then
         state.up[call.project] = rest_of(state.up[call.project], call.list) or nil
+      elseif call.list[1] == 'logs' then
+        return { stdout = ('the last line of %s\n'):format(call.list[#call.list]), stderr = '' }
+      elseif call.list[1] ~= 'pull' then
+        M.unknown(call.list)
       end
-      local last = call.list[1] == 'logs' and ('the last line of %s\n'):format(call.list[#call.list]) or ''
-      return { text = '', stdout = last, stderr = '' }
+      return { text = '', stdout = '', stderr = '' }
     end,
     ['compose.down'] = function(call)
       return fs.exists(call.folder) and {} or test.failure('RB0612', 'there is no folder ' .. call.folder)
     end,
     ['docker.command'] = function(call)
-      if call.list[1] == 'load' then
+      local command = table.concat(call.list, ' ', 1, 2)
+      if command == 'load --input' then
         state.loaded[#state.loaded + 1] = call.list[3]:match '[^/]+$'
+      elseif command == 'container inspect' then
+        return { text = 'start ' .. state.starts }
+      elseif command ~= 'volume ls' and command ~= 'rm --force' then
+        M.unknown(call.list)
       end
       return { stdout = '', stderr = '', text = '', value = {} }
     end,
@@ -69,8 +113,16 @@ function M.docker(told)
       local words = table.concat(call.argv, ' ')
       if words == 'pwd' then
         return { stdout = call.folder }
+      elseif words:find 'teranode%-cli getfsmstate$' then
+        return { stdout = 'Current state: RUNNING' }
+      elseif words:find 'teranode%-cli setfsmstate %-%-fsmstate idle$' then
+        return { stdout = 'FSM state set to: IDLE' }
+      elseif words:find 'teranode%.run %-%-version$' then
+        return { stdout = 'v0.14.4' }
+      elseif words:find '^docker compose .* logs ' then
+        return { stdout = told.log or ('the last line of %s\n'):format(call.argv[#call.argv]) }
       end
-      return { stdout = words:find 'getfsmstate$' and 'Current state: RUNNING' or '', text = 'v0.14.4', stderr = '' }
+      return M.unknown(call.argv)
     end,
     ['process.sh'] = test.real,
     ['http.get'] = function(call)
@@ -80,17 +132,20 @@ function M.docker(told)
           blocks[#blocks + 1] = { height = height, hash = 'of ' .. height, miner = state.says[height] }
         end
         return { status = 200, value = blocks }
+      elseif not call.url:find '/health/readiness$' then
+        M.unknown { call.url }
       end
       local reason = (told.unwell or {})[call.url:match ':(%d+)/']
-      return { status = 200, value = ('{"status":"%s","message":"%s"}'):format(reason and 503 or 200, reason or 'OK') }
+      local code = reason and 503 or 200
+      return { status = code, value = ('{"status":"%s","message":"%s"}'):format(code, reason or 'OK') }
     end,
     ['jsonrpc.call'] = function(call)
-      if call.method == 'generate' then
-        state.height = state.height + 1
-        state.says[state.height] = state.text
+      if call.method ~= 'generate' then
+        return M.rpc(call, state.height)
       end
-      local answers = { getmininginfo = { blocks = state.height }, getbestblockhash = 'of ' .. state.height }
-      return answers[call.method] or {}
+      state.height = state.height + 1
+      state.says[state.height] = state.text
+      return { 'of ' .. state.height }
     end,
     state = function()
       return state

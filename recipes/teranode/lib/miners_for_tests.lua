@@ -46,14 +46,14 @@ end
 --- @param world { states: table<string, string>, blocks: integer, alone?: table, down?: table, health?: table }
 local function program(world)
   local methods = {
-    getblockhash = function(_, params)
-      return ('%064x'):format(params[1])
+    getblockhash = function(name, params)
+      return ('%064x'):format(params[1] + (world.alone and world.alone[name] and 99 or 0))
     end,
     getmininginfo = function()
       return { blocks = world.blocks }
     end,
-    getbestblockhash = function(name)
-      return ('%064x'):format(world.blocks + (world.alone and world.alone[name] and 99 or 0))
+    getbestblockhash = function()
+      return ('%064x'):format(0) -- Teranode caches this response
     end,
     generate = function(_, params)
       world.blocks = world.blocks + params[1]
@@ -71,6 +71,7 @@ local function program(world)
       if call.argv[2] == 'getfsmstate' then
         return 'Current state: ' .. (world.states[name] or 'IDLE') .. '\n'
       end
+      assert(call.argv[2] == 'setfsmstate', 'the mock does not implement teranode-cli ' .. call.argv[2])
       local target = call.argv[4]
       if not world.targets[target] then
         return { code = 1, stderr = 'Accepted FSM States: RUNNING\n' }
@@ -89,7 +90,9 @@ local function program(world)
     elseif world.down and world.down[name] then
       return { code = 4, stderr = 'Connection refused' }
     end
+    assert(command == 'sh', 'the mock does not implement ' .. command)
     local asked = json.decode(call.argv[#call.argv])
+    assert(methods[asked.method], 'the mock does not implement ' .. asked.method)
     return json.encode { id = 'runbook', result = methods[asked.method](name, asked.params) }
   end
 end
@@ -179,7 +182,8 @@ function M.cluster(options)
     ['helm.status'] = function(call)
       return releases[call.namespace .. '/' .. call.release]
     end,
-    ['helm.run'] = function(call) -- helm pull
+    ['helm.run'] = function(call)
+      assert(call.argv[1] == 'pull', 'the mock does not implement helm ' .. call.argv[1])
       local path = ('%s/%s/teranode-operator/templates/deployment.yaml'):format(call.folder, call.argv[#call.argv])
       fs.write(path, 'image: ' .. (options.proxy or M.DELETED_PROXY), { parents = true })
       return {}

@@ -158,8 +158,9 @@ end
 --- @param one teranode.Node
 --- @return { blocks: integer, hash: string }?
 function node.height(one)
-  if one.rpc then -- getblockchaininfo is up to ten seconds old
-    return { blocks = node.rpc(one, 'getmininginfo').blocks, hash = node.rpc(one, 'getbestblockhash') }
+  if one.rpc then -- getblockchaininfo and getbestblockhash are cached for ten seconds
+    local blocks = node.rpc(one, 'getmininginfo').blocks
+    return { blocks = blocks, hash = node.rpc(one, 'getblockhash', { blocks }) }
   elseif one.asset then
     local best = http.get(one.asset .. '/api/v1/bestblockheader/json', { decode = 'json' }).value
     return { blocks = best.height, hash = best.hash }

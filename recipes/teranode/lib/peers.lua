@@ -39,21 +39,27 @@ function peers.key(name, file)
   return { private = secret('peer key of ' .. name, { file = file }), id = peers.id(public) }
 end
 
---- Returns the settings by which a node finds others, and them alone.
---- @param key { private: string, id: string } its own
---- @param others { host: string, port: integer, id: string }[]
+--- Returns the settings that connect a node to the other nodes of its private network.
+--- @param key { private: string?, id: string } the node's key
+--- @param members { host: string, port: integer, id: string }[] all nodes, including this one
 --- @return table<string, string>
-function peers.settings(key, others)
-  local addresses = {}
-  for index, one in ipairs(others) do
-    local kind = one.host:find '^[%d.]+$' and 'ip4' or 'dns4'
-    addresses[index] = ('/%s/%s/tcp/%d/p2p/%s'):format(kind, one.host, one.port, one.id)
+function peers.settings(key, members)
+  local values = { p2p_private_key = key.private, p2p_peer_id = key.id, p2p_allow_private_ips = 'true' }
+  local others = {}
+  for _, member in ipairs(members) do
+    local kind = member.host:find '^[%d.]+$' and 'ip4' or 'dns4'
+    local address = ('/%s/%s/tcp/%d'):format(kind, member.host, member.port)
+    if member.id == key.id then
+      values.p2p_advertise_addresses = address -- without it, the node listens on a random port
+    else
+      others[#others + 1] = address .. '/p2p/' .. member.id
+    end
   end
-  return {
-    p2p_private_key = key.private, p2p_peer_id = key.id, p2p_static_peers = table.concat(addresses, ' | '),
-    p2p_bootstrapAddresses = '', p2p_bootstrap_peers = '', -- the older name, and the newer
-    p2p_allow_private_ips = 'true', p2p_share_private_addresses = 'true',
-  }
+  if #others > 0 then -- an empty list would select public IPFS servers
+    values.p2p_static_peers = table.concat(others, ' | ')
+    values.p2p_bootstrap_peers = values.p2p_static_peers -- some versions ignore the static peers
+  end
+  return values
 end
 
 --- Introduces nodes to each other, for the body of a step: each gets the settings by which it finds the others.
@@ -61,19 +67,14 @@ end
 --- @param values table<string, string>[] settings of each, which get more
 --- @param place_of fun(index: integer): string, integer the host and the port where the others find a node
 function peers.introduce(nodes, values, place_of)
-  local keys = {}
+  local keys, members = {}, {}
   for index, one in ipairs(nodes) do
+    local host, port = place_of(index)
     keys[index] = peers.key(one.name, one.folder .. '/p2p_key')
+    members[index] = { host = host, port = port, id = keys[index].id }
   end
   for index, own in ipairs(keys) do
-    local others = {}
-    for other, key in ipairs(keys) do
-      if other ~= index then
-        local host, port = place_of(other)
-        others[#others + 1] = { host = host, port = port, id = key.id }
-      end
-    end
-    for key, value in pairs(peers.settings(own, others)) do
+    for key, value in pairs(peers.settings(own, members)) do
       values[index][key] = value
     end
   end

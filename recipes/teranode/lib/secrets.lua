@@ -12,7 +12,7 @@ local HARMLESS = table.concat({
   'KAFKA_(SCHEMA|HOSTS|PARTITIONS_.*|REPLICATION_FACTOR|BLOCKS.*|INVALID_.*|LEGACY_INV|REJECTEDTX|SUBTREES|TXMETA)',
   'KAFKA_VALIDATORTXS', 'block(maxsize|MinedCacheMaxMB)', 'excessiveblocksize', 'minminingtxfee', 'txMetaCacheMaxMB',
   'coinbase_arbitrary_text', 'p2p_(peer_id|static_peers|dht_mode|port|allow_.*|share_.*|bootstrap.*|listen_.*)',
-  '[A-Za-z_0-9]*(_PORT|Address|Addresses|ListenAddress|_url|_address))$',
+  'p2p_advertise_addresses', '[A-Za-z_0-9]*(_PORT|Address|Addresses|ListenAddress|_url|_address))$',
 }, '|')
 
 local READ = [[

@@ -20,10 +20,10 @@ local NETWORKS = {
   regtest = {
     minminingtxfee = '0',
     listen_mode = 'full',
-    p2p_share_private_addresses = 'true',
+    p2p_share_private_addresses = 'false', -- otherwise Teranode announces 0.0.0.0, which is invalid, and exits
     p2p_allow_private_ips = 'true',
-    p2p_bootstrapAddresses = '', -- strangers have nothing to say here; newer versions read the next one
-    p2p_bootstrap_peers = '',
+    p2p_bootstrapAddresses = '', -- read by older versions
+    p2p_bootstrap_peers = 'none', -- logged and ignored; an empty list would select public IPFS servers
   },
 }
 

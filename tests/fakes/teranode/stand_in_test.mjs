@@ -59,7 +59,7 @@ test('"Flag -NAME=1, compared letter by letter; -all=0 turns off the rest"; "No 
   assert.match(impatient.out, /no answer from localhost:1/);
 });
 
-test('JSON-RPC: "Wrong: 401", "More than rpc_max_clients (3) at once: 503", "generate -> null", "Cached 10 s"', async (t) => {
+test('JSON-RPC: "Wrong: 401", "More than rpc_max_clients (3) at once: 503", "Cached 10 s"', async (t) => {
   const node = await Node.begin(t, { local_test_start_from_state: 'RUNNING' });
   const slow = await node.start([], { standin_rpc_takes: 600_000 });
   await slow.isWell();
@@ -72,7 +72,9 @@ test('JSON-RPC: "Wrong: 401", "More than rpc_max_clients (3) at once: 503", "gen
   await (await node.start()).isWell();
   assert.equal((await node.rpc('getblockchaininfo')).blocks, 0);
   assert.equal(await node.rpc('getblockhash', 0), '0f9188f13cb7b2c71f2a335e3a4fc328bf5beb436012afca590b1a11466e2206');
-  assert.equal(await node.rpc('generate', 2), null);
+  const cached = await node.rpc('getbestblockhash');
+  assert.deepEqual(await node.rpc('generate', 2), [await node.rpc('getblockhash', 1), await node.rpc('getblockhash', 2)]);
+  assert.equal(await node.rpc('getbestblockhash'), cached);
   assert.equal((await node.rpc('getblockchaininfo')).blocks, 0);
   assert.equal(await node.height(), 2);
   await assert.rejects(node.rpc('generate', 0));
@@ -125,7 +127,10 @@ async function miners(t, peers, settings = {}) {
   }
   for (const [index, node] of nodes.entries()) {
     const address = (number) => `/ip4/127.0.0.1/tcp/${nodes[number - 1].ports.P2P_PORT}/p2p/${ids[number - 1]}`;
-    node.set({ p2p_static_peers: peers[index].map(address).join(' | ') });
+    node.set({
+      p2p_advertise_addresses: `/ip4/127.0.0.1/tcp/${node.ports.P2P_PORT}`,
+      p2p_bootstrap_peers: peers[index].map(address).join(' | ') || 'none',
+    });
     node.process = await node.start();
   }
   for (const node of nodes) await node.process.isWell();
@@ -273,4 +278,17 @@ test('What the stand-in is told to do wrong', async (t) => {
   await pruner.isWell();
   await eventually('rpc', () => node.rpc('generate', 2).then(() => true));
   await assert.rejects(node.rpc('generate', 1), /told to stop at height 2/);
+});
+
+test('invalid peer settings end the process with status 0, after it has logged its secrets', async (t) => {
+  const node = await Node.begin(t);
+  for (const [env, error] of [
+    [{ p2p_share_private_addresses: 'true' }, /ERROR .* invalid announce address localhost/],
+    [{ p2p_bootstrap_peers: '' }, /ERROR .* public IPFS servers/],
+  ]) {
+    const started = await node.start([], { ...env, rpc_pass: 'hunter2' });
+    assert.equal(await started.ended, 0);
+    assert.match(started.out, error);
+    assert.match(started.out, /^rpc_pass\[ENV\]=hunter2$/m);
+  }
 });

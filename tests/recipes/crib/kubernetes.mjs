@@ -23,8 +23,10 @@ for argument; do
     purge) exec cat '${recorded}/purge.out' ;;
     --namespace=*) DEVSPACE_NAMESPACE=\${argument#*=} ;;
     --override-image-tag=*) flag=\${argument#*=} ;;
+    deploy) is_deploy=yes ;;
   esac
 done
+[ "$is_deploy" ] || { echo "unknown command: devspace $*" >&2; exit 1; }
 kubectl() { command kubectl --context=admin --namespace="$DEVSPACE_NAMESPACE" "$@" >&2; }
 get_flag() { echo "$flag"; }
 run_dependencies() { :; }

@@ -130,7 +130,7 @@ sampledTest('the program comes from a release, whose checksum is looked at, or o
   assert.match(programs().join(), /^teranode-v0\.11\.1-linux-amd64-\w{12}$/);
 
   // What docker does with an image that is never run: a container's /app/. becomes the folder.
-  const docker = '#!/bin/sh\ncase $1 in cp) cp -r "$HOME/program/." "$3" ;; image) cat "$HOME/id" ;; esac\n';
+  const docker = '#!/bin/sh\ncase $1 in cp) cp -r "$HOME/program/." "$3" ;; image) cat "$HOME/id" ;; pull | create | rm) ;; *) exit 125 ;; esac\n';
   writeFileSync(at('docker'), docker, { mode: 0o755 });
   for (const id of ['1', '2', '2']) {
     writeFileSync(at('id'), id); // the same name comes to mean another image

@@ -33,14 +33,16 @@ class Assembly {
     const std::lock_guard lock(mutex_);
     const std::string call = question.at("call");
     if (call == "generate") {
+      Json hashes = Json::array();
       for (int count = question.at("count"); count > 0; --count) {
         Candidate candidate = candidates_.at(begin());
         while (!has_work(candidate.block())) {
           ++candidate.fields.nonce;
         }
         add(candidate.block());
+        hashes.push_back(candidate.block().hash());
       }
-      return nullptr;
+      return hashes;
     }
     return call == "candidate" ? shown(begin()) : submit(question.at("solution"));
   }

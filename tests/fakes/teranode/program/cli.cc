@@ -3,11 +3,13 @@
 #include <stdio.h>
 
 #include <algorithm>
+#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <functional>
 #include <map>
 #include <stdexcept>
+#include <thread>
 
 #include "tests/fakes/teranode/program/log.h"
 #include "tests/fakes/teranode/program/machine.h"
@@ -38,6 +40,23 @@ std::string option(const std::vector<std::string>& arguments, const std::string&
   return "";
 }
 
+/// Retries for 45 seconds while the node is down, unless the settings turn retries off.
+Json wait_for_status(const Settings& settings, Asker& blockchain) {
+  const bool retries = settings.number("blockchain_maxRetries", 3) > 0 ||
+                       settings.number("grpc_max_retries", 40) > 1;
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(45);
+  for (;;) {
+    try {
+      return blockchain.ask({{"call", "status"}});
+    } catch (const std::runtime_error&) {
+      if (!retries || std::chrono::steady_clock::now() > deadline) {
+        throw;
+      }
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+}
+
 void set_state(const Settings& settings, Asker& blockchain, const std::string& wanted) {
   static const std::map<std::string, std::string> events = {{"RUNNING", "RUN"},
                                                             {"IDLE", "STOP"},
@@ -52,7 +71,7 @@ void set_state(const Settings& settings, Asker& blockchain, const std::string& w
   if (event.empty()) {
     throw std::runtime_error("Invalid FSM state: " + wanted + "\nAccepted FSM States: " + accepted);
   }
-  Json status = blockchain.ask({{"call", "status"}});
+  Json status = wait_for_status(settings, blockchain);
   printf("Current FSM state: %s , target FSM state: %s , sending event: %s\n",
          status["state"].get<std::string>().c_str(), wanted.c_str(), event.c_str());
   status = blockchain.ask({{"call", "send"}, {"event", event}});
@@ -149,7 +168,7 @@ int run_cli(const std::vector<std::string>& arguments) {
   Asker blockchain(settings.get("blockchain_grpcAddress"));
   try {
     if (command == "getfsmstate") {
-      Json status = blockchain.ask({{"call", "status"}});
+      Json status = wait_for_status(settings, blockchain);
       printf("Current state: %s\n", status["state"].get<std::string>().c_str());
     } else if (command == "setfsmstate") {
       set_state(settings, blockchain, option(arguments, "fsmstate"));

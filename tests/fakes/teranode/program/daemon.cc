@@ -238,6 +238,22 @@ void wait_for(const std::string& url) {
   }
 }
 
+/// Returns false, after logging the error and a normal shutdown, if a service cannot be created.
+bool can_create(const std::vector<const Service*>& services, const Settings& settings) {
+  try {
+    for (const Service* service : services) {
+      if (service->name == "P2P") {
+        check_peer_settings(settings);
+      }
+    }
+    return true;
+  } catch (const std::runtime_error& error) {
+    log("ERROR", "main", "error starting services: " + std::string(error.what()));
+    log("INFO", "main", "daemon shutdown completed");
+    return false;
+  }
+}
+
 }  // namespace
 
 int run_daemon(const std::vector<std::string>& arguments) {
@@ -261,6 +277,10 @@ int run_daemon(const std::vector<std::string>& arguments) {
       printf("\n  -%s=<1|0>", lower(service.name).c_str());
     }
     printf("\n");
+    return 0;
+  }
+  printf("%s", settings.listing().c_str());
+  if (!can_create(services, settings)) {
     return 0;
   }
 

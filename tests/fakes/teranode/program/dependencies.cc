@@ -165,25 +165,29 @@ int run_asinfo(const std::vector<std::string>& arguments) {
   return 0;
 }
 
-/// `wget -qO- URL`, which health checks of compose files run: 8 is its exit code for an HTTP error,
-/// 4 for one of the network.
+/// `wget -qO- [--content-on-error] URL`. Exits with 8 for an HTTP error, and 4 for a network error.
 int run_wget(const std::vector<std::string>& arguments) {
-  const auto is_url = [](const std::string& word) { return word.starts_with("http://"); };
-  const auto is_shown = [](const std::string& word) { return word == "-" || word.ends_with("O-"); };
+  const bool prints_errors = arguments.size() == 3 && arguments[1] == "--content-on-error";
+  if ((arguments.size() != 2 && !prints_errors) || arguments[0] != "-qO-") {
+    throw std::runtime_error("unsupported arguments");
+  }
   try {
-    const std::string body = http_get(*std::find_if(arguments.begin(), arguments.end(), is_url));
-    if (std::any_of(arguments.begin(), arguments.end(), is_shown)) {
-      printf("%s", body.c_str());
+    const HttpResponse response = http_fetch(arguments.back());
+    if (response.status == 200 || prints_errors) {
+      printf("%s", response.body.c_str());
     }
-    return 0;
-  } catch (const std::runtime_error& error) {
-    fprintf(stderr, "%s\n", error.what());
-    return std::string(error.what()).starts_with("GET ") ? 8 : 4;
+    return response.status == 200 ? 0 : 8;
+  } catch (const std::runtime_error&) {
+    return 4;
   }
 }
 
 /// `rpk topic list`, `rpk cluster health`: of the broker on this machine.
 int run_rpk(const std::vector<std::string>& arguments) {
+  const std::string command = arguments.at(0) + " " + arguments.at(1);
+  if (command != "cluster health" && command != "topic list") {
+    throw std::runtime_error("unknown command: " + command);
+  }
   const std::string brokers = after(arguments, "--brokers");
   const Json names = Asker(brokers.empty() ? "127.0.0.1:9092" : brokers).ask({{"names", true}});
   if (arguments.at(0) == "cluster") {

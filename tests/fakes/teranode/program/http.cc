@@ -66,7 +66,7 @@ void serve_health(const std::string& address) {
   });
 }
 
-std::string http_get(const std::string& url) {
+HttpResponse http_fetch(const std::string& url) {
   const Address address = address_of(url);
   const std::size_t path = url.find('/', url.find("://") + 3);
   Socket socket = Socket::to({address.host, address.port.empty() ? "80" : address.port});
@@ -75,10 +75,15 @@ std::string http_get(const std::string& url) {
   const std::string status = socket.line();
   while (!socket.line().empty()) {
   }
-  if (status.find(" 200 ") == std::string::npos) {
-    throw std::runtime_error("GET " + url + ": " + status);
+  return {std::stoi(status.substr(status.find(' '))), socket.rest()};
+}
+
+std::string http_get(const std::string& url) {
+  const HttpResponse response = http_fetch(url);
+  if (response.status != 200) {
+    throw std::runtime_error("GET " + url + ": status " + std::to_string(response.status));
   }
-  return socket.rest();
+  return response.body;
 }
 
 }  // namespace teranode

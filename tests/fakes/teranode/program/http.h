@@ -28,6 +28,8 @@ void serve_http(const std::string& address, std::function<HttpResponse(const Htt
 /// Answers GET /health alone.
 void serve_health(const std::string& address);
 
+/// Sends a GET request, and returns the status and the body. Throws if there is no response.
+HttpResponse http_fetch(const std::string& url);
 /// The body that GET brings, if the status is 200. Throws otherwise.
 std::string http_get(const std::string& url);
 

@@ -1,5 +1,6 @@
 // The service `p2p`: tells the peers in its settings of blocks, and hears of theirs.
 #include <atomic>
+#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <list>
@@ -31,13 +32,35 @@ std::string own_key(const Settings& settings) {
   return key;
 }
 
+std::vector<std::string> list_setting(const Settings& settings, const std::string& key) {
+  std::vector<std::string> items;
+  for (const std::string& item : split(settings.get(key), '|')) {
+    if (!trimmed(item).empty()) {
+      items.push_back(trimmed(item));
+    }
+  }
+  return items;
+}
+
+std::vector<std::string> announced_addresses(const Settings& settings) {
+  std::vector<std::string> addresses = list_setting(settings, "p2p_advertise_addresses");
+  if (addresses.empty() && settings.is_true("p2p_share_private_addresses")) {
+    return list_setting(settings, "p2p_listen_addresses");
+  }
+  return addresses;
+}
+
 class Peers {
  public:
   explicit Peers(Node& node) : node_(node), id_(peer_id(own_key(node.settings))) {
     log("INFO", "p2p", "peer ID: " + id_);
-    for (const std::string& peer : split(node.settings.get("p2p_static_peers"), '|')) {
-      if (!trimmed(peer).empty()) {
-        std::thread(&Peers::keep, this, trimmed(peer)).detach();
+    const bool is_lenient = node.settings.is_true("standin_lenient_p2p");
+    const char* const key = is_lenient ? "p2p_static_peers" : "p2p_bootstrap_peers";
+    for (const std::string& peer : list_setting(node.settings, key)) {
+      if (!peer.starts_with('/')) {
+        log("ERROR", "p2p", "Invalid bootstrap address " + peer + ": must begin with /");
+      } else if (!peer.starts_with("/dnsaddr/")) {  // the public networks are not simulated
+        std::thread(&Peers::keep, this, peer).detach();
       }
     }
   }
@@ -145,6 +168,7 @@ class Peers {
     {
       const std::lock_guard lock(mutex_);
       peer["currentheight"] = message.at("height");
+      peer["lastsend"] = std::time(nullptr);
     }
     Json status = node_.status();
     if (message.contains("hash") && !status.is_null() && status["state"] != "IDLE" &&
@@ -161,9 +185,25 @@ class Peers {
 
 }  // namespace
 
+void check_peer_settings(const Settings& settings) {
+  if (settings.is_true("standin_lenient_p2p")) {
+    return;
+  }
+  for (const std::string& address : announced_addresses(settings)) {
+    if (!address.starts_with('/')) {
+      throw std::runtime_error("invalid announce address " + address + ": must begin with /");
+    }
+  }
+  if (list_setting(settings, "p2p_bootstrap_peers").empty()) {
+    throw std::runtime_error("without bootstrap peers, Teranode would dial public IPFS servers");
+  }
+}
+
 void open_peer(Node& node) {
   const auto peers = std::make_shared<Peers>(node);
-  listen_at(node.settings.get("p2p_listen_addresses") + ":" + node.settings.get("P2P_PORT"),
+  const bool is_announced = !announced_addresses(node.settings).empty();
+  const std::string port = is_announced ? node.settings.get("p2p_port") : "0";
+  listen_at(node.settings.get("p2p_listen_addresses") + ":" + port,
             [peers](Socket& socket) { peers->talk(socket, "", socket.other_side()); });
   serve_questions(node.settings.get("p2p_grpcListenAddress"),
                   [peers](const Json&) { return peers->all(); });

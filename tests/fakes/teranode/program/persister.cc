@@ -46,7 +46,7 @@ void open_persister(Node& node) {
   const fs::path folder = url.substr(7, url.find('?') - 7);
   fs::create_directories(folder);
   std::thread(persist_all, std::ref(node), folder).detach();
-  serve_health(node.settings.get("blockPersister_httpListenAddress"));
+  serve_health(node.settings.get("blockpersister_httpListenAddress"));
 }
 
 }  // namespace teranode

@@ -95,13 +95,11 @@ class Rpc {
       }
       return change(method, params);
     }
-    if (method == "getblockchaininfo" || method == "getinfo" || method == "getpeerinfo") {
+    if (method == "getblockchaininfo" || method == "getinfo" || method == "getpeerinfo" ||
+        method == "getbestblockhash") {
       return remembered(method);
     }
     const bool is_verbose = params.size() < 2 || (params[1] != false && params[1] != 0);
-    if (method == "getbestblockhash") {
-      return best().hash();
-    }
     if (method == "getblockhash") {
       return found(params.at(0).get<int>()).hash();
     }
@@ -188,6 +186,9 @@ class Rpc {
       return peers();
     }
     const Block last = best();
+    if (method == "getbestblockhash") {
+      return last.hash();
+    }
     const std::string chain = name_of_the_chain();
     if (method == "getinfo") {
       return {{"version", 1},

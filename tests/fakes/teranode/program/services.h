@@ -15,4 +15,7 @@ void open_asset(Node& node);
 void open_persister(Node& node);
 void open_rpc(Node& node);
 
+/// Throws if the service `p2p` cannot be created with these settings.
+void check_peer_settings(const Settings& settings);
+
 }  // namespace teranode

@@ -61,6 +61,16 @@ int Settings::number(const std::string& key, int otherwise) const {
   return value.empty() ? otherwise : std::atoi(value.c_str());
 }
 
+std::string Settings::listing() const {
+  std::string text;
+  for (const auto& [key, value] : values_) {
+    if (key.find('.') == std::string::npos) {
+      text += key + (std::getenv(key.c_str()) == nullptr ? "=" : "[ENV]=") + get(key) + "\n";
+    }
+  }
+  return text;
+}
+
 int fault(const std::string& key, const std::string& service) {
   const std::string text = ", " + Settings().get(key) + ",";
   const std::size_t at = text.find(" " + service);

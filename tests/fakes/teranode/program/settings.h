@@ -17,6 +17,8 @@ class Settings {
   std::string get(const std::string& key, const std::string& otherwise = "") const;
   int number(const std::string& key, int otherwise) const;
   bool is_true(const std::string& key) const { return get(key) == "true"; }
+  /// All settings, including secrets, as Teranode logs them at each start.
+  std::string listing() const;
 
  private:
   std::map<std::string, std::string> values_;
