@@ -30,8 +30,8 @@ local p = recipe {
     },
     image_tag = param.string { required = false, help = 'image tag to deploy when redeploy=true (default: the tag that '
       .. 'is currently running)' },
-    pod_timeout = param.duration { default = '10m', help = 'how long to wait for the pods to become ready when '
-      .. 'redeploy=true' },
+    pod_timeout = param.duration { default = '10m', help = 'how long to wait for the pods to become ready, and then '
+      .. 'for a committed round, when redeploy=true' },
   }),
   needs = { kubectl = parameters.kubectl_for_nodes },
   lock = function(p)
@@ -57,10 +57,10 @@ cluster:read_node_keys()                  -- read the keys of NODE (creates miss
 -- 2. Write the overrides, which give each node the forwarder and its own transmitter address.
 cluster:write_overrides()                 -- write crib-cluster-overrides.yaml
 
--- 3. Redeploy the cluster with the overrides, and report the errors of the jobs.
+-- 3. Redeploy the cluster with the overrides, and report job errors and oracles that commit no rounds.
 if p.redeploy then
   cluster:redeploy()                      -- deploy the cluster; replace the pods of WORKLOAD; wait for WORKLOAD
-  cluster:check_jobs()                    -- see how the job does on NODE
+  cluster:check_jobs(p.pod_timeout)       -- see how the job does on NODE; check consensus
 end
 
 output(cluster:finish())

@@ -79,3 +79,13 @@ overrides_test('those of the late era are written once there is a registry', fun
   end
   test.equal(redeploy(at, late).outputs.nodes_with_problems, 5) -- the other five are to have no such job
 end)
+
+overrides_test('oracles that commit no rounds after the redeployment are reported', function(at)
+  at:run '02_deploy_jobspecs'
+  for _, options in pairs(at.nodes) do
+    options.commits = false
+  end
+  local run = redeploy(at, { pod_timeout = '3s' })
+  crib.says(run, 'node2 commits no OCR3 rounds')
+  test.equal(run.outputs.nodes_with_problems, 4)
+end)

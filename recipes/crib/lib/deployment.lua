@@ -315,6 +315,7 @@ function deployment.deploy(to, p, options)
     for name, value in pairs(settings) do
       variables[name] = value
     end
+    log 'note: this may create paid resources, and has been tested only with a fake devspace and chart'
     local result = to.project:deploy {
       override_image_tag = tag,
       clean = options.clean,

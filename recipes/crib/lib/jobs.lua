@@ -3,6 +3,7 @@
 
 local at_every_start = require 'at_every_start'
 local data = require 'data'
+local job_format = require 'job_format'
 local jobspecs = require 'jobspecs'
 local metrics = require 'metrics'
 local nodes = require 'nodes'
@@ -25,6 +26,7 @@ end
 --- @param role string 'bootstrap', 'oracle' or 'workflow'
 --- @return table { external_id, text, name, type, contract }
 function jobs.wanted(text, peer_id, role)
+  text = job_format.apply(text) -- a project's older copy of jobspecs.lua does not apply it
   return {
     external_id = jobspecs.external_job_id { peer_id = peer_id, role = role, text = text },
     text = text,

@@ -3,6 +3,7 @@
 local capability_ids = require 'capability_ids'
 local crypto = require 'crypto'
 local fs = require 'fs'
+local job_format = require 'job_format'
 
 local jobspecs = {}
 
@@ -48,8 +49,7 @@ function jobspecs.of_era(era)
   end)
 end
 
---- Puts values in the place of {{ name }}, of each name the first in a line. A final line break belongs to the file,
---- not to the text.
+--- Replaces the first {{ name }} of each name in a line, drops the final newline, and applies the template's format.
 --- Errors: RB1212 a name that has no value
 --- @param template string
 --- @param values table by name
@@ -70,7 +70,7 @@ function jobspecs.render(template, values)
     end)
     lines[#lines + 1] = line
   end
-  return table.concat(lines, '\n')
+  return job_format.apply(table.concat(lines, '\n'))
 end
 
 --- Where nodes find the bootstrap node.

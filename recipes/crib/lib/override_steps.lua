@@ -1,10 +1,12 @@
 -- The steps that write the nodes' overrides and redeploy the cluster with them. 03_gen_crib and up share them.
 
+local consensus = require 'consensus'
 local deployed = require 'deployed'
 local deployment = require 'deployment'
 local dons = require 'dons'
 local eth = require 'eth'
 local fs = require 'fs'
+local job_errors = require 'job_errors'
 local jobs = require 'jobs'
 local node_keys = require 'node_keys'
 local nodes = require 'nodes'
@@ -112,12 +114,18 @@ function Steps:redeploy()
 end
 
 --- Logs the nodes whose OCR3 job is missing or has errors.
-function Steps:check_jobs()
+--- @param consensus_timeout? string if set, also logs the oracles that commit no new round within this time
+function Steps:check_jobs(consensus_timeout)
   local members = self.all_nodes
   if self.dons then
     members = dons.workflow_don(self.dons).nodes
   end
-  self.nodes_with_problems = jobs.ailing(members, self.contracts.ocr3.address)
+  local contract = self.contracts.ocr3.address
+  local count, names = jobs.ailing(members, contract)
+  if consensus_timeout then
+    count = job_errors.count_nodes(consensus.check(members, contract, consensus_timeout).nodes, names)
+  end
+  self.nodes_with_problems = count
 end
 
 --- @return table<string, any> outputs of 03_gen_crib
@@ -131,7 +139,7 @@ function Steps:finish()
   }
 end
 
---- Runs the steps in the order of 03_gen_crib, for up.
+--- Runs the steps in the order of 03_gen_crib, for up, which checks consensus at its end.
 --- @param p table<string, any> the parameters of 03_gen_crib
 --- @return table<string, any> outputs
 function override_steps.run_all(p)

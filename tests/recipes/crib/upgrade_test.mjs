@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
-import { releasedRecipes } from '../../support/released.mjs';
+import { releasedCommit, releasedRecipes } from '../../support/released.mjs';
 import { Installation, killPoints, stepPaths } from '../upgrade.mjs';
 import { startKubernetes } from './kubernetes.mjs';
 import { parameters, Project, top } from './project.mjs';
@@ -15,6 +15,8 @@ const OCTOBER = { ocr3_bytecode_file: mock('MultichainOCR3Capability'), forwarde
 const REGISTRY = { registry_bytecode_file: mock('CapabilitiesRegistry') };
 const VERIFIERS = { verifier_bytecode_file: mock('Verifier'), verifier_proxy_bytecode_file: mock('VerifierProxy') };
 const recipe = (name, values) => [`crib/${name}`, ...parameters({ node_list: 'nodes.txt', ...values })];
+// The workflow and feed jobs of these releases have other settings. No other job may be replaced.
+const mayReplace = (step) => /^(b798ade|7fbe7c6)/.test(releasedCommit) && /put the (workflow|job of \S+) on/.test(step);
 
 /// Runs `commands` in new projects: whole with each version, and then killed at sampled events and resumed after the
 /// upgrade. The released steps and the side effects must be the same each time. `around` wraps the work in each project.
@@ -51,9 +53,8 @@ async function checkUpgrade(t, commands, { options = {}, kills, around = (projec
   for (let round = 0; round < Math.max(...points.map((sample) => sample.length)); round++) {
     const resumed = await runAll((project, command, index) =>
       installation.resumesAfterUpgrade(command, { ...project.options, killAt: points[index][round], resumeArgs }));
-    // A resume replaces the workflow and feed jobs of the released templates, but never an OCR3 job.
     const replaced = resumed.flatMap(({ events }) => events).filter((event) => event.primitive === 'chainlink.replace_job');
-    for (const { step } of replaced) assert.match(step, /put the (workflow|job of \S+) on/);
+    for (const { step } of replaced) assert.ok(mayReplace(step), step);
     for (const node of effects(resumed).flatMap(({ nodes }) => nodes)) delete node.writes.jobs_replaced;
     assert.deepEqual(effects(resumed), effects(released));
   }
@@ -78,6 +79,16 @@ test('05 and provision', async (t) => {
   const commands = [recipe('05_capabilities_registry', REGISTRY), recipe('provision', { ...OCTOBER, ...VERIFIERS })];
   assert.equal((await checkUpgrade(t, commands, { options: { nodes: 10 } })).transactions, 20);
 });
+
+test('a rerun keeps the jobs that the released version created', (t) => Project.with({ nodes: 10 }, async (project) => {
+  const installation = new Installation(t);
+  const command = ['run', ...recipe('provision', { ...OCTOBER, ...REGISTRY, ...VERIFIERS })];
+  await installation.succeeds(command, project.options);
+  installation.installCurrent();
+  const events = await installation.succeeds(command, project.options);
+  const written = events.filter((event) => /^chainlink\.(create|replace)_job$/.test(event.primitive)).map((event) => event.step);
+  assert.deepEqual(written.filter((step) => !mayReplace(step)), []);
+}));
 
 /// Sends a report to the mock forwarder from another account, once the last node has the workflow.
 /// The released version of `up` waits for one.
