@@ -108,22 +108,36 @@ local config = step('see that what it needs is there', function()
 end) or configuration.shipped(p, p.network)
 local place = program.get(p.folder, p.from)
 
-local nodes = step('write the settings', function()
+local function write_settings()
   local nodes = folder.describe(p, config.services, place)
   for _, one in ipairs(nodes) do
-    one.settings = config.settings
+    one.settings, one.has_peer_settings = config.settings, true
   end
   starting.refuse_others(nodes)
   folder.write(nodes, p)
   return nodes
-end)
-local was_done = starting.is_done(nodes)
+end
+
+local nodes = step('write the settings', write_settings)
+if not nodes[1].has_peer_settings then -- an earlier release started this run
+  nodes = step('update the settings', write_settings)
+end
+
+--- Identifies the nodes' settings and program. If they change before a resume, the resume restarts the nodes.
+local function read_stamps()
+  local stamps = {}
+  for index, one in ipairs(nodes) do
+    stamps[index] = folder.stamp(one, node.processes(one)[1])
+  end
+  return table.concat(stamps, '; ')
+end
+
+local stamps = starting.is_done(nodes) and step('record the file times', read_stamps)
 if snapshot then
   seed.plant(nodes[1], snapshot, p)
 end
 starting.all(nodes, order.stages(config.services), p.patience)
-if not was_done then
-  starting.wait_for_blocks(nodes)
-end
+local is_unchanged = stamps and stamps == step('check for changes', read_stamps)
+starting.wait_for_blocks(nodes, p.patience, is_unchanged)
 
 output(node.addresses(nodes[1]))

@@ -1,99 +1,16 @@
 -- Nodes as processes of this machine: started in their order, found again, changed, shown, stopped and removed.
 local fs = require 'fs'
+local machine = require 'processes_for_tests'
 local teranode = require 'for_tests'
 local test = require 'test'
-
--- The output of commands that do not change the mock's state, by pattern.
-local OUTPUTS = {
-  ['teranode%.run %-%-version'] = 'teranode version v0.14.4',
-  ['^cat /proc/net/tcp '] = '',
-  ['^du %-sh '] = '1M',
-  ['^hostname %-I$'] = '192.0.2.1',
-  ['^make build%-teranode build%-teranode%-cli$'] = '',
-  ['systemctl .* daemon%-reload'] = '',
-}
-
---- Mocks the processes of nodes, their supervisor, and their responses.
---- @param told? table refuses: states that the state machine refuses; unwell: what a health page says, by its port
-local function machine(told)
-  told = told or {}
-  local state = { started = {}, renewed = 0, alive = {}, machine = 'IDLE', height = 0 }
-  local function command(call)
-    local words = table.concat(call.argv, ' ')
-    if call.argv[1]:find '/cli$' and not fs.exists(call.argv[1]) then
-      return test.failure('RB0611', 'program not found: ' .. call.argv[1])
-    elseif words:find 'kill' then
-      state.renewed = state.renewed + 1
-      return {}
-    elseif words:find 'getfsmstate$' then
-      return next(state.alive) and { stdout = 'Current state: ' .. state.machine } or { code = 1 }
-    elseif words:find 'setfsmstate' then
-      local wanted = words:match '%S+$'
-      if (told.refuses or ''):find(wanted, 1, true) then
-        return { code = 1, stderr = 'event refused in current state IDLE' }
-      end
-      state.machine = wanted:upper()
-      return {}
-    elseif words:find 'systemctl .*disable' then
-      state.alive[call.argv[#call.argv]] = nil
-      return {}
-    elseif call.argv[1] == 'pwd' then
-      return { stdout = call.folder }
-    elseif call.argv[1] == 'realpath' then
-      return { stdout = call.argv[2] }
-    end
-    for pattern, stdout in pairs(OUTPUTS) do
-      if words:find(pattern) then
-        return { stdout = stdout }
-      end
-    end
-    return teranode.unknown(call.argv)
-  end
-  return {
-    ['service.start'] = function(call)
-      state.alive[call.name] = true
-      state.started[#state.started + 1] = call.name
-      return { name = call.name, pid = 7, log = 'its.log' }
-    end,
-    ['service.status'] = function(call)
-      local is_supervised = state.alive[call.name] == true
-      return { running = is_supervised and not state.is_between_restarts, supervised = is_supervised, pid = 7 }
-    end,
-    ['service.stop'] = function(call)
-      state.alive[call.name] = nil
-      return {}
-    end,
-    ['service.logs'] = { 'the last line' },
-    ['process.run'] = command,
-    ['process.sh'] = test.real,
-    ['http.get'] = function(call)
-      local reason = (told.unwell or {})[call.url:match ':(%d+)/']
-      local page = '{"status":"503","services":[{"status":"503","service":"Asset","dependencies":['
-        .. '{"resource":"UTXOStore","status":"503","error":"%s"}]}]}'
-      return { status = 200, value = reason and page:format(reason) or '{"status":"200"}' }
-    end,
-    ['jsonrpc.call'] = function(call)
-      if call.method == 'generate' then
-        state.height = state.height + 1
-        return { 'of ' .. state.height }
-      end
-      return teranode.rpc(call, state.height)
-    end,
-    state = function()
-      return state
-    end,
-  }
-end
 
 --- What `binary` is tested with.
 local function options(its, params)
   params = params or {}
   params.from = 'program'
-  return {
-    params = params,
-    calls = { its },
-    files = { ['program/teranode.run'] = '', ['program/teranode-cli'] = '', ['program/settings.conf'] = '' },
-  }
+  local files = teranode.templates()
+  files['program/teranode.run'], files['program/teranode-cli'], files['program/settings.conf'] = '', '', ''
+  return { params = params, calls = { its }, files = files }
 end
 
 test('one process is started, makes a block, and is found again, through crashes', function()
@@ -130,7 +47,6 @@ test('under systemd each process is a unit, which stop disables and clean remove
   its['systemd.status'] = function(call)
     return { active = its.state().alive[call.name] or false }
   end
-  its['systemd.logs'] = { 'the last line' }
   local place = { folder = '100% mine' }
   local run = test.run('binary.lua', options(its, { supervisor = 'systemd', folder = place.folder }))
   test.equal({ run.status, its.state().started, its.state().height }, { 'ok', {}, 1 })
@@ -367,11 +283,7 @@ test('services in one process cannot have conflicting settings', function()
 end)
 
 test("feedback does not take the program's directory for a secret", function()
-  local given = options(machine())
-  for path, text in pairs(teranode.templates()) do
-    given.files[path] = text
-  end
-  local run = test.run('feedback.lua', { after = test.run('binary.lua', given) })
+  local run = test.run('feedback.lua', { after = test.run('binary.lua', options(machine())) })
   test.equal(run.status, 'ok')
   assert(fs.read(run.folder .. '/teranode-feedback.txt'):find '\nLD_LIBRARY_PATH=program\n')
 end)
@@ -391,4 +303,53 @@ test('status reports a node that is healthy but IDLE, and binary starts it again
   test.equal({ idle.exit, idle.error.message:match 'is IDLE' }, { 1, 'is IDLE' })
   test.equal(test.run('binary.lua', { after = run, params = options(its).params }).status, 'ok')
   test.equal(test.run('status.lua', { after = run }).status, 'ok')
+end)
+
+test('a node whose CLI times out is reported and removed', function()
+  for _, hanging in ipairs { 'getfsmstate', 'setfsmstate' } do
+    local its = machine()
+    local run, command = test.run('binary.lua', options(its)), its['process.run']
+    its['process.run'] = function(call)
+      return call.argv[2] == hanging and test.failure('RB0613', 'timed out') or command(call)
+    end
+    if hanging == 'getfsmstate' then
+      test.equal(test.run('status.lua', { after = run }).error.message, 'the state machine of regtest does not respond')
+    end
+    run = test.run('clean.lua', { after = run, answers = { ['remove the nodes'] = true } })
+    test.equal({ run.status, its.state().alive }, { 'ok', {} })
+  end
+end)
+
+test('status and an unchanged rerun report a node that is behind, on a fork, or disconnected', function()
+  local its = machine()
+  local given = options(its, { nodes = 2, patience = '2s' })
+  local run, respond = test.run('binary.lua', given), its['jsonrpc.call']
+  test.equal(test.run('status.lua', { after = run }).status, 'ok')
+  for _, case in ipairs {
+    { 'getmininginfo', { blocks = 0 }, 'regtest2 is stuck at height 0, but regtest1 is at 1' },
+    { 'getblockhash', 'a fork', 'regtest2 and regtest1 have different blocks at height 1' },
+    { 'getpeerinfo', { { lastsend = 1 } }, 'regtest2 is not connected to the other nodes' },
+  } do
+    local method, response, problem = unpack(case)
+    its['jsonrpc.call'] = function(call)
+      return call.method == method and call.url:find ':23292' and response or respond(call)
+    end
+    test.equal(test.run('status.lua', { after = run }).error.message, problem)
+    local again = test.run('binary.lua', { after = run, params = given.params })
+    test.equal({ again.error.path, its.state().height }, { 'regtest2 has the same chain', 1 })
+    again:cancel()
+  end
+end)
+
+test('a process that keeps exiting is reported, even if it responds in between', function()
+  local its = machine()
+  local command, state = its['process.run'], its.state()
+  its['process.run'] = function(call)
+    if call.argv[2] == 'getfsmstate' then
+      state.is_between_restarts = not state.is_between_restarts
+    end
+    return state.is_between_restarts and { code = 1 } or command(call)
+  end
+  local message = test.run('binary.lua', options(its, { patience = '10s' })).error.message
+  assert(message:find 'it keeps restarting. Last log line: the last line', message)
 end)

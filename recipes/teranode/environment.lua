@@ -57,12 +57,25 @@ for index = 1, p.miners do
   names[index] = 'miner' .. index
 end
 
+--- Returns a text that changes when a miner gets a new or changed deployment.
+local function read_deployments()
+  local found = {}
+  for _, name in ipairs(names) do
+    for _, deployment in ipairs(home:in_namespace(name):list { 'deployments' }) do
+      found[#found + 1] = ('%s/%s %d'):format(name, deployment.metadata.name, deployment.metadata.generation)
+    end
+  end
+  return table.concat(found, ', ')
+end
+
 local place = step('see what is there', function()
   local found = storage.classes(home, p.storage_class)
   found.image = miner.image(home, names, p.image)
   found.config = configuration.resolve(p, {
     kind = 'kubernetes', network = 'regtest', library = miner, library_file = 'lib/miner.lua',
   })
+  found.deployments = read_deployments()
+  log 'note: this recipe creates volumes and pods, and has been tested only with a fake Teranode and operator'
   return found
 end)
 local config = place.config or configuration.shipped(p, 'regtest')
@@ -110,6 +123,9 @@ each('bring up the dependencies', names, { jobs = #names, timeout = '30m' }, fun
 end)
 
 each('start', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function(one)
+  if not place.deployments then -- an earlier release started this run, and wrote invalid peer settings
+    write_settings(one)
+  end
   miner.make(one, {
     image = place.image, is_small = true, secrets = { 'teranode' },
     storage_class = place.shared, storage = p.storage,
@@ -117,7 +133,10 @@ each('start', miners, { key = 'name', jobs = #miners, timeout = '2h' }, function
   cluster_services.store(one, config.custom, true)
   miner.bring_up(one, config.services, p.patience, true)
 end)
-starting.wait_for_blocks(miners)
+local is_unchanged = step('check for changes', function()
+  return read_deployments() == place.deployments
+end)
+starting.wait_for_blocks(miners, p.patience, is_unchanged)
 output {
   miners = table.concat(names, ', '),
   dashboard = 'kubectl --namespace miner1 port-forward service/asset 8090, then http://localhost:8090',

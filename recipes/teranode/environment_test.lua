@@ -191,3 +191,11 @@ test('a miner announces its own address, and never has an empty list of bootstra
     test.equal(settings.p2p_advertise_addresses, '/dns4/peer.miner1.svc.cluster.local/tcp/9905')
   end
 end)
+
+test('a rerun generates a block only if it changes a deployment', function()
+  local played, params = miners.cluster(), { miners = 1, services = { 'blockchain', 'blockassembly', 'rpc' } }
+  local run = test.run('environment.lua', { calls = played.calls, params = params })
+  test.equal({ test.run('environment.lua', { after = run, params = params }).status, played.world.blocks }, { 'ok', 1 })
+  params.miners = 2
+  test.equal({ test.run('environment.lua', { after = run, params = params }).status, played.world.blocks }, { 'ok', 2 })
+end)

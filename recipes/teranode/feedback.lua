@@ -6,6 +6,7 @@
 local fs = require 'fs'
 local looking = require 'looking'
 local node = require 'node'
+local node_log = require 'node_log'
 local process = require 'process'
 local secrets = require 'secrets'
 local ways = require 'ways'
@@ -49,7 +50,8 @@ for _, one in ipairs(nodes) do
   end)
   for _, name in ipairs(p.lines > 0 and node.processes(one) or {}) do
     parts[#parts + 1] = step(('read the log of %s.%s'):format(one.name, name), function()
-      return ('\n-- %s.%s\n%s'):format(one.name, name, table.concat(ways[one.way].logs(one, name, p.lines), '\n'))
+      local lines = node_log.tail(ways[one.way], one, name, p.lines)
+      return ('\n-- %s.%s\n%s'):format(one.name, name, table.concat(lines, '\n'))
     end)
   end
 end

@@ -23,13 +23,16 @@ dial postgres://other:hunter3@10.0.0.1/x failed
 block 17 has arrived
 ]]
 
-local function packed(own, says)
-  local docker = teranode.docker()
-  local run = test.run('single_node.lua', teranode.options(docker))
+local function packed(own, says, recipe)
+  local run = test.run('single_node.lua', teranode.options(teranode.docker { log = says }))
   fs.write(run.folder .. '/teranode/single-regtest/local.env', own)
-  local calls = { ['compose.run'] = { stdout = says, stderr = '' } }
-  return test.run('feedback.lua', { after = run, calls = calls })
+  return test.run(recipe or 'feedback.lua', { after = run })
 end
+
+test('logs shows no secret, and accepts a short one', function()
+  local text = packed(LOCAL .. "rpc_limit_pass='xyz'\n", LOG .. 'rpc_limit_pass[ENV]=xyz\n', 'logs.lua').outputs.logs
+  assert(text:find 'block 17 has arrived' and not text:find 'hunter' and not text:find 'xyz', text)
+end)
 
 test('the file has versions, settings, states and logs, and no secret', function()
   local run = packed(LOCAL, LOG)

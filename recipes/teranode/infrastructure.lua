@@ -42,6 +42,7 @@ local infra = terraform.workspace {
 local planned = step('plan', { timeout = '30m' }, function()
   return infra:plan()
 end)
+log 'note: the Teranode recipes have not been tested on a cloud cluster, and this plan may create paid resources'
 local approved = infra:approve(planned)
 step('apply', { timeout = '2h' }, function()
   return infra:apply(approved)

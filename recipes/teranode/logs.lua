@@ -1,8 +1,9 @@
--- Shows the last log lines of a node's services.
+-- Shows the last log lines of a node's services, without secrets.
 --
 --   runbook run recipes/teranode/logs -p service=blockchain -p lines=100
 
 local node = require 'node'
+local node_log = require 'node_log'
 local ways = require 'ways'
 
 local p = recipe {
@@ -22,7 +23,7 @@ for _, one in ipairs(node.find(p.folder, p.node)) do
   for _, name in ipairs(node.processes(one, p.service)) do
     local key = one.name .. '.' .. name
     local lines = step('read ' .. key, function()
-      return ways[one.way].logs(one, name, p.lines)
+      return node_log.tail(ways[one.way], one, name, p.lines)
     end)
     texts[#texts + 1] = ('\n%s\n   %s'):format(key, table.concat(lines, '\n   '))
   end

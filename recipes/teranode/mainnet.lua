@@ -93,6 +93,7 @@ end
 local found = step('see what is there', function()
   local existing = cluster_services.existing(home:in_namespace(name), name)
   check_archive(existing)
+  log 'note: this recipe creates volumes and pods, and has been tested only with a fake Teranode and operator'
   return {
     class = storage.classes(home, p.storage_class).shared,
     image = miner.image(home, { name }, p.image),

@@ -64,16 +64,23 @@ local told = ask('what shall your next block say', {
 }, {
   text = ('The block says "%s". That is the setting coinbase_arbitrary_text.'):format(first.miner),
 })
+-- Teranode shows the text between two slashes. Without them, it also shows the random bytes that follow.
+local text = told.text:gsub('^/', ''):gsub('/$', '')
 step('write it into local.env', function()
   if #told.text > 40 or told.text:find "['%c]" then
     fail {
       'the text must be one line of at most 40 characters, without single quotes', final = true,
       hint = 'run the command again: it keeps your node and asks for a new text',
     }
+  elseif text:find '/' then
+    fail {
+      'the text can have slashes only at its start and end', final = true,
+      hint = 'run the command again: it keeps your node and asks for a new text',
+    }
   end
   local path = one.folder .. '/local.env'
   local rest = fs.read(path):gsub('[^\n]$', '%0\n'):gsub('coinbase_arbitrary_text=[^\n]*\n', '')
-  fs.write(path, ("%scoinbase_arbitrary_text='%s'\n"):format(rest, told.text))
+  fs.write(path, ("%scoinbase_arbitrary_text='/%s/'\n"):format(rest, text))
   log(path .. ' holds your own settings')
 end)
 step('start the containers with the new setting', { timeout = '1h' }, function()

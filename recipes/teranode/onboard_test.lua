@@ -12,7 +12,7 @@ end
 
 test('the second block says what somebody has chosen, through crashes', function()
   local docker = teranode.docker()
-  local run = test.run('onboard.lua', options(docker, '/ada was here/'))
+  local run = test.run('onboard.lua', options(docker, 'ada was here'))
   test.equal({ run.status, docker.state().height, docker.state().says[3] }, { 'ok', 3, '/ada was here/' })
   local told = table.concat(run.log, '\n')
   for _, words in ipairs {

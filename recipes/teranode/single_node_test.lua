@@ -127,3 +127,21 @@ services:
   test.equal(test.run('single_node.lua', { after = run }).status, 'ok')
   test.equal(fs.exists(place .. 'settings.rpc.env'), false)
 end)
+
+test('a failed start shows the last error, and a resume applies the corrected setting', function()
+  local text = '12:00 | ERROR | a.go:1 | p2p| UNKNOWN (0): invalid address\n12:01 | INFO  | a.go:2 | p2p| shutdown\n'
+  local told = { unwell = { ['8010'] = 'down' }, log = text }
+  local docker = teranode.docker(told)
+  local run = test.run('single_node.lua', teranode.options(docker, { patience = '2s' }))
+  assert(run.error.message:find 'peer of .* Last error: invalid address %(12:00%)', run.error.message)
+  fs.write(run.folder .. PLACE .. 'local.env', "corrected='true'\n")
+  told.unwell = nil
+  test.equal({ run:resume().status, docker.state().settings, docker.state().height }, { 'ok', "corrected='true'\n", 1 })
+end)
+
+test('a run that recreates running containers generates a block', function()
+  local docker = teranode.docker()
+  local run = test.run('single_node.lua', teranode.options(docker))
+  fs.write(run.folder .. PLACE .. 'local.env', "logLevel='DEBUG'\n")
+  test.equal({ test.run('single_node.lua', { after = run }).status, docker.state().height }, { 'ok', 2 })
+end)

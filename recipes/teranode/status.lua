@@ -1,11 +1,12 @@
--- Shows each node's state, height, progress and problems. It fails if a service is down, or if a node lags its peers
--- and makes no progress, so it can serve as a periodic health check.
+-- Shows each node's state, height, progress and problems. It fails if a service is down, or if a node is disconnected
+-- or lags its peers without making progress, so it can serve as a periodic health check.
 --
 --   runbook run recipes/teranode/status
 
 local hints = require 'hints'
 local looking = require 'looking'
 local node = require 'node'
+local private_chain = require 'private_chain'
 
 local p = recipe {
   name = 'teranode/status',
@@ -20,11 +21,19 @@ local p = recipe {
   -- No lock, so that it can run while `binary` waits
 }
 
-local found = each('look at', node.find(p.folder, p.node), { key = 'name', jobs = 3 }, function(one)
+local nodes = node.find(p.folder, p.node)
+local found = each('look at', nodes, { key = 'name', jobs = 3 }, function(one)
   return looking.at(one, p.patience)
 end)
 
-local texts, problems = {}, {}
+local ready = {}
+for _, one in ipairs(nodes) do
+  if not found[one.name].problem then
+    ready[#ready + 1] = one
+  end
+end
+
+local texts, problems = {}, private_chain.compare(ready)
 for _, one in pairs(found) do
   texts[#texts + 1] = one.text
   problems[#problems + 1] = one.problem

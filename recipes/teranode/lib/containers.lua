@@ -4,12 +4,14 @@
 local compose = require 'compose'
 local compose_file = require 'compose_file'
 local configuration = require 'configuration'
+local crypto = require 'crypto'
 local definitions = require 'definitions'
 local dependencies = require 'dependencies'
 local docker = require 'docker'
 local eth = require 'eth'
 local fs = require 'fs'
 local node = require 'node'
+local node_log = require 'node_log'
 local peers = require 'peers'
 local settings = require 'settings'
 local starting = require 'starting'
@@ -155,6 +157,31 @@ local function write_service_settings(one, compose_text)
   end
 end
 
+--- Writes the compose file and the files of each node, and returns the nodes.
+local function write_files(p, config)
+  local nodes, files, values = {}, {}, {}
+  for index, name in ipairs(p.names) do
+    nodes[index], files[index] = describe(p, name, p.ports + 2000 * (index - 1), config.services)
+    nodes[index].settings, nodes[index].has_peer_settings = config.settings, true
+    values[index] = settings_of(nodes[index], p, files[index].starts)
+  end
+  if #nodes > 1 then
+    introduce(nodes, values)
+  end
+  local compose_text = compose_file.text(p, files)
+  for index, one in ipairs(nodes) do
+    write_service_settings(one, compose_text)
+    definitions.add_settings(values[index], config.services, config.settings)
+    settings.write(one, values[index])
+    node.write(one)
+  end
+  if files[1].starts.aerospike then
+    fs.copy(recipe_file 'templates/aerospike.conf', p.place .. '/aerospike.conf')
+  end
+  fs.write(p.place .. '/compose.yaml', compose_text)
+  return nodes
+end
+
 --- Writes the files of nodes. Data, passwords and your own settings stay.
 --- @param p table names, place (the folder of the compose file), project, network, image, ports (added to each), and if
 ---   they are given blockchain_store, utxostore, queue
@@ -164,32 +191,19 @@ function containers.write(p, chosen)
   if starts_of(p).postgres then
     make_passwords(p)
   end
-  return step('write the compose file and the settings', function()
+  local nodes = step('write the compose file and the settings', function()
     local config = { services = chosen, settings = {} }
     if not chosen then
       config = configuration.resolve(p, configuration.in_containers(containers, p))
     end
-    local nodes, files, values = {}, {}, {}
-    for index, name in ipairs(p.names) do
-      nodes[index], files[index] = describe(p, name, p.ports + 2000 * (index - 1), config.services)
-      nodes[index].settings = config.settings
-      values[index] = settings_of(nodes[index], p, files[index].starts)
-    end
-    if #nodes > 1 then
-      introduce(nodes, values)
-    end
-    local compose_text = compose_file.text(p, files)
-    for index, one in ipairs(nodes) do
-      write_service_settings(one, compose_text)
-      definitions.add_settings(values[index], config.services, config.settings)
-      settings.write(one, values[index])
-      node.write(one)
-    end
-    if files[1].starts.aerospike then
-      fs.copy(recipe_file 'templates/aerospike.conf', p.place .. '/aerospike.conf')
-    end
-    fs.write(p.place .. '/compose.yaml', compose_text)
+    return write_files(p, config)
+  end)
+  if nodes[1].has_peer_settings or p.network ~= 'regtest' then
     return nodes
+  end
+  return step('update the settings', function() -- an earlier release started this run
+    local recorded = nodes[1].definitions or configuration.shipped(p, p.network).services
+    return write_files(p, { services = recorded, settings = nodes[1].settings })
   end)
 end
 
@@ -247,38 +261,50 @@ local function remove_incomplete(project)
   end
 end
 
---- Starts all containers, in the order that the compose file has, and waits until the chain grows, unless all run
---- already.
+--- Returns a checksum that changes whenever a container is created or started.
+local function start_times(project)
+  local names = {}
+  for _, its in ipairs(project:status()) do
+    if its.state == 'running' and not its.service:find 'leave%-idle$' then -- every `up` runs that service again
+      names[#names + 1] = its.container
+    end
+  end
+  if #names == 0 then
+    return ''
+  end
+  return crypto.sha256(docker.command({
+    reads = true, 'container', 'inspect', '--format', '{{.Name}} {{.State.StartedAt}}', unpack(names),
+  }).text)
+end
+
+--- Starts the containers in the order of the compose file, and checks that the nodes process blocks.
 --- @param p table project, place, patience
 --- @param nodes teranode.Node[]
 function containers.up(p, nodes)
   local project = compose.project { p.project, folder = p.place, timeout = p.patience }
-  local was_done = step('see what runs already', function()
-    for _, one in ipairs(nodes) do
-      for _, its in pairs(containers.look(one)) do
-        if not its.runs then
-          return false
-        end
-      end
-    end
-    return true
+  local before = step('see what runs already', function()
+    return start_times(project)
   end)
   step('get the images', { timeout = '2h' }, function()
     compose.run {
       'pull', '--policy', 'missing', project = p.project, folder = p.place, timeout = '2h', idempotent = true,
     }
   end)
-  step('start the containers', { timeout = '1h' }, function()
+  local function start() -- in one step, so that a resume applies corrected settings
     remove_incomplete(project)
     project:up { orphans = true }
-  end)
-  containers.wait_until_healthy(nodes, p.patience)
-  if not was_done then
-    starting.wait_for_blocks(nodes)
+    containers.wait_until_healthy(nodes, p.patience, 'wait for the services')
+    return start_times(project)
   end
+  local after = step('start the containers', start)
+  if not after then -- an earlier release finished that step, without waiting
+    after = step('update the containers', start)
+  end
+  containers.wait_until_healthy(nodes, p.patience) -- finds a service that has exited while the others started
+  starting.wait_for_blocks(nodes, p.patience, after == before)
 end
 
---- Asks all health pages, until each has been green.
+--- Waits until the health page of each service has reported that it is ready.
 --- @param nodes teranode.Node[]
 --- @param patience string
 --- @param title? string of the step
@@ -286,12 +312,15 @@ function containers.wait_until_healthy(nodes, patience, title)
   local all = {}
   for _, one in ipairs(nodes) do
     for _, name in ipairs(one.services) do
-      all[#all + 1] = { node = one, name = name }
+      all[#all + 1] = { node = one, name = name, explain = node_log.explainer(containers, one, name) }
     end
   end
   node.wait_for(all, title or 'all services are healthy', { timeout = patience, every = '1s' }, function(its)
     local is_ready, why = node.health(its.node, its.name)
-    return is_ready, ('%s of %s: %s'):format(its.name, its.node.name, why)
+    if is_ready then
+      return true, ''
+    end
+    return false, ('%s of %s: %s'):format(its.name, its.node.name, its.explain(why))
   end)
 end
 
@@ -310,32 +339,27 @@ end
 
 --- Returns which services run, for the body of a step.
 --- @param one teranode.Node
---- @return table<string, { runs: boolean }>
+--- @return table<string, teranode.ProcessState>
 function containers.look(one)
   local state_of, found = {}, {}
   for _, its in ipairs(call(one, 'status', {})) do
     state_of[its.service] = its.state
   end
   for _, name in ipairs(one.services) do
-    found[name] = { runs = state_of[one.prefix .. name] == 'running' }
+    local state = state_of[one.prefix .. name]
+    found[name] = { runs = state == 'running', restarting = state == 'restarting' }
   end
   return found
 end
 
---- Returns the last lines of a service, for the body of a step.
+--- Returns the last lines of a service's log, with secrets: read them through lib/node_log.lua.
 --- @param one teranode.Node
 --- @param name string
 --- @param lines integer
 --- @return string[]
 function containers.logs(one, name, lines)
-  -- Not by the container's name: it has another one if compose was ended while it replaced it.
-  local said, found = call(one, 'run', {
-    'logs', '--no-log-prefix', '--tail', tostring(lines), one.prefix .. name, reads = true, check = false,
-  }), {}
-  for line in (said.stdout .. said.stderr):gmatch '[^\n]+' do
-    found[#found + 1] = line
-  end
-  return found
+  return node_log.from_command('docker', 'compose', '--project-name', one.project, '--project-directory', one.place,
+    'logs', '--no-log-prefix', '--tail', tostring(lines), one.prefix .. name)
 end
 
 --- Ends a node, for the body of a step. Its data stay.

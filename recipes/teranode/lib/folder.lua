@@ -76,6 +76,10 @@ local function settings_of(one, p)
   for _, its in ipairs(all) do
     addresses_of(its, one.offset, values)
   end
+  if definitions.named(one.definitions, 'blockpersister') and not values.blockpersister_httpListenAddress then
+    -- Newer versions read only this spelling. Without it, they serve the block store on all interfaces.
+    values.blockpersister_httpListenAddress = values.blockPersister_httpListenAddress
+  end
   definitions.add_settings(values, all)
   return values
 end

@@ -113,13 +113,15 @@ function M.docker(told)
       local words = table.concat(call.argv, ' ')
       if words == 'pwd' then
         return { stdout = call.folder }
+      elseif words:find '^docker info ' then
+        return { stdout = 'mock daemon' }
       elseif words:find 'teranode%-cli getfsmstate$' then
         return { stdout = 'Current state: RUNNING' }
       elseif words:find 'teranode%-cli setfsmstate %-%-fsmstate idle$' then
         return { stdout = 'FSM state set to: IDLE' }
       elseif words:find 'teranode%.run %-%-version$' then
         return { stdout = 'v0.14.4' }
-      elseif words:find '^docker compose .* logs ' then
+      elseif words:find ' docker compose .* logs ' then
         return { stdout = told.log or ('the last line of %s\n'):format(call.argv[#call.argv]) }
       end
       return M.unknown(call.argv)

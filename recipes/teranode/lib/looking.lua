@@ -2,6 +2,8 @@
 
 local definitions = require 'definitions'
 local node = require 'node'
+local node_log = require 'node_log'
+local private_chain = require 'private_chain'
 local process = require 'process'
 local state = require 'state'
 local time = require 'time'
@@ -27,7 +29,10 @@ end
 --- @return boolean is_behind its peers have more blocks, or there are no peers
 function looking.progress(one, patience)
   local blocks = node.height(one).blocks
-  local count, best = node.peers(one)
+  local count, best = 0, 0
+  if one.network ~= 'regtest' or private_chain.group(one) then -- takes several seconds, and a single node has no peers
+    count, best = node.peers(one)
+  end
   local is_behind = count == 0 or best > blocks + 1 -- the newest block may be on its way
   local project = process.run({ 'pwd', reads = true, quiet = true }).text
   local place = one.folder:sub(1, #project) == project and one.folder:sub(#project + 2) or one.folder
@@ -51,6 +56,9 @@ function looking.progress(one, patience)
       return words, ('the height of %s is stuck at %d, but its peers are at %d'):format(one.name, blocks, best), true
     end
   end
+  if one.network == 'regtest' and one.rpc and private_chain.group(one) and not private_chain.is_connected(one, at) then
+    return words, one.name .. ' is not connected to the other nodes', true
+  end
   return words, nil, is_behind
 end
 
@@ -59,12 +67,14 @@ end
 --- @param patience string how long a node may stand still behind its peers
 --- @return { text: string, problem: string? }
 function looking.at(one, patience)
-  local lines, unwell, pages = {}, {}, {}
+  local lines, unwell, pages, is_summarized = {}, {}, {}, {}
   local running = ways[one.way].look(one)
   for _, name in ipairs(one.services) do
     local its, place = running[name] or running.teranode, one.health[name]
     local is_ready, why = false, 'it does not run'
-    if its.runs then
+    if its.restarting then
+      why = 'it has exited, and is restarting'
+    elseif its.runs then
       pages[place] = pages[place] or { node.health_page(one, name) }
       local body, failure = unpack(pages[place])
       is_ready, why = node.read_health(body, definitions.of(one, name).flag, failure)
@@ -72,8 +82,12 @@ function looking.at(one, patience)
     lines[#lines + 1] = ('\n   %-18s %s'):format(name, is_ready and 'ready' or why)
     if not is_ready then
       unwell[#unwell + 1] = name
-      local last = ways[one.way].logs(one, node.processes(one, name)[1], 1)[1]
-      lines[#lines + 1] = last and '\n      ' .. last or nil
+      local process_name = node.processes(one, name)[1]
+      if not is_summarized[process_name] then
+        local summary = node_log.summary(ways[one.way], one, process_name)
+        lines[#lines + 1] = summary and '\n      ' .. summary
+        is_summarized[process_name] = true
+      end
     end
   end
   local is_known, words, problem = pcall(looking.progress, one, patience)
@@ -83,12 +97,14 @@ function looking.at(one, patience)
   if #unwell > 0 then
     problem = ('%s: %s not ready'):format(one.name, table.concat(unwell, ', '))
   end
-  local machine = node.state(one) or 'its state machine does not answer'
+  local machine = node.state(one)
   if machine == 'IDLE' and not problem then -- the health pages do not show this
     problem = one.name .. ' is IDLE and processes no blocks; to start it, rerun the command that created it'
+  elseif not machine and not problem then
+    problem = ('the state machine of %s does not respond'):format(one.name)
   end
   return {
-    text = ('\n%s on %s: %s, %s%s'):format(one.name, one.network, machine,
+    text = ('\n%s on %s: %s, %s%s'):format(one.name, one.network, machine or 'its state machine does not answer',
       is_known and words or 'its height is not known', table.concat(lines)),
     problem = problem,
   }

@@ -22,6 +22,9 @@ local node = {}
 --- @field asset? string URL of the API and the dashboard
 --- @field propagation? string URL to which wallets send transactions
 --- @field processes? table<string, string[]> services by process; each has one of its own if absent
+--- @field project? string the compose project of a node in containers
+--- @field prefix? string the prefix of its compose services; empty for a single node
+--- @field has_peer_settings? boolean nil if an earlier release wrote the settings, with which it cannot connect
 --- @field cli string[] the words before `getfsmstate`
 --- @field run? fun(call: table): table instead of process.run, where teranode-cli runs elsewhere
 --- @field call? fun(method: string, params: any[], options: table?): any instead of HTTP, for JSON-RPC
@@ -179,7 +182,10 @@ function node.peers(one)
   return count, best
 end
 
---- Runs teranode-cli.
+-- Without these settings, teranode-cli retries for 45 seconds if the node is down.
+local NO_RETRIES = { blockchain_maxRetries = '0', grpc_max_retries = '1' }
+
+--- Runs teranode-cli. For a local node, a timeout is returned as a failed command.
 --- @param options table reads or idempotent, for process.run; its words follow those of the node
 local function cli(one, options)
   local call = { check = false, quiet = true, timeout = '20s', reads = options.reads, idempotent = options.idempotent }
@@ -188,7 +194,19 @@ local function cli(one, options)
       call[#call + 1] = word
     end
   end
-  return (one.run or process.run)(call)
+  if one.run then
+    return one.run(call)
+  end
+  if options.reads then
+    call.env = NO_RETRIES
+  end
+  local finished, result = pcall(process.run, call)
+  if finished then
+    return result
+  elseif result.code ~= 'RB0613' then
+    error(result, 0)
+  end
+  return { code = 1, stdout = '', stderr = 'no response within ' .. call.timeout }
 end
 
 --- Returns the state of the node's state machine, for the body of a step; nil while it does not answer.
@@ -224,12 +242,15 @@ function node.leave_idle(one)
   return state
 end
 
---- Has the state machine go back to IDLE before the node ends, for the body of a step. Where it does not run, or may
---- not go back, it stays as it is.
+--- Moves the state machine to IDLE before a stop, if the node responds and allows it. Call it inside a step.
 --- @param one teranode.Node
 function node.rest(one)
-  if (node.state(one) or 'IDLE') ~= 'IDLE' then
-    cli(one, { 'setfsmstate', '--fsmstate', 'idle', idempotent = true })
+  local state = node.state(one)
+  if not state or state == 'IDLE' then
+    return
+  end
+  if cli(one, { 'setfsmstate', '--fsmstate', 'idle', idempotent = true }).code ~= 0 then
+    log(('%s did not go from %s to IDLE; stopping it anyway'):format(one.name, state))
   end
 end
 

@@ -11,8 +11,8 @@ local processes = {}
 
 local PREFIX = 'teranode/processes/'
 
--- How long a process may take to shut down before it gets the next signal.
-local GRACE = '1m'
+-- How long a process may take to shut down before it gets the next signal. utxopersister needs up to a minute.
+local GRACE = '2m'
 
 local function full_name(one, name)
   return one.name .. '.' .. name
@@ -71,7 +71,7 @@ function processes.start(one, name)
     if status.running then -- otherwise the supervisor is about to start it, with the changed files
       process.run { -- the supervisor restarts it
         'sh', '-c', 'kill "$0"; while kill -0 "$0" 2>/dev/null; do sleep 0.1; done', tostring(status.pid),
-        idempotent = true, quiet = true, check = false, timeout = '2m',
+        idempotent = true, quiet = true, check = false, timeout = GRACE,
       }
     end
     before.stamp = stamp
@@ -83,12 +83,15 @@ end
 
 --- Returns the state of each process. `supervised` is also true between two restarts. Call it inside a step.
 --- @param one teranode.Node
---- @return table<string, { runs: boolean, supervised: boolean }>
+--- @return table<string, teranode.ProcessState>
 function processes.look(one)
   local found = {}
   for _, name in ipairs(node.processes(one)) do
     local status = status_of(one, name, known(one, name))
-    found[name] = { runs = status.running, supervised = status.supervised }
+    found[name] = {
+      runs = status.running, supervised = status.supervised, restarting = status.supervised and not status.running,
+      exit_id = status.since,
+    }
   end
   return found
 end

@@ -118,7 +118,8 @@ function program.get(folder, from)
       fail {
         'the program does not run on this machine: ' .. (said.stderr:match '([^\n]+)\n*$' or 'no reason given'),
         exit = 40,
-        hint = 'use the release for this system, or build from source: -p from=CHECKOUT', final = true,
+        hint = 'use a release for this system, or run Teranode in containers: runbook run recipes/teranode/single_node',
+        final = true,
       }
     end
     log(said.text)

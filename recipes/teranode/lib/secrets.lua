@@ -1,5 +1,4 @@
--- The secrets of a node, so that they stay out of what is shown to others. A shell reads them: Lua and the journal see
--- none.
+-- Finds the secrets among a node's settings, and removes them from text that is shown to others.
 
 local process = require 'process'
 
@@ -16,10 +15,12 @@ local HARMLESS = table.concat({
 }, '|')
 
 local READ = [[
-cat "$NODE/settings.env" "$NODE/local.env" | awk -v harmless="$HARMLESS" -v what="$WHAT" -f "$PROGRAM"]]
+{ sed "$EDIT" "$NODE/settings.env"; [ ! -e "$NODE/local.env" ] || cat "$NODE/local.env"; } |
+  awk -v harmless="$HARMLESS" -v what="$WHAT" -f "$PROGRAM"]]
 
 --- Runs templates/find_secrets.awk on a node's settings, and returns its lines. That file describes `what`.
-local function read(one, what, options)
+--- `edit` is a sed script for the generated settings.
+local function read(one, what, options, edit)
   local harmless = HARMLESS
   for key in pairs(one.settings or {}) do -- an overrides file cannot contain credentials
     harmless = ('%s|^%s$'):format(harmless, key)
@@ -27,6 +28,7 @@ local function read(one, what, options)
   options[1] = READ
   options.env = {
     NODE = one.folder, HARMLESS = harmless, WHAT = what, PROGRAM = recipe_file 'templates/find_secrets.awk',
+    EDIT = edit or '',
   }
   options.reads, options.quiet, options.decode = true, true, 'lines'
   return process.sh(options).value
@@ -44,6 +46,18 @@ function secrets.mask(one)
     }
   end
   read(one, 'secrets', { keep = { '' } })
+end
+
+--- Returns the values to redact from a node's log, longest first. Unlike `mask`, it does not store them with the run.
+--- Call it inside a step, and never return them from it.
+--- @param one teranode.Node
+--- @return string[]
+function secrets.values(one)
+  local values = read(one, 'secrets', {}, '/^miner_wallet_private_keys=/d') -- redacted by name; see lib/node_log.lua
+  table.sort(values, function(a, b)
+    return #a > #b
+  end)
+  return values
 end
 
 --- Returns the settings of a node without its secrets, for the body of a step.

@@ -5,7 +5,9 @@ local fs = require 'fs'
 local hints = require 'hints'
 local json = require 'json'
 local node = require 'node'
+local node_log = require 'node_log'
 local ports = require 'ports'
+local private_chain = require 'private_chain'
 local processes = require 'processes'
 local units = require 'units'
 
@@ -62,11 +64,30 @@ end
 --- @param title string
 --- @param look fun(): boolean, string whether it does, and why not
 local function wait_for(one, name, patience, title, look)
+  local explain = node_log.explainer(WAYS[one.way], one, name)
   node.wait_for({ name }, title, { timeout = patience, every = '500ms' }, function()
-    local is_there, why = look()
-    local last = not is_there and WAYS[one.way].logs(one, name, 1)[1]
-    return is_there, ('%s.%s: %s. Last log line: %s'):format(one.name, name, why, last or 'none')
+    local is_ready, why = look()
+    if is_ready then
+      return true, ''
+    end
+    return false, ('%s.%s: %s'):format(one.name, name, explain(why))
   end)
+end
+
+--- Starts the process with the blockchain service, and moves its state machine out of IDLE.
+local function start_blockchain(one, patience)
+  local way, name, responses = WAYS[one.way], node.processes(one, 'blockchain')[1], 0
+  way.start(one, name)
+  wait_for(one, name, patience, 'its state machine answers', function()
+    responses = node.state(one) and responses + 1 or 0 -- a process that crashes at startup may respond once
+    return responses >= 2, 'its state machine is not ready'
+  end)
+  local has_left, result = pcall(node.leave_idle, one)
+  if not has_left then
+    log(node_log.summary(way, one, name) or 'its log is empty')
+    error(result, 0)
+  end
+  log('the state machine is in ' .. result)
 end
 
 --- Returns which processes become ready together: those of a stage, unless an earlier one has them.
@@ -94,12 +115,7 @@ end
 --- @param patience string how long a process may take to get ready
 function starting.all(nodes, stages, patience)
   each('start blockchain', nodes, { key = 'name', jobs = #nodes }, function(one)
-    local name = node.processes(one, 'blockchain')[1]
-    WAYS[one.way].start(one, name)
-    wait_for(one, name, patience, 'its state machine answers', function()
-      return node.state(one) ~= nil, 'its state machine is not responding'
-    end)
-    log('the state machine is in ' .. node.leave_idle(one))
+    start_blockchain(one, patience)
   end)
   local rounds = rounds_of(nodes, stages)
   for index, items in ipairs(rounds) do
@@ -114,51 +130,62 @@ function starting.all(nodes, stages, patience)
   end
 end
 
---- Waits until the chain grows, or has all that the peers have. On regtest the first node makes a block, and the others
---- have to reach it.
+--- Waits until a node's height is above `before`. On a public network, it may instead have all blocks of its peers.
+local function wait_for_height(one, before, patience)
+  node.wait_for({ one }, 'the height rises', { timeout = patience, every = '1s' }, function()
+    local blocks = node.height(one).blocks
+    local reason = ('%s is at height %d; for details, run: %s'):format(one.name, blocks, hints.status(one))
+    if blocks > before or one.network == 'regtest' then
+      return blocks > before, reason
+    end
+    local _, best = node.peers(one)
+    return best > 0 and blocks >= best, reason
+  end)
+end
+
+--- Waits until a node has the newest block of `first`. If that block is not new, the node must also be connected.
+local function wait_for_same_chain(one, first, is_new_block, patience)
+  local at
+  node.wait_for({ one }, one.name .. ' has the same chain', { timeout = patience, every = '500ms' }, function()
+    local own, expected = node.height(one), node.height(first)
+    if own.hash ~= expected.hash then
+      return false, ('%s (height %d) does not have the newest block of %s (height %d)'):format(
+        one.name, own.blocks, first.name, expected.blocks)
+    elseif is_new_block then
+      return true, ''
+    end
+    at = at or now()
+    return private_chain.is_connected(one, at), one.name .. ' is not connected to the other nodes'
+  end)
+end
+
+--- Checks that the nodes process blocks. On regtest the first node generates one, which must reach the others.
+--- A public node is only observed.
 --- @param nodes teranode.Node[]
---- @param patience? string timeout for each wait (default: 1h for the first node, and 5m for each other node)
-function starting.wait_for_blocks(nodes, patience)
+--- @param patience? string timeout for each wait on regtest (default: 5m); a public node gets an hour to find peers
+--- @param is_unchanged? boolean the run started nothing, so it generates a block only if the chain has none
+function starting.wait_for_blocks(nodes, patience, is_unchanged)
   local first = nodes[1]
   local before = step('see the height', function()
     return node.height(first)
   end)
   if not before or first.network == 'regtest' and not first.rpc then
     return log 'without the rpc service, this node cannot generate blocks or report its height'
-  elseif first.network == 'regtest' then
+  elseif first.network ~= 'regtest' then
+    return wait_for_height(first, before.blocks, '1h')
+  end
+  patience = patience or '5m'
+  local needs_block = not is_unchanged or before.blocks == 0
+  if needs_block then
     step('make a block', function()
       if node.height(first).blocks == before.blocks then
         node.rpc(first, 'generate', { 1 }, { idempotent = true })
       end
     end)
+    wait_for_height(first, before.blocks, patience)
   end
-  local seen = before
-  wait_until('the height rises', {
-    timeout = patience or '1h',
-    every = '1s',
-    why = function()
-      return ('%s is at height %d; for details, run: %s'):format(first.name, seen.blocks, hints.status(first))
-    end,
-  }, function()
-    seen = node.height(first)
-    if seen.blocks > before.blocks then
-      return true
-    end
-    local _, best = node.peers(first)
-    return best > 0 and seen.blocks >= best -- it has all that there is
-  end)
   for index = 2, #nodes do
-    local hash
-    wait_until(nodes[index].name .. ' has the same chain', {
-      timeout = patience or '5m',
-      every = '500ms',
-      why = function()
-        return ("this node's newest block, %s, differs from the newest block of %s"):format(hash, first.name)
-      end,
-    }, function()
-      hash = node.height(nodes[index]).hash
-      return hash == node.height(first).hash
-    end)
+    wait_for_same_chain(nodes[index], first, needs_block, patience)
   end
 end
 

@@ -3,6 +3,7 @@
 local folder = require 'folder'
 local fs = require 'fs'
 local node = require 'node'
+local node_log = require 'node_log'
 local process = require 'process'
 local processes = require 'processes'
 local systemd = require 'systemd'
@@ -62,22 +63,24 @@ end
 
 --- Returns what has become of each process, for the body of a step.
 --- @param one teranode.Node
---- @return table<string, { runs: boolean }>
+--- @return table<string, teranode.ProcessState>
 function units.look(one)
   local found = {}
   for _, name in ipairs(node.processes(one)) do
-    found[name] = { runs = systemd.status(unit_of(one, name), place_of(one)).active }
+    local status = systemd.status(unit_of(one, name), place_of(one))
+    found[name] = { runs = status.active, restarting = status.sub == 'auto-restart', exit_id = status.restarts }
   end
   return found
 end
 
---- Returns the last lines of a process, for the body of a step.
+--- Returns the last lines of a process's log, with secrets: read them through lib/node_log.lua.
 --- @param one teranode.Node
 --- @param name string
 --- @param lines integer
 --- @return string[]
 function units.logs(one, name, lines)
-  return systemd.logs(unit_of(one, name), { lines = lines, user = one.is_user })
+  return node_log.from_command('journalctl', one.is_user and '--user' or '--system', '--unit=' .. unit_of(one, name),
+    '--lines=' .. lines, '--output=short-iso', '--no-pager', '--quiet')
 end
 
 --- Ends all processes for the body of a step. They do not start with the machine either, until `binary` runs again.

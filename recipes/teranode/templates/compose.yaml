@@ -13,7 +13,7 @@ x-{{node}}: &{{node}}
   env_file: [{{folder}}settings.env, {{folder}}local.env]
   volumes: ['{{prefix}}data:/app/data']
   restart: unless-stopped
-  stop_grace_period: 1m
+  stop_grace_period: 2m
 
 {{/nodes}}
 services:
@@ -29,9 +29,10 @@ services:
 {{/has_settings}}
 {{#is_awaited}}
     healthcheck:
-      # The page answers with status 200 whatever it says: its text has the truth.
+      # Older versions respond with HTTP status 200 even if the body reports a failure.
       test: >-
-        page=$$(wget -qO- http://localhost:8000/health/readiness) || exit 1;
+        page=$$(wget -qO- --content-on-error http://localhost:8000/health/readiness) ||
+        { echo "$${page:-no response}"; exit 1; };
         case $$page in *'"503"'*) echo "$$page"; exit 1; esac
       interval: 10s
       timeout: 30s

@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { eventually } from '../../fakes/coophive/programs.mjs';
-import { Machine, top } from './machine.mjs';
+import { Machine, filesWith, top } from './machine.mjs';
+import { oneNode, threeNodes } from './scenarios.mjs';
 import { freePort, startDependencies } from '../../fakes/teranode/node.mjs';
 import { sampledTest } from '../../support/share.mjs';
 
@@ -70,7 +71,7 @@ test('a node keeps its chain when it is stopped, and loses it only when somebody
   await does('binary', words);
   assert.deepEqual(running(machine)['regtest blockchain'], [pid]);
   assert.match(await does('status'), /regtest on regtest: RUNNING, height 1\n( +\w+ +ready\n){11}/);
-  assert.match(await does('logs', '-p service=rpc -p lines=100'), /regtest\.teranode\n.*\| INFO/);
+  assert.match(await does('logs', '-p service=rpc -p lines=100'), /regtest\.teranode\n[^]*\| INFO/);
 
   await does('stop');
   assert.deepEqual(running(machine), {});
@@ -86,6 +87,10 @@ test('a node keeps its chain when it is stopped, and loses it only when somebody
   await machine.ends(machine.start('runbook resume'));
   assert.deepEqual([running(machine), existsSync(join(machine.folder, 'teranode/regtest'))], [{}, false]);
 });
+
+sampledTest('one node starts through a kill, and is removed after a crash', (t) => oneNode(new Machine(t)));
+
+sampledTest('three nodes share a block, and a disconnected node is reported', (t) => threeNodes(new Machine(t)));
 
 sampledTest('a node under systemd is a unit, which begins again when it has ended, until somebody stops it', async (t) => {
   const machine = new Machine(t);
@@ -156,13 +161,6 @@ sampledTest('what it needs is asked before anything starts: an open port is not 
   await says('sqlite:///utxostore', kafka, /UTXO store cannot be used: sqlite:\/\/ is not among aerospike postgres/);
   assert.deepEqual(running(machine), {});
 });
-
-/// The files below a folder that have a text in them.
-function filesWith(folder, text) {
-  const entries = readdirSync(folder, { withFileTypes: true, recursive: true });
-  const files = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.path, entry.name));
-  return files.filter((file) => readFileSync(file).includes(text));
-}
 
 sampledTest('a node begins with a snapshot, whose login is nowhere to be read', async (t) => {
   const machine = new Machine(t);

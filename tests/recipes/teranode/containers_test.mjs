@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../../fakes/coophive/programs.mjs';
 import { Host, image } from './host.mjs';
 import { top } from './machine.mjs';
+import { checkLogs } from './scenarios.mjs';
 
 const share = Number(process.env.RUNBOOK_SHARE ?? 100) / 100;
 const seed = Number(process.env.RUNBOOK_SEED ?? Date.now() % 100000);
@@ -84,6 +85,7 @@ async function teaches(host) {
 }
 
 async function packs(host) {
+  await checkLogs(host, 'single-regtest');
   await host.runs('feedback');
   const text = readFileSync(join(host.folder, 'teranode-feedback.txt'), 'utf8');
   assert.match(text, /single-regtest on regtest: RUNNING[^]*\nnetwork=regtest\n[^]*-- single-regtest.rpc/);

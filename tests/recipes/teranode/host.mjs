@@ -13,7 +13,8 @@ export const image = 'ghcr.io/bsv-blockchain/teranode:v0.14.4';
 
 /// A machine with a Docker daemon and a network of its own.
 export class Host extends Machine {
-  static async begin(t) {
+  /// `values` are built into the fake program, as for a Machine.
+  static async begin(t, ...values) {
     const folder = mkdtempSync(join(tmpdir(), 'docker-'));
     const daemon = spawn('sh', [join(top, 'tests/real/docker_daemon.sh'), folder], { stdio: 'inherit' });
     const ended = new Promise((resolve) => daemon.on('close', resolve));
@@ -33,7 +34,7 @@ export class Host extends Machine {
     host.pid = readFileSync(join(folder, 'pid'), 'utf8').trim();
     await host.does(`sh ${top}/tests/fakes/teranode/postgres_image.sh`);
     const others = ['redpandadata/redpanda:v25.2.1', 'ghcr.io/bsv-blockchain/aerospike-server:8.1.2.0-1'];
-    for (const tag of [image, ...others]) await host.does(`sh ${top}/tests/fakes/teranode/image.sh ${tag}`);
+    for (const tag of [image, ...others]) await host.does(['sh', `${top}/tests/fakes/teranode/image.sh`, tag, ...values]);
     return host;
   }
 
@@ -57,9 +58,9 @@ export class Host extends Machine {
   }
 
   /// Waits until it answers: compose calls a service ready that has only been started.
-  ask(place, port, method) {
+  ask(place, port, method, ...params) {
     const password = readFileSync(join(this.folder, 'teranode', place, 'rpc_password'), 'utf8');
-    const body = JSON.stringify({ method, params: [] });
+    const body = JSON.stringify({ method, params });
     const words = ['curl', '-sS', '-u', `teranode:${password}`, '-d', body, `http://127.0.0.1:${port}`];
     return eventually(method, async () => JSON.parse(await this.does(words)).result);
   }
@@ -86,8 +87,10 @@ export class Host extends Machine {
   hash() {
     return eventually('one chain', async () => {
       const hashes = [];
-      for (const index of [1, 2, 3])
-        hashes.push(await this.ask(`three/node${index}`, 19292 + 2000 * index, 'getbestblockhash'));
+      for (const index of [1, 2, 3]) {
+        const ask = (...call) => this.ask(`three/node${index}`, 19292 + 2000 * index, ...call);
+        hashes.push(await ask('getblockhash', (await ask('getmininginfo')).blocks));
+      }
       return new Set(hashes).size === 1 && hashes[0];
     });
   }

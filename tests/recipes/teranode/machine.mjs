@@ -4,9 +4,9 @@ import { execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-import { eventually } from '../../fakes/coophive/programs.mjs';
 import { install } from '../../fakes/teranode/node.mjs';
 import { killAll } from '../../support/processes.mjs';
 
@@ -22,6 +22,13 @@ function unusedOffset() {
   const offsets = Array.from({ length: 580 }, (_, index) => 12000 + 10 * index);
   const unused = offsets.filter((offset) => ![offset, offset + 2000, offset + 4000].some(isUsed));
   return unused[process.pid % unused.length];
+}
+
+/// Returns the files below a directory that contain a text.
+export function filesWith(folder, text) {
+  const entries = readdirSync(folder, { withFileTypes: true, recursive: true });
+  const files = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.path, entry.name));
+  return files.filter((file) => readFileSync(file).includes(text));
 }
 
 export class Machine {
@@ -70,9 +77,9 @@ export class Machine {
     return its.out;
   }
 
-  /// Waits until what was started has said something, and kills it.
+  /// Kills a command once it has printed a text. The recipe's own timeouts limit the wait.
   async killed(its, text) {
-    await eventually(text, () => its.out.includes(text) || its.child.exitCode !== null);
+    while (!its.out.includes(text) && its.child.exitCode === null && its.child.signalCode === null) await sleep(20);
     its.child.kill('SIGKILL');
     await its.ended;
     if (!its.out.includes(text)) throw new Error(`it has not said "${text}": ${its.out}`);

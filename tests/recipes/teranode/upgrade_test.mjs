@@ -16,6 +16,8 @@ const OVERRIDES = 'settings: { logLevel: DEBUG }\nservices: { validator: { setti
 // The release with format 2 ignores the overrides file, and runs the archive services on every network.
 const readsOverrides = !isFormat2Release;
 const hasArchive = (network) => isFormat2Release || network === 'regtest';
+// The released recipes cannot start a private node unless the fake accepts their peer settings.
+const LENIENT = 'standin_lenient_p2p=true';
 
 const optionsOf = (machine, more) => ({ cwd: machine.folder, env: machine.environment, ...more });
 const read = (machine, path) => readFileSync(join(machine.folder, path), 'utf8');
@@ -26,7 +28,7 @@ const after = (events, step) => events.slice(events.findIndex((event) => event.t
 
 /// A machine with the fake program and an overrides file, and the arguments that start a node on it.
 function localNode(t, network) {
-  const machine = new Machine(t, 'standin_blocks_per_second=5');
+  const machine = new Machine(t, 'standin_blocks_per_second=5', LENIENT);
   writeFileSync(join(machine.folder, 'teranode.yaml'), OVERRIDES);
   return [machine, ['teranode/binary', '-p', 'from=program', '-p', `network=${network}`, '-p', `ports=${machine.ports}`]];
 }
@@ -44,10 +46,12 @@ for (const network of ['regtest', 'testnet']) {
       if (!readsOverrides) rmSync(join(machine.folder, 'teranode.yaml'));
       await installation.succeeds(['run', 'teranode/status'], optionsOf(machine));
       await installation.succeeds(['run', ...args], optionsOf(machine));
-      assert.deepEqual(machine.processes('teranode.run -all=0'), pids, 'the node was restarted');
+      // Nodes with the archive, which include all private nodes, get corrected settings.
+      if (!hasArchive(network)) assert.deepEqual(machine.processes('teranode.run -all=0'), pids, 'the node was restarted');
       await installation.succeeds(['run', 'teranode/stop'], optionsOf(machine));
       assert.deepEqual(machine.processes('teranode.run -all=0'), []);
-      assert.deepEqual(stepPaths(await installation.succeeds(['run', ...args], optionsOf(machine))), stepPaths(events));
+      const current = stepPaths(await installation.succeeds(['run', ...args], optionsOf(machine)));
+      assert.deepEqual(stepPaths(events).filter((path) => !current.includes(path)), []);
     });
     for (const killAt of points) {
       await t.test(`processes: killed at event ${killAt}`, async (t) => {
@@ -62,6 +66,16 @@ for (const network of ['regtest', 'testnet']) {
     }
   });
 }
+
+test('processes: a run that failed on the released peer settings succeeds after the upgrade', async (t) => {
+  const [installation, machine] = [new Installation(t), new Machine(t)];
+  const values = ['from=program', 'nodes=2', `ports=${machine.ports}`, 'patience=1s'];
+  const failed = await installation.runbook(['run', 'teranode/binary', ...values.flatMap((value) => ['-p', value])], optionsOf(machine));
+  assert.equal(failed.exit, 1);
+  installation.installCurrent();
+  await installation.succeeds(['resume', '-p', 'patience=5m'], optionsOf(machine));
+  assert.match(await machine.ends(machine.recipe('status')), /regtest2 on regtest: RUNNING, height 1\n/);
+});
 
 test('processes: stop and clean are resumed', async (t) => {
   const installation = new Installation(t);
@@ -119,13 +133,13 @@ test('processes: a copy of a released file works, or the run names it', async (t
     await withCopy(machine, file, async () => {
       await run(...args);
       await run('teranode/feedback');
-      assert.match(read(machine, 'teranode-feedback.txt'), /RUNNING, height \d+\n( +\w+ +ready\n){11}/, file);
+      assert.match(read(machine, 'teranode-feedback.txt'), /RUNNING, height \d+.*\n( +\w+ +ready\n){11}/, file);
     });
   }
 });
 
 test('containers: copies of released files, and resumed runs', async (t) => {
-  const host = await Host.begin(t);
+  const host = await Host.begin(t, LENIENT);
   // The release with format 2 needs a version number, and the compose build of these tests prints "dev".
   const docker = (await host.does(['sh', '-c', 'command -v docker'])).trim();
   const wrapper = `#!/bin/sh\ncase "$*" in 'compose version'*) echo 'Docker Compose version v5.5.1' ;; *) exec ${docker} "$@" ;; esac\n`;
@@ -181,6 +195,7 @@ test('containers: copies of released files, and resumed runs', async (t) => {
 /// A cluster on which the released version can install the operator, and a project with an overrides file.
 async function kubernetes(t, ...namespaces) {
   const cluster = await Kubernetes.begin(t, ...namespaces);
+  for (const name of namespaces) writeFileSync(join(cluster.folder, 'cluster', name, 'settings_local.conf'), LENIENT);
   const values = read(cluster, 'operator/values.yaml').replace('proxyIsCached: false', 'proxyIsCached: true');
   writeFileSync(join(cluster.folder, 'operator/values.yaml'), values);
   writeFileSync(join(cluster.folder, 'teranode.yaml'), OVERRIDES);
