@@ -22,7 +22,11 @@ end)
 test('a miner more leaves the others as they are, through crashes', function()
   local played = miners.cluster { miners = { 'miner1', 'elsewhere' } }
   local before = played.objects()
-  local run = test.run('environment.lua', { calls = played.calls, params = { miners = 2, services = miners.FEW } })
+  local run = test.run('environment.lua', {
+    calls = played.calls, params = { miners = 2, services = miners.FEW },
+    -- Random keys are generated again if the run is killed before it has stored them.
+    may_differ = { 'world.1.miner1/secret/teranode.data', 'world.1.miner2/secret/teranode.data' },
+  })
   test.equal(run.status, 'ok')
   test.equal(deployments(played, 'miner2'), #miners.FEW)
   for name, object in pairs(played.objects()) do

@@ -61,7 +61,7 @@ function private_chain.compare(nodes)
   end
   local tips, leaders = each('read the height of', compared, { key = 'name' }, node.height), {}
   for _, one in ipairs(compared) do
-    local group = private_chain.group(one)
+    local group = assert(private_chain.group(one))
     if not leaders[group] or tips[one.name].blocks > tips[leaders[group].name].blocks then
       leaders[group] = one
     end
