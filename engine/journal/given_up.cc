@@ -62,10 +62,13 @@ class GivenUp {
 
 }  // namespace
 
-Json not_done_error() {
-  return Error(Code::outcome_unknown, "the call did not take effect")
-      .with_effect(EffectDone::none)
-      .to_json();
+Json not_done_error(const std::string& progress) {
+  Error error(Code::outcome_unknown, "the call did not finish");
+  if (!progress.empty()) {
+    error.message += "; " + progress;
+    error.detail["progress"] = progress;
+  }
+  return error.with_effect(EffectDone::none).to_json();
 }
 
 bool gives_up_calls(const Payload& payload) {

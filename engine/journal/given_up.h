@@ -2,14 +2,16 @@
 // Calls that somebody declares not done: marked so, marked as failed, skipped, forgotten by a
 // rewind or --rerun, or cancelled with their run. What they would still do must not happen.
 
+#include <string>
 #include <vector>
 
 #include "engine/journal/run_state.h"
 
 namespace runbook {
 
-/// Returns what is recorded as the error of a call that did not happen, so that it is made again.
-Json not_done_error();
+/// Returns the recorded error of a call that did not finish, and may be made again. `progress`
+/// describes what it has done, if anything.
+Json not_done_error(const std::string& progress = {});
 
 /// Returns whether calls_given_up() may return any for such an event.
 bool gives_up_calls(const Payload& payload);

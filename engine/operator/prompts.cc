@@ -10,6 +10,9 @@
 #include "engine/base/value_outline.h"
 #include "engine/journal/earlier_decisions.h"
 #include "engine/journal/kept_options.h"
+#include "engine/journal/next_session.h"
+#include "engine/journal/open_call.h"
+#include "engine/journal/rewind.h"
 #include "engine/journal/submission.h"
 #include "engine/operator/typed_answer.h"
 
@@ -157,14 +160,22 @@ Prompt unknown_prompt(const StepState& step, const RunState& state, const std::s
                                        format_timestamp(call->begun_time), call->attempt));
   }
   prompt.lines.push_back("  evidence  " + one_line(evidence, 2000));
+  const std::string repeated =
+      finished_call_names(calls_made_again(state, step.path, forgotten_by_rerun(state, step.path)));
   const std::string settled =
       has_open_resource(state, step.path) ? "; open calls are resolved first" : "";
   if (!state.open_calls_of(step.path).empty()) {
-    prompt.choices = {{'y', "[y]es, it took effect", "the step continues after the call"},
-                      {'n', "[n]o, it did not", "the step retries the call and continues"}};
+    prompt.choices = {
+        {'y', "[y]es, it took effect", "the step continues after the call"},
+        {'n', "[n]o, it did not", "it runs again from its start; partial changes remain"}};
+    if (has_unfinished_call(step)) {
+      prompt.choices.erase(prompt.choices.begin());
+    }
   }
   const std::vector<Prompt::Choice> whole = {
-      {'r', "[r]un again", "rerun the whole step, repeating its side effects" + settled},
+      {'r', "[r]un again",
+       "rerun the whole step, repeating " + (repeated.empty() ? "its side effects" : repeated) +
+           settled},
       {'d', "[d]one", "mark the whole step done, enter its result and continue"},
       {'f', "[f]ailed", "mark the step failed; the recipe receives the error"},
       {'x', "[x] leave", "decide later with runbook mark"}};

@@ -35,7 +35,8 @@ std::string sentence_of(const CallState& call, const CallVerdict& word) {
   }
   if (!word.done) {
     return text +
-           "\nThe next session retries the call. Earlier calls of the step are not repeated.";
+           "\nThe next session retries the call from its start. It also repeats the step's earlier "
+           "reads and idempotent calls, but not its finished non-idempotent calls.";
   }
   text += "\nThe step continues after the call.";
   return word.result.is_null() ? text +

@@ -12,9 +12,9 @@
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/damaged_run.h"
+#include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
 #include "engine/lua/globals/targets.h"
-#include "engine/session/answer_obstacles.h"
 #include "engine/session/run_search.h"
 #include "engine/session/run_services.h"
 #include "engine/store/run_cursor.h"
@@ -160,9 +160,14 @@ Task<void> look_before_acting(PreparedRun& run, RunReporter& reporter) {
   const ReplayedSteps& replayed = parts.session.replayed;
   std::vector<std::string> expected = co_await find_expected(parts, replayed.next);
   const RunState& state = parts.journal.state();
-  reporter.observer.resume({kept_names(state, replayed.kept, replayed.lists), replayed.changed,
-                            replayed.inputs, run.changed_files, attempted(state, replayed.next),
-                            std::move(expected), open_call_texts(state)});
+  const NextSession next = next_session(state);
+  // Nested steps come first, because a long list is cut. The others are those that the recipe,
+  // which may have been edited, has just replayed.
+  std::vector<std::string> kept = next.nested_names(parts.loop.clock().now());
+  std::ranges::move(kept_names(state, replayed.kept, replayed.lists), std::back_inserter(kept));
+  reporter.observer.resume({std::move(kept), replayed.changed, replayed.inputs, run.changed_files,
+                            attempted(state, next.innermost(replayed.next)), std::move(expected),
+                            open_call_texts(state), next.notes});
 }
 
 // Once a `finally` began to tear down, nothing need be there. What is wrong outside is no failure

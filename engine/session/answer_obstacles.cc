@@ -8,6 +8,7 @@
 #include "engine/base/path.h"
 #include "engine/journal/failures.h"
 #include "engine/journal/next_action.h"
+#include "engine/journal/next_session.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/suspended_waits.h"
 #include "engine/journal/undo_order.h"
@@ -93,17 +94,6 @@ std::string resume_request(const RunState& state) {
       "to run:",
       directory_text(state, state.last),
       commit.empty() ? "" : ", at commit " + commit.substr(0, 12), state.session.user);
-}
-
-bool is_kept_on_resume(const RunState& state, std::string_view path) {
-  for (; !path.empty(); path = parent_path(path)) {
-    const StepState* step = state.find_step(path);
-    if (step != nullptr && step->state != State::pending &&
-        (has_recorded_end(state, *step) || is_closed(state, path))) {
-      return true;
-    }
-  }
-  return false;
 }
 
 }  // namespace runbook

@@ -34,7 +34,4 @@ std::vector<ContextDifference> cluster_setting_differences(const RunState& state
 /// Returns who must resume the run instead, and where. It ends with "to run:".
 std::string resume_request(const RunState& state);
 
-/// Returns whether a resume leaves the step as it is, because it or a step around it is replayed.
-bool is_kept_on_resume(const RunState& state, std::string_view path);
-
 }  // namespace runbook

@@ -269,8 +269,10 @@ Inputs resumed_inputs(const Header& header, const RunOptions& options,
                                   value.dump(), inputs.values[name].dump()),
           fmt::format(
               "keep the old value: {}\nor use the new one: repeat the command with --may-change {} "
-              "(finished steps are kept)\nor cancel the run:  {}\nand start again:    {}",
+              "(finished steps are kept)\n  if a finished step used the old value, first run: "
+              "{}\nor cancel the run:  {}\nand start again:    {}",
               command_text("resume", {options.run}), shell_word(name),
+              command_text("rewind", {options.run}, "--to STEP"),
               command_text("cancel", {options.run}),
               start_command(with_recorded_options(options, created), header.parameters, values)));
     }

@@ -8,6 +8,7 @@
 #include "engine/base/command_text.h"
 #include "engine/base/secrets/secret.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/open_call.h"
 #include "engine/journal/working_directories.h"
 #include "engine/session/store_secrets.h"
 
@@ -60,9 +61,7 @@ Task<void> record_stopping(EngineParts& parts, std::string name) {
 /// The service that a call starts; empty if it starts none.
 std::string service_of(const CallState& call) {
   const Json& arguments = call.arguments;
-  if (!arguments.is_object() ||
-      (call.primitive != "service.start" && call.primitive != "kubectl.port_forward" &&
-       call.primitive != "hardhat.node")) {
+  if (!arguments.is_object() || !starts_a_service(call)) {
     return {};
   }
   for (const char* field : {"name", "object"}) {  // a port_forward is named like its object

@@ -74,7 +74,7 @@ void record_outcome(Session& session, const CallState& call, const Outcome& outc
   } else if (outcome.kind == Outcome::Kind::failed) {
     ended.error = recordable(session.vault, outcome.error);
   } else {
-    ended.error = not_done_error();
+    ended.error = recordable(session.vault, not_done_error(outcome.progress));
   }
   session.journal.append(std::move(ended), call.step, call.attempt);
 }
@@ -301,7 +301,7 @@ Task<ExaminationResult> examine_step(Session& session, const Scope& outer, std::
     if (const CallState* unproven = first_unproven(session, path, outcome)) {
       session.notice(ignored_probe_text(session, *unproven, outcome));  // its primitive may know
     } else if (outcome.kind == Outcome::Kind::not_done) {
-      step.close_plain(Outcome::not_done(), "step probe");
+      step.close_plain(outcome, "step probe");
     }
   }
   while (!step.open().empty()) {
@@ -332,6 +332,9 @@ Task<std::optional<Error>> examine_failure(Session& session, const CallState& ca
     failure.effect = EffectDone::none;
     if (failure.detail.is_null() || failure.detail.is_object()) {
       failure.detail["not_done"] = true;
+      if (!outcome.progress.empty()) {
+        failure.detail["progress"] = outcome.progress;
+      }
     }
   }
   co_return failure;

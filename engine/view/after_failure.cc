@@ -9,9 +9,12 @@
 #include "engine/base/error.h"
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/next_session.h"
 #include "engine/journal/rewind.h"
+#include "engine/journal/rollbacks.h"
 #include "engine/journal/undo_order.h"
 #include "engine/view/loop_commands.h"
+#include "engine/view/repeating_commands.h"
 
 namespace runbook {
 
@@ -54,7 +57,6 @@ bool is_work(const StepState& step) {
 struct Surroundings {
   bool keeps_work = false;   ///< a rewind to the step keeps finished steps before it
   bool has_reacted = false;  ///< something was done because the step had failed
-  bool repeats = false;      ///< a rewind to the step makes calls a second time
 };
 
 Surroundings surroundings_of(const RunState& state, const StepState& caught) {
@@ -75,7 +77,6 @@ Surroundings surroundings_of(const RunState& state, const StepState& caught) {
     }
   }
   around.keeps_work = finished > 0;
-  around.repeats = !calls_made_again(state, caught.path, forgotten).empty();
   return around;
 }
 
@@ -89,14 +90,18 @@ NextStep first_after_failure(const RunState& state, const std::string& run,
       return {command_text("mark", {run, failed->path, "not-done"}, kReason),
               "clears the failed mark, so that the rest of the step runs"};
     }
-    return {continue_command(state, run, "--rerun " + shell_word(failed->path)),
-            "runs " + failed->path + " again"};
+    return rerun_suggestion(state, run, {failed->path}, "runs " + failed->path + " again");
   }
   if (failed == nullptr && code == code_text(Code::parameters_invalid)) {
     return {continue_command(state, run), "continues after you correct the parameters"};
   }
   if (failed == nullptr && code == code_text(Code::tool_missing)) {
     return {continue_command(state, run), "continues after you install the tool"};
+  }
+  if (failed != nullptr && !is_ending(failed->path) &&
+      partly_done_call(state, *failed) != nullptr) {
+    return {continue_command(state, run),
+            "runs the failed command in " + failed->path + " again from its start"};
   }
   return way_on(state, run, failed);
 }
@@ -144,13 +149,8 @@ std::vector<NextStep> steps_after_caught(const RunState& state, const std::strin
          fmt::format("cancels the run (the recipe stopped after {} failed); a new run starts over",
                      caught.path)}};
   }
-  const std::string to = "--to " + shell_word(caught.path);
-  std::vector<NextStep> steps = {
-      around.repeats
-          ? NextStep{command_text("rewind", {run}, to),
-                     "lists the calls to repeat and asks you to confirm; then resume the run"}
-          : NextStep{command_text("rewind", {run}, to + " --yes"),
-                     "resets the step; then resume to run the step again"}};
+  std::vector<NextStep> steps = {rewind_suggestion(
+      state, run, caught.path, "resets the step; then resume to run the step again")};
   add_undo(steps, state, run);
   return steps;
 }
@@ -175,6 +175,79 @@ std::vector<NextStep> steps_if_caught(const RunState& state, const std::string& 
                  {command_text("resume", {run}), "continues after you fix the recipe"});
   }
   return steps;
+}
+
+/// Returns whether a plain resume has not helped, or cannot help.
+bool is_stuck(const RunState& state, const StepState& failed) {
+  const bool was_resumed = !state.starts.empty() && failed.first_started < state.starts.back();
+  return was_resumed || error_of_step(failed).detail.contains("needs_rewind");
+}
+
+/// Returns the rewinds for a failure whose fix may belong to an earlier step.
+std::vector<NextStep> ways_back(const RunState& state, const std::string& run,
+                                const StepState& failed) {
+  std::vector<NextStep> steps;
+  if (!state.open_calls.empty()) {
+    return steps;  // rewind rejects an unknown outcome
+  }
+  if (is_stuck(state, failed) || partly_done_call(state, failed) != nullptr) {
+    for (const std::string& path : preceding_work(state, failed, is_stuck(state, failed) ? 3 : 1)) {
+      steps.push_back(
+          rewind_suggestion(state, run, path, "if " + path + " must run again; then resume"));
+    }
+  }
+  const NextSession next = next_session(state);
+  for (const StepState* kept : next.nested) {
+    if (const std::string& outer = enclosing_step(state, *kept)->path;
+        is_under(failed.path, outer)) {
+      steps.push_back(rewind_suggestion(
+          state, run, outer, "if the kept work was reverted: starts " + outer + " over"));
+      break;
+    }
+  }
+  return steps;
+}
+
+/// Returns the choices after a module's own rollback, at which a resume would only stop.
+std::vector<NextStep> steps_if_rolled_back(const RunState& state, const std::string& run) {
+  for (const Rollback& rollback : open_rollbacks(state)) {
+    if (rollback.is_certain) {
+      return {{command_text("cancel", {run}), "ends the run, which has rolled back its change"},
+              rewind_suggestion(state, run, rollback.restart, "tries again; then resume")};
+    }
+  }
+  return {};
+}
+
+void append_new_commands(std::vector<NextStep>& steps, const std::vector<NextStep>& more) {
+  for (const NextStep& step : more) {
+    if (std::ranges::find(steps, step.command, &NextStep::command) == steps.end()) {
+      steps.push_back(step);
+    }
+  }
+}
+
+/// Adds the alternatives to a resume after a step of the recipe has failed.
+void add_alternatives(std::vector<NextStep>& steps, const RunState& state, const std::string& run,
+                      const StepState& failed) {
+  for (const Rollback& rollback : open_rollbacks(state)) {
+    append_new_commands(steps, {rewind_suggestion(state, run, rollback.restart,
+                                                  "if the change was rolled back; then resume")});
+  }
+  const std::vector<NextStep> rewinds = ways_back(state, run, failed);
+  if (!rewinds.empty() && error_of_step(failed).detail.contains("needs_rewind")) {
+    steps.clear();  // a resume would read the same failure again
+  }
+  append_new_commands(steps, rewinds);
+  if (!is_failed_check(failed)) {
+    append_new_commands(steps, steps_for_failed(failed, run));
+    if (is_stuck(state, failed) && !rewinds.empty()) {
+      steps.pop_back();  // `skip` would continue with the earlier step's broken result
+    }
+  }
+  if (is_stuck(state, failed)) {
+    steps.push_back({command_text("cancel", {run}), "cancels the run"});
+  }
 }
 
 }  // namespace
@@ -220,6 +293,9 @@ std::vector<NextStep> steps_after_failure(const RunState& state, const std::stri
   const bool is_of_recipe =
       !undo_has_begun(state) && (failed == nullptr || !is_ending(failed->path));
   if (is_of_recipe) {
+    if (std::vector<NextStep> steps = steps_if_rolled_back(state, run); !steps.empty()) {
+      return steps;
+    }
     if (std::vector<NextStep> steps = steps_if_caught(state, run, failed); !steps.empty()) {
       return steps;
     }
@@ -234,16 +310,16 @@ std::vector<NextStep> steps_after_failure(const RunState& state, const std::stri
   if (failed != nullptr && Error::from_json(state.error).detail.contains("replayed")) {
     steps.front().meaning = "continues after you fix the recipe";
     steps.insert(steps.begin(),
-                 {continue_command(state, run, "--rerun " + shell_word(failed->path)),
-                  "starts the step over, and repeats all its side effects"});
+                 rerun_suggestion(state, run, {failed->path}, "starts the step over"));
   }
   if (is_being_undone(state)) {
     steps.push_back({command_text("undo", {run}, "--accept-changes"),
                      "continues with a corrected recipe instead of its stored copy"});
   }
-  if (failed != nullptr && !(is_of_recipe && is_failed_check(*failed))) {
-    const std::vector<NextStep> more = steps_for_failed(*failed, run);
-    steps.insert(steps.end(), more.begin(), more.end());
+  if (failed != nullptr && is_of_recipe) {
+    add_alternatives(steps, state, run, *failed);
+  } else if (failed != nullptr) {
+    append_new_commands(steps, steps_for_failed(*failed, run));
   }
   if (is_of_recipe) {
     add_retry_of_items(steps, state, run);

@@ -34,6 +34,7 @@ std::vector<NextStep> answer_commands(const RunState& state, const std::string& 
       }
       NextStep& step = steps[position->second];
       step.command = conflict_command(conflict, answer, run, step.command);
+      step.repeats_calls = step.repeats_calls || answer.repeats_calls;
       if (step.meaning.find(answer.meaning) == std::string::npos) {
         step.meaning += "; " + answer.meaning;
       }

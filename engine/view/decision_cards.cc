@@ -34,8 +34,12 @@ void add_intent(Card& card, const CallState& call) {
                                      date_and_time(call.begun_time), call.attempt));
   if (call.arguments.is_object()) {
     for (const auto& argument : call.arguments.items()) {
-      if (argument.key() == "keep") {
-        continue;  // says how the result is stored, not what the call does
+      if (argument.key() == "keep" || argument.key() == "check") {
+        continue;  // they concern the result, not what the call does
+      }
+      if (argument.key() == "argv") {
+        card.block("", one_line(failed_command_text(argument.value()), kLongestValue));
+        continue;
       }
       card.block("", fmt::format("{} = {}", argument.key(),
                                  one_line(value_text(argument.value()), kLongestValue)));
@@ -173,6 +177,7 @@ std::string unknown_card(const CardFacts& facts, const Style& style) {
   }
   add_open_calls(card, facts.state, step == nullptr ? "" : step->path);
   card.block("evidence", facts.error.message);
+  add_next_session(card, facts);
   if (const std::string log = log_of(facts, step); !log.empty()) {
     card.exact("log", log);
   }

@@ -4,6 +4,7 @@
 
 #include "engine/base/shown_text.h"
 #include "engine/journal/kept_options.h"
+#include "engine/journal/next_session.h"
 #include "engine/journal/open_requests.h"
 #include "engine/journal/records/replay_warning.h"
 #include "engine/view/conflict_card.h"
@@ -63,12 +64,16 @@ void EndingPrinter::event(const Event& event, const RunState& state) {
   } else if (ended->state == RunPhase::cancelled && state.cancel) {
     // After the card of a failure that was to cancel it (--cancel-on-failure), if that was why.
     const bool is_forced = state.session.options.contains("force");
+    const std::vector<std::string> abandoned = abandoned_work(state);
     const std::string sentence = fmt::format(
         "Cancelled permanently by {}{}.{}{}", state.cancel->actor, reason_of(*state.cancel),
         is_forced ? " --force skipped any remaining finally handlers." : "",
-        remaining_text(state, is_forced));
+        remaining_text(state, is_forced || !abandoned.empty()));
     for (const std::string& line : wrapped(sentence, style().width)) {
       failure_ += line + "\n";
+    }
+    for (const std::string& text : abandoned) {
+      failure_ += plain_text(text) + ".\n";
     }
   } else if (ended->state == RunPhase::undone) {
     const std::string remainder = undo_remainder_text(state, run_, false);

@@ -11,11 +11,13 @@
 #include "engine/base/installed.h"
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
+#include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/tolerated_items.h"
 #include "engine/view/excerpt.h"
 #include "engine/view/loop_commands.h"
 #include "engine/view/next_commands.h"
+#include "engine/view/resume_table.h"
 
 namespace runbook {
 
@@ -24,19 +26,6 @@ namespace {
 constexpr std::size_t kLastLines = 20;
 constexpr std::size_t kOtherFailures = 20;
 constexpr std::size_t kOpenCalls = 8;
-
-/// The argv of a command as one would type it; of a script its first line.
-std::string failed_command_text(const Json& command) {
-  if (command.is_string()) {
-    return first_line(command.get<std::string>(), 2000);
-  }
-  std::string text;
-  for (const Json& word : command) {
-    text += (text.empty() ? "" : " ") +
-            (word.is_string() ? shell_word(word.get<std::string>()) : value_text(word));
-  }
-  return text;
-}
 
 /// "deploy.lua:84" and that line's text; of what came with runbook, the whole path.
 std::string place(const std::string& site, const std::string& root) {
@@ -144,7 +133,7 @@ void add_tolerated_failures(Card& card, const RunState& state, const Error& why)
 }
 
 /// Warns about what another attempt of the failed step would do.
-void add_resume_notes(Card& card, const Error& error) {
+void add_resume_notes(Card& card, const Error& error, bool is_partly_done) {
   constexpr std::size_t kNamedCalls = 8;
   const Json& detail = error.detail;
   if (detail.contains("replayed")) {
@@ -153,7 +142,7 @@ void add_resume_notes(Card& card, const Error& error) {
                "new results, add --rerun " +
                    shell_word(error.path));
   }
-  if (detail.contains("script")) {
+  if (detail.contains("script") && !is_partly_done) {
     card.block("note",
                "a resume runs this script again from its first line, including the commands that "
                "succeeded");
@@ -184,6 +173,18 @@ bool has_redundant_hint(const Error& error) {
 }
 
 }  // namespace
+
+std::string failed_command_text(const Json& command) {
+  if (command.is_string()) {
+    return first_line(command.get<std::string>(), 2000);
+  }
+  std::string text;
+  for (const Json& word : command) {
+    text += (text.empty() ? "" : " ") +
+            (word.is_string() ? shell_word(word.get<std::string>()) : value_text(word));
+  }
+  return text;
+}
 
 std::string site_of(const Json& detail, const StepState* step) {
   if (detail.is_object() && detail.contains("file") && detail.contains("line")) {
@@ -237,6 +238,20 @@ void add_open_calls(Card& card, const RunState& state, std::string_view except) 
   }
 }
 
+void add_next_session(Card& card, const CardFacts& facts) {
+  const StepState* step = facts.state.find_step(facts.error.path);
+  const CallState* failed = step == nullptr ? nullptr : partly_done_call(facts.state, *step);
+  const bool is_shown =
+      failed != nullptr && string_field(failed->error, "message") == facts.error.message;
+  const std::string shown = is_shown ? call_command(*failed) + " in " + step->path : "";
+  for (auto& [label, text] : next_session_rows(facts.state, facts.now)) {
+    if (const std::size_t at = text.find(shown); is_shown && at != std::string::npos) {
+      text.replace(at, shown.size(), "this command");  // a long command is printed only once
+    }
+    card.block(label, text);
+  }
+}
+
 std::string log_of(const CardFacts& facts, const StepState* step) {
   if (step == nullptr || !facts.log_file) {
     return {};
@@ -260,8 +275,9 @@ std::string failure_card(const CardFacts& facts, const Style& style) {
   add_tolerated_failures(card, facts.state, error);
   add_open_calls(card, facts.state, {});
   if (step != nullptr && !is_ended_next(facts.state, error.to_json())) {
-    add_resume_notes(card, error);
+    add_resume_notes(card, error, partly_done_call(facts.state, *step) != nullptr);
   }
+  add_next_session(card, facts);
   if (!log.empty()) {
     card.exact("log", log);
   }

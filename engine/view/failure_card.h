@@ -37,5 +37,9 @@ void add_step(Card& card, const CardFacts& facts, const StepState* step);
 void add_open_calls(Card& card, const RunState& state, std::string_view except);
 /// Returns the path of the step's log; empty if it has none, or if `step` is null.
 std::string log_of(const CardFacts& facts, const StepState* step);
+/// Returns a list of arguments as a command line, or the first line of a script.
+std::string failed_command_text(const Json& command);
+/// Adds what a resume will trust and repeat.
+void add_next_session(Card& card, const CardFacts& facts);
 
 }  // namespace runbook

@@ -11,6 +11,8 @@
 #include "engine/base/path.h"
 #include "engine/base/shown_text.h"
 #include "engine/journal/kept_options.h"
+#include "engine/journal/next_session.h"
+#include "engine/journal/open_call.h"
 #include "engine/journal/submission.h"
 #include "engine/journal/suspended_waits.h"
 #include "engine/journal/undo_order.h"
@@ -18,6 +20,7 @@
 #include "engine/view/conflict_card.h"
 #include "engine/view/job_status.h"
 #include "engine/view/loop_commands.h"
+#include "engine/view/repeating_commands.h"
 #include "engine/view/wording.h"
 
 namespace runbook {
@@ -44,20 +47,27 @@ Json detail_of(const RunState& state) {
   return detail.is_object() ? detail : Json::object();
 }
 
-/// "--rerun STEP ..." for the names in this list of the detail; empty if the last session's error
-/// is another, or has none.
+/// Returns the names in this list of the last error's detail; none if that error has another code.
+std::vector<std::string> names_in_detail(const RunState& state, Code code, const char* list) {
+  std::vector<std::string> names;
+  if (string_field(state.error, "code") != code_text(code)) {
+    return names;
+  }
+  const Json entries = detail_of(state).value(list, Json::array());
+  for (const Json& name : entries) {
+    if (name.is_string()) {
+      names.push_back(name.get<std::string>());
+    }
+  }
+  return names;
+}
+
+/// Returns "OPTION NAME OPTION NAME ..." for those names.
 std::string options_for(const RunState& state, Code code, const char* list,
                         std::string_view option) {
   std::string options;
-  if (string_field(state.error, "code") != code_text(code)) {
-    return options;
-  }
-  const Json names = detail_of(state).value(list, Json::array());
-  for (const Json& name : names) {
-    if (name.is_string()) {
-      options += fmt::format("{}{} {}", options.empty() ? "" : " ", option,
-                             shell_word(name.get<std::string>()));
-    }
+  for (const std::string& name : names_in_detail(state, code, list)) {
+    options += fmt::format("{}{} {}", options.empty() ? "" : " ", option, shell_word(name));
   }
   return options;
 }
@@ -69,24 +79,18 @@ bool can_look_again(const StepState& step) {
          error["detail"].value("looked", Json()) == true;
 }
 
-std::string again_meaning(const RunState& state, const StepState& step) {
-  const std::vector<const CallState*> calls = state.calls_of(step);
-  const auto finished = std::ranges::count(calls, CallState::End::ok, &CallState::end);
-  return finished == 0 ? "runs the whole step again, regardless of the outcome"
-                       : fmt::format("runs the whole step again, including its completed {} ({})",
-                                     finished == 1 ? "call" : "calls", finished);
-}
-
 /// What can be said of a step of unknown outcome.
 void add_words(std::vector<NextStep>& steps, const RunState& state, const std::string& run,
                const StepState& step) {
   const std::string& path = step.path;
   if (const auto open = state.open_calls_of(path); !open.empty()) {
     const std::string& primitive = open.front()->primitive;
-    steps.push_back({command_text("mark", {run, path, "call-done"}, kReason),
-                     primitive + " took effect: the step continues after the call"});
+    if (!has_unfinished_call(step)) {
+      steps.push_back({command_text("mark", {run, path, "call-done"}, kReason),
+                       primitive + " took effect: the step continues after the call"});
+    }
     steps.push_back({command_text("mark", {run, path, "not-done"}, kReason),
-                     "it did not take effect: the step retries the call"});
+                     "it did not finish: it runs again from its start; partial changes remain"});
   } else if (!is_under(path, "undo")) {
     steps.push_back({command_text("resume", {run}, "--new " + shell_word(path)),
                      "treats the changed call as new and executes it"});
@@ -94,7 +98,7 @@ void add_words(std::vector<NextStep>& steps, const RunState& state, const std::s
   steps.push_back({command_text("mark", {run, path, "done"}, kReason),
                    "marks the whole step done without running it"});
   steps.push_back(
-      {continue_command(state, run, "--rerun " + shell_word(path)), again_meaning(state, step)});
+      rerun_suggestion(state, run, {path}, "runs the whole step again, regardless of the outcome"));
 }
 
 /// Once a run is to end, only what ends it is still done.
@@ -274,14 +278,14 @@ std::vector<NextStep> steps_for_phase(const RunState& state, const std::string& 
     return steps_for_rival(state);
   }
   if (string_field(state.error, "code") == code_text(Code::service_gone)) {
-    const std::string_view step = string_field(state.error, "path");
-    return {{continue_command(state, run, "--rerun " + shell_word(step)),
-             fmt::format("reruns {} to restart the service, then continues", step)}};
+    const std::string step = string_field(state.error, "path");
+    return {rerun_suggestion(state, run, {step},
+                             fmt::format("reruns {} to restart the service, then continues", step),
+                             starts_a_service)};
   }
-  // The steps whose effects the target has lost.
-  if (const std::string gone = options_for(state, Code::target_changed, "again", "--rerun");
-      !gone.empty()) {
-    return {{continue_command(state, run, gone), "reruns only the steps whose effects were lost"}};
+  if (const auto lost = names_in_detail(state, Code::target_changed, "again"); !lost.empty()) {
+    return {rerun_suggestion(state, run, lost, "reruns only the steps whose effects were lost",
+                             [](const CallState& call) { return !call.resource.empty(); })};
   }
   return phase == RunPhase::failed ? steps_after_failure(state, run)
                                    : std::vector{way_on(state, run, nullptr)};
@@ -303,6 +307,11 @@ State step_state_now(const StepState& step, bool driven) {
 std::vector<NextStep> next_steps(const RunState& state, const std::string& run, RunPhase phase,
                                  Timestamp now) {
   std::vector<NextStep> steps = steps_for_phase(state, run, phase, now);
+  if (!steps.empty() && steps.front().repeats_calls) {
+    const std::string cancel = command_text("cancel", {run});
+    std::erase_if(steps, [&](const NextStep& step) { return step.command == cancel; });
+    steps.insert(steps.begin(), {cancel, "ends the run without repeating anything"});
+  }
   for (NextStep& step : steps) {
     step.command = with_kept_options(state, run, step.command);
   }
@@ -336,7 +345,9 @@ std::vector<std::string> next_commands(const RunState& state, const std::string&
                                        RunPhase phase, Timestamp now) {
   std::vector<std::string> commands;
   for (NextStep& step : next_steps(state, run, phase, now)) {
-    commands.push_back(std::move(step.command));
+    if (!step.repeats_calls) {
+      commands.push_back(std::move(step.command));
+    }
   }
   return commands;
 }

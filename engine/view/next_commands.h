@@ -19,6 +19,8 @@ State step_state_now(const StepState& step, bool driven);
 /// A command to type, and what it does in a few words.
 struct NextStep {
   std::string command, meaning;
+  /// It repeats a finished once call, which `meaning` names. It is never first, and never in JSON.
+  bool repeats_calls = false;
 };
 
 /// Returns what can be done in this phase at `now`, the best first. Empty if the run goes on by
@@ -36,7 +38,7 @@ std::vector<std::string> look_commands(const RunState& state, const std::string&
 /// resume RUN", which goes on with a cancel, too. `options` are added as they stand.
 std::string continue_command(const RunState& state, const std::string& run,
                              std::string_view options = {});
-/// Returns only the commands of next_steps().
+/// Returns the commands of next_steps() that repeat no finished once call.
 std::vector<std::string> next_commands(const RunState& state, const std::string& run,
                                        RunPhase phase, Timestamp now);
 

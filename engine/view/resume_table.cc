@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/journal/next_session.h"
 #include "engine/view/text_width.h"
 
 namespace runbook {
@@ -47,7 +48,20 @@ Rows resume_rows(const KeptSteps& kept) {
   if (!kept.next.empty()) {
     rows.emplace_back("next", kept.next);
   }
+  for (const std::string& note : kept.notes) {
+    rows.emplace_back("note", note);
+  }
   add_names(rows, "then", kept.expected, " (as in the last finished run of this recipe)");
+  return rows;
+}
+
+Rows next_session_rows(const RunState& state, Timestamp now) {
+  const NextSession next = next_session(state);
+  Rows rows;
+  add_names(rows, "keep", next.nested_names(now), ": a resume does not repeat or check this work");
+  for (const std::string& note : next.notes) {
+    rows.emplace_back("note", note);
+  }
   return rows;
 }
 

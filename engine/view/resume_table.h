@@ -15,4 +15,8 @@ std::vector<std::pair<std::string, std::string>> resume_rows(const KeptSteps& ke
 /// Returns them as a table, wrapped to the style's width.
 std::string resume_table(const KeptSteps& kept, const Style& style);
 
+/// Returns the parts of next_session() that the list of steps does not make obvious.
+std::vector<std::pair<std::string, std::string>> next_session_rows(const RunState& state,
+                                                                   Timestamp now);
+
 }  // namespace runbook

@@ -1,6 +1,7 @@
 #include "engine/view/run_json.h"
 
 #include "engine/base/shown_text.h"
+#include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/open_conflicts.h"
 #include "engine/journal/open_requests.h"
@@ -90,6 +91,20 @@ OrderedJson approvals_json(const RunState& state) {
   return list;
 }
 
+void add_next_session_json(OrderedJson& json, const RunState& state) {
+  const NextSession next = next_session(state);
+  for (const StepState* step : next.nested) {
+    json["on_resume"]["keep"].push_back(
+        {{"step", step->path}, {"finished", time_or_null(step->finished_time)}});
+  }
+  for (const std::string& note : next.notes) {
+    json["on_resume"]["notes"].push_back(note);
+  }
+  for (const std::string& text : abandoned_work(state)) {
+    json["partly_done"].push_back(text);
+  }
+}
+
 }  // namespace
 
 OrderedJson run_head_json(const RunState& state, const RunFacts& facts) {
@@ -144,7 +159,12 @@ OrderedJson status_json(const RunState& state, const RunFacts& facts) {
   }
   json["next"] = OrderedJson::array();
   for (const NextStep& step : suggested_steps(state, facts)) {
-    json["next"].push_back(facts.state_option.put_into(step.command));
+    if (!step.repeats_calls) {
+      json["next"].push_back(facts.state_option.put_into(step.command));
+    }
+  }
+  if (!driven) {
+    add_next_session_json(json, state);
   }
   json["limit"] = text_or_null(facts.item_limit);
   json["approvals"] = approvals_json(state);

@@ -13,6 +13,7 @@
 #include "engine/base/value_outline.h"
 #include "engine/journal/earlier_decisions.h"
 #include "engine/journal/loop_progress.h"
+#include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/open_requests.h"
 #include "engine/journal/records/replay_warning.h"
@@ -22,6 +23,7 @@
 #include "engine/view/answered_question.h"
 #include "engine/view/context_rows.h"
 #include "engine/view/next_commands.h"
+#include "engine/view/resume_table.h"
 #include "engine/view/schedule_table.h"
 #include "engine/view/stop_reason.h"
 #include "engine/view/transitions.h"
@@ -334,6 +336,14 @@ std::string status_page(const RunState& state, const RunFacts& facts) {
   add_section(page, "Ticks that this run has blocked", tick_lines(facts.blocked_ticks));
   add_section(page, "Warnings", warnings);
   add_section(page, "Open calls (no outcome recorded)", open_call_lines(state, facts.now));
+  if (phase != RunPhase::running) {
+    add_section(page, "On resume", aligned(next_session_rows(state, facts.now), "  "));
+  }
+  std::string abandoned;
+  for (const std::string& text : abandoned_work(state)) {
+    abandoned += "  " + text + "\n";
+  }
+  add_section(page, "Partly done", abandoned);
   std::string services;
   for (const ServiceLine& service : facts.services) {
     services += fmt::format("  {}  {}\n", service.name, service.status);
@@ -348,7 +358,8 @@ std::string status_page(const RunState& state, const RunFacts& facts) {
       fmt::format("\nJournal  {} events, head {}\n", facts.row.head, to_hex(facts.row.head_hash));
   std::string next;
   for (const NextStep& step : suggested_steps(state, facts)) {
-    next += "  " + facts.state_option.put_into(step.command) + "\n";
+    next += "  " + facts.state_option.put_into(step.command);
+    next += step.repeats_calls ? "  # " + step.meaning + "\n" : "\n";
   }
   add_section(page, "Next", next);
   return plain_text(page);

@@ -153,7 +153,7 @@ class Wording {
   void show(const Event& event, const event::CallMarked& marked) {
     line("marked",
          fmt::format("{}: the interrupted call {}: {}", event.step,
-                     marked.done ? "took effect" : "did not take effect", one_line(marked.reason)));
+                     marked.done ? "took effect" : "did not finish", one_line(marked.reason)));
   }
   void show(const Event& event, const event::CallEnded& call) {
     if (!call.settled.empty()) {

@@ -285,7 +285,7 @@ Task<Outcome> probe_deploy(Call& call) {
   }
   Json deployments = all_deployed(intent, moved);
   if (deployments.is_null()) {
-    co_return Outcome::not_done();
+    co_return Outcome::partly_done("devspace may have deployed a part of the project");
   }
   co_return Outcome::done(
       Json{{"namespace", call.text("namespace")}, {"deployments", std::move(deployments)}});

@@ -96,6 +96,11 @@ Task<Outcome> examine_account(Chain& chain, const DeployRecords& records, Noted 
       found.push_back(std::move(text));
     }
   }
+  if (found.empty() && std::max(mined, sent) > noted.nonce) {
+    const std::uint64_t count = std::max(mined, sent) - noted.nonce;
+    co_return Outcome::partly_done(
+        fmt::format("{} sent {} transaction{}", account, count, count == 1 ? "" : "s"));
+  }
   if (found.empty()) {
     co_return Outcome::not_done();
   }
@@ -140,6 +145,7 @@ Task<Outcome> examine_accounts(Chain& chain, DeployRecords records, Json intent)
     co_return Outcome::not_done();
   }
   std::vector<std::string> found;
+  std::vector<std::string> progress;
   for (const Noted& noted : all) {
     const Outcome outcome = co_await examine_account(chain, records, noted);
     if (outcome.kind == Outcome::Kind::in_progress) {
@@ -147,6 +153,8 @@ Task<Outcome> examine_accounts(Chain& chain, DeployRecords records, Json intent)
     }
     if (outcome.kind == Outcome::Kind::cannot_tell) {
       found.push_back(outcome.text);
+    } else if (!outcome.progress.empty()) {
+      progress.push_back(outcome.progress);
     }
   }
   for (const std::string& hash : records.open_calls) {
@@ -156,6 +164,11 @@ Task<Outcome> examine_accounts(Chain& chain, DeployRecords records, Json intent)
           hash +
           " is in .pendingTransactions, and is sent until it is mined or removed from that file");
     }
+  }
+  if (found.empty() && !progress.empty()) {
+    co_return Outcome::partly_done(fmt::format("{}; keep {} to continue the deployment",
+                                               fmt::join(progress, ", "),
+                                               records.directory.string()));
   }
   if (found.empty()) {
     co_return Outcome::not_done();
@@ -174,6 +187,9 @@ Task<Error> judge_failure(Error failure, Task<Outcome> examination) {
         "could not check which transactions the deploy's accounts sent: " + error.message;
   }
   if (outcome.kind == Outcome::Kind::not_done) {
+    if (!outcome.progress.empty()) {
+      failure.detail["progress"] = outcome.progress;
+    }
     co_return failure.with_effect(EffectDone::none);
   }
   failure.message += "; " + outcome.text;

@@ -182,6 +182,7 @@ Function run_function() {
       .returns = printed(),
       .errors = task_errors(),
       .run = run_script,
+      .probe = probe_watched_task,
       .describe = describe_script};
 }
 
@@ -231,6 +232,7 @@ Function task_function() {
           .returns = printed(),
           .errors = task_errors(),
           .run = run_any,
+          .probe = probe_watched_task,
           .describe = [](Call& call) { return describe_task(call, named_task(call)); }};
 }
 

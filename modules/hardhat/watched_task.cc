@@ -92,6 +92,11 @@ Task<Output> run_watched_task(Call& call, std::vector<std::string> task) {
         .with_transient()
         .with_effect(EffectDone::none);
   }
+  if (!before.nonces.empty()) {
+    Json intent{{"nonces", before.nonces},
+                {"text", "the nonces of the network's accounts are recorded"}};
+    co_await call.amend(std::move(intent));
+  }
   std::optional<Error> failure;  // a coroutine cannot wait inside a handler
   try {
     co_return co_await run_task(call, task);
@@ -111,6 +116,22 @@ Task<Output> run_watched_task(Call& call, std::vector<std::string> task) {
     }
   }
   throw *failure;
+}
+
+Task<Outcome> probe_watched_task(Call& call) {
+  Outcome outcome = Outcome::cannot_tell({});
+  outcome.is_over = true;
+  if (call.intent().contains("nonces")) {
+    NonceReading before;
+    before.nonces = call.intent().at("nonces");
+    const NonceReading after = co_await read_nonces(call);
+    outcome.text = nonce_changes(before, after);
+    if (outcome.text.empty()) {
+      outcome.text =
+          "the nonces of the network's accounts are unchanged; other accounts were not checked";
+    }
+  }
+  co_return outcome;
 }
 
 }  // namespace runbook::hardhat

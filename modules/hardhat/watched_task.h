@@ -9,4 +9,8 @@ namespace runbook::hardhat {
 /// network's accounts are unchanged. They are read through Hardhat, with the network's headers.
 Task<Output> run_watched_task(Call& call, std::vector<std::string> task);
 
+/// Reports how the nonces have changed since such a task started. Only an operator can tell whether
+/// it has finished.
+Task<Outcome> probe_watched_task(Call& call);
+
 }  // namespace runbook::hardhat

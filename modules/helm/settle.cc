@@ -148,7 +148,8 @@ Outcome for_person(std::string evidence) {
 
 Outcome unless_hook_begun(const Call& call, const Json& record, const char* moment) {
   // helm has begun. Only the local process table shows that it is no longer at work.
-  Outcome abandoned = Outcome::not_done();
+  Outcome abandoned = Outcome::partly_done(fmt::format(
+      "helm may have changed some objects of the release {}", call.text_or("release", "")));
   abandoned.evidence = Evidence::local;
   if (call.flag("repeat_hooks")) {
     return abandoned;

@@ -28,6 +28,14 @@ Outcome not_done_by(Evidence evidence) {
   return outcome;
 }
 
+Outcome partly_applied(Evidence evidence) {
+  Outcome outcome = Outcome::partly_done(
+      "terraform may have applied a part of the plan; the next apply makes only the remaining "
+      "changes");
+  outcome.evidence = evidence;
+  return outcome;
+}
+
 Outcome ask_operator(std::string question) {
   Outcome outcome = Outcome::cannot_tell(std::move(question));
   outcome.is_over = true;
@@ -56,7 +64,7 @@ Task<Outcome> probe_killed_apply(Call& call, const SavedPlan& plan, Json intent)
   const Json ids = ids_in(state, changes);
   const std::vector<std::string> doubt = in_doubt(changes, ids, intent);
   if (doubt.empty() && actions.empty()) {
-    co_return not_done_by(Evidence::local);  // on another host, terraform may still be running
+    co_return partly_applied(Evidence::local);  // on another host, terraform may still be running
   }
   if (!intent.contains("asked")) {
     intent["asked"] = ids;
@@ -103,8 +111,8 @@ Task<Outcome> probe_apply(Call& call) {
     co_return Outcome::done(result_of(intent));
   }
   // The state lists the created resources, so the next attempt creates only the remaining ones.
-  co_return not_done_by(has_state || intent.value("shared", false) ? Evidence::remote
-                                                                   : Evidence::local);
+  co_return partly_applied(has_state || intent.value("shared", false) ? Evidence::remote
+                                                                      : Evidence::local);
 }
 
 }  // namespace runbook::terraform

@@ -743,7 +743,7 @@ G.target = host.target
 --- @class outcome
 --- @field done fun(value: any): table the attempt took effect; `value` becomes the step's result
 --- @field failed fun(problem: any): table the attempt finished with an error
---- @field not_done fun(options?: { evidence: 'local'|'remote' }): table the attempt did not take effect
+--- @field not_done fun(options?: { evidence?: 'local'|'remote', progress?: string }): table the attempt can be repeated
 --- @field in_progress fun(why: string): table the operation is still running; the probe is called again
 --- @field cannot_tell fun(seen: string): table the outcome is unknown; the operator decides
 G.outcome = {
@@ -754,7 +754,8 @@ G.outcome = {
     return { kind = 'failed', error = problem }
   end,
   not_done = function(options)
-    return { kind = 'not_done', evidence = type(options) == 'table' and options.evidence or nil }
+    options = type(options) == 'table' and options or {}
+    return { kind = 'not_done', evidence = options.evidence or nil, text = options.progress }
   end,
   in_progress = function(why)
     return { kind = 'in_progress', text = why }

@@ -119,6 +119,7 @@ end
 -- Whether only a person knows what became of a call. A command leaves no trace.
 local function is_for_person(said)
   return not said.is_probed or said.name:find '^process%.' or said.name == 'kubectl.exec'
+    or said.name == 'hardhat.run' or said.name == 'hardhat.task'
 end
 
 -- A call was cut off: the truth, where its primitive would find it out.

@@ -28,8 +28,8 @@ test('every once primitive has a row, or a reason why it cannot', () => {
 // Their "not done" rests on files or processes of one working directory. All other probes ask a remote system.
 const LOCAL_EVIDENCE = [
   'devspace.deploy', 'eth.keystore_write', 'eth.random_key', 'git.commit', 'hardhat.deploy', 'hardhat.ignition_deploy',
-  'hardhat.node', 'kubectl.exec', 'kubectl.port_forward', 'process.run', 'process.sh', 'service.start', 'systemd.restart',
-  'terraform.apply', 'terraform.destroy',
+  'hardhat.node', 'hardhat.run', 'hardhat.task', 'kubectl.exec', 'kubectl.port_forward', 'process.run', 'process.sh',
+  'service.start', 'systemd.restart', 'terraform.apply', 'terraform.destroy',
 ];
 
 test('the evidence of every probe has been reviewed', () => {

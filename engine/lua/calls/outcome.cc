@@ -28,7 +28,7 @@ Outcome read_outcome(const Json& found) {
     return Outcome::failed(problem_of(found));
   }
   if (kind == "not_done") {
-    Outcome outcome = Outcome::not_done();
+    Outcome outcome = Outcome::partly_done(text_of(found));
     if (found.contains("evidence")) {
       outcome.evidence = read_evidence(found.at("evidence"));
     }

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "engine/base/error.h"
+#include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/open_requests.h"
 #include "engine/journal/submission.h"
@@ -66,8 +67,12 @@ DialogParts repair_dialog(const RunView& run, const StepState& step, const std::
   } else {
     Html choices;
     if (!body.empty()) {
-      choices += choice("call-done", "The call took effect.", "The step continues after the call.");
-      choices += choice("not-done", "The call did not take effect.", "The step makes it again.");
+      if (!has_unfinished_call(step)) {
+        choices +=
+            choice("call-done", "The call took effect.", "The step continues after the call.");
+      }
+      choices += choice("not-done", "The call did not finish.",
+                        "It runs again from its start. Any partial changes remain.");
     }
     choices += choice("done", "The whole step is done.", "The rest of it will not run.");
     choices +=

@@ -6,14 +6,17 @@
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 #include "engine/base/path.h"
 #include "engine/journal/next_action.h"
+#include "engine/journal/next_session.h"
 #include "engine/journal/open_call.h"
 #include "engine/journal/open_conflicts.h"
 #include "engine/journal/suspended_waits.h"
 #include "engine/journal/tolerated_items.h"
-#include "engine/session/answer_obstacles.h"
+#include "engine/journal/undo_order.h"
+#include "engine/view/resume_table.h"
 
 namespace runbook::web {
 
@@ -88,21 +91,30 @@ Html resume_preview(const RunView& run) {
   if (run.state.cancel) {
     return html("<p>The run is being cancelled. Only its finally steps will run.</p>");
   }
+  if (undo_has_begun(run.state)) {
+    return html("<p>The run is being undone. Only its undo and finally steps will run.</p>");
+  }
   const std::set<std::string> held = held_failures(run.state);
   Html names;
   Html rows;
   std::size_t kept = 0;
   std::size_t others = 0;
-  for (const StepState& step : run.state.steps) {
-    if (step.is_moved || is_under(step.path, "on_fail")) {
-      continue;
+  const NextSession next = next_session(run.state);
+  std::vector<const StepState*> unfinished = next.unfinished;
+  for (const StepState* step : next.kept) {
+    if (is_tolerated(run.state, *step)) {
+      unfinished.push_back(step);
+    } else if (!is_in_tolerated_item(run.state, step->path) && ++kept <= kListedKeptSteps) {
+      names += (kept > 1 ? ", " : "") + run.text.line(step->path) +
+               (step->state == State::ok ? "" : " (" + report_step_state(run.source, *step) + ")");
     }
-    if (is_tolerated(run.state, step) || !is_kept_on_resume(run.state, step.path)) {
-      rows += ++others <= kListedOtherSteps ? unfinished_row(run, step, held) : Html();
-    } else if (!is_in_tolerated_item(run.state, step.path) && ++kept <= kListedKeptSteps) {
-      names += (kept > 1 ? ", " : "") + run.text.line(step.path) +
-               (step.state == State::ok ? "" : " (" + report_step_state(run.source, step) + ")");
-    }
+  }
+  for (const auto& [label, text] : next_session_rows(run.state, run.facts.now)) {
+    rows += preview_row("waiting", label.c_str(), run.text.line(text, 2000), {});
+  }
+  std::ranges::sort(unfinished, {}, &StepState::index);
+  for (const StepState* step : unfinished) {
+    rows += ++others <= kListedOtherSteps ? unfinished_row(run, *step, held) : Html();
   }
   if (kept > kListedKeptSteps) {
     names += html(" and {} more", {kept - kListedKeptSteps});

@@ -120,7 +120,7 @@ test('a changed call has its own title and answers', async (t) => {
   project.write('r.lua', project.read('r.lua').replace('first', 'second'));
   assert.match((await project.exits(11, 'resume')).output, /RB1207 {2}a call differs[^]*first[^]*second/);
   const { next } = await status(project);
-  assert.deepEqual(next.map((command) => command.split(' ')[3]), ['--reuse', '--new', '--rerun']);
+  assert.deepEqual(next.map((command) => command.split(' ')[3]), ['--reuse', '--new']);
   await follow(project, 0, next[0]);
   assert.deepEqual(project.lines('effects'), ['first']);
 });
@@ -131,8 +131,8 @@ test('an error report says what a resume would repeat, and when it cannot help',
     process.run { 'rm', 'paused' }
     process.sh 'echo charged\\ntest -e online'
   end)`);
-  assert.match((await project.exits(1, 'run', 'r.lua')).output, /from its first line[^]*--reuse s\n +process.run at r.lua:9/);
+  assert.match((await project.exits(1, 'run', 'r.lua')).output, /--reuse s\n +process.run at r.lua:9[^]*again from its start/);
   project.write('stale.lua', "step('s', function() fail(require('process').run { 'cat', 'a' }.text) end)");
   await project.exits(1, 'run', 'stale.lua');
-  assert.match((await project.exits(1, 'resume')).output, /only recorded results[^]*Next: +runbook resume \S+ --rerun s/);
+  assert.match((await project.exits(1, 'resume')).output, /only recorded results[^]*Next: +runbook cancel[^]*--rerun s .*repeats `cat a`/);
 });

@@ -100,8 +100,7 @@ TEST_CASE("what a recipe did after a failure that it caught decides how it is tr
   CHECK(GaveUp{}.advice() == Commands{"runbook rewind 7f3a --to look --yes"});
   CHECK(GaveUp{.had_switched = true}.advice() == Commands{"runbook rewind 7f3a --to look --yes"});
   CHECK(GaveUp{.has_reacted = true}.advice() == Commands{"runbook rewind 7f3a --to look --yes"});
-  CHECK(GaveUp{.has_reacted = true, .calls = true}.advice() ==
-        Commands{"runbook rewind 7f3a --to look"});
+  CHECK(GaveUp{.has_reacted = true, .calls = true}.advice() == Commands{"runbook cancel 7f3a"});
   CHECK(GaveUp{.had_switched = true, .has_reacted = true}.advice() ==
         Commands{"runbook cancel 7f3a"});
   CHECK(GaveUp{.had_switched = true, .has_reacted = true, .is_on_purpose = false}.advice() ==

@@ -27,6 +27,22 @@ scenario('a failed script is repeated only if it sent nothing', [2, 3], CALLS.ru
   assert.deepEqual(await project.totals(), { sent: 1, paid: 1 });
 });
 
+scenario('a killed script reports its transactions', [2], CALLS.run, async (project) => {
+  project.fail(SEND, 2, 'kill');
+  await project.expect(null);
+  await project.expect(UNKNOWN, /nonce went from 0 to 2/);
+});
+
+scenario('a cancelled deployment reports its transactions', [2], CALLS.ignition_deploy, async (project) => {
+  project.fail(SEND, 3, 'kill');
+  await project.expect(null);
+  for (const command of ['cancel', 'status']) {
+    const { output } = await project.runbook(command, '@last');
+    assert.match(output, /sent 3 transactions; keep \S*ignition\/deployments\/chain-/);
+    assert.doesNotMatch(output, /did not take effect|Nothing is left/);
+  }
+});
+
 scenario('a gateway error is unknown once the script has started', [2, 3], CALLS.run, async (project) => {
   project.intercept = () => 502;
   await project.expect(1, /RB1054/);

@@ -1,0 +1,158 @@
+#include "engine/journal/next_session.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <set>
+#include <utility>
+
+#include "engine/base/duration.h"
+#include "engine/base/error.h"
+#include "engine/base/path.h"
+#include "engine/base/shown_text.h"
+#include "engine/journal/failures.h"
+#include "engine/journal/next_action.h"
+#include "engine/journal/open_call.h"
+#include "engine/journal/rollbacks.h"
+#include "engine/journal/undo_order.h"
+
+namespace runbook {
+namespace {
+
+bool has_work_left(const RunState& state, const StepState& step) {
+  return !has_result(step.state) && !step.is_moved && !is_under(step.path, "on_fail") &&
+         !is_kept_on_resume(state, step.path);
+}
+
+std::string partly_done_text(const CallState& call, bool runs_again) {
+  const std::string command = fmt::format("{} in {}", call_command(call), call.step);
+  std::string progress = one_line(string_field(call.error.at("detail"), "progress"), 600);
+  if (progress.empty()) {
+    progress = "any changes that it has already made remain";
+  }
+  if (runs_again) {
+    return fmt::format("a resume runs {} again from its start; {}", command, progress);
+  }
+  return fmt::format("{} did not finish; {}", command, progress);
+}
+
+std::vector<std::string> partly_done_texts(const RunState& state, bool runs_again) {
+  constexpr std::size_t kListedCalls = 5;
+  std::vector<std::string> texts;
+  std::size_t count = 0;
+  for (const StepState& step : state.steps) {
+    const CallState* call = has_work_left(state, step) ? partly_done_call(state, step) : nullptr;
+    if (call != nullptr && ++count <= kListedCalls) {
+      texts.push_back(partly_done_text(*call, runs_again));
+    }
+  }
+  if (count > kListedCalls) {
+    texts.push_back(fmt::format("{} steps in total have such a call", count));
+  }
+  return texts;
+}
+
+}  // namespace
+
+std::vector<std::string> NextSession::nested_names(Timestamp now) const {
+  std::vector<std::string> names;
+  std::set<std::string_view> loops;
+  for (const StepState* step : nested) {
+    const std::string age = format_duration(
+        std::chrono::milliseconds(std::max<Timestamp>(now - step->finished_time, 0)));
+    if (step->kind != Kind::item) {
+      names.push_back(fmt::format("{} ({} ago)", step->path, age));
+    } else if (const std::string_view loop = parent_path(step->path); loops.insert(loop).second) {
+      names.push_back(fmt::format("the finished items of {} ({} ago)", loop, age));
+    }
+  }
+  return names;
+}
+
+std::string NextSession::innermost(std::string path) const {
+  for (const StepState* step : unfinished) {
+    if (is_under(step->path, path)) {
+      path = step->path;
+    }
+  }
+  return path;
+}
+
+NextSession next_session(const RunState& state) {
+  NextSession next;
+  if (state.finished || state.cancel || undo_has_begun(state)) {
+    return next;
+  }
+  for (const StepState& step : state.steps) {
+    if (has_work_left(state, step)) {
+      next.unfinished.push_back(&step);
+    } else if (!step.is_moved && !is_under(step.path, "on_fail")) {
+      next.kept.push_back(&step);
+      const StepState* outer = next.unfinished.empty() ? nullptr : enclosing_step(state, step);
+      if (step.state == State::ok && outer != nullptr && has_work_left(state, *outer)) {
+        next.nested.push_back(&step);
+      }
+    }
+  }
+  next.notes = partly_done_texts(state, true);
+  for (const Rollback& rollback : open_rollbacks(state)) {
+    next.notes.push_back(rollback.text());
+  }
+  return next;
+}
+
+bool is_kept_on_resume(const RunState& state, std::string_view path) {
+  for (; !path.empty(); path = parent_path(path)) {
+    const StepState* step = state.find_step(path);
+    if (step != nullptr && step->state != State::pending &&
+        (has_recorded_end(state, *step) || is_closed(state, path))) {
+      return true;
+    }
+  }
+  return false;
+}
+
+const StepState* enclosing_step(const RunState& state, const StepState& step) {
+  for (std::string_view path = parent_path(step.path); !path.empty(); path = parent_path(path)) {
+    if (const StepState* outer = state.find_step(path)) {
+      return outer;
+    }
+  }
+  return nullptr;
+}
+
+const CallState* partly_done_call(const RunState& state, const StepState& step) {
+  const std::vector<const CallState*> calls = state.calls_of(step);
+  if (calls.empty() || calls.back()->end != CallState::End::failed) {
+    return nullptr;
+  }
+  const Json detail = Error::from_json(calls.back()->error).detail;
+  const bool has_run = detail.contains("exit") && !detail.contains("not_done");
+  return has_run || detail.contains("progress") ? calls.back() : nullptr;
+}
+
+std::vector<std::string> abandoned_work(const RunState& state) {
+  if (state.phase != RunPhase::cancelled) {
+    return {};
+  }
+  return partly_done_texts(state, false);
+}
+
+std::string finished_call_names(const std::vector<const CallState*>& calls) {
+  std::vector<std::string> names;
+  for (const CallState* call : calls) {
+    if (call->end == CallState::End::ok) {
+      names.push_back(call_command(*call));
+    }
+  }
+  return listed_calls(names);
+}
+
+bool has_unfinished_call(const StepState& step) {
+  return step.state == State::unknown && !step.value.empty() &&
+         Error::from_json(step.value.parse()).detail.contains("unfinished");
+}
+
+}  // namespace runbook

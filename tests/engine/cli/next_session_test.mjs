@@ -1,0 +1,161 @@
+// What runbook says about the next session. The tests type the suggested commands exactly as they are printed.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+
+import { Project, runbook } from '../../conformance/project.mjs';
+import { TerminalRun } from '../../support/terminal_run.mjs';
+import { serve, status } from '../web/server.mjs';
+
+function projectWith(t, recipe) {
+  const project = new Project(t);
+  project.install('runbook', `exec '${runbook}' "$@"`);
+  project.install('work', 'echo "$1" >>ledger');
+  project.write('r.lua', `local fs, process = require 'fs', require 'process'\n${recipe}`);
+  return project;
+}
+
+/** Runs a command line, checks its exit code, and returns its output. */
+async function type(project, line, code) {
+  const result = await project.start('sh', '-c', line).ended;
+  assert.equal(result.code, code, `${line}\n${result.output}`);
+  return result.output;
+}
+
+const advice = (output) => output.slice(output.lastIndexOf('Next:')).match(/runbook .*/g);
+const verbs = (output) => advice(output).map((line) => line.split(' ')[1]);
+const suggestion = (output, text) => advice(output).find((line) => line.includes(text)) ?? assert.fail(output);
+
+/** Types a command that prepares a resume, and then the command that it suggests. */
+async function finishWith(project, line) {
+  return type(project, advice(await type(project, line, 0))[0], 0);
+}
+
+const MAINTENANCE = `each('node', { 'n1' }, function()
+  step('drain', function() fs.write('drained', '') end)
+  wait_until('empty', { timeout = '1m' }, function() return fs.exists 'drained' end)
+  step('upgrade', function() process.run { 'cat', 'package' } end)
+end)`;
+
+test('the error report, status, the web UI and the resume give the same account', async (t) => {
+  const project = projectWith(t, MAINTENANCE);
+  const report = await type(project, 'runbook run r.lua', 1);
+  const page = await type(project, 'runbook status', 0);
+  const { run, on_resume: account } = await status(project);
+  const { html } = await (await serve(project)).form(run, 'resume');
+  project.write('package', '');
+  const resume = await type(project, advice(report)[0], 0);
+
+  assert.deepEqual(account.keep.map(({ step }) => step), ['node/n1/drain', 'node/n1/empty']);
+  assert.match(account.notes[0], /cat package.* again from its start; any changes that it has already made remain/);
+  for (const text of [report, page, html, resume]) {
+    assert.match(text, /keep.*node\/n1\/drain \(.* ago\), node\/n1\/empty/);
+    assert.ok(text.includes(text === report ? 'runs this command again from its start' : account.notes[0]), text);
+  }
+  assert.match(resume, /next +node\/n1\/upgrade \(attempt 2\)/);
+  assert.doesNotMatch(advice(report)[0], /continues/);
+});
+
+test('a node that was returned to service is drained again', async (t) => {
+  const project = projectWith(t, MAINTENANCE);
+  const report = await type(project, 'runbook run r.lua', 1);
+  await project.sh('rm drained; touch package');
+  await finishWith(project, suggestion(report, 'was reverted'));
+  assert.ok(project.exists('drained'));
+});
+
+const release = (between) => `step('upload', function() fs.copy('build', 'incoming') end)
+  ${between}
+  step('unpack', function() process.run { 'grep', 'good', 'incoming', idempotent = true } end)`;
+
+async function failTwice(project) {
+  project.write('build', 'bad');
+  const first = await type(project, 'runbook run r.lua', 1);
+  project.write('build', 'good');
+  return type(project, advice(first)[0], 1);
+}
+
+test('a second failure offers the preceding steps in place of skip', async (t) => {
+  const project = projectWith(t, release(`each('warm', { 'a', 'b' }, function() end)`));
+  const report = await failTwice(project);
+  assert.deepEqual(verbs(report), ['resume', 'rewind', 'rewind', 'mark', 'cancel']);
+  assert.match(advice(report)[1], /--to warm --yes/);
+  await finishWith(project, suggestion(report, '--to upload'));
+  assert.equal(project.read('incoming'), 'good');
+});
+
+test('a rewind that repeats a finished call names it, asks first, and is not in JSON', async (t) => {
+  const project = projectWith(t, release(`step('pay', function() process.run { 'work', 'paid' } end)`));
+  const line = suggestion(await failTwice(project), '--to upload');
+  assert.match(line, /repeats .*work paid/);
+  assert.match(await type(project, 'runbook status', 0), /--to upload .*work paid/);
+  assert.doesNotMatch((await status(project)).next.join(), /rewind/);
+  const terminal = new TerminalRun(project, line.split('#')[0].trim().split(' ').slice(1), null);
+  await terminal.expect('Rewind?');
+  terminal.press('y', 'Enter');
+  await type(project, advice(await terminal.expect('exit 0.'))[0], 0);
+  assert.deepEqual(project.lines('ledger'), ['paid', 'paid']);
+});
+
+const DEAD_ENDS = {
+  'a recorded result fails a check': `step('pay', function() assert(process.run { 'work', 'paid' }.text == 'ok') end)`,
+  'the recipe caught a failure and gave up': `pcall(step, 'pay', function() process.run { 'work', 'paid' }; fail 'no' end)
+    sleep('pause', '1ms')
+    fail 'giving up'`,
+};
+
+for (const [name, recipe] of Object.entries(DEAD_ENDS)) {
+  test(`the first suggestion ends the run without a second payment: ${name}`, async (t) => {
+    const project = projectWith(t, recipe);
+    let report = await type(project, 'runbook run r.lua', 1);
+    if (verbs(report)[0] === 'resume') report = await type(project, advice(report)[0], 1);
+    assert.match(advice(report)[1], /(--rerun|--to) pay .*repeats .*work paid/);
+    assert.doesNotMatch((await status(project)).next.join(), /--rerun|rewind/);
+    await type(project, advice(report)[0], 0);
+    assert.equal((await status(project)).state, 'cancelled');
+    assert.deepEqual(project.lines('ledger'), ['paid']);
+  });
+}
+
+const interrupted = (options) => `step('load', { ${options} }, function()
+  process.run { 'sh', '-c', 'test -e ready || kill -9 $PPID' }
+end)`;
+
+test('an interrupted command has an answer for partly done work', async (t) => {
+  const project = projectWith(t, interrupted(''));
+  await project.runbook('run', 'r.lua');
+  const report = await type(project, 'touch ready; runbook resume', 11);
+  assert.match(report, /sh -c 'test -e ready/);
+  assert.doesNotMatch(report, /argv =|did not take effect/);
+  await finishWith(project, suggestion(report, 'partial changes remain'));
+});
+
+test('a resume shows the progress that a probe has found', async (t) => {
+  const project = projectWith(t, interrupted(`probe = function() return outcome.not_done { progress = '3 tables are loaded' } end`));
+  await project.runbook('run', 'r.lua');
+  assert.match(await type(project, 'touch ready; runbook resume', 0), /the call did not finish; 3 tables are loaded/);
+});
+
+test('cancel and status name the partly done command', async (t) => {
+  const project = projectWith(t, `step('credit', function() process.sh 'work credited; false' end)`);
+  await type(project, 'runbook run r.lua', 1);
+  for (const line of ['runbook cancel @last', 'runbook status', 'runbook status -o json']) {
+    const output = await type(project, line, 0);
+    assert.match(output, /work credited.* in credit did not finish; any changes/);
+    assert.doesNotMatch(output, /Nothing is left/);
+  }
+});
+
+test('a possible rollback is named, and the suggested rewind deploys again', async (t) => {
+  const project = projectWith(t, `step('release', function()
+    process.run { 'work', 'v2' }
+    local ok, problem = pcall(fs.read, 'healthy')
+    if not ok then process.run { 'work', 'v1' }; error(problem, 0) end
+  end)`);
+  const report = await type(project, 'runbook run r.lua', 1);
+  const [note] = (await status(project)).on_resume.notes;
+  assert.match(note, /work v1/);
+  assert.ok(report.includes(note), report);
+  project.write('healthy', '');
+  await finishWith(project, suggestion(report, 'rolled back').replace('#', '--yes #'));
+  assert.equal(project.lines('ledger').at(-1), 'v2');
+});
