@@ -1,24 +1,6 @@
 -- The preview of systemd.unit for a dry run.
 local preview = ...
 
--- Follows the common part of the scripts. Reads the new unit from its input. Prints properties, an empty line, and the
--- installed unit if it differs and all users can read it.
-preview.SCRIPT = [[file=$folder/$unit
-if [ ! -e "$file" ]; then state=missing
-elif [ ! -r "$file" ]; then state=unreadable
-elif cmp -s - "$file"; then state=same
-elif [ $((0$(stat -L -c %a "$file") & 4)) = 0 ]; then state=private
-else state=different
-fi
-printf '%s\n' "File=$state" "Path=$file"
-[ ! -e "$marks/$unit.runbook" ] || echo Pending=yes
-case $unit in
-  *@.*) printf '%s\n' LoadState=loaded ActiveState=inactive SubState=dead Template=yes ;;
-  *) describe; systemctl "$scope" show --property=NeedDaemonReload,Type -- "$unit" ;;
-esac
-echo
-[ "$state" != different ] || cat "$file"]]
-
 --- Returns what systemd.unit would do. It mirrors the conditions of that function's script.
 --- @param text string the new unit
 --- @param properties table<string, string>
@@ -27,7 +9,9 @@ echo
 local function actions_of(text, properties, options)
   local actions, is_written = {}, properties.File ~= 'same'
   local is_pending = is_written or properties.Pending
-  if is_written then
+  if is_written and properties.Link then
+    actions[1] = 'replaces the link to ' .. properties.Link
+  elseif is_written then
     actions[1] = 'writes the unit file'
   end
   if is_written or properties.NeedDaemonReload == 'yes' or is_pending and properties.Template then
@@ -40,7 +24,7 @@ local function actions_of(text, properties, options)
   if is_written then
     is_disabled = properties.UnitFileState ~= 'enabled' and text:find '%[Install%]' ~= nil
   end
-  if options.enable ~= false and is_disabled then
+  if options.enable ~= false and (is_disabled or properties.NeedsEnable) then
     actions[#actions + 1] = 'enables the unit'
   end
   if options.start == false then
@@ -48,13 +32,13 @@ local function actions_of(text, properties, options)
   end
   if is_pending and properties.ActiveState == 'active' then
     actions[#actions + 1] = 'restarts the unit'
-  elseif is_pending or properties.ActiveState ~= 'active' and properties.Type ~= 'oneshot' then
+  elseif is_pending or properties.NeedsStart then
     actions[#actions + 1] = 'starts the unit'
   end
   return actions
 end
 
---- Returns the preview for the output of preview.SCRIPT.
+--- Returns the preview for the output of scripts.PREVIEW.
 --- @param text string the new unit
 --- @param installed string the installed unit, if the script printed it
 --- @param status systemd.status.Result

@@ -9,93 +9,7 @@ M.probe = {}
 M.preview = {}
 local preview, process = require 'runbook.systemd.preview', require 'process'
 local restart_identity, ssh = require 'runbook.systemd.restart_identity', require 'runbook.ssh'
-
--- All scripts begin with: the unit, --system or --user. `steady` waits a second, since a service of the usual type has
--- started for systemd as soon as there is a process. A start does not always reset NRestarts, so only an
--- increase counts. Exit 3: the unit is not valid; 4: it does not run.
-local COMMON = [[set -eu; umask 022
-unit=$1 scope=$2
-if [ "$scope" = --user ]; then
-  export XDG_RUNTIME_DIR="${XDG_RUNTIME_DIR:-/run/user/$(id -u)}"
-  folder=${XDG_CONFIG_HOME:-$HOME/.config}/systemd/user marks=$XDG_RUNTIME_DIR
-else
-  folder=/etc/systemd/system marks=/run
-fi
-show() { systemctl "$scope" show --value --property="$1" -- "$unit"; }
-describe() {
-  asked=LoadState,ActiveState,SubState,UnitFileState,Result,NRestarts,MainPID,ExecMainStatus
-  systemctl "$scope" show --property="$asked,ActiveEnterTimestamp,InvocationID,Job" -- "$unit"
-}
-fell() {
-  journalctl "$scope" --unit="$unit" --lines=20 --output=cat --no-pager >&2 || :
-  exit 4
-}
-steady() {
-  restarts=$(show NRestarts)
-  sleep 1
-  [ "${unit%.service}" != "$unit" ] || return 0
-  [ "$(show Result)" = success ] && [ "$(show NRestarts)" -le "$restarts" ] || fell
-}
-]]
-
--- With --recursive-errors=no, systemd-analyze fails for any warning. That catches typos, which systemd would ignore,
--- but also deprecated settings. It checks a template as the instance "i", whose program need not exist.
-local VERIFY = [[verify() {
-  strict= harmless='deprecated|obsolete|please use|Support for .* removed|legacy directory|Special user .* configured'
-  if systemd-analyze --help | grep -q recursive-errors; then strict=--recursive-errors=no; fi
-  case $unit in
-    *@.*) if grep -q '^Exec.*%[iIf]' "$1"; then harmless="$harmless|is not executable"; fi ;;
-  esac
-  status=0
-  systemd-analyze "$scope" --man=no $strict verify "$1" >"$1.log" 2>&1 || status=$?
-  cat "$1.log" >&2
-  [ "$status" = 0 ] || { [ -s "$1.log" ] && ! grep -Eqv "$harmless" "$1.log"; }
-}
-]]
-
--- A mark from before the file is replaced until the new unit runs: whoever goes on after a kill knows what is due.
--- A template has no state, and only its instances can be started.
-local UNIT = COMMON
-  .. VERIFY
-  .. [[enable=$3 start=$4 checked=$5 mark=$marks/$1.runbook
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-cat >"$work/$unit"
-if ! cmp -s "$work/$unit" "$folder/$unit"; then
-  [ "$checked" = no ] || verify "$work/$unit" || exit 3
-  : >"$mark"
-  mkdir -p "$folder"
-  cp "$work/$unit" "$folder/$unit.runbook-new"
-  mv -f "$folder/$unit.runbook-new" "$folder/$unit"
-fi
-case $unit in *@.*)
-  [ ! -e "$mark" ] || systemctl "$scope" daemon-reload
-  rm -f "$mark"
-  printf '%s\n' LoadState=loaded ActiveState=inactive SubState=dead
-  exit
-esac
-if [ -e "$mark" ] || [ "$(show NeedDaemonReload)" = yes ]; then systemctl "$scope" daemon-reload; fi
-if [ "$enable" = yes ] && [ "$(show UnitFileState)" = disabled ]; then systemctl "$scope" enable -- "$unit"; fi
-if [ "$start" = yes ]; then
-  if [ -e "$mark" ]; then
-    systemctl "$scope" restart -- "$unit" || fell
-    steady
-  elif [ "$(show ActiveState)" != active ] && [ "$(show Type)" != oneshot ]; then
-    systemctl "$scope" start -- "$unit" || fell
-    steady
-  fi
-  rm -f "$mark" # else it stays for the next call that may start the unit
-fi
-describe]]
-
-local RESTART = COMMON .. 'systemctl "$scope" restart -- "$unit" || fell\nsteady\ndescribe'
-local STATUS = COMMON .. 'describe'
-local STATUS_AND_TIME = STATUS .. '\ndate +Time=%s.%6N'
--- The message that systemd logs when a start job has succeeded (SD_MESSAGE_UNIT_STARTED).
-local STARTS_SINCE = COMMON
-  .. 'journalctl "$scope" --unit="$unit" --since="@$3" --output=cat --no-pager --quiet '
-  .. 'MESSAGE_ID=39f53479d3a045ac8e11786248231fbf'
-local LOGS = COMMON .. 'journalctl "$scope" --unit="$unit" --lines="$3" --output=short-iso --no-pager --quiet'
+local scripts = require 'runbook.systemd.scripts'
 
 --- @class systemd.PlaceOptions
 --- @field host? any a host name or an ssh.host handle; default: the local machine
@@ -112,6 +26,8 @@ local function full_name(name)
   return TYPES:find((' %s '):format(name:match '%.(%l+)$' or '?'), 1, true) and name or name .. '.service'
 end
 
+local READ_OUTPUT = 'check the last lines of output; then runbook resume'
+
 -- As handles.meaning takes them: what helps. SUDO is how one says it there.
 local HINTS = {
   { 'not been booted with systemd', 'systemd is not running on that machine; select another machine with the host '
@@ -121,16 +37,38 @@ local HINTS = {
   { 'authentication required', 'SUDO' },
   { 'access denied', 'SUDO' },
   { 'permission denied', 'SUDO' },
+  { 'insufficient permissions', 'SUDO' },
   { 'sudo: a password', 'sudo must not prompt for a password: set NOPASSWD in /etc/sudoers, or run the recipe as '
     .. 'root' },
   { 'is not executable', 'install the program first, or correct ExecStart; verify = false skips this check' },
   { 'unknown key', 'correct the line that the message names; verify = false skips this check' },
   { ' not found', 'list the units with systemctl list-unit-files, or create the unit with systemd.unit' },
   { ' is masked', 'unmask the unit with systemctl unmask' },
-  { '', 'check the last lines of output; then runbook resume' },
+  { '', READ_OUTPUT },
 }
 
-local SAID = { [3] = '%s is not valid%s', [4] = '%s is not running%s' }
+local INVALID, NOT_RUNNING, UNKNOWN_START = 3, 4, 5 -- exit statuses of the scripts
+local SAID = {
+  [INVALID] = '%s is not valid%s',
+  [NOT_RUNNING] = '%s is not running%s',
+  [UNKNOWN_START] = 'cannot determine whether %s ran%s before the interruption',
+}
+
+--- Returns the hint for a failed script.
+--- @param name string
+--- @param detail { exit: integer, lines: string[]? }
+--- @return string
+local function hint_for(name, detail)
+  if detail.exit == UNKNOWN_START then
+    return 'check whether the unit ran, and start it with systemctl if it did not. Then remove the marker file that '
+      .. 'the output names, and run: runbook resume'
+  elseif detail.exit == NOT_RUNNING and name:find '%.socket$' then
+    return 'a socket cannot start while its service is active. If so, stop that service; then runbook resume'
+  elseif detail.exit == NOT_RUNNING then
+    return READ_OUTPUT -- the output is the unit's own log, which must not be matched against HINTS
+  end
+  return handles.meaning(detail.lines or {}, HINTS)[2]
+end
 
 --- The error of a script, as one of its unit.
 local function explained(problem, name, place)
@@ -140,7 +78,7 @@ local function explained(problem, name, place)
   end
   local where = place.host and ' on ' .. place.host.name or ''
   problem.message = (SAID[detail.exit] or 'systemd rejected the request for %s%s'):format(name, where)
-  problem.hint = handles.meaning(detail.lines or {}, HINTS)[2]:gsub('SUDO', function()
+  problem.hint = hint_for(name, detail):gsub('SUDO', function()
     return place.host and ("ssh.host { '%s', sudo = true }"):format(place.host.name) or 'sudo = true'
   end)
   problem.detail = { unit = name, exit = detail.exit, lines = detail.lines }
@@ -213,6 +151,17 @@ local function read_status(name, out)
     said
 end
 
+--- Logs the warnings of a script that has changed a unit, and returns the unit's status.
+--- @param name string
+--- @param output string
+--- @return systemd.status.Result
+local function read_change(name, output)
+  for warning in output:gmatch 'Warning=([^\n]*)' do
+    log('warning: ' .. warning)
+  end
+  return (read_status(name, output))
+end
+
 --- @class systemd.unit.Result: systemd.status.Result
 
 --- @class systemd.restart.Result: systemd.status.Result
@@ -259,14 +208,14 @@ function M.unit(name, text, options)
   reject_secrets(name, text, options)
   local enable, start = options.enable == false and 'no' or 'yes', options.start == false and 'no' or 'yes'
   local verify = options.verify == false and 'no' or 'yes'
-  local result = run(options, name, UNIT, { enable, start, verify, stdin = text, idempotent = true })
-  return (read_status(name, result.stdout))
+  local result = run(options, name, scripts.UNIT, { enable, start, verify, stdin = text, idempotent = true })
+  return read_change(name, result.stdout)
 end
 
 function M.preview.unit(name, text, options)
   name = full_name(name)
   reject_secrets(name, text, options)
-  local output = run(options, name, COMMON .. preview.SCRIPT, { stdin = text, reads = true }).stdout
+  local output = run(options, name, scripts.PREVIEW, { stdin = text, reads = true }).stdout
   local head, installed = output:match '^(.-\n)\n(.*)$'
   local status, properties = read_status(name, head)
   return handles.over(preview.unit(text, installed, status, properties, options),
@@ -287,17 +236,17 @@ function M.restart(name, options)
   if options.host then
     call.as, call.intent.text = 'ssh.run', ('on %s: restart %s'):format(options.host.name, name)
   else
-    local before, said = read_status(name, run(options, name, STATUS_AND_TIME, { reads = true }).stdout)
+    local before, said = read_status(name, run(options, name, scripts.STATUS_AND_TIME, { reads = true }).stdout)
     call.as, call.intent = 'systemd.restart', handles.over(call.intent, {
       text = 'restart ' .. name, unit = name, user = options.user, sudo = options.sudo, invocation = before.invocation,
       time = (said.Time or ''):match '^%d+%.%d+$',
     })
   end
-  local result = run(options, name, RESTART, call)
+  local result = run(options, name, scripts.RESTART, call)
   if type(result) ~= 'table' or type(result.stdout) ~= 'string' then -- an operator has marked the call as done
-    result = run(options, name, STATUS, { reads = true })
+    result = run(options, name, scripts.STATUS, { reads = true })
   end
-  return (read_status(name, result.stdout))
+  return read_change(name, result.stdout)
 end
 
 function M.preview.restart(name, options)
@@ -305,18 +254,34 @@ function M.preview.restart(name, options)
   return { changes = true, text = described(options, 'restart the systemd unit ' .. name), fields = { name = name } }
 end
 
+--- Returns the outcome of a restart that is known to have started the unit.
+--- @param call table as the probe gets it
+--- @return table
+local function outcome_of_start(call)
+  local failure = call.failure
+  local has_failed = failure and failure.code == 'RB0612' and failure.detail.exit == NOT_RUNNING
+  local is_running, result = pcall(run, call.intent, call.intent.unit, scripts.CHECK, {
+    has_failed and 'now' or 'late', reads = true,
+  })
+  if is_running then
+    return outcome.done { code = 0, stdout = result.stdout, stderr = '', ms = 0 }
+  elseif result.detail and result.detail.exit == NOT_RUNNING then
+    return outcome.failed(result)
+  end
+  error(result, 0)
+end
+
 --- Settles a restart of a unit that has no invocation id. systemd unloads a unit that has ended, id and all, so only
 --- the journal can tell whether it ran.
 --- @param call table as the probe gets it
---- @param done table the outcome if it ran
 --- @return table
-local function outcome_from_journal(call, done)
+local function outcome_from_journal(call)
   local intent, failure = call.intent, call.failure
   local exit = failure and failure.code == 'RB0612' and failure.detail.exit
   local since = intent.time or tostring(call.begun + 1) -- `begun` is rounded down
-  local starts = run(intent, intent.unit, STARTS_SINCE, { since, reads = true, check = false })
+  local starts = run(intent, intent.unit, scripts.STARTS_SINCE, { since, reads = true, check = false })
   if starts.code == 0 and starts.text ~= '' then
-    return done
+    return outcome_of_start(call)
   elseif exit and not handles.interrupting_signal(exit) then
     return outcome.failed(failure)
   end
@@ -331,25 +296,17 @@ function M.probe.restart(call)
       .. 'systemctl%s status %s'):format(call.elsewhere, call.intent.user and ' --user' or '', call.intent.unit))
   end
   local intent = call.intent
-  local looked = run(intent, intent.unit, STATUS, { reads = true })
+  local looked = run(intent, intent.unit, scripts.STATUS, { reads = true })
   local status, said = read_status(intent.unit, looked.stdout)
-  local done = outcome.done { code = 0, stdout = looked.stdout, stderr = '', ms = 0 }
   local is_moving = status.state:find 'ating$' and status.sub ~= 'auto-restart'
   if is_moving or (said.Job or '0') ~= '0' and said.Job ~= '' then
     return outcome.in_progress(('%s is %s'):format(intent.unit, status.state))
   elseif status.invocation == '' then
-    return outcome_from_journal(call, done)
+    return outcome_from_journal(call)
   elseif status.invocation == intent.invocation then
     return outcome.not_done()
-  elseif status.result ~= 'success' then
-    return outcome.failed {
-      code = 'RB0612',
-      message = ('%s was restarted, but is not running: %s'):format(intent.unit, status.result),
-      hint = ('to see the cause, run: journalctl --unit=%s'):format(intent.unit),
-      detail = { unit = intent.unit, exit = 4, lines = M.logs(intent.unit, { lines = 20, user = intent.user }) },
-    }
   end
-  return done
+  return outcome_of_start(call)
 end
 
 --- Returns the status of a unit. For a unit that does not exist, `exists` is false.
@@ -360,7 +317,7 @@ end
 --- @return systemd.status.Result
 function M.status(name, options)
   name = full_name(name)
-  return (read_status(name, run(options, name, STATUS, { reads = true }).stdout))
+  return (read_status(name, run(options, name, scripts.STATUS, { reads = true }).stdout))
 end
 
 --- @class systemd.logs.Options: systemd.PlaceOptions
@@ -374,7 +331,7 @@ end
 --- @return string[] lines with timestamps
 function M.logs(name, options)
   name = full_name(name)
-  return run(options, name, LOGS, { tostring(options.lines or 100), reads = true, decode = 'lines' }).value
+  return run(options, name, scripts.LOGS, { tostring(options.lines or 100), reads = true, decode = 'lines' }).value
 end
 
 return M

@@ -1,4 +1,4 @@
-# systemd-analyze is real; systemctl and journalctl are stand-ins, since no systemd runs here.
+# These tests use fakes of systemctl and journalctl. real_test.mjs uses a running systemd.
 runbook_test(test_modules_systemd SOURCES systemd_test.cc ../ssh/hosts.cc evidence_test.cc
           LINK runbook_base
   SAMPLED "A restart whose run is killed*")

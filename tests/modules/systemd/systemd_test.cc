@@ -48,7 +48,7 @@ TEST_CASE("A unit that is not valid or does not run is named, with its own words
            "/srv/nothing is not executable", "install the program first"},
           {"systemd.unit('web', unit '/bin/sh -c \"echo no disk; exit 3\"', place)",
            "web.service is not running", "no disk", "check the last lines"},
-          {"systemd.restart('nothing', place)", "nothing.service is not running",
+          {"systemd.restart('nothing', place)", "rejected the request for nothing.service",
            "Unit nothing.service not found", "systemctl list-unit-files"},
       }));
   const Machine machine(GENERATE("here", "there"));
