@@ -228,8 +228,13 @@ for name, job in pairs(rendered) do
   for _, address in ipairs(jobs.addresses(job)) do
     addresses[name] = addresses[name] or address.url
     wait_until(address.url:match '[^/]+$' .. ' answers', { timeout = '10m' }, function()
-      return pcall(http.get, address.url .. address.health, { follow_redirects = true })
-        or http.get(address.url, { follow_redirects = true }).status == 200
+      local is_healthy, problem = pcall(http.get, address.url .. address.health, { follow_redirects = true })
+      if is_healthy then
+        return true
+      elseif problem.code ~= 'RB0704' or problem.detail.status >= 500 then
+        error(problem, 0)
+      end
+      return http.get(address.url, { follow_redirects = true }).status == 200 -- the health check is not public
     end)
   end
 end

@@ -232,6 +232,7 @@ local function with_core(options)
     elseif words[2] == 'switch' then
       return { code = 4 }
     end
+    test.equal(words[1], 'nix-env')
     return {}
   end
   return core
@@ -251,6 +252,7 @@ test('core-1 is deployed when somebody has seen what that restarts and deletes',
   run = run:resume { answers = { ['deploy core-1'] = true } }
   -- Although the switch ended with 4, for a unit that failed.
   test.equal({ run.status, core.system }, { 'ok', '/store/new' })
+  assert(table.concat(run.log):find 'warning: core%-1 runs the new system, but')
 end)
 
 test('what somebody else has brought to core-1 before the answer is not taken back', function()
@@ -355,4 +357,14 @@ test('a line that cannot be edited ends the run, so the hint does not suggest a 
   main(github)['deploy.cue'] = main(github)['deploy.cue']:gsub('1787', '1776 + 11')
   local run = test.run('adhoc_environment.lua', options)
   test.equal({ run.status, run.error.hint:match '[^;]+$' }, { 'cancelled', ' then start a new run' })
+end)
+
+test('the home page replaces a health check that is not public, but not one that fails', function()
+  for status, expected in pairs { [404] = 'ok', [503] = 'failed' } do
+    local options = world()
+    options.calls['http.get'] = function(call)
+      return { status = call.url:find '/health$' and status or 200 }
+    end
+    test.equal(test.run('adhoc_environment.lua', options).status, expected)
+  end
 end)

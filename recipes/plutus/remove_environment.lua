@@ -130,4 +130,20 @@ local is_gone = step('delete the namespace', {
   return core.delete_namespace(cluster, p.environment)
 end)
 core.deploy(p, cluster, branch, not is_gone, 'delete the namespace ' .. p.environment)
+if not is_gone then
+  wait_until('wait for the namespace to be deleted', {
+    timeout = '15m',
+    why = function()
+      return 'core-1 deletes the namespace after it is deployed, unless the namespace has jobs. For details, run on '
+        .. 'core-1: journalctl -u nomad-namespaces'
+    end,
+  }, function()
+    for _, namespace in ipairs(cluster:run({ 'GET', '/v1/namespaces' }).value) do
+      if namespace.Name == p.environment then
+        return false
+      end
+    end
+    return true
+  end)
+end
 secrets.forget(p, before.jobs, before.secrets_of_others or {})

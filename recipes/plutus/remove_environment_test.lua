@@ -98,3 +98,13 @@ test('a mistyped name removes nothing, and the run lists the environments', func
   test.equal({ run.exit, run.outputs, run.log }, { 0, { warning = warning }, { warning } })
   test.equal(nomad.state().running, { pioneers = { play = true } })
 end)
+
+test('a namespace that core-1 should delete is checked', function()
+  local permissions = {}
+  local options, _, nomad = world(permissions)
+  permissions.denied, options.answers['have core-1 deployed'] = true, true
+  local run = test.run('remove_environment.lua', options)
+  test.equal({ run.status, run.error.path }, { 'failed', 'wait for the namespace to be deleted' })
+  nomad.state().spaces.pioneers = nil
+  test.equal(run:resume().status, 'ok')
+end)

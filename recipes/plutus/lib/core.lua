@@ -132,6 +132,9 @@ function core.deploy(p, cluster, branch, is_needed, what)
         'core-1 is still running its old system: ' .. switched.stderr:sub(-1000),
         hint = 'fix the problem on core-1; then runbook resume',
       }
+    elseif switched.code ~= 0 then
+      log(('warning: core-1 runs the new system, but the switch exited with status %d. To list the failed units, run '
+        .. 'on core-1: systemctl --failed'):format(switched.code))
     end
   end)
 end

@@ -59,9 +59,10 @@ function M.cue(github, errors)
       end
       if line:find 'cue version' then
         return { text = 'cue version v0.4.0 linux/amd64' }
-      elseif not line:find '^cue ' then
+      elseif line:find '^nix .* copy %-%-to ' then
         return {}
       end
+      assert(line:find '^cue vet ' or line:find '^cue export ', 'no mock for the command: ' .. line)
       local text = fs.read(call.cwd .. '/deploy.cue')
       for part, complaint in pairs(line:find 'vet' and errors or {}) do
         if text:find(part, 1, true) then
@@ -94,12 +95,14 @@ function M.nomad(options)
           list[#list + 1] = { ID = id, CreateIndex = 10 + restart_count }
         end
         return { value = list }
-      elseif not space then
+      elseif call.path == '/v1/namespaces' then
         local list = {}
         for name in pairs(spaces) do
           list[#list + 1] = { Name = name }
         end
         return { value = list }
+      elseif not space or call.method == 'GET' then
+        error(('no mock for the request: %s %s'):format(call.method, call.path))
       elseif options.denied then
         return test.failure('RB3603', 'the token may not do that')
       elseif call.method == 'DELETE' and restart_count < #restarts then

@@ -6,6 +6,13 @@ local plutus_files = require 'files_for_tests'
 
 local commit, copy = plutus_files.commit, plutus_files.copy
 
+--- Whether a git command is one whose output and effect the fake does not model.
+local function is_silent_command(words)
+  local line = table.concat(words, ' ')
+  return line == 'add --all' or line:find '^worktree remove ' or line:find '^merge%-tree '
+    or line:find '^rev%-parse %S+%^{tree}$'
+end
+
 --- Plays repositories: git's remotes, and GitHub's API before them. Whoever asks for a pull request gets it merged with
 --- the third look at it, as one new commit; its branch is deleted.
 --- @param repositories table<string, table<string, string>> files of the main branch, by folder of the checkout
@@ -93,6 +100,8 @@ return function(repositories, options)
       return { text = 'git@github.com:example/' .. name .. '.git' }
     elseif words[1] == 'push' then
       branches[words[4]:match 'refs/heads/(.+)$'] = files_in(folder)
+    elseif not is_silent_command(words) then
+      error('no mock for the command: git ' .. table.concat(words, ' '))
     end
     return {}
   end
@@ -137,7 +146,7 @@ return function(repositories, options)
       local is_new = not branches[branch]
       branches[branch] = branches[branch] or copy(branches.main)
       return answer(is_new and 201 or 422, {})
-    elseif call.method == 'DELETE' then
+    elseif call.method == 'DELETE' and path:find '^git/refs/' then
       branches[path:match 'heads/(.+)$'] = nil
       return answer(204)
     elseif path:find '^git/ref/' then
@@ -152,12 +161,14 @@ return function(repositories, options)
       looks = 0
       return answer(201, pulls[name])
     end
+    assert(call.method == 'GET' and path == 'pulls/7', ('no mock for the request: %s %s'):format(call.method, path))
     pull.state = options.closed and 'closed' or 'open'
     return answer(200, pull)
   end
   --- What it holds on a branch, whose name is its commit here.
   local function show(call)
     if call.argv[1] == 'git' then
+      assert(call.argv[2] == 'show', 'no mock for the command: ' .. table.concat(call.argv, ' '))
       local branch, path = call.argv[3]:match '^([^:]+):(.+)$'
       return { stdout = remotes[trees[call.cwd] or call.cwd:match '([^/]+)/*$'][branch][path] }
     end
