@@ -33,4 +33,5 @@ running.down { node.NAME, 'faucet', unpack(programs.NAMES) }
 step('remove what they have left', function()
   node.remove()
   deployment.forget(p.coophive)
+  log(('the results of finished jobs remain in %s'):format(programs.FOLDER))
 end)

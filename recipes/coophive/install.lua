@@ -15,9 +15,13 @@ local programs = require 'programs'
 local BACALHAU = 'https://github.com/bacalhau-project/bacalhau/releases/download/v1.0.3/'
   .. 'bacalhau_v1.0.3_linux_amd64.tar.gz'
 
--- Half a program, where the connection breaks, would be taken for another version.
+-- The download is a tar.gz or a plain binary. It is renamed last, so a broken connection leaves no partial program.
 local FETCH = [[set -e; mkdir -p ~/.local/bin; cd ~/.local/bin
-curl -fsSL "$0" | tar -xzO bacalhau >bacalhau.new
+trap 'rm -f bacalhau.download bacalhau.new' EXIT
+curl -fsSL -o bacalhau.download "$0"
+if head -c 4 bacalhau.download | grep -q ELF; then mv bacalhau.download bacalhau.new
+else tar -xzOf bacalhau.download bacalhau >bacalhau.new
+fi
 chmod 755 bacalhau.new; mv bacalhau.new bacalhau]]
 
 local p = recipe {
@@ -26,7 +30,7 @@ local p = recipe {
   on_replay = 'repeat',
   params = parameters.of({ 'coophive' }, {
     eth_faucet = param.path { default = '../eth-faucet', help = 'eth-faucet checkout; cloned if it is missing' },
-    bacalhau_url = param.url { default = BACALHAU, help = 'URL of the bacalhau release archive (tar.gz); downloaded '
+    bacalhau_url = param.url { default = BACALHAU, help = 'URL of the bacalhau binary or its tar.gz; downloaded '
       .. 'only if bacalhau is not on PATH' },
   }),
   needs = { git = '*', go = '*', node = '>=16', yarn = '*' },

@@ -1,5 +1,6 @@
 -- What is installed, and the accounts that are written or kept.
 local accounts = require 'accounts'
+local coophive = require 'for_tests'
 local process = require 'process'
 local test = require 'test'
 
@@ -10,7 +11,12 @@ local function machine()
     ['process.sh'] = test.real,
     ['process.run'] = function(call)
       local words = table.concat(call.argv, ' ')
-      return words:find 'nvidia' and { code = 127 } or { stdout = words:find 'version' and 'v1.0.3\n' or '' }
+      if words:find 'nvidia' then
+        return { code = 127 }
+      elseif words:find '^sh %-c command %-v' or words:find 'curl' then
+        return {}
+      end
+      return coophive.build_command(call)
     end,
   }
 end
@@ -66,13 +72,15 @@ test('another bacalhau is refused, and once it is gone the right one is fetched'
   end
   test.equal(run:resume({ calls = calls }).status, 'ok')
 
-  local there = process.sh { -- when the connection has broken, then when it has not
+  local there = process.sh { -- a partial archive, a whole one, and a plain binary
     [[cd "$FOLDER"; head -c 9000 /dev/urandom >bacalhau; tar -cz bacalhau >whole; head -c 5000 whole >half
     for file in half whole; do
       HOME=$PWD sh -c "$FETCH" "file://$PWD/$file" 2>/dev/null || :
       ls .local/bin | grep -x bacalhau || echo nothing
     done
-    cmp bacalhau .local/bin/bacalhau]],
+    cmp bacalhau .local/bin/bacalhau
+    HOME=$PWD sh -c "$FETCH" file:///bin/true
+    cmp /bin/true .local/bin/bacalhau]],
     env = { FETCH = fetch, FOLDER = run.folder }, idempotent = true,
   }
   test.equal(there.text, 'nothing\nbacalhau')

@@ -8,6 +8,7 @@ local accounts = require 'accounts'
 local deployment = require 'deployment'
 local eth = require 'eth'
 local hardhat = require 'hardhat'
+local health = require 'health'
 local hosts = require 'hosts'
 local http = require 'http'
 local jsonrpc = require 'jsonrpc'
@@ -106,6 +107,9 @@ end)
 local main = hosts.of(p.host)
 local provider = p.provider_host and hosts.of(p.provider_host) or main
 local saas = p.saas_host and hosts.of(p.saas_host)
+step('check that Docker is running', function()
+  health.check_docker(provider)
+end)
 
 local has_contracts = step('see whether the contracts stand', function()
   return deployment.stand('production', p.rpc_url, p.chain_id)
@@ -182,7 +186,7 @@ end
 hosts.remember(units)
 
 local HINTS = { solver = 'the solver hangs without an error message if it has no funds for gas or cannot register '
-  .. 'itself', bacalhau = 'bacalhau needs docker' }
+  .. 'itself', bacalhau = 'bacalhau needs the ports 1234 and 1235' }
 for _, unit in ipairs(units) do
   hosts.start(unit, main, HINTS[unit.name], unit.name == 'solver' and units[#units] or nil)
   if unit.name == 'solver' then
@@ -201,7 +205,8 @@ wait_until('the solver has an offer', {
       .. 'recipes/coophive/units -p action=logs'
   end,
 }, function()
-  return #(http.get(p.url .. '/api/v1/resource_offers', { decode = 'json' }).value or {}) > 0
+  local offers = '/api/v1/resource_offers?active=true&resource_provider=' .. people.resource_provider.address
+  return #(http.get(p.url .. offers, { decode = 'json' }).value or {}) > 0
 end)
 local has_price, problem = pcall(wait_until, 'wait for the job price', { timeout = '2m', every = '5s' }, function()
   return chain:call { 'getRequiredDeposit() returns (uint256)', to = known.contracts.CoopHiveOnChainJobCreator } > 0
@@ -213,4 +218,11 @@ end
 if saas then
   public.up(saas, p, people, known)
 end
+-- The offer and the price may date from before an outage, and a resume does not repeat the starts.
+step('check the programs', function()
+  for _, unit in ipairs(units) do
+    health.check_unit(unit.host, unit.name)
+  end
+  health.check_docker(provider)
+end)
 output { solver = p.url, controller = known.contracts.CoopHiveController }

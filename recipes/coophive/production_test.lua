@@ -329,9 +329,8 @@ test('the web application and the faucet get keys and passwords of their own', f
     return machines['ssh.copy_to'](call)
   end
   first.calls['ssh.run'] = function(call)
-    local answers = { id = { text = '0' }, bash = { stdout = '{"account": "0x"}' } }
     removed[#removed + 1] = call.list[1] == 'rm' and call.list[3] or nil
-    return answers[call.list[1]] or {}
+    return call.list[5] == '/api/info' and { stdout = '{"account": "0x"}' } or machines['ssh.run'](call)
   end
   local run = test.run('production.lua', first)
   test.equal({ run.status, fs.exists(packed) }, { 'ok', false })

@@ -21,13 +21,41 @@ local function solver(result, look)
   end
 end
 
-test('a job is ordered on the chain once, through crashes', function()
+--- Orders a job on the chain, and returns the run and the number of its transactions.
+--- @param params table<string, any> parameters in addition to those of ON_CHAIN
+--- @param result? table the solver's result
+local function order(params, result)
   local chain = coophive.chain()
   local boot = booted(chain)
   coophive.ask_deposit(chain)
-  local run = test.run('run_job.lua', { after = boot, params = ON_CHAIN, calls = { ['http.get'] = solver() } })
-  test.equal({ run.status, run.outputs }, { 'ok', { job = '7', result = 'Qmmoo' } })
-  test.equal(coophive.sent(chain, coophive.JOB_CREATOR), 2) -- it approves the deposit, and orders
+  params.coophive, params.on_chain = 'coophive', true
+  local calls = {
+    ['http.get'] = solver(result or { error = '' }),
+    ['process.run'] = function(call)
+      return { stdout = call.argv[4]:match 'QmDeal/std%a+$' or coophive.unknown(call.argv) }
+    end,
+  }
+  local run = test.run('run_job.lua', { after = boot, params = params, calls = calls })
+  return run, coophive.sent(chain, coophive.JOB_CREATOR) or 0
+end
+
+test('a job is ordered on the chain once, through crashes', function()
+  local run, sent = order {}
+  test.equal({ run.outputs.job, run.outputs.result, run.outputs.stdout }, { '7', 'Qmmoo', 'QmDeal/stdout' })
+  test.equal({ run.status, sent }, { 'ok', 2 }) -- it approves the deposit, and orders
+end)
+
+test('a failed on-chain job fails the run', function()
+  local run = order({ inputs = { Message = 'no image' } }, { error = 'error copying results: exit status 1' })
+  test.equal(run.error.message, 'the job failed: error copying results: exit status 1')
+  assert(run.error.hint:find 'Got bacalhau job ID', run.error.hint)
+end)
+
+test('input that an on-chain job would lose is rejected or reported', function()
+  local run, sent = order { inputs = { Message = '1+1=2' } }
+  test.equal({ run.exit, sent }, { 2, 0 })
+  local logged = table.concat(order({ module = 'cowsay:v0.1.2', inputs = { Message = 'moo', Eyes = 'xx' } }).log)
+  assert(logged:find 'cowsay:v0.1.2 is ignored' and logged:find 'Eyes is ignored', logged)
 end)
 
 test('where the job creator has never run nothing is ordered', function()
@@ -54,7 +82,7 @@ local function job(says, answer, start, inputs)
         end
         return { name = 'job', pid = 7, log = 'job.log' }
       end,
-      ['service.stop'] = {}, ['service.logs'] = says, ['http.get'] = answer, ['process.run'] = {},
+      ['service.stop'] = {}, ['service.logs'] = says, ['http.get'] = answer, ['process.run'] = coophive.build_command,
     },
   })
 end
@@ -137,4 +165,9 @@ test('a job that the solver has forgotten is a failure, and is not waited for', 
   end)
   test.equal({ run.status, run.error.message },
     { 'cancelled', 'the solver restarted and lost the job, which will never finish' })
+end)
+
+test('a solver that is not registered with the contracts needs services', function()
+  local run = job({ 'no solver found for address: 0x3C44', 'ended with 1' }, solver())
+  assert(run.error.hint:find 'recipes/coophive/services', run.error.hint)
 end)

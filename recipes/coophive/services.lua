@@ -1,12 +1,14 @@
 -- Builds CoopHive's programs, and starts and supervises them on this machine, each after the previous one is ready.
--- They keep running after the recipe ends. A second run starts only the programs that have changed or are not running.
+-- They keep running after the recipe ends. A second run starts only the programs that have changed or do not work.
 --
 --   runbook run recipes/coophive/services
 --   runbook run recipes/coophive/services -p redeploy=true
 
 local accounts = require 'accounts'
 local deployment = require 'deployment'
+local docker_daemon = require 'docker_daemon'
 local eth = require 'eth'
+local health = require 'health'
 local http = require 'http'
 local money = require 'money'
 local node = require 'node'
@@ -33,7 +35,7 @@ local p = recipe {
 local HINTS = {
   solver = 'the solver hangs without an error message if it has no funds for gas or cannot register itself. To check '
     .. 'its funds, run: runbook run recipes/coophive/balances',
-  bacalhau = 'bacalhau needs docker and port 1234',
+  bacalhau = 'bacalhau needs the ports 1234 and 1235',
 }
 
 -- A restart of the solver stops the provider first. Otherwise it would send its old offer to the new solver.
@@ -109,5 +111,20 @@ wait_until('jobs can be ordered on the chain', {
   return eth.call {
     'getRequiredDeposit() returns (uint256)', to = known.contracts.CoopHiveOnChainJobCreator, url = known.rpc_url,
   } > 0
+end)
+-- The offer and the price may date from before an outage, and a resume does not repeat the starts.
+step('check the programs', function()
+  local problem = docker_daemon.problem()
+  if problem then
+    log('warning: jobs will fail until Docker is available: ' .. problem.message)
+  end
+  for _, name in ipairs(programs.NAMES) do
+    local status = health.of_program(name)
+    if status == 'disconnected' then
+      fail { ('%s %s'):format(name, health.DISCONNECTED), hint = 'to restart it, run this recipe again', final = true }
+    elseif status == 'exited' then
+      fail { name .. ' has exited', hint = look }
+    end
+  end
 end)
 output { solver = all.solver.env.SERVER_URL }

@@ -5,16 +5,23 @@ local coophive = require 'for_tests'
 
 --- Mocks the programs, their files and their logs.
 --- @param hashes? table<string, string> the output of sha256sum, by program
-local function supervisor(hashes)
+--- @param errors? table<string, string> the time of the last listener error, by log file
+local function supervisor(hashes, errors)
   local fake = coophive.supervisor()
   fake['process.run'] = function(call)
     assert(call.argv[1] ~= 'runbook', 'runbook may not be on PATH')
-    if call.argv[4] == 'mediator.log' then
+    if call.argv[1] == 'bash' and call.argv[3]:find 'error starting listeners' then
+      return { text = (errors or {})[call.argv[4]] or '' }
+    elseif call.argv[4] == 'mediator.log' then
       return { text = '0\nReconnecting in 2 seconds...' }
     elseif call.argv[4] == 'solver.log' then
       return { text = '0\n\27[90m10:00\27[0m INF > SOL add resource offer="{ID: CreatedAt:17}"' }
+    elseif call.argv[3]:find '^stat ' then
+      return { text = '0' }
+    elseif call.argv[3]:find '^sha256sum ' then
+      return { stdout = (hashes or {})[call.argv[4]] or '' }
     end
-    return { stdout = (hashes or {})[call.argv[4]] or '' }
+    return coophive.build_command(call)
   end
   return fake
 end
@@ -135,4 +142,36 @@ test('without contracts it says what to type', function()
   })
   test.equal({ run.exit, run.error.message, run.error.hint },
     { 12, 'no contracts are deployed yet', 'runbook run recipes/coophive/boot, then run this recipe again' })
+end)
+
+test('programs that have lost the chain are reported and restarted, and no job is paid for', function()
+  local chain, errors, params, calls = coophive.chain(), {}, { coophive = 'coophive' }, working()
+  local programs = supervisor(nil, errors)
+  local start = programs['service.start']
+  programs['service.start'] = function(call)
+    errors[call.name .. '.log'] = nil
+    return start(call)
+  end
+  calls[1] = programs
+  local run = test.run('services.lua', { after = booted(chain, programs), params = params, calls = calls })
+  errors['job-creator.log'] = '2026-01-01T10:05:00Z'
+  errors['mediator.log'] = '2026-01-01T09:59:59Z' -- before its supervisor restarted it
+  local shown = test.run('status.lua', { after = run }).outputs.programs
+  test.equal({ shown:match 'job%-creator +(%a+)', shown:match 'mediator +(%a+)' }, { 'disconnected', 'running' })
+  local job = test.run('run_job.lua', { after = run, params = { coophive = 'coophive', on_chain = true } })
+  test.equal({ job.error.message, coophive.sent(chain, coophive.JOB_CREATOR) or 0 },
+    { 'job-creator lost its connection to the chain, and does not reconnect', 0 })
+  test.equal(test.run('services.lua', { after = job, params = params }).status, 'ok')
+  test.equal({ unpack(programs.state().order, 6) }, { 'job-creator' })
+end)
+
+test('a program that loses the chain after its start fails the run, and missing Docker is a warning', function()
+  local calls = working()
+  calls[1] = supervisor(nil, { ['solver.log'] = '2026-01-01T10:00:00Z' })
+  calls['docker.command'] = test.failure('RB0612', 'the Docker daemon is not reachable')
+  local run = test.run('services.lua', {
+    after = booted(coophive.chain(), calls[1]), params = { coophive = 'coophive' }, calls = calls,
+  })
+  test.equal({ run.status, run.error.path }, { 'cancelled', 'check the programs' })
+  assert(table.concat(run.log):find 'warning: jobs will fail until Docker is available')
 end)

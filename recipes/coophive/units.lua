@@ -3,6 +3,7 @@
 --   runbook run recipes/coophive/units
 --   runbook run recipes/coophive/units -p action=restart -p unit=mediator
 
+local health = require 'health'
 local hosts = require 'hosts'
 local systemd = require 'systemd'
 
@@ -44,7 +45,7 @@ end
 
 local acts = {
   start = function(name, place)
-    if not systemd.status(name, place).active then
+    if health.of_unit(place.host, name) ~= 'active' then
       systemd.restart(name, place)
     end
   end,
@@ -77,6 +78,14 @@ end
 local function act_on(one)
   local place = { host = hosts.of(one.host) }
   local refuse_jobs = jobs_at and hosts.wait_for_jobs(jobs_at, known.folder, one.name)
+  if p.action == 'start' then
+    local status = step('read the state of ' .. one.name, function()
+      return health.of_unit(place.host, one.name)
+    end)
+    if status == 'disconnected' then -- it is restarted, which could lose a job
+      refuse_jobs = hosts.wait_for_jobs(hosts.of(solver), known.folder, one.name)
+    end
+  end
   return step(('%s %s'):format(p.action, one.name), function()
     if refuse_jobs then
       refuse_jobs()
@@ -86,8 +95,14 @@ local function act_on(one)
     end
     local found = systemd.status(one.name, place)
     local said = systemd.logs { one.name, host = place.host, lines = p.action == 'logs' and p.lines or 1 }
-    return ('\n%-18s %s on %s since %s, restarted automatically %d times\n   %s')
-      :format(one.name, found.state, one.host, found.since, found.restarts, table.concat(said, '\n   '))
+    local status, since = health.of_unit(place.host, one.name), ''
+    if status == 'active' then
+      since = ' since ' .. found.since
+    elseif status == 'disconnected' then
+      said[#said + 1] = health.DISCONNECTED .. '. To restart it, run this recipe with -p action=start'
+    end
+    return ('\n%-18s %s on %s%s, restarted automatically %d times\n   %s')
+      :format(one.name, status, one.host, since, found.restarts, table.concat(said, '\n   '))
   end)
 end
 
@@ -104,10 +119,26 @@ local function check_solver()
   end
 end
 
+--- Warns if a program exits again or cannot reach the solver, which may be stopped on purpose.
+local function check_programs()
+  local units = {}
+  for index, one in ipairs(chosen) do
+    units[index] = { name = one.name, host = hosts.of(one.host) }
+  end
+  local is_steady, problem = pcall(hosts.wait_until_steady, units)
+  if not is_steady then
+    log('warning: ' .. problem.message)
+  end
+end
+
+local starts = p.action == 'start' or p.action == 'restart'
 for index, one in ipairs(chosen) do
   shown[index] = dead[one.host] and ('\n%-18s %s'):format(one.name, dead[one.host]) or act_on(one)
-  if one.name == 'solver' and (p.action == 'start' or p.action == 'restart') then
+  if one.name == 'solver' and starts then
     check_solver()
   end
+end
+if starts then
+  check_programs()
 end
 output { units = table.concat(shown) }

@@ -16,6 +16,27 @@ local M = {
   FIRST_BOOT = 6 + 20 + 6,
 }
 
+--- Fails the test: a mock must not report success for a command that it does not know.
+--- @param words string[]
+function M.unknown(words)
+  error('no mock for the command: ' .. table.concat(words, ' '))
+end
+
+--- Mocks the local commands that build and identify the programs.
+--- @param call { argv: string[] }
+--- @return table
+function M.build_command(call)
+  local line = table.concat(call.argv, ' ')
+  if line:find '^mkdir %-p ' or line:find '^go build ' or line == 'go mod download' or line:find '^yarn install ' then
+    return {}
+  elseif line:find 'version %-%-client' then
+    return { stdout = 'Client Version: v1.0.3\n' }
+  elseif line:find '^sh %-c sha256sum ' then
+    return { stdout = 'ab12  /here/program' }
+  end
+  return M.unknown(call.argv)
+end
+
 --- The artifact of a contract. Each contract and version has its own code.
 --- @param name string
 --- @param version? string
@@ -81,15 +102,18 @@ local function job_creator()
   return functions
 end
 
---- The example client, for which the job creator has a result three seconds later.
+--- The example client. Its result is empty for the message "no image", as for a job that bacalhau cannot run.
 local function client()
   local functions = contract {}
   function functions.runCowsay(state, call, message)
-    state.message, state.ordered = message, call.at
+    state.result = message == 'no image' and '' or 'Qm' .. message
+    local completed = 'JobCompleted(uint256 id, string dealId, string dataId)'
     call.log('JobCreated(uint256 id, string message)', bigint(7), message)
+    call.log(completed, bigint(6), 'QmOtherDeal', 'QmOtherResult')
+    call.log(completed, bigint(7), 'QmDeal', state.result)
   end
-  function functions.getJobResult(state, call)
-    return call.at - state.ordered > 3 and 'Qm' .. state.message or ''
+  function functions.getJobResult(state)
+    return state.result
   end
   return functions
 end
@@ -199,7 +223,8 @@ function M.boot(chain, cut)
       chain,
       ['process.sh'] = test.real,
       ['jsonrpc.call'] = function(call)
-        return call.method == 'eth_accounts' and { M.RICH } or 'anvil/v1'
+        local results = { eth_accounts = { M.RICH }, web3_clientVersion = 'anvil/v1' }
+        return results[call.method] or M.unknown { call.method }
       end,
       ['service.status'] = test.failure('RB0904', 'this run has no such service'),
       ['hardhat.compile'] = { compiled = 0, ms = 1 },
@@ -231,7 +256,7 @@ function M.supervisor()
       return { name = call.name, pid = 7, log = call.name .. '.log' }
     end,
     ['service.status'] = function(call)
-      return { running = is_running(call), supervised = is_running(call), pid = 7 }
+      return { running = is_running(call), supervised = is_running(call), pid = 7, since = '2026-01-01T10:00:00Z' }
     end,
     ['service.stop'] = function(call)
       local stopped = is_running(call)
@@ -248,11 +273,24 @@ function M.supervisor()
   }
 end
 
---- Plays hosts: their files and units.
+--- Whether a command on a host is one whose output and effect the fake does not model.
+local function is_silent_command(words)
+  for _, pattern in ipairs {
+    '^mkdir %-p ', '^chmod ', '^rm %-r?f ', '^sh %-c .* mv ', '^nginx %-t$', '^docker info', '^docker compose .* up ',
+    '^bash %-c exec 3<>"/dev/tcp/',
+  } do
+    if table.concat(words, ' '):find(pattern) then
+      return true
+    end
+  end
+  return false
+end
+
+--- Fakes hosts, with their files and units. Set `state().disconnected['HOST:NAME']` to make a program lose the chain.
 --- @param jobs? string[] the deals of the solver, look by look
 --- @param dead? table<string, string> hosts into which nobody gets, and why: 'unreachable' or 'login'
 function M.hosts(jobs, dead)
-  local files, units, started, stopped, disabled = {}, {}, {}, {}, {}
+  local files, units, started, stopped, disabled, disconnected = {}, {}, {}, {}, {}, {}
   local function at(call, path)
     return ('%s:%s'):format(call.host, path)
   end
@@ -269,8 +307,12 @@ function M.hosts(jobs, dead)
     local runs = units[unit] ~= nil and not stopped[unit]
     return {
       exists = units[unit] ~= nil, active = runs, state = runs and 'active' or 'inactive', pid = runs and 7 or 0,
-      restarts = 0,
+      restarts = 0, invocation = unit, since = 'Thu 2026-01-01 10:00:00 UTC',
     }
+  end
+  local function start(host, name)
+    started[#started + 1] = ('%s on %s'):format(name, host)
+    stopped[host .. ':' .. name], disconnected[host .. ':' .. name] = nil, nil
   end
   return {
     ['ssh.run'] = function(call)
@@ -281,12 +323,16 @@ function M.hosts(jobs, dead)
         return { text = files[at(call, words[2])] or '' }
       elseif words[1] == 'sed' then
         return { text = (files[at(call, words[4])] or ''):match 'SERVER_PORT=(%d+)' or '' }
-      elseif words[1] == 'systemctl' then
+      elseif words[1] == 'systemctl' and (words[2] == 'stop' or words[2] == 'disable') then
         local what = words[2] == 'disable' and disabled or stopped
         what[at(call, words[#words]:match '^[^.]+')] = true
+      elseif words[1] == 'bash' and words[3]:find 'journalctl' then
+        return { text = disconnected[words[4]] and '2026-01-01T10:05:00Z' or '' }
       elseif words[1] == 'bash' and words[5] then
-        local is_last = words[5]:find 'state=ResultsSubmitted' -- a look has two questions
+        local is_last = words[5]:find 'state=ResultsSubmitted' -- the last request of each poll
         return { stdout = jobs and (is_last and table.remove(jobs, 1) or jobs[1]) or '[]' }
+      elseif not is_silent_command(words) then
+        M.unknown(words)
       end
       return {}
     end,
@@ -301,20 +347,27 @@ function M.hosts(jobs, dead)
     ['ssh.read'] = function(call)
       return units[('%s:%s'):format(call.host, call.path:match '([^/]+)%.service$')]
     end,
-    ['ssh.sh'] = {},
+    ['ssh.sh'] = function(call)
+      return call.script:find '^nginx %-s reload' and {} or M.unknown { call.script }
+    end,
     ['systemd.unit'] = function(call)
       local host, name = call.host.name, call.name:match '^[^.]+'
-      if units[host .. ':' .. name] ~= call.text then
-        started[#started + 1] = ('%s on %s'):format(name, host)
+      if units[host .. ':' .. name] ~= call.text or stopped[host .. ':' .. name] then
+        start(host, name)
       end
       units[host .. ':' .. name] = call.text
-      stopped[host .. ':' .. name] = nil
+      return status(call)
+    end,
+    ['systemd.restart'] = function(call)
+      start(call.host.name, call.name)
       return status(call)
     end,
     ['systemd.status'] = status,
     ['systemd.logs'] = { 'it works' },
     state = function()
-      return { files = files, units = units, started = started, disabled = disabled, jobs = jobs }
+      return {
+        files = files, units = units, started = started, disabled = disabled, jobs = jobs, disconnected = disconnected,
+      }
     end,
   }
 end

@@ -1,6 +1,8 @@
 -- Programs of CoopHive on other machines: their files, settings and units.
 
 local crypto = require 'crypto'
+local deals = require 'deals'
+local health = require 'health'
 local json = require 'json'
 local ssh = require 'ssh'
 local state = require 'state'
@@ -9,6 +11,7 @@ local systemd = require 'systemd'
 local hosts = {}
 
 local PLACES = 'coophive/units'
+local POLL_SECONDS = 10
 
 -- systemd.unit starts a unit anew when its text has changed: the first lines change with the program and its settings.
 local UNIT = [[
@@ -122,10 +125,13 @@ function hosts.unit(host, name, one, version, port, p)
   }
 end
 
---- Whether a unit runs on its host with another program or other settings.
+--- Whether a running unit needs a restart: it is disconnected, or its program or settings have changed.
 local function is_old(unit)
-  return systemd.status(unit.name, { host = unit.host }).active
-    and unit.host:read(('/etc/systemd/system/%s.service'):format(unit.name)) ~= unit.text
+  local status = health.of_unit(unit.host, unit.name)
+  if status == 'active' then
+    return unit.host:read(('/etc/systemd/system/%s.service'):format(unit.name)) ~= unit.text
+  end
+  return status == 'disconnected'
 end
 
 --- Brings a program and its settings to its host, starts it, and waits until its port is open if it has one. Where an
@@ -153,6 +159,10 @@ function hosts.start(unit, solver, hint, provider)
       host:copy_to(unit.version.path, unit.program)
     end
     host:write { unit.file, unit.settings, mode = '0600' }
+    if has_old and health.of_unit(host, name) == 'disconnected' then
+      log(('%s %s; restarting it'):format(name, health.DISCONNECTED))
+      host:run { 'systemctl', 'stop', name .. '.service', idempotent = true }
+    end
     systemd.unit { name .. '.service', unit.text, host = host }
   end)
   if unit.port then
@@ -199,17 +209,22 @@ function hosts.wait_until_steady(units)
   end)
 end
 
---- How many jobs the solver of a host has promised or has results of, for the body of a step.
-local function count_jobs(host, folder)
-  local file, count = folder .. '/solver.env', 0
+--- Returns the unfinished deals of a host's solver. Those of a disconnected solver are omitted: they cannot finish.
+local function open_deals(host, folder)
+  local file, open = folder .. '/solver.env', {}
   local port = host:run({ 'sed', '-n', 's/^SERVER_PORT=//p', file, reads = true, check = false }).text
-  for number, name in ipairs { 'DealAgreed', 'ResultsSubmitted' } do -- the list of all deals grows for ever
+  for index, name in ipairs(deals.OPEN_STATES) do -- the list of all deals grows without limit
     local said = port == '' and '' or hosts.ask(host, port, '/api/v1/deals?state=' .. name)
     for _, deal in ipairs(said ~= '' and json.decode(said) or {}) do
-      count = count + (deal.state == number and 1 or 0)
+      if deal.state == index - 1 then
+        open[#open + 1] = deal
+      end
     end
   end
-  return count
+  if open[1] and health.of_unit(host, 'solver') == 'disconnected' then
+    return {}
+  end
+  return open
 end
 
 --- Waits until no job runs that would be lost: a solver that is started anew forgets its deals, and whoever waits for
@@ -221,30 +236,46 @@ end
 ---   next day; not if a person has skipped the wait
 function hosts.wait_for_jobs(host, folder, name)
   local silent = 'the solver does not report its running jobs'
-  local seen = silent
+  local is_running, seen = deals.watcher(POLL_SECONDS), silent
   local title = ('no job runs that needs %s'):format(name)
-  local has_waited = wait_until(title, {
+  local abandoned = wait_until(title, {
     timeout = '12h',
-    every = '10s',
+    every = POLL_SECONDS .. 's',
     why = function()
       return ("%s. To continue without waiting, press Ctrl-C and run: runbook skip @last '%s' --reason …, then runbook "
         .. 'resume'):format(
         seen, title)
     end,
   }, function()
-    local answers, count = pcall(count_jobs, host, folder)
-    if not answers and count.code ~= 'RB0613' then
-      error(count, 0)
+    local answers, open = pcall(open_deals, host, folder)
+    if not answers and open.code ~= 'RB0613' then
+      error(open, 0)
+    elseif not answers then
+      seen = silent
+      return false
     end
-    seen = not answers and silent or count == 1 and 'one job is running' or count .. ' jobs are running'
-    return count == 0
+    local count, keys = 0, {}
+    for _, deal in ipairs(open) do
+      count = count + (is_running(deal) and 1 or 0)
+      keys[deals.key(deal)] = true
+    end
+    seen = count == 1 and 'one job is running' or count .. ' jobs are running'
+    return count == 0 and keys
   end)
+  if abandoned == true then -- recorded by an earlier version, which waited for all deals
+    abandoned = {}
+  end
   return function()
-    if has_waited and count_jobs(host, folder) > 0 then
-      fail {
-        ('new jobs that need %s have started'):format(name),
-        hint = ("to wait for these jobs, run: runbook resume --rerun '%s'"):format(title),
-      }
+    if not abandoned then
+      return
+    end
+    for _, deal in ipairs(open_deals(host, folder)) do
+      if not abandoned[deals.key(deal)] then
+        fail {
+          ('new jobs that need %s have started'):format(name),
+          hint = ("to wait for these jobs, run: runbook resume --rerun '%s'"):format(title),
+        }
+      end
     end
   end
 end

@@ -1,7 +1,9 @@
 -- Jobs, from the order to the result.
 
+local deals = require 'deals'
 local eth = require 'eth'
 local fs = require 'fs'
+local health = require 'health'
 local http = require 'http'
 local json = require 'json'
 local process = require 'process'
@@ -44,13 +46,27 @@ local function has_no_offer(address)
   return answers and #offers == 0
 end
 
+--- Fails if a program is disconnected: a job would lock its deposit and never finish.
+local function check_connections()
+  local disconnection = health.disconnection()
+  if disconnection then
+    fail { disconnection, hint = 'runbook run recipes/coophive/services; then runbook resume' }
+  end
+end
+
+--- Returns the reason for a wait if a program was disconnected after the job was ordered.
+local function describe_outage()
+  local disconnection = health.disconnection()
+  return disconnection and disconnection .. '. Cancel this run, run recipes/coophive/services, and submit the job again'
+end
+
 --- Waits until no other job runs and a provider is free. A job that is ordered while another one runs is never done,
 --- and keeps its provider: the gas for the provider's agreement is reckoned while its deposit of the other job is out,
 --- and does not suffice when that is back.
 --- Errors: RB1212: there is such a job, or the solver does not answer
 --- @param p table parameter deadline
 function jobs.wait_for_turn(p)
-  local looks, seen = {}, nil
+  local is_running, seen = deals.watcher(1), nil
   wait_until('no other job runs', {
     timeout = p.deadline,
     every = '1s',
@@ -58,19 +74,17 @@ function jobs.wait_for_turn(p)
       return seen
     end,
   }, function()
+    check_connections()
     for _, deal in ipairs(ask_solver 'deals') do
-      local stage = ('%s %d'):format(deal.id, deal.state)
-      looks[stage] = (looks[stage] or 0) + 1
-      local is_left = deal.state ~= 1 and looks[stage] > 30 -- a job may take long; to agree and to accept takes seconds
-      if deal.state == 0 and is_left then
+      if is_running(deal) then
+        seen = ('the job of deal %s is running'):format(deal.id)
+        return false
+      elseif deal.state == deals.NEGOTIATING then
         fail {
           ('the deal %s is stuck: it never reached the agreed state, and it is blocking its resource '
             .. 'provider'):format(deal.id),
           hint = 'runbook run recipes/coophive/services -p restart=solver; then runbook resume',
         }
-      elseif deal.state < 3 and not is_left then
-        seen = ('the job of deal %s is running'):format(deal.id)
-        return false
       end
     end
     seen = 'no provider is free. For details, run: runbook run recipes/coophive/status'
@@ -88,12 +102,19 @@ end
 --- Errors: RB1212: it has failed. "job completed" is said of such a job, too
 --- @return table { deal, folder, stdout, files }: files, if any, as paths in the folder
 local function read_result(deal)
-  local result = ask_solver(('deals/%s/result'):format(deal))
-  if result.error and result.error ~= '' then
-    fail { 'the job failed: ' .. result.error, hint = LOOK, final = true }
-  end
   local folder = ('%s/data/downloaded-files/%s'):format(programs.FOLDER, deal)
-  local code = fs.exists(folder .. '/exitCode') and fs.read(folder .. '/exitCode'):match '%d+' or '0'
+  local code = '0'
+  if fs.exists(folder .. '/exitCode') then -- unlike the solver's result, the files survive its restart
+    code = fs.read(folder .. '/exitCode'):match '%d+' or code
+  else
+    local result = ask_solver(('deals/%s/result'):format(deal))
+    if result.error and result.error ~= '' then
+      fail {
+        'the job failed: ' .. result.error, final = true,
+        hint = 'the reason is in the log of resource-provider, after "Got bacalhau job ID"; ' .. LOOK,
+      }
+    end
+  end
   if code ~= '0' then
     fail {
       ('the job exited with code %s: %s'):format(code, read_bytes('tail', 1000, folder .. '/stderr')),
@@ -105,6 +126,17 @@ local function read_result(deal)
   return { deal = deal, folder = folder, stdout = stdout, files = files[1] and files }
 end
 
+--- Returns the hint for an error message of `coophive run`.
+local function hint_for(message)
+  if message:find 'no solver found' then
+    return 'the solver is not registered with the current contracts. Run: runbook run recipes/coophive/services'
+  elseif message:find 'module' then
+    return 'check the module name. For example, cowsay:v0.0.1 refers to the tag v0.0.1 of '
+      .. 'github.com/coophive/coophive-module-cowsay'
+  end
+  return LOOK
+end
+
 --- Runs a module by CoopHive's own program. That is a service, so a job that is paid for outlives this session; and it
 --- stays when it has ended, so that a resume reads its last words.
 --- @param p table parameters coophive, module, inputs, deadline
@@ -112,6 +144,7 @@ end
 --- @return table of read_result
 function jobs.run(p, people, known)
   step('begin the job', function()
+    check_connections()
     local env = programs.of({
       people = people, controller = known.contracts.CoopHiveController, genesis = known.genesis, ws_url = known.ws_url,
       chain_id = known.chain_id, solver_url = SOLVER, port = 8080, folder = programs.FOLDER,
@@ -135,7 +168,7 @@ function jobs.run(p, people, known)
     every = '1s',
     why = function()
       local said = service.logs('job', { lines = 1 })[1] or ''
-      return said:match 'Deal agreed.*%a' or said:match 'Results .*%a'
+      return describe_outage() or said:match 'Deal agreed.*%a' or said:match 'Results .*%a'
         or said:find 'Reconnecting' and 'lost the connection to the solver; reconnecting'
         or 'no provider has agreed yet. A provider needs tokens, and also a GPU if the module requires one. For '
           .. 'details, run: runbook run recipes/coophive/status'
@@ -147,13 +180,7 @@ function jobs.run(p, people, known)
     local deal = status == '0' and said:match 'downloaded%-files/(%w+)'
     if status and not deal then
       local words = (lines[#lines - 1] or 'no output'):gsub(' opts={.*', '') -- all that the program was told
-      fail {
-        'the job did not run: ' .. words,
-        hint = words:find 'module' and 'check the module name. For example, cowsay:v0.0.1 refers to the tag v0.0.1 of '
-          .. 'github.com/coophive/coophive-module-cowsay'
-          or LOOK,
-        final = true,
-      }
+      fail { 'the job did not run: ' .. words, hint = hint_for(words), final = true }
     end
     if not status and said:find 'Reconnecting' and has_no_offer(people.job_creator.address) then
       fail {
@@ -168,13 +195,33 @@ function jobs.run(p, people, known)
   end)
 end
 
+--- Rejects a message that an on-chain job would lose, and warns about the parameters that it ignores.
+local function check_on_chain_inputs(p)
+  if text_of(p.inputs.Message):find '=' then
+    fail {
+      'the job creator drops a message that contains "="', hint = 'remove the "=", or run the job without on_chain',
+      exit = 2, final = true,
+    }
+  end
+  if p.module ~= 'cowsay:v0.0.1' then
+    log(('warning: %s is ignored: the contract ExampleClient chooses the version'):format(p.module))
+  end
+  for name in pairs(p.inputs) do
+    if name ~= 'Message' then
+      log(('warning: the input %s is ignored: an on-chain job receives only Message'):format(name))
+    end
+  end
+end
+
 --- Has the example contract order a cowsay job; the job creator sees it on the chain, and submits its result there.
---- @param p table parameters inputs, deadline
---- @return table { job, result }: its number, and where its result is
+--- @param p table parameters module, inputs, deadline
+--- @return table of read_result, with the job's number as `job` and the content ID of its result as `result`
 function jobs.run_on_chain(p, people, known)
   local contracts = known.contracts
   local chain = eth.chain { url = known.rpc_url, key = people.job_creator.key, chain_id = known.chain_id }
   local ordered = step('order the job', function()
+    check_on_chain_inputs(p)
+    check_connections()
     local deposit = chain:call { 'getRequiredDeposit() returns (uint256)', to = contracts.CoopHiveOnChainJobCreator }
     if deposit == 0 then
       fail {
@@ -195,18 +242,34 @@ function jobs.run_on_chain(p, people, known)
       end
     end
   end)
-  local result = wait_until('the job has its result', {
+  local function find_completion()
+    for _, event in ipairs(chain:logs {
+      'JobCompleted(uint256 id, string dealId, string dataId)', address = contracts.ExampleClient,
+      from_block = ordered.block,
+    }) do
+      if event.arguments.id == job then
+        return event.arguments
+      end
+    end
+    return nil
+  end
+  local content_id = wait_until('the job has its result', {
     timeout = p.deadline,
     every = '1s',
     why = function()
-      return 'no result has been submitted yet. Jobs ordered while the job creator was down are never processed. For '
-        .. 'details, run: runbook run recipes/coophive/status'
+      return describe_outage() or 'no result has been submitted yet. Jobs ordered while the job creator was down are '
+        .. 'never processed. For details, run: runbook run recipes/coophive/status'
     end,
   }, function()
-    local said = chain:call { 'getJobResult(uint256) returns (string)', { job }, to = contracts.ExampleClient }
-    return said ~= '' and said
+    local completion = find_completion()
+    return completion and completion.dataId -- empty if bacalhau could not run the job
   end)
-  return { job = tostring(job), result = result }
+  return step('read the result', function()
+    local completion = find_completion() or fail { 'the chain no longer has the result of the job', final = true }
+    local result = read_result(completion.dealId)
+    result.job, result.result = tostring(job), content_id
+    return result
+  end)
 end
 
 return jobs

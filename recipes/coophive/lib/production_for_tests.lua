@@ -41,13 +41,19 @@ local function options(chain, machines)
     end
     return machines['systemd.unit'](call)
   end
-  all.calls['jsonrpc.call'] = '0x3b9aca00' -- the price of gas: 1 gwei
-  all.calls['process.sh'] = {}
-  all.calls['process.run'] = function(call)
-    local words = table.concat(call.argv, ' ')
-    return { stdout = words:find '^curl' and '101' or words:find 'version' and 'v1.0.3' or 'ab12  /here/program' }
+  all.calls['jsonrpc.call'] = function(call)
+    return call.method == 'eth_gasPrice' and '0x3b9aca00' or coophive.unknown { call.method } -- 1 gwei
   end
-  all.calls['http.get'] = { status = 200, value = { { id = 'offer' } } }
+  all.calls['process.sh'] = function(call)
+    return call.script:find '^git .* ls%-files' and {} or coophive.unknown { call.script }
+  end
+  all.calls['process.run'] = function(call)
+    return call.argv[1] == 'curl' and { stdout = '101' } or coophive.build_command(call)
+  end
+  all.calls['http.get'] = function(call)
+    local lists = { deals = {}, resource_offers = { { id = 'offer' } }, modules = { 'cowsay:v0.0.1' } }
+    return { status = 200, value = lists[call.url:match '/api/v1/([%w_]+)'] or coophive.unknown { 'GET', call.url } }
+  end
   return all
 end
 

@@ -37,7 +37,9 @@ end
 --- @param program string a path, or a name on PATH
 function programs.has_bacalhau(program)
   local said = process.run { 'sh', '-c', '"$0" version --client', program, reads = true, check = false }
-  if said.code ~= 127 and not said.stdout:find('v1.0.3', 1, true) then
+  if said.stdout:find('v0.0.0-xxxxxxx', 1, true) then -- the build script of CoopHive's fork sets no version
+    log "warning: this bacalhau reports no version. It must be 1.0.3, or CoopHive's fork of that version"
+  elseif said.code ~= 127 and not said.stdout:find('v1.0.3', 1, true) then
     fail {
       'CoopHive needs bacalhau 1.0.3, but the installed one reports: '
         .. (said.text ~= '' and said.text or said.stderr),

@@ -4,6 +4,7 @@
 local crypto = require 'crypto'
 local docker = require 'docker'
 local docker_daemon = require 'docker_daemon'
+local health = require 'health'
 local json = require 'json'
 local process = require 'process'
 local programs = require 'programs'
@@ -63,8 +64,8 @@ local function finish(name)
   end
 end
 
---- Starts a program and waits until it is ready. One that runs with the same words and variables is left alone; with
---- others, or since its file is another, it gives way.
+--- Starts a program and waits until it is ready. A running program is restarted only if its file, arguments or
+--- environment have changed, or if it has lost its connection to the chain.
 --- @param program table in the words of service.start
 --- @param hint? string what helps if it does not get ready
 --- @param provider? string a program that is ended before the old solver: it would offer the new solver what it offered
@@ -79,7 +80,11 @@ function running.up(program, hint, provider)
     end
     local version = programs.version(program[1]) or {}
     local words = crypto.sha256(json.encode { { unpack(program) }, program.env or {}, version.hash })
-    if before and before.value.words == words and status_of(before.run, program.name).running then
+    local status = health.of_program(program.name)
+    if status == 'disconnected' then
+      log(('%s %s; restarting it'):format(program.name, health.DISCONNECTED))
+    end
+    if before and before.value.words == words and status == 'running' then
       return log(program.name .. ' is already running')
     elseif before then
       if provider then
@@ -124,15 +129,19 @@ local function describe(name, one)
     }
     return found.text == 'running' and 'running' or 'exited', 'docker logs ' .. one.value.container, ''
   end
+  local status = health.of_program(name)
+  if status == 'disconnected' then
+    return status, one.value.log, health.DISCONNECTED .. '. To restart it, run: runbook run recipes/coophive/services'
+  end
   local said = process.run {
     'sh', '-c', 'stat -c %Y "$0"; tail -n 1 "$0"', one.value.log, reads = true, quiet = true, check = false,
   }
-  local runs, at, words = status_of(one.run, name).running, said.text:match '^(%d*)\n?(.*)'
-  if runs and words:find 'Reconnecting' and now() - tonumber(at) > 10 then
+  local at, words = said.text:match '^(%d*)\n?(.*)'
+  if status == 'running' and words:find 'Reconnecting' and now() - tonumber(at) > 10 then
     words = 'reconnected to the solver after losing the connection' -- of which it says nothing
   end
   words = words:gsub('\27%[[%d;]*m', ''):gsub('="{.*', '') -- behind them may be a whole offer
-  return runs and 'running' or 'exited', one.value.log, words
+  return status, one.value.log, words
 end
 
 --- What became of them, as a table for people.

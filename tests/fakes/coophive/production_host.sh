@@ -15,6 +15,11 @@ mkdir -p "$1/written" "$1/root" "$1/bin"
 folder=$(CDPATH='' cd -- "$1" && pwd)
 root=$folder/root
 cp "$top"/tests/modules/systemd/stand_in/* "$folder/bin"
+cat >"$folder/bin/docker" <<'END'
+#!/bin/sh
+[ "$1" = info ] || { echo "this docker does not know: $*" >&2; exit 97; }
+END
+chmod +x "$folder/bin/docker"
 mount -t tmpfs written "$folder/written"
 mkdir "$folder/written/files" "$folder/written/work"
 mount -t overlay overlay -o "lowerdir=/,upperdir=$folder/written/files,workdir=$folder/written/work" "$root"

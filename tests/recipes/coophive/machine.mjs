@@ -5,6 +5,7 @@ import { spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { runbook } from '../../conformance/project.mjs';
 import { Programs, anvil, eventually, here } from '../../fakes/coophive/programs.mjs';
 
 export const cache = process.env.RUNBOOK_REAL_CACHE ?? join(process.env.HOME, '.cache/runbook-real');
@@ -18,7 +19,7 @@ export class Machine extends Programs {
     const machine = new Machine(t, {}, { RUNBOOK_REAL_CACHE: cache, HARDHAT_DISABLE_TELEMETRY_PROMPT: 'true' });
     await machine.startDocker(t);
     const { folder } = machine;
-    const programs = [anvil(), join(top, 'build/runbook'), join(cache, 'bin/docker'), join(cache, 'bin/geth')];
+    const programs = [anvil(), runbook, join(cache, 'bin/docker'), join(cache, 'bin/geth')];
     for (const program of programs) symlinkSync(program, join(folder, program.split('/').at(-1)));
     for (const name of ['project', 'eth-faucet']) mkdirSync(join(folder, 'site', name), { recursive: true });
     cpSync(join(here, '../../../examples/demo/coophive/checkout'), join(folder, 'site/coophive'), { recursive: true });
@@ -55,8 +56,15 @@ export class Machine extends Programs {
     await this.ends(`sh ${this.folder}/image.sh`);
   }
 
+  /// Restarts the chain's container, and waits until it responds and the four programs that use it are disconnected.
+  async restartChain() {
+    await this.ends('docker restart coophive-geth');
+    await eventually('the chain', () => this.sent());
+    await eventually('disconnected programs', async () => (await this.does('status')).match(/ disconnected /g).length === 4);
+  }
+
   recipe(name, words = '') {
-    return `${top}/build/runbook run ${top}/recipes/coophive/${name}.lua ${words}`.trim();
+    return `${runbook} run ${top}/recipes/coophive/${name}.lua ${words}`.trim();
   }
 
   /// What the recipe has said, when it has ended as it should.

@@ -92,6 +92,17 @@ async function takesNewVersion(site) {
   assert.deepEqual(site.started('vm2'), ['bacalhau', 'resource-provider', 'resource-provider']);
 }
 
+/// Only the journal of a unit's current invocation shows whether it has lost the chain.
+async function restartsDisconnected(site) {
+  const line = '2026-01-01T10:00:00+02:00 ERR events.go:1 > error starting listeners: unexpected EOF';
+  const logOf = (name) => join(site.folder, `vm1/bin/units/${name}.service/log`);
+  appendFileSync(logOf('mediator'), `${line}\n`);
+  appendFileSync(logOf('solver'), `2026-01-01T10:00:00Z INF solver.go:1 > add job offer="${line}"\n`);
+  const before = site.started('vm1').length;
+  await ends(site.produce());
+  assert.deepEqual(site.started('vm1').slice(before), ['mediator']);
+}
+
 /// An edited contract is reported, and nothing is sent.
 async function keepsContracts(site) {
   const source = join(site.folder, 'checkout/hardhat/contracts/ExampleClient.sol');
@@ -143,6 +154,7 @@ test('a public deployment, killed in the middle, takes a new version when no job
   isTold(site, address);
   await isPublic(site);
   await takesNewVersion(site);
+  await restartsDisconnected(site);
   await keepsContracts(site);
   await replacesContracts(site, deployments);
   await isInReach(site);

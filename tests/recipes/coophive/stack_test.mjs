@@ -48,9 +48,16 @@ async function startsAgain(machine) {
   await eventually('its offers', async () => (await machine.ask(`${api}/resource_offers`)).length);
 }
 
+async function reconnects(machine) {
+  await machine.restartChain();
+  assert.match(await machine.does('run_job', '', 1), /solver lost its connection to the chain/);
+  assert.equal((await machine.does('services')).match(/is already running/g).length, 1);
+  assert.match(await machine.ends('runbook resume'), /< moo >/);
+}
+
 async function doesJobs(machine) {
   assert.match(await machine.does('run_job', '-p inputs={"Message":"\\"moo\\""}'), /< "moo" >/);
-  assert.match(await machine.does('run_job', '-p on_chain=true -p inputs={"Message":"moo"}'), /result: Qm/);
+  assert.match(await machine.does('run_job', '-p on_chain=true -p inputs={"Message":"moo"}'), /< moo >[^]*result: Qm/);
   const painted = await machine.does('run_job', '-p module=sdxl:v0.2.9 -p inputs={"PromptEnv":"PROMPT=cat,dog"}');
   assert.match(painted, /^PROMPT=cat,dog$/m);
   assert.match(painted, /files: .*outputs\/image-42/);
@@ -63,6 +70,7 @@ async function doesJobs(machine) {
   assert.match(await machine.does('run_job'), /the job of deal Qm\w+ is running[^]*< moo >/);
   machine.tell('bacalhau', { job_exit: 137, job_says: 'out of memory' });
   assert.match(await machine.does('run_job', '', 1), /the job exited with code 137: out of memory/);
+  assert.match(await machine.does('run_job', '-p on_chain=true', 1), /the job exited with code 137/);
   machine.tell('bacalhau', { job_fails: true });
   assert.match(await machine.does('run_job', '', 1), /the job failed: .* did not complete successfully/);
 }
@@ -129,6 +137,7 @@ test('the stack', async (t) => {
   await says('the admin begins with nothing, and the container of somebody else stays', bootsInDocker);
   await says('programs that listen late or end early are waited for, in their order, through a kill', waitsForEach);
   await says('a solver that was killed is started again', startsAgain);
+  await says('programs that have lost the chain are restarted', reconnects);
   await says('jobs: to their result, on the chain, through a kill, and one that fails', doesJobs);
   await says('what is stopped is gone, and the chain goes on where it was', stops);
   await says('a solver that hangs without a word has a minute', givesUp);

@@ -94,7 +94,8 @@ test('the local stack after an upgrade', async (t) => {
       assert.deepEqual(await services(), []);
     };
     const released = await resumes(['coophive/services'], { prepare, check: async () => assert.equal((await services()).length, 5) });
-    assert.deepEqual(stepPaths(await run('coophive/services')), [...new Set([...stepPaths(released), 'build coophive'])].sort());
+    const expected = new Set([...stepPaths(released), 'build coophive', 'check the programs']);
+    assert.deepEqual(stepPaths(await run('coophive/services')), [...expected].sort());
   });
 
   await t.test('run_job', async () => {
@@ -111,8 +112,10 @@ test('the local stack after an upgrade', async (t) => {
     const output = (recipe) => machine.ends(`${installation.program} run coophive/${recipe}`);
     installation.installCurrent();
     cpSync(join(released, 'lib'), join(own, 'lib'), { recursive: true });
-    assert.match(await output('boot -p node=anvil -p redeploy=true'), /chain runs already/);
-    assert.match(await output('services'), /bacalhau runs already/);
+    const library = join(own, 'lib/running.lua');
+    writeFileSync(library, readFileSync(library, 'utf8').replace(/ (runs already|is already running)'/, " is kept by the copy'"));
+    assert.match(await output('boot -p node=anvil -p redeploy=true'), /chain is kept by the copy/);
+    assert.match(await output('services'), /bacalhau is kept by the copy/);
     rmSync(own, { recursive: true });
     mkdirSync(own);
     for (const file of readdirSync(released).filter((name) => name.endsWith('.lua'))) {

@@ -5,6 +5,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 
 import { addressOf, checksummed } from './address.mjs';
+import { logLostChain } from './log.mjs';
 import { onLoopback } from './loopback.mjs';
 import { die, place, replace, told } from './told.mjs';
 
@@ -49,6 +50,7 @@ async function open(ethers, url, expectedChain) {
   });
   const { chainId } = await Promise.race([provider.getNetwork(), broken]);
   if (String(chainId) !== expectedChain) throw new Error('invalid chain id for signer');
+  provider.websocket.onclose = logLostChain;
   return provider;
 }
 

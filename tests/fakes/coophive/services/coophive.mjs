@@ -64,13 +64,24 @@ function moduleOf(name) {
 /// { NAME: VALUE } of NAME=VALUE.
 const byName = (inputs) => Object.fromEntries(inputs.map((text) => /^([^=]*)=(.*)$/s.exec(text).slice(1)));
 
+/// Unpacks a job's files, if it has any, and returns their directory.
+function saveFiles(deal, files) {
+  const folder = join(options.DATA_DIR, 'downloaded-files', deal.id);
+  if (files) {
+    mkdirSync(folder, { recursive: true });
+    execFileSync('tar', ['-C', folder, '-x'], { input: files });
+  }
+  return folder;
+}
+
 async function jobCreator(told, log) {
   const [chain, its] = await joinSolver('SERVICE_MEDIATORS');
   await chain.askDeposit();
   const fulfil = async ({ id, payee, module, inputs }) => {
     await chain.takeDeposit(payee);
     const plain = inputs.filter((text) => text.split('=').length === 2); // it drops the others
-    const { deal, result } = await order(its, chain, { module: moduleOf(module), inputs: byName(plain) }, log);
+    const { deal, files, result } = await order(its, chain, { module: moduleOf(module), inputs: byName(plain) }, log);
+    saveFiles(deal, files);
     await chain.submitResults(id, deal.id, result.results_id);
   };
   chain.onJob((job) => fulfil(job).catch(({ message }) => log('error', message)));
@@ -104,11 +115,7 @@ async function run(told, log) {
     console.log(`∙∙∙ ${states[state][1]}`);
   };
   const { deal, files, result } = await order(its, chain, { module, inputs: byName(options.inputs) }, log, say);
-  const folder = join(options.DATA_DIR, 'downloaded-files', deal.id);
-  if (files) {
-    mkdirSync(folder, { recursive: true });
-    execFileSync('tar', ['-C', folder, '-x'], { input: files });
-  }
+  const folder = saveFiles(deal, files);
   end(states.length - 1);
   const hints = [`open ${folder}`, `cat ${folder}/stdout`, `cat ${folder}/stderr`];
   console.log(`\n🍂 ${name} job completed, try 👇`);

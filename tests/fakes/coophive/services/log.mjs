@@ -16,3 +16,10 @@ export function logOf(service, level) {
     console.log(`${when}\x1b[36m >\x1b[0m \x1b[36m${badges[service]} ${name}=\x1b[0m${value}`);
   };
 }
+
+/// Logs the end of the chain subscriptions. The real programs keep running, and never subscribe again.
+export function logLostChain() {
+  const time = new Date().toISOString().replace(/\.\d+/, '');
+  const prefix = `\x1b[90m${time}\x1b[0m \x1b[1m\x1b[31mERR\x1b[0m\x1b[0m \x1b[1mevents.go:1\x1b[0m\x1b[36m >\x1b[0m`;
+  console.log(`${prefix} error starting listeners: unexpected EOF`);
+}

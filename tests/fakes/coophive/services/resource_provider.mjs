@@ -49,6 +49,7 @@ async function work(options, { id: deal, deal: { job_offer: job } }) {
     (text) => text.trim(),
     ({ code, stderr }) => Promise.reject(new Error(`error running command ${deal} -> exit status ${code}, ${stderr}`)),
   );
+  console.log(`Got bacalhau job ID: ${id}`);
   await bacalhau('get', id, '--output-dir', results).catch(({ code }) =>
     Promise.reject(new Error(`error copying results: exit status ${code}`)),
   );

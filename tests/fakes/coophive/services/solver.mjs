@@ -94,7 +94,7 @@ const found = (records, id, what) => {
 
 function addResult(id, result) {
   found(deals, id, 'deal');
-  results.set(id, { id: `Qm${randomBytes(22).toString('hex')}`, ...result, deal_id: id });
+  results.set(id, { id: '', ...result, deal_id: id });
   note('results', results.get(id));
   return results.get(id);
 }
@@ -110,11 +110,14 @@ const isAsked = (query) => (offer) =>
   (!query.has('not_matched') || !offer.deal_id) &&
   (!query.has('resource_provider') || offer.resource_provider === query.get('resource_provider'));
 
+const STATES = ['DealNegotiating', 'DealAgreed', 'ResultsSubmitted', 'ResultsAccepted'];
+const dealsIn = (name) => [...deals.values()].filter(({ state }) => !name || STATES[state] === name);
+
 const jobsOf = (creator) => jobs.filter((job) => !creator || job.job_creator === creator);
 
 const json = (body) => JSON.parse(body.toString());
 const routes = {
-  'GET /deals': () => [...deals.values()],
+  'GET /deals': (id, body, query) => dealsIn(query.get('state')),
   'GET /deals/ID': (id) => found(deals, id, 'deal'),
   'POST /deals/ID/txs/resource_provider': (id, body) => addTransactions(id, 'resource_provider', json(body)),
   'POST /deals/ID/txs/job_creator': (id, body) => addTransactions(id, 'job_creator', json(body)),
