@@ -14,7 +14,7 @@ health.DISCONNECTED = 'lost its connection to the chain, and does not reconnect'
 
 -- Reads a log, and prints the UTC time of its last listener error. The pattern is anchored, because the log also
 -- contains the inputs of other people's jobs.
-local LAST_ERROR = [=[LC_ALL=C sed -nE 's/\x1b\[[0-9;]*m//g; s/^([^ ]+) ERR [^ ]+ > error starting listeners:.*/\1/p' |
+local LAST_ERROR = [=[LC_ALL=C sed -nE 's/\x1b\[[0-9;]*m//g; s/^([^ ]+) ERR [^>]+ > error starting listeners:.*/\1/p' |
   tail -n 1 | date -u -f - +%FT%TZ]=]
 local IN_FILE = 'set -o pipefail; cat -- "$0" | ' .. LAST_ERROR
 local IN_JOURNAL = 'set -o pipefail; journalctl --quiet --output=cat "_SYSTEMD_INVOCATION_ID=$0" | ' .. LAST_ERROR

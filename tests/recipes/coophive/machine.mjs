@@ -80,7 +80,9 @@ export class Machine extends Programs {
 
   /// Kills a recipe when it has said something. What the two sessions said:
   async isResumed(name, text) {
-    const killed = await this.until(text, this.recipe(name));
+    const killed = this.start(this.recipe(name));
+    await eventually(text, () => killed.out.includes(text) || killed.exit !== undefined);
+    assert.ok(killed.out.includes(text), killed.out);
     await this.kill(killed);
     return [killed.out, await this.ends('runbook resume')];
   }

@@ -106,6 +106,16 @@ test('the local stack after an upgrade', async (t) => {
     });
   });
 
+  await t.test('an on-chain job that the released version has ordered', async () => {
+    installation.installReleased();
+    const args = ['run', 'coophive/run_job', '-p', 'on_chain=true', '--until', 'read its number'];
+    const before = (await machine.ask(`${api}/deals`)).length;
+    await installation.runbook(args, options);
+    installation.installCurrent();
+    assert.match(await machine.ends(`${installation.program} resume`), /< moo >/);
+    assert.equal((await machine.ask(`${api}/deals`)).length, before + 1);
+  });
+
   await t.test("a project's copies of released libraries and recipes are used, and work", async () => {
     const released = join(releasedRecipes, 'coophive');
     const own = join(project, 'recipes/coophive');
