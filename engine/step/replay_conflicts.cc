@@ -108,7 +108,8 @@ OnReplay ReplayConflicts::policy_for(const std::string& subject, bool can_reuse)
   // An inserted call has never been made, so only an answer to its own question skips it.
   can_reuse =
       can_reuse && (!subject.starts_with(kEditedCall) || answers_.by_subject.contains(subject));
-  const bool is_asked = session_.settings.is_attended && !attempt_.is_retry;
+  const bool is_asked =
+      (session_.settings.is_attended && !attempt_.is_retry) || subject == kOverwrittenExport;
   if ((policy == OnReplay::unset && is_asked) || (policy == OnReplay::reuse && !can_reuse)) {
     return OnReplay::ask;
   }

@@ -13,6 +13,8 @@ namespace runbook {
 // The subjects of answers, besides the keys of reads.
 inline constexpr const char* kAllConflicts = "all";
 inline constexpr const char* kAllChanges = "changes";
+/// Covers all calls with `stdout_file`. Repeating one can lose data, so it is never the default.
+inline constexpr const char* kOverwrittenExport = "export";
 /// Followed by the key of a call that an edit has changed or inserted.
 inline constexpr const char* kEditedCall = "edited ";
 

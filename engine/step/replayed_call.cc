@@ -36,6 +36,20 @@ bool has_led_to_fail(const replay::Trace& trace, const TracedCall& read) {
          });
 }
 
+/// Returns whether the call would replace a `stdout_file` whose source the step may have changed
+/// since, as in "export the rows, then delete them".
+bool overwrites_export(const replay::Trace& trace, const TracedCall& finished,
+                       const Json& arguments) {
+  std::error_code absent;
+  if (!std::filesystem::is_regular_file(string_field(arguments, "stdout_file"), absent)) {
+    return false;
+  }
+  return std::ranges::any_of(trace.calls, [&finished](const TracedCall& later) {
+    return &later > &finished && later.key != finished.key && later.is_effect() &&
+           later.target.empty() && !later.reverts_nothing && later.end.status != CallStatus::failed;
+  });
+}
+
 }  // namespace
 
 bool ReplayedCall::is_traced(const Session& session, const Scope& scope) {
@@ -153,7 +167,12 @@ std::optional<Json> ReplayedCall::replay_change() {
   present.is_temporary = call_.traits->is_temporary;
   const replay::Verdict verdict = judge_change(*earlier, present);
   bool is_kept = verdict == replay::Verdict::keep;
-  if (verdict == replay::Verdict::changed_source) {
+  if (present.is_identical && overwrites_export(replay_.trace, finished, call_.arguments)) {
+    is_kept = resolve("repeated_change", kOverwrittenExport, finished,
+                      "{} is about to overwrite its stdout_file, although the step has made other "
+                      "changes since it was written",
+                      true);
+  } else if (verdict == replay::Verdict::changed_source) {
     call_.keeps_record = true;
     is_kept = resolve("changed_read", call_.key, finished,
                       "{} is about to copy its source again, which the step may have changed since",

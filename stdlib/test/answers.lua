@@ -1,5 +1,5 @@
 -- Who answers a call of a tested run, and what a result that is written short means.
-local failure = ...
+local failure, redirect = ...
 local fs, json, yaml = require 'fs', require 'json', require 'yaml'
 
 local M = {}
@@ -234,21 +234,6 @@ local function failure_code(name)
     return 'RB0612'
   end
   return 'RB1404'
-end
-
--- Moves the mock's stdout into the call's stdout_file. Returns a failure if that is not possible.
-local function redirect(name, call, result)
-  local path, content = call.stdout_file, result.stdout
-  result.stdout, result.text = '', ''
-  if result.code ~= 0 or path == '/dev/null' then
-    return nil
-  elseif path:find(call.folder:match '^.*/', 1, true) ~= 1 then -- the parent also has the run's temporary files
-    return failure.new('RB0618', ("%s would write %s, which is outside the test's directory"):format(name, path))
-  end
-  local is_written, problem = pcall(fs.write, path, content, { mode = not fs.exists(path) and '0600' or nil })
-  if not is_written then
-    return failure.new('RB0618', problem.message)
-  end
 end
 
 local function command(name, call, given)

@@ -7,7 +7,7 @@ local function part(name, ...)
 end
 
 local failure = part 'failure'
-local answers = part('answers', failure)
+local answers = part('answers', failure, part('redirect', failure))
 local compare = part 'compare'
 local recording = part 'recording'
 local may_ask = part 'may_ask'

@@ -169,6 +169,15 @@ test('a failed write leaves a once command unknown, and ssh fetches its output o
   assert.deepEqual(project.lines('ledger'), ['ran']);
 });
 
+test('a call that is marked as done does not continue without its file', async (t) => {
+  const project = create(t, inStep(`process.sh { 'kill -9 $$', stdout_file = 'out' }`));
+  await run(project, 11);
+  await exits(project, 0, 'mark', '@last', 's', 'call-done', '--reason', 'seen');
+  assert.match(await exits(project, 1, 'resume'), /RB0618.*never reached/);
+  project.write('out', 'by hand');
+  assert.match(await exits(project, 0, 'resume'), /continues with the existing file/);
+});
+
 test('a killed session leaves no part of the output', async (t) => {
   const project = create(t, inStep(`process.sh { 'trap "cat in" EXIT; cat in; ${HOLD}', reads = true, stdout_file = 'out' }`));
   const session = project.start(runbook, 'run', 'r.lua');

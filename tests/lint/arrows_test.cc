@@ -159,6 +159,7 @@ bool may_module_include(const std::string& module, const std::string& included) 
                                      "modules/plain_option.h",
                                      "modules/tool.h",
                                      "modules/passed_command.h",
+                                     "modules/streams.h",
                                      "modules/hcl.h",
                                      "modules/interruption.h",
                                      "engine/store/shared_store.h",

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <initializer_list>
+#include <system_error>
 #include <utility>
 
 #include "engine/base/error.h"
@@ -29,6 +30,24 @@ void check_stream_options(const std::string& primitive, const Json& options) {
 
 bool only_writes_stdout_file(const Json& options) {
   return options.contains("stdout_file") && options.value("reads", Json()) == true;
+}
+
+void check_stdout_file(Session& session, const Json& options, const Json& result) {
+  const std::string path = string_field(options, "stdout_file");
+  if (path.empty() || session.dry_run != nullptr || session.settings.replay_only ||
+      (result.contains("stdout") && result.at("stdout") == "")) {
+    return;
+  }
+  std::error_code absent;
+  if (!std::filesystem::exists(path, absent)) {
+    refuse(Code::stream_failed,
+           fmt::format("the command counts as done, but its output never reached {}", path),
+           "put the output there yourself, then runbook resume");
+  }
+  session.warn(
+      fmt::format("warning: the command counts as done, but may not have written {}. The run "
+                  "continues with the existing file",
+                  path));
 }
 
 std::string redirection_text(const Json& options, const std::filesystem::path& root) {
