@@ -89,7 +89,7 @@ runbook_sampled_test("recipes: Teranode without containers" node ${CMAKE_CURRENT
 foreach(suite once limits secrets)
   runbook_sampled_test("conformance: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${suite}_test.mjs)
 endforeach()
-foreach(suite elsewhere masks responses resumed_secrets replay targets)
+foreach(suite streams elsewhere masks responses resumed_secrets replay targets)
   runbook_command_test("conformance: ${suite}" node ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${suite}_test.mjs)
 endforeach()
 
