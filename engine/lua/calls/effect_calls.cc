@@ -41,8 +41,7 @@ std::string token_in(const std::vector<Json>& intents) {
   return has_token ? intents.front().at(kToken).get<std::string>() : std::string();
 }
 
-/// Of a call of a module in Lua. One that was made for real has a probe, or it would not have
-/// begun.
+/// A real call of a Lua module always has a probe, or it would not have begun.
 bool is_probed_in_lua(const std::vector<Json>& intents) {
   return intents.empty() || intents.front().value(kProbed, true);
 }
