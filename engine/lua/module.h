@@ -12,7 +12,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <typeindex>
 #include <vector>
 
 #include "engine/base/duration.h"
@@ -22,6 +21,7 @@
 #include "engine/io/process/process.h"
 #include "engine/io/process/tool_program.h"
 #include "engine/journal/progress.h"
+#include "engine/lua/session_objects.h"
 #include "engine/step/effect.h"
 #include "engine/step/preview.h"
 #include "engine/step/replay/traits.h"
@@ -125,23 +125,6 @@ inline const Option kIntentOption{
     .help =
         "data for the probe, recorded before the call starts; its text field is shown to the "
         "operator, and its optional identity field identifies the call in place of the arguments"};
-
-/// What modules keep from one call to the next: one object of each type, made when a call first
-/// asks for it, and gone with the session. Loop thread only.
-class SessionObjects {
- public:
-  template <typename T>
-  T& get() {
-    std::shared_ptr<void>& object = objects_[typeid(T)];
-    if (object == nullptr) {
-      object = std::make_shared<T>();
-    }
-    return *static_cast<T*>(object.get());
-  }
-
- private:
-  std::map<std::type_index, std::shared_ptr<void>> objects_;
-};
 
 /// What all calls of a session share.
 struct Host {

@@ -100,11 +100,11 @@ Task<Error> with_hook(Call& call, Error error, Json record) {
   }
   const std::vector<std::string> leftovers = leftover_hooks(record);
   if (!leftovers.empty()) {
-    const std::string kubectl = typed_kubectl(call, call.text("namespace"));
+    const std::string command = typed_kubectl(call, call.text("namespace"));
     error.hint = fmt::format(
         "for details, run: {0} logs {1}; fix the cause, and delete the hook, which helm does not "
         "replace: {0} delete {2} --ignore-not-found; then runbook resume",
-        kubectl, leftovers.front(), fmt::join(leftovers, " "));
+        command, leftovers.front(), fmt::join(leftovers, " "));
   }
   co_return error;
 }
