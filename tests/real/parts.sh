@@ -235,6 +235,14 @@ prove_crib_real_nodes() {
   sh tests/recipes/crib/real_nodes.sh
 }
 
+prove_teranode_real_node() {
+  if [ -z "${RUNBOOK_TERANODE:-}" ]; then
+    echo 'RUNBOOK_TERANODE is not set; see tests/recipes/teranode/README.md'
+    return 77
+  fi
+  sh tests/recipes/teranode/real_node.sh
+}
+
 prove_crib_upstream() {
   if [ -z "${RUNBOOK_CRIB_DATA:-}" ]; then
     echo 'RUNBOOK_CRIB_DATA is not set; see tests/recipes/crib/README.md'
