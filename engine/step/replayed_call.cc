@@ -50,6 +50,18 @@ bool overwrites_export(const replay::Trace& trace, const TracedCall& finished,
   });
 }
 
+/// Returns whether an attempt has reused this result, and reached `fail` without any new one.
+bool has_failed_after_reuse(const replay::Trace& trace, const TracedCall* latest) {
+  if (latest == nullptr || !latest->is_skipped || !trace.attempts[latest->attempt].called_fail) {
+    return false;
+  }
+  return std::ranges::none_of(trace.calls, [latest](const TracedCall& call) {
+    const bool only_writes = call.type == CallClass::idempotent && !call.target.empty() &&
+                             call.end.status == CallStatus::ok;
+    return &call > latest && call.attempt == latest->attempt && !call.is_skipped && !only_writes;
+  });
+}
+
 }  // namespace
 
 bool ReplayedCall::is_traced(const Session& session, const Scope& scope) {
@@ -249,6 +261,9 @@ bool ReplayedCall::resolve(const char* kind, const std::string& subject, const T
     conflict.earlier = short_result(session, earlier);
     conflict.present = short_result(session, call_);
     conflict.prefers_repeat = has_led_to_fail(replay_.trace, earlier);
+  }
+  if (earlier_ != nullptr && (call_.type == CallClass::read || &earlier == earlier_->caught)) {
+    conflict.prefers_repeat |= has_failed_after_reuse(replay_.trace, earlier_->latest);
   }
   const bool is_reused = replay_.conflicts.resolve(conflict, subject, details);
   if (!is_reused && conflict.kind == "changed_read") {

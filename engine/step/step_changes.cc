@@ -50,9 +50,9 @@ std::string StepChanges::other_effect(const StepState& step) const {
 
 std::optional<Rollback> StepChanges::latest_before(Sequence failure,
                                                    const std::string& failed) const {
+  const StepState* first = nullptr;
   const StepState* latest = nullptr;
   Sequence latest_change = 0;
-  std::size_t changing_steps = 0;
   for (const StepState& step : state_.steps) {
     if (is_ending(step.path) || is_in_other_item(state_, failed, step.path)) {
       continue;
@@ -63,7 +63,9 @@ std::optional<Rollback> StepChanges::latest_before(Sequence failure,
     } else if (has_result(step.state) && step.finished <= failure && !other_effect(step).empty()) {
       change = step.finished;
     }
-    changing_steps += change == 0 ? 0 : 1;
+    if (change != 0 && first == nullptr) {
+      first = &step;
+    }
     if (change > latest_change) {
       latest = &step;
       latest_change = change;
@@ -77,9 +79,15 @@ std::optional<Rollback> StepChanges::latest_before(Sequence failure,
     names.push_back(call_command(*call));
   }
   const std::string changes = names.empty() ? other_effect(*latest) : listed_calls(names);
+  // Unless the failed work has a change of its own, any finished step may have been rolled back.
+  std::string restart = outermost_work(state_, latest->path, failed);
+  if (const StepState* work = state_.find_step(restart);
+      work == nullptr || has_result(work->state)) {
+    restart = outermost_work(state_, first->path, failed);
+  }
   return Rollback{.step = latest->path,
-                  .changes = changes + (changing_steps > 1 ? " or an earlier step" : ""),
-                  .restart = outermost_work(state_, latest->path, failed)};
+                  .changes = changes + (first != latest ? " or an earlier step" : ""),
+                  .restart = restart};
 }
 
 std::vector<std::string> StepChanges::since(Sequence failure) const {

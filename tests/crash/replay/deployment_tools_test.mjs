@@ -18,8 +18,10 @@ async function assertStopsAtRollback(project) {
 }
 
 test('kubectl and helm', async (suite) => {
-  const plane = new Project(suite);
+  const plane = new Project(suite, { CONTROL_PLANE: 'api', PATH });
   await plane.serve(['sh', join(top, 'tests/real/control_plane.sh'), plane.root], () => plane.exists('ready'));
+  const controllers = ['--controllers=deployment,replicaset', '--kubeconfig=kubeconfig', '--secure-port=0', '--leader-elect=false'];
+  await plane.serve(['kube-controller-manager', ...controllers], ({ output }) => output.includes('Caches are synced'));
   const files = {
     'chart/Chart.yaml': '{ apiVersion: v2, name: shop, version: 1.0.0 }',
     'chart/templates/map.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: shop }\ndata: { tag: {{ .Values.tag }} }',

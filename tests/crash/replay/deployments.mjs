@@ -14,7 +14,7 @@ function checkedChange(g, change, reaction) {
   const nestedChange = maybeNested(g, 'change', change);
   const nestedReaction = maybeNested(g, 'react', reaction);
   const verify = g.pick(caught(maybeNested(g, 'check', check), nestedReaction, RETHROW), caught(check, nestedReaction, FAIL));
-  const release = `${step('release', nestedChange)}\n${g.pick('', '', `gate 'verify'`, step('note', run('read', 'note', ':')))}`;
+  const release = `${step('release', nestedChange)}\n${g.pick('', '', `gate 'go'`, step('note', run('read', 'note', ':')))}`;
   const onFail = `on_fail(function() ${reaction} end)`;
   const steps = g.pick(
     [step('release', nestedChange, verify)],

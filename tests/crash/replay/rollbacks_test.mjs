@@ -70,6 +70,20 @@ test('after an alert and fail, --reuse and then the first suggestion finish the 
   assertFiles(project, { ledger: 'x' });
 });
 
+for (const [kind, check] of [['changed_read', `query('ls'):find 'online'`], ['caught_failure', 'pcall(finish)']]) {
+  test(`if --reuse has only led to the same failure, the next question suggests --repeat first: ${kind}`, async (t) => {
+    const project = await failed(t, { body: `if not ${check} then process.sh ': >alert' fail 'offline' end` }, 'ask');
+    await exits(project, 1, 'resume --reuse s');
+    await follow(project, await asks(project, kind), /./);
+  });
+}
+
+test('starting over reaches a deployment that another change has followed', async (t) => {
+  const project = await failed(t, { recipe: step('deploy', DEPLOY) + step('tag', `idempotent ':'`) + step('check', guarded('verify()', UNDO)) });
+  await startOver(project, await leaveOpen(project));
+  assertFiles(project, { live: 'v2' });
+});
+
 test('a backup is not retried after the stopped service was started again', async (t) => {
   const body = `once 'echo stopped >job' local ok, problem = pcall(once, 'test -e online; cp job backup')
     once 'echo running >job' if not ok then error(problem, 0) end`;
