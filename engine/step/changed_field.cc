@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "engine/base/hash.h"
+#include "engine/journal/records/change_records.h"
 #include "engine/step/conflict_details.h"
 #include "engine/step/replay/values.h"
 
@@ -57,9 +58,6 @@ bool doubt_field(AttemptReplay& replay, const replay::TracedCall& call,
   return replay.conflicts.policy_for(call.key, true) == OnReplay::reuse;
 }
 
-/// The outcomes that reported a change, by object.
-constexpr records::ScopedRecord<records::StringMap> kOutcomes{"changed", "outcomes "};
-
 /// Returns the result, or its elements, if they have an `outcome` that tells whether they changed.
 std::vector<Json*> objects_with_outcome(Json& result) {
   static const std::set<std::string> outcomes{"created", "configured", "unchanged",
@@ -108,8 +106,8 @@ bool restore_outcomes(AttemptReplay& replay, MadeCall& call, const replay::Earli
   }
   const Attempt& attempt = replay.attempt;
   const std::string key = next_change_key(replay, call);
-  records::StringMap changes =
-      kOutcomes.find(replay.session.state(), attempt.path, key).value_or(records::StringMap());
+  records::StringMap changes = records::kOutcomes.find(replay.session.state(), attempt.path, key)
+                                   .value_or(records::StringMap());
   const std::size_t known_changes = changes.size();
   std::map<std::string, int> counts;  // objects in several namespaces may have the same name
   std::string before;
@@ -127,7 +125,8 @@ bool restore_outcomes(AttemptReplay& replay, MadeCall& call, const replay::Earli
     }
   }
   if (changes.size() > known_changes) {
-    replay.session.journal.append(kOutcomes.event(changes, key), attempt.path, attempt.number);
+    replay.session.journal.append(records::kOutcomes.event(changes, key), attempt.path,
+                                  attempt.number);
   }
   const bool is_doubtful = earlier != nullptr && earlier->relies_on_false;
   if (before.empty() ||

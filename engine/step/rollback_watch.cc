@@ -95,8 +95,11 @@ void RollbackWatch::note_failed_attempt(const Attempt& attempt, const replay::Tr
   const replay::AttemptOutcome& outcome = trace.attempts.back();
   std::vector<const replay::TracedCall*> causes;  // of the attempt's error
   for (const replay::TracedCall& call : trace.calls) {
-    if (call.attempt + 1 == trace.attempts.size() && call.is_own() &&
-        &call != &trace.calls.back() && call.end.status == replay::CallStatus::failed &&
+    // A nested step's failure is replayed, so an earlier attempt may have reacted to it.
+    const bool is_current =
+        call.attempt + 1 == trace.attempts.size() || call.type == replay::CallClass::failed_step;
+    if (is_current && call.is_own() && &call != &trace.calls.back() &&
+        call.end.status == replay::CallStatus::failed &&
         (outcome.called_fail || std::ranges::count(outcome.rethrown, call.key) > 0)) {
       causes.push_back(&call);
     }

@@ -102,6 +102,9 @@ Task<RawJson> run_step(Session& session, Scope& outer, StepSpec spec, Body body)
   for (;;) {
     Action action = next_action(session.state(), session.view, spec.request(path));
     if (const auto* replay = std::get_if<Replay>(&action)) {
+      if (replay->step->state == State::failed && spec.kind != Kind::item) {
+        trace_nested_failure(session, outer, path, recorded_error(session, *replay->step));
+      }
       co_return recorded_end(session, *replay->step, spec);
     }
     if (const auto* renamed = std::get_if<Adopt>(&action)) {

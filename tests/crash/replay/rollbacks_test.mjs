@@ -84,6 +84,14 @@ test('starting over reaches a deployment that another change has followed', asyn
   assertFiles(project, { live: 'v2' });
 });
 
+for (const [when, reaction] of [['before', `finish() ${UNDO}`], ['after', `${UNDO} verify()`]]) {
+  test(`the reaction to a failed nested step fails ${when} its rollback, and a resume completes it`, async (t) => {
+    const project = await failed(t, { body: `${DEPLOY} ${guarded(step('check', `verify './online'`), reaction)}` });
+    await exits(project, 1, 'resume');
+    assert.match((await exits(project, 0, 'resume')).report, NAMES_BOTH);
+  });
+}
+
 test('a backup is not retried after the stopped service was started again', async (t) => {
   const body = `once 'echo stopped >job' local ok, problem = pcall(once, 'test -e online; cp job backup')
     once 'echo running >job' if not ok then error(problem, 0) end`;
