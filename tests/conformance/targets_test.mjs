@@ -6,6 +6,7 @@ import test from 'node:test';
 
 import { TerminalRun } from '../support/terminal_run.mjs';
 import { KUBECONFIG, Project } from './project.mjs';
+import { fundAccount, start as startAnvil } from './systems/eth.mjs';
 
 /** A project whose kubectl prints `kubeconfig.json`, and whose terraform logs its workspace. */
 function projectWith(t, recipe, env = {}) {
@@ -17,12 +18,6 @@ function projectWith(t, recipe, env = {}) {
   project.install('terraform', 'echo "$TF_WORKSPACE" >>ledger; echo "  staging"');
   for (const tool of ['minikube', 'devspace', 'sops']) project.install(tool, 'exit 1');
   return project;
-}
-
-async function exits(project, code, ...args) {
-  const result = await project.runbook(...args);
-  assert.equal(result.code, code, result.output);
-  return result.output;
 }
 
 /** Starts a server that responds to every request with `body`, and returns its URL. */
@@ -62,7 +57,7 @@ test('each ignored setting is reported once, unless the recipe sets the option',
       step('call', function()
         for _ = 1, 2 do pcall(function() ${call.replace(/^\w+/, `require('$&')`)} } end) end
       end)`, { [variable]: 'staging' });
-    return (await exits(project, 0, 'run', 'r.lua', '-o', 'quiet')).split('\n').filter((line) => line.includes(variable));
+    return (await project.exits(0, 'run', 'r.lua', '-o', 'quiet')).split('\n').filter((line) => line.includes(variable));
   }
   for (const [variable, call, option] of SETTINGS) {
     assert.equal((await warnings(variable, call)).length, 1, variable);
@@ -85,11 +80,11 @@ test('after a refusal nothing has run, and the corrected recipe resumes', async 
   const project = projectWith(t, `require('terraform').workspace {}`, { TF_WORKSPACE: 'staging' });
   const terminal = new TerminalRun(project, ['run', 'r.lua']);
   await terminal.answer(/TF_WORKSPACE selects the workspace "staging", but runbook uses "default"/, 'n');
-  await terminal.expect('RB1233');
   await terminal.exits(12);
+  assert.match(terminal.screen, /RB1233/);
   assert.equal(project.exists('ledger'), false);
   project.write('r.lua', `require('terraform').workspace { workspace = env 'TF_WORKSPACE' }`);
-  await exits(project, 0, 'resume');
+  await project.exits(0, 'resume');
   assert.equal((await targetsOf(project)).infrastructure.workspace, 'staging');
 });
 
@@ -109,7 +104,7 @@ test('at a terminal, resume, undo and cancel ask until a changed variable is con
     finally(work)
     step('export', { undo = work }, work)
     step('delete', function() fs.read 'unlocked'; work() end)`, { PGDATABASE: 'staging' });
-  await exits(project, 1, 'run', 'r.lua');
+  await project.exits(1, 'run', 'r.lua');
   project.write('unlocked', '');
   project.env.PGDATABASE = 'production';
   for (const args of [['resume'], ['undo', '@last', '--yes'], ['cancel', '@last']]) {
@@ -132,13 +127,13 @@ test('handles in and after a loop keep their names and targets on resume', async
     kubectl.cluster { namespace = 'd' }
     step('last', function() fs.read 'd' end)`);
   project.write('a', '');
-  await exits(project, 1, 'run', 'r.lua');
+  await project.exits(1, 'run', 'r.lua');
   project.write('kubeconfig.json', KUBECONFIG.replace(':1', ':2'));
-  assert.match(await exits(project, 12, 'resume'), /RB1209/);
+  assert.match(await project.exits(12, 'resume'), /RB1209/);
   project.write('kubeconfig.json', KUBECONFIG);
   for (const name of ['b', 'c', 'd']) {
     project.write(name, '');
-    await exits(project, name === 'd' ? 0 : 1, 'resume');
+    await project.exits(name === 'd' ? 0 : 1, 'resume');
   }
   const names = Object.entries(await targetsOf(project)).map(([name, target]) => `${name}: ${target.namespace}`);
   assert.deepEqual(names, ['cluster: a', 'cluster 2: b', 'cluster 3: c', 'cluster 4: d']);
@@ -151,7 +146,7 @@ test('a retry gets the same, usable handle', async (t) => {
       attempts = attempts + 1
       if attempts == 1 then fail { 'not yet', transient = true } end
     end)`);
-  await exits(project, 0, 'run', 'r.lua');
+  await project.exits(0, 'run', 'r.lua');
   assert.deepEqual(Object.keys(await targetsOf(project)), ['cluster']);
 });
 
@@ -160,16 +155,37 @@ test('a handle that is created at first use is verified when another step create
     local function connect() cluster = cluster or kubectl.cluster {} end
     step('first', connect)
     step('second', function() connect(); fs.read 'missing' end)`);
-  await exits(project, 1, 'run', 'r.lua');
+  await project.exits(1, 'run', 'r.lua');
   project.write('kubeconfig.json', KUBECONFIG.replace(':1', ':2'));
-  assert.match(await exits(project, 12, 'resume'), /RB1209/);
+  assert.match(await project.exits(12, 'resume'), /RB1209/);
 });
 
 test('a Kubernetes and a Nomad cluster are separate targets', async (t) => {
   const project = projectWith(t, `kubectl.cluster {}
     require('nomad').cluster { address = '${await serve(t, '"leader"')}' }
     step('read', function() fs.read 'ready' end)`);
-  await exits(project, 1, 'run', 'r.lua');
+  await project.exits(1, 'run', 'r.lua');
   project.write('ready', '');
-  await exits(project, 0, 'resume');
+  await project.exits(0, 'resume');
+});
+
+test('a loop with one chain handle for each item resumes, and pays once', async (t) => {
+  const project = projectWith(t, `each('pay', { 'a', 'b' }, function(name)
+    local chain = require('eth').chain { url = env 'URL', key = secret(name, { env = name }) }
+    chain:transfer { to = chain.sender, value = 1 }
+    fs.read(name)
+  end)`);
+  const { url } = await startAnvil(project);
+  project.env.URL = url;
+  const nonces = [];
+  for (const name of ['a', 'b']) {
+    const sender = new Project(t);
+    nonces.push(await fundAccount(sender, url));
+    project.env[name] = sender.env.KEY;
+  }
+  project.write('a', '');
+  await project.exits(1, 'run', 'r.lua');
+  project.write('b', '');
+  await project.exits(0, 'resume');
+  for (const nonce of nonces) assert.equal(await nonce(), 1);
 });
