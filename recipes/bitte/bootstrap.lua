@@ -10,6 +10,7 @@
 local administrators = require 'administrators'
 local aws = require 'aws'
 local certificates = require 'certificates'
+local clients = require 'clients'
 local clusters = require 'clusters'
 local compatibility = require 'compatibility'
 local encrypted = require 'encrypted'
@@ -150,7 +151,7 @@ local env = clusters.dev_shell(repo, domain, account, backend)
 step('make the key pair of the nix cache, once', function() encrypted.make_cache_key(repo, env) end)
 if is_new_repository then
   local diff = step('write the new cluster into it', function()
-    return repository.write_cluster(repo, copied, wanted)
+    return repository.write_cluster(repo, copied, wanted, clients.has_boot_disk(account, wanted.client_image))
   end)
   gate('approve the repository', repository.review(repo, flake, diff))
   step('see that nothing of its former owners is left', function() repository.check_leftovers(repo, copied, wanted) end)
@@ -186,6 +187,8 @@ workspaces.bitte_terraform(cluster, 'network') -- Steps: configure network; plan
 step('remember where terraform keeps its state', function() workspaces.save_backend(cluster) end)
 
 -- 8. `bitte terraform core`
+log('warning: this recipe has never run on real AWS or NixOS. The machines of the next plan cost money, and '
+  .. 'keep running if a later step fails. See "Status" in the README of recipes/bitte')
 local core = workspaces.bitte_terraform(cluster, 'core') -- Steps: configure core; plan core; approve core; apply core
 local addresses = {}
 for name, machine in pairs(core.instances) do
@@ -240,6 +243,7 @@ end
 -- 13. `bitte terraform clients`. Clients install themselves from the copy of the repository that core-1 uploads to S3.
 -- Steps: see whether core-1 uploads the repository; core-1 has uploaded the repository
 services.wait_for_upload(servers[1])
+step('cache the client systems', { timeout = '12h' }, function() clients.cache_systems(cluster) end)
 workspaces.bitte_terraform(cluster, 'clients') -- Steps: configure clients; plan clients; approve clients; apply clients
 
 -- 14. Wait until the cluster is healthy.

@@ -14,6 +14,7 @@ local function world(params)
     calls = {
       ['process.run'] = function(call)
         local rendered = { staging = { play = { Job = { ID = 'play' } } } }
+        assert(call.argv[1] == 'cue' or call.argv[1] == 'docker', 'unknown command ' .. call.argv[1])
         return call.argv[1] == 'cue' and { value = rendered } or {}
       end,
       ['nix.eval'] = function(call)

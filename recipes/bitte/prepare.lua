@@ -70,6 +70,9 @@ local account = aws.account { profile = p.profile, region = p.region, id = p.acc
 local parent = p.parent_profile and aws.account { profile = p.parent_profile, region = p.region }
 local owner = p.image_profile and aws.account { profile = p.image_profile, region = p.image_region } or account
 
+log('warning: this recipe has never run on real AWS. Its KMS key, bucket, hosted zone and images cost money. See '
+  .. '"Status" in the README of recipes/bitte')
+
 -- Check the availability zones, quotas and images before anything is created.
 local USABLE = {
   { Name = 'state', Values = { 'available' } }, { Name = 'zone-type', Values = { 'availability-zone' } },

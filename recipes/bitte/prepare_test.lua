@@ -162,13 +162,19 @@ test('what AWS allows too little of is said with the command that asks for more'
   test.equal(said:match '%-%-quota%-code (%S+)', 'L-0263D0A3')
 end)
 
+test('the vCPU quota must cover the clients too', function()
+  local said = table.concat(test.run('prepare.lua', options(accounts())).log, '\n')
+  test.equal({ said:match "need (%d+) vCPUs, but the account's quota allows (%d+)" }, { '82', '64' })
+end)
+
 --- A run for which images are built.
 local function building_in(world)
   local building = options(world, { core_image = false, client_image = false, image_profile = false })
   building.files = {
-    ['out/bin/upload'] = 'x/create-amis.sh made/zfs\nx/create-amis.sh made/core\n',
-    ['made/core/nix-support/image-info.json'] = '{"file": "made/core/nixos.vhd", "logical_bytes": "8589934592"}',
-    ['made/zfs/nix-support/image-info.json'] = '{"boot_mode": "uefi", "disks": {'
+    ['out/bin/upload'] = 'x/create-amis.sh made/core\nx/create-amis.sh made/zfs\n',
+    ['made/core/nix-support/image-info.json'] = '{"disks": {'
+      .. '"root": {"file": "made/core/nixos.vhd", "logical_bytes": "8589934592"}}}',
+    ['made/zfs/nix-support/image-info.json'] = '{"boot_mode": "legacy-bios", "disks": {'
       .. '"boot": {"file": "made/zfs/boot.vhd", "logical_bytes": "1073741824"},'
       .. '"root": {"file": "made/zfs/root.vhd", "logical_bytes": "3221225473"}}}',
   }
@@ -183,6 +189,14 @@ test('images that nobody lends are built, and belong to the account alone', func
   local root = world.state().images['ami-b2'].disks[2]
   test.equal({ root.DeviceName, root.Ebs.SnapshotId, root.Ebs.VolumeSize }, { '/dev/xvdb', 'snap-root.vhd', 4 })
   test.equal(world.state().lent, {})
+end)
+
+test('the images are recognized in either order', function()
+  local building = building_in(accounts())
+  building.files['out/bin/upload'] = 'x/create-amis.sh made/zfs\nx/create-amis.sh made/core\n'
+  building.files['made/core/nix-support/image-info.json'] = '{"file": "made/core/nixos.vhd", "logical_bytes": "1"}'
+  local run = test.run('prepare.lua', building)
+  test.equal({ run.outputs.core_image, run.outputs.client_image }, { 'ami-b1', 'ami-b2' })
 end)
 
 test('clients elsewhere begin with a copy of the image that was built', function()

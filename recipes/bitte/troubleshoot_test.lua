@@ -18,7 +18,7 @@ test('nothing is restarted where all runs', function()
   test.equal({ ended.status, restarted, ended.log }, { 'ok', {}, {} })
 end)
 
-test('running services without a consul leader cause a warning', function()
+test('running services without a consul leader fail the run', function()
   local machines = bitte.machines({}, IPS)
   local function leaderless(call)
     return call.list[1] == 'curl' and { text = '""' } or machines['ssh.run'](call)
@@ -26,8 +26,8 @@ test('running services without a consul leader cause a warning', function()
   local ended = test.run('troubleshoot.lua', {
     params = { cluster = 'infra-production', machines = IPS }, calls = { machines, ['ssh.run'] = leaderless },
   })
-  test.equal(ended.status, 'ok')
-  assert(ended.log[1]:find 'consul has no leader')
+  test.equal(ended.exit, 1)
+  assert(ended.error.message:find 'consul has no leader')
 end)
 
 test('what has failed is restarted in the order of its needs, through crashes', function()

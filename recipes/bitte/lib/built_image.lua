@@ -6,8 +6,8 @@ local process = require 'process'
 
 local built_image = {}
 
--- The first version that builds both.
-built_image.BITTE = 'github:input-output-hk/bitte/fa2a561f27203d446d22625762cfcff1edfdb37b'
+-- This revision builds both images without EFI. bitte's systems cannot install their boot loader on an EFI image.
+built_image.BITTE = 'github:input-output-hk/bitte/d8ce1b130bd37e8e7389d3e0a5b0b1a5491854a6'
 
 -- AWS reads disks out of a bucket by a role of this name.
 local ROLE = 'vmimport'
@@ -39,27 +39,40 @@ local function make_role(account, bucket)
   }
 end
 
---- Builds both images, and returns the files of one: a disk, or two where it has ZFS.
+--- Reads the description of a built image. The client image uses ZFS and has two disks; the core image has one.
+--- @return 'core'|'client' kind
+--- @return table image
+local function describe(path)
+  local info = json.decode(fs.read(path .. '/nix-support/image-info.json'))
+  local kind, files = 'core', { info }
+  if info.disks and info.disks.boot then
+    kind, files = 'client', { info.disks.boot, info.disks.root }
+  elseif info.disks then
+    files = { info.disks.root }
+  end
+  local disks = {}
+  for index, disk in ipairs(files) do
+    disks[index] = { file = disk.file, gigabytes = math.ceil(tonumber(disk.logical_bytes) / 2 ^ 30) }
+  end
+  return kind, { name = ('bitte %s %s'):format(kind, path:match '[^/]+$'), boot_mode = info.boot_mode, disks = disks }
+end
+
+--- Builds both images, and returns one. Their order in the upload script depends on bitte's revision.
 local function build(p, kind)
   local built = process.run {
     'nix', '--extra-experimental-features', 'nix-command flakes', 'build', '--no-link', '--json',
     p.bitte .. '#uploadAMIs', decode = 'json', idempotent = true,
   }
-  local folder, images = built.value[1].outputs.out .. '/bin', {}
-  for image in fs.read(folder .. '/' .. fs.list(folder)[1]):gmatch 'create%-amis%.sh ([^%s"]+)' do
-    images[#images + 1] = image -- of clients, then of core nodes
+  local folder, images = built.value[1].outputs.out .. '/bin', { core = {}, client = {} }
+  for path in fs.read(folder .. '/' .. fs.list(folder)[1]):gmatch 'create%-amis%.sh ([^%s"]+)' do
+    local found_kind, image = describe(path)
+    table.insert(images[found_kind], image)
   end
-  if #images ~= 2 then
+  if #images.core ~= 1 or #images.client ~= 1 then
     fail { p.bitte .. ' builds its images in an unsupported way', hint = 'to use the default bitte flake, omit the '
       .. 'bitte parameter', final = true }
   end
-  local image = images[kind == 'client' and 1 or 2]
-  local info = json.decode(fs.read(image .. '/nix-support/image-info.json'))
-  local disks = {}
-  for index, disk in ipairs(info.disks and { info.disks.boot, info.disks.root } or { info }) do
-    disks[index] = { file = disk.file, gigabytes = math.ceil(tonumber(disk.logical_bytes) / 2 ^ 30) }
-  end
-  return { name = ('bitte %s %s'):format(kind, image:match '[^/]+$'), boot_mode = info.boot_mode, disks = disks }
+  return images[kind][1]
 end
 
 --- Has AWS make a snapshot of a disk, and returns the number of that task.

@@ -2,12 +2,14 @@
 
 local compatibility = require 'compatibility'
 local fs = require 'fs'
+local json = require 'json'
 local nix = require 'nix'
 local process = require 'process'
 local repository = require 'repository'
 local service = require 'service'
 local ssh = require 'ssh'
 local systemd = require 'systemd'
+local user_data = require 'user_data'
 
 local machines = {}
 
@@ -61,6 +63,22 @@ function machines.servers(list)
   return servers
 end
 
+--- Why a machine is not ready for its system, or nil. Reads the terraform configuration of the workspace `core`.
+local function first_boot_problem(c, machine)
+  machine.host:run { 'true', reads = true }
+  local instances = json.decode(fs.read(c.folder .. '/config.tf.json')).resource.aws_instance or {}
+  if not user_data.is_custom((instances[machine.name] or {}).user_data) then
+    return nil
+  end
+  if machine.host:run({ 'grep', '-q', 'true', '/etc/ready', reads = true, check = false }).code == 0 then
+    return nil
+  end
+  -- The switch to the cluster's system removes /etc/ready.
+  if not systemd.status({ 'consul', host = machine.host }).exists then
+    return 'the first-boot setup (user data) has not written "true" to /etc/ready'
+  end
+end
+
 --- Waits until each machine accepts ssh and has finished its first boot. Pins its host key in secrets/known_hosts.
 --- @param c bitte.Cluster
 --- @param list table[]
@@ -87,10 +105,10 @@ function machines.wait_for_ssh(c, list)
     end)
   end
   for _, machine in ipairs(list) do
-    wait_until(machine.name .. ' is ready', {
-      timeout = '15m', why = function() return 'the first-boot setup (user data) has not finished' end,
-    }, function()
-      return machine.host:run({ 'grep', '-q', 'true', '/etc/ready', reads = true, check = false }).code == 0
+    local problem
+    wait_until(machine.name .. ' is ready', { timeout = '15m', why = function() return problem end }, function()
+      problem = first_boot_problem(c, machine)
+      return not problem
     end)
   end
 end
@@ -134,7 +152,8 @@ local function switch(c, machine, system)
     return log(machine.name .. ' is already up to date')
   end
   process.run {
-    'nix', 'copy', '--substitute-on-destination', '--to', 'ssh://root@' .. machine.ip, system, idempotent = true,
+    'nix', 'copy', '--substitute-on-destination', '--to', 'ssh://root@' .. machine.ip, system,
+    '--extra-experimental-features', 'nix-command', idempotent = true,
     cwd = c.folder .. '/secrets', env = c.env { NIX_SSHOPTS = '-F ssh_config -o BatchMode=yes' },
   }
   machine.host:run { 'nix-env', '-p', '/nix/var/nix/profiles/system', '--set', system, idempotent = true }

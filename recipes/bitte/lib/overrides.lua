@@ -3,6 +3,7 @@
 
 local json = require 'json'
 local names = require 'names'
+local user_data = require 'user_data'
 
 local overrides = {}
 
@@ -80,11 +81,33 @@ local function wants_templates(account, region, configuration)
   return not is_made
 end
 
+--- For each server: the user data that replaces its own, if any, and its provisioners' reference to its Elastic IP.
+--- @return table<string, { user_data?: string, address?: string }>
+local function inspect_servers(resources)
+  local servers = {}
+  for name, instance in pairs(resources.aws_instance or {}) do
+    servers[name] = { address = json.encode(instance.provisioner or {}):match '%${aws_eip%.[%w_-]+%.public_ip}' }
+    if user_data.uses_moving_channel(instance.user_data) then
+      servers[name].user_data = ''
+    end
+  end
+  return servers
+end
+
+--- bitte names Consul's datacenter after the region, but always configures the provider with eu-central-1.
+--- @return table? providers
+local function correct_providers(account, providers)
+  if providers and providers.consul and providers.consul.datacenter == 'eu-central-1' then
+    return { consul = { datacenter = account.region } }
+  end
+end
+
 --- Sees what AWS wants to be different in a configuration, for the body of a step.
 --- @param account aws.Account
 --- @param configuration table
---- @return table { zones, disks }: the availability zone of each subnet, and the root device name for each launch
----   configuration that must become a launch template
+--- @return table { zones, disks, servers, providers }: the availability zone of each subnet, the root device name for
+---   each launch configuration that must become a launch template, and the corrections of servers and providers. Runs
+---   of older versions have not recorded the last two, and keep the configuration of their approved plan
 function overrides.needed(account, configuration)
   local resources, by_region, disks = configuration.resource or {}, {}, {}
   for name, one in pairs(resources.aws_launch_configuration or {}) do
@@ -97,7 +120,10 @@ function overrides.needed(account, configuration)
       'ec2', 'describe-images', region = region, input = { ImageIds = { one.image_id } }, reads = true,
     }).value.Images[1].RootDeviceName or nil
   end
-  return { zones = choose_availability_zones(account, resources), disks = disks }
+  return {
+    zones = choose_availability_zones(account, resources), disks = disks, servers = inspect_servers(resources),
+    providers = correct_providers(account, configuration.provider),
+  }
 end
 
 --- A launch template that says what a launch configuration does. `name` is that of both, `disk` that of the image.
@@ -159,9 +185,14 @@ end
 function overrides.of(configuration, backend, needed)
   local resources, machines, subnets = configuration.resource or {}, {}, {}
   for name in pairs(resources.aws_instance or {}) do
+    local server = (needed.servers or {})[name] or {}
+    -- The reference makes the instance wait for its Elastic IP, which AWS cannot attach while the instance is pending.
+    -- An override file cannot set depends_on.
+    local command = server.address and 'true ' .. server.address or 'true'
     machines[name] = {
+      user_data = server.user_data,
       lifecycle = { { prevent_destroy = true, ignore_changes = { 'user_data', 'ami' } } },
-      provisioner = { { ['local-exec'] = { command = 'true' } } },
+      provisioner = { { ['local-exec'] = { command = command } } },
     }
   end
   for name, zone in pairs(needed.zones) do
@@ -178,6 +209,7 @@ function overrides.of(configuration, backend, needed)
   -- Terraform takes no `resource` without any.
   return {
     terraform = { backend = backend }, resource = next(over) and over or nil, output = outputs and json.decode(outputs),
+    provider = needed.providers,
   }, beside
 end
 

@@ -47,7 +47,11 @@ function proof.wait_until_healthy(c, servers, at, clients, management)
     local function ask(path)
       return nomad.run({ 'GET', path, address = 'https://' .. at.nomad, token = token, ca_file = ca_file }).value
     end
-    local state = vault.health({ address = 'https://' .. at.vault, ca_file = ca_file }).state
+    local vault_health = vault.health { address = 'https://' .. at.vault, ca_file = ca_file }
+    local vault_state = vault_health.state
+    if vault_state == 'standby' and vault_health.leader ~= '' then
+      vault_state = 'active' -- on another server
+    end
     local ready = 0
     for _, node in ipairs(ask '/v1/nodes') do
       ready = ready + (node.Status == 'ready' and 1 or 0)
@@ -55,7 +59,7 @@ function proof.wait_until_healthy(c, servers, at, clients, management)
     return is('voting consul servers', #health.peers, #servers)
       and is('consul has a leader', health.leader ~= '', true)
       and is('failed consul servers', failed, 0)
-      and is('vault', state == 'standby' and 'active' or state, 'active')
+      and is('vault', vault_state, 'active')
       and is('nomad servers', #ask '/v1/status/peers', #servers)
       and is('ready nomad clients', math.min(ready, clients), clients)
   end)

@@ -2,9 +2,12 @@
 
 local quotas = {}
 
+-- The skeleton is not known yet, so this counts the clients of the documented one: eight c5.2xlarge.
+local CLIENT_PROCESSORS = 64
+
 -- Five core nodes or three, and beside them monitoring and routing: each has a public address.
 local function needs_of(core_nodes)
-  return { addresses = core_nodes + 2, processors = core_nodes * 4 + 4 + 2 }
+  return { addresses = core_nodes + 2, processors = core_nodes * 4 + 4 + 2 + CLIENT_PROCESSORS }
 end
 
 local function limits_of(account)
@@ -26,14 +29,15 @@ function quotas.check(account, core_nodes)
   step('see whether AWS allows enough machines', function()
     local needed, allowed = needs_of(core_nodes), limits_of(account)
     for _, quota in ipairs {
-      { 'addresses', 'L-0263D0A3', 'public addresses' }, { 'processors', 'L-1216C47A', 'processors' },
+      { 'addresses', 'L-0263D0A3', 'the servers need %d public addresses' },
+      { 'processors', 'L-1216C47A', "the servers and plutus-ops' eight c5.2xlarge clients need %d vCPUs" },
     } do
-      local kind, code, words = unpack(quota)
+      local kind, code, need = unpack(quota)
       if allowed[kind] and allowed[kind] < needed[kind] then
-        log(("the core nodes need %d %s, but the account's quota allows %d. An increase can take days, so request it "
+        log(("%s, but the account's quota allows %d. An increase can take days, so request it "
           .. 'now:\n  aws service-quotas request-service-quota-increase --profile %s --region %s --service-code ec2 '
-          .. '--quota-code %s --desired-value %d'):format(needed[kind], words, allowed[kind], account.env.AWS_PROFILE,
-          account.region, code, needed[kind] * 2))
+          .. '--quota-code %s --desired-value %d'):format(need:format(needed[kind]), allowed[kind],
+          account.env.AWS_PROFILE, account.region, code, needed[kind] * 2))
       end
     end
   end)

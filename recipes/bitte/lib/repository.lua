@@ -267,12 +267,15 @@ end
 --- Writes the new cluster's settings into the copy. Does so only once, to preserve the operator's later edits.
 --- @param c bitte.Repository
 --- @param copied bitte.Copy
---- @param wanted table as for skeleton.edited, without public_key
+--- @param wanted table as for skeleton.edited, without public_key and client_has_boot_disk
+--- @param client_has_boot_disk? boolean
 --- @return string[] diff lines of the diff from the skeleton
-function repository.write_cluster(c, copied, wanted)
+function repository.write_cluster(c, copied, wanted, client_has_boot_disk)
   local mark = fs.exists(mark_of(c.folder)) and json.decode(fs.read(mark_of(c.folder))) or copied
   if not mark.is_edited then
-    local settings = { public_key = fs.read(c.folder .. '/encrypted/nix-public-key-file') }
+    local settings = {
+      public_key = fs.read(c.folder .. '/encrypted/nix-public-key-file'), client_has_boot_disk = client_has_boot_disk,
+    }
     for name, value in pairs(wanted) do
       settings[name] = value
     end

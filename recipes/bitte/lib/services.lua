@@ -129,7 +129,9 @@ local function has_leader(servers)
   return false
 end
 
---- Waits until it is known which services need help: those that are starting may still run.
+local ELECTION_CHECKS = 12 -- two minutes
+
+--- Waits until it is known which services need help. If none does, consul must have a leader.
 --- @param name string of the step
 --- @param servers table[]
 --- @return table[] as missing() returns them, in the order in which they are restarted
@@ -152,11 +154,17 @@ function services.failed(name, servers)
     quiet = starting and 0 or quiet + 1 -- some end a few seconds after their start: so all is looked at twice
     reason = starting and ('%s on %s is %s'):format(starting.service, starting.machine, starting.state)
       or 'all services are running; checking again in ten seconds'
-    if not failed[1] and quiet == 2 and not has_leader(servers) then
-      log('warning: all services are running, but consul has no leader, so the cluster does not work. On each server, '
-        .. 'check: journalctl --unit consul')
+    if failed[1] then
+      return failed
+    elseif quiet < 2 then
+      return false
+    elseif has_leader(servers) then
+      return failed
     end
-    return (failed[1] or quiet == 2) and failed
+    reason = 'no service has failed, but consul has no leader'
+    if quiet > ELECTION_CHECKS then
+      fail { reason, hint = 'on each server, check: journalctl --unit consul', final = true }
+    end
   end)
 end
 

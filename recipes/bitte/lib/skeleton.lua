@@ -173,6 +173,29 @@ local function with_root_keys(text, keys)
     :format(text:sub(1, at - 1), value, text:sub(at))
 end
 
+-- A NixOS module with the file systems of nixpkgs' two-disk ZFS image. bitte's zfs-runtime.nix forces those of an older
+-- image.
+local IMAGE_FILE_SYSTEMS = [[
+
+            {
+              # The file systems of the client image.
+              fileSystems = lib.mkOverride 10 {
+                "/" = { device = "tank/system/root"; fsType = "zfs"; };
+                "/boot" = { device = "/dev/disk/by-label/ESP"; fsType = "vfat"; };
+                "/home" = { device = "tank/user/home"; fsType = "zfs"; };
+                "/nix" = { device = "tank/local/nix"; fsType = "zfs"; };
+                "/var" = { device = "tank/system/var"; fsType = "zfs"; };
+              };
+            }]]
+
+--- Adds IMAGE_FILE_SYSTEMS after each import of zfs-runtime.nix that is not commented out.
+local function with_image_file_systems(text)
+  if text:find('"tank/system/root"', 1, true) then
+    return text
+  end
+  return (text:gsub('\n[^#\n]*/profiles/zfs%-runtime%.nix"?%)?', '%0' .. IMAGE_FILE_SYSTEMS))
+end
+
 --- The file of the cluster itself.
 local function declared(text, wanted)
   local _, at = text:find '%f[%w]cluster%s*=%s*{'
@@ -200,6 +223,9 @@ local function declared(text, wanted)
   text = text:gsub('(%f[%w]ami%s*=%s*)"ami%-%x+"', function(beginning)
     return beginning .. skeleton.to_nix(wanted.core_image)
   end)
+  if wanted.client_has_boot_disk then
+    text = with_image_file_systems(text)
+  end
   return with_root_keys(text, wanted.ssh_keys)
 end
 
@@ -208,7 +234,7 @@ end
 --- @param file string the path of the cluster's own
 --- @param old table<string, string> facts of the skeleton
 --- @param wanted table name, domain, kms, region, profile, s3Bucket, terraformOrganization, adminNames, core_nodes,
----   core_image, client_image, client_images, public_key, ssh_keys, more
+---   core_image, client_image, client_images, client_has_boot_disk, public_key, ssh_keys, more
 --- @return table<string, string> what has changed, by path
 function skeleton.edited(files, file, old, wanted)
   local changed = {}

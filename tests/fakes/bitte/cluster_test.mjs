@@ -247,7 +247,7 @@ test('machines that have run for long lose their quorum when two are restarted a
   const network = readFileSync(join(site.cloud, 'network'), 'utf8').trim();
   const options = `-i ${site.cloud}/key -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile=${site.folder}/hosts`;
   const on = (place, line) => site.must(`ssh ${options} root@${network}.${place} '${line}'`);
-  assert.equal(await on('0.10', 'hostname; cat /var/lib/vault/.bootstrap-done /etc/ready'), 'core-1\ntrue');
+  assert.equal(await on('0.10', 'hostname; cat /var/lib/vault/.bootstrap-done && test ! -e /etc/ready'), 'core-1\n');
   assert.equal(
     await on('2.10', 'systemctl --failed --plain --no-legend'),
     'nomad.service loaded failed failed nomad\n',

@@ -34,8 +34,8 @@ exec /usr/bin/curl --connect-to 127.0.0.1:8500:${address}:8500 --connect-to loca
 
 export class Machine {
   /// `key` may log in. `site`: { cloud, consul, told(name), note(line) }.
-  constructor(site, { id, name, address, key }) {
-    Object.assign(this, { ...site, id, name, address, key, folder: join(site.cloud, 'machines', id) });
+  constructor(site, { id, name, address, key, userData }) {
+    Object.assign(this, { ...site, id, name, address, key, userData, folder: join(site.cloud, 'machines', id) });
     this.units = new Units(name, {
       address,
       consul: site.consul,
@@ -105,7 +105,7 @@ export class Machine {
     if (isSettled) this.units.settle();
     await sleep(readyAfter * 1000);
     if (this.isGone) return;
-    this.write('/etc/ready', 'true');
+    if (this.userData) this.write('/etc/ready', 'true');
     this.note(`ready ${this.name} ${this.address}`);
   }
 

@@ -53,8 +53,8 @@ function follow(isSettled) {
   }
   for (const { id, attributes } of instances) {
     if (machines.has(id)) continue;
-    const { tags, public_ip: address, key_name: key } = attributes;
-    const machine = new Machine({ cloud, consul, told, note }, { id, name: tags.Name, address, key: keyOf(key) });
+    const { tags, public_ip: address, key_name: key, user_data: userData } = attributes;
+    const machine = new Machine({ cloud, consul, told, note }, { id, name: tags.Name, address, key: keyOf(key), userData });
     machines.set(id, machine);
     machine.boot(isSettled).catch((problem) => note(`died ${machine.name} ${id}: ${problem.message}`));
   }

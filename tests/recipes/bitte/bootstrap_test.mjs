@@ -150,6 +150,9 @@ test('a cluster of generation C is made by OpenTofu in a new account, with the l
   run = await killAt(site, run, 'sign the authority of vault');
   await ends(run);
   isWhole(site);
+  assert.deepEqual(things(site, 'aws_instance').filter((server) => server.user_data), []);
+  const cached = await site.must('grep -h "^Sig:" $(grep -l "^StorePath:.*nixos-system-client" *.narinfo)', join(site.cloud, 'buckets/infra-bucket'));
+  assert.match(cached, /^(Sig: infra-production-0:\S+\n){2}$/);
   const templates = things(site, 'aws_launch_template');
   assert.deepEqual(templates.map((one) => one.image_id).sort(), [elsewhere, site.images.client_image].sort());
   assert.match(Buffer.from(templates[0].user_data, 'base64').toString(), /environment\.etc\.ready\.text = "true";/);

@@ -21,6 +21,8 @@ function testsOf(file) {
     const filters = ['a cluster is made from a skeleton', 'look for the state elsewhere'];
     return [...filters.map((filter) => ['bootstrap_test.lua', filter]), ['procedure_test.lua', 'generation C']];
   }
+  // An old copy always waits for /etc/ready, which only custom user data can write.
+  if (file === 'lib/machines.lua') return [['first_boot_test.lua', 'custom user data is kept']];
   if (ofPrepare.test(file)) return [['prepare_test.lua', 'through crashes']];
   if (/^(jobs|troubleshoot)\.lua$/.test(file)) return [[file.replace('.lua', '_test.lua'), 'through crashes']];
   return [['bootstrap_test.lua', 'a cluster is made from a skeleton']];

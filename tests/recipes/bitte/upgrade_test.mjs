@@ -64,7 +64,8 @@ test('bootstrap and troubleshoot resume after an upgrade', async (t) => {
         installation.resumesAfterUpgrade(args, { killAt, resumeArgs: answers, ...where(site) }),
       );
       assertAskedOnce(events);
-      assert.deepEqual(stepPaths(events), stepPaths(whole));
+      const isShared = (path) => path !== 'cache the client systems'; // older versions lack this step
+      assert.deepEqual(stepPaths(events).filter(isShared), stepPaths(whole).filter(isShared));
     });
   }
 });

@@ -31,7 +31,10 @@ function M.aws(user, is_new)
       configurations[1] = { LaunchConfigurationName = call.input.LaunchConfigurationName }
     end,
     ['delete-launch-configuration'] = function() configurations = {} end,
-    ['describe-images'] = function() return { Images = { { RootDeviceName = '/dev/xvda' } } } end,
+    ['describe-images'] = function()
+      local disks = { { Ebs = { VolumeSize = 1 } }, { Ebs = { VolumeSize = 4 } } }
+      return { Images = { { RootDeviceName = '/dev/xvda', BlockDeviceMappings = disks } } }
+    end,
   }
   return {
     ['aws.connect'] = { id = '123456789012', region = 'eu-central-1' },

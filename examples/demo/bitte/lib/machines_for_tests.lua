@@ -4,6 +4,21 @@ local repository = require 'repository_for_tests'
 
 local M = {}
 
+-- Patterns of the commands that succeed without changing the mock's state.
+local ACCEPTED = {
+  '^true$', '^nix%-env %-p %S+ %-%-set ', '^test %-e %S+/%.bootstrap%-done$', '^mkdir %-p /run/systemd/',
+  '^rm %-f /run/systemd/', '^systemctl daemon%-reload$', '^systemctl start %-%-no%-block s3%-upload$',
+}
+
+local function accept(command)
+  for _, pattern in ipairs(ACCEPTED) do
+    if command:find(pattern) then
+      return {}
+    end
+  end
+  error('unknown command on a machine: ' .. command)
+end
+
 --- The machines. Their services fail so often before they run, or are stopped until somebody starts them.
 --- @param failures? table<string, integer|string> "consul 198.51.1.10" = 2, or = "stopped"
 --- @param there? table<string, string> addresses of those that are set up already
@@ -44,18 +59,22 @@ function M.machines(failures, there)
         return { code = switched[host] and 0 or 1 }
       elseif words[1] == 'ln' then
         switched[host] = words[3]
+        return {}
+      elseif words[1] == 'grep' and words[4] == '/etc/ready' then -- the first switch removes the file
+        local exists = not systems[host] and repository.has_working_user_data(call)
+        return { code = exists and 0 or 2 }
       elseif words[1]:find 'switch%-to%-configuration$' then
         systems[host] = words[1]:match '^(.*)/bin/'
         files[host .. '/etc/ssl/certs/full.pem'] = repository.certificate(call)
         return { code = 4 } -- some service always fails at the first start
       elseif words[1] == 'cat' and words[2]:find 'vault' then
         return { stdout = '{"root_token":"encrypted"}' }
-      elseif words[1] == 'cat' then
+      elseif words[1] == 'cat' and words[2] == '/var/lib/nomad/bootstrap.token' then
         return { text = 'correct-horse', stdout = 'correct-horse\n' }
-      elseif words[1] == 'curl' then
+      elseif words[1] == 'curl' and words[#words]:find '/v1/status/leader$' then
         return { text = '"172.16.0.10:8300"' }
       end
-      return {}
+      return accept(table.concat(words, ' '))
     end,
     ['ssh.read'] = function(call) return files[host_of(call) .. call.path] end,
     ['ssh.write'] = function(call) return call.path end,
@@ -86,12 +105,20 @@ function M.hashicorp()
         signed[#signed + 1] = call.json.certificate
         return { value = {} }
       end
+      assert(call.path:find 'cert/ca$', 'unknown vault path ' .. call.path)
       return { value = { data = { certificate = (signed[#signed] or ''):match '^[^\n]*' } } }
     end,
     ['consul.health'] = { leader = '172.16.0.10:8300', peers = { 'a', 'b', 'c' } },
-    ['consul.run'] = { value = { { Status = 1 } } },
+    ['consul.run'] = function(call)
+      assert(call.path == '/v1/agent/members', 'unknown consul path ' .. call.path)
+      return { value = { { Status = 1 } } }
+    end,
     ['nomad.run'] = function(call)
-      return { value = call.path == '/v1/nodes' and { { Status = 'ready' }, { Status = 'ready' } } or { 1, 2, 3 } }
+      if call.path == '/v1/nodes' then
+        return { value = { { Status = 'ready' }, { Status = 'ready' } } }
+      end
+      assert(call.path == '/v1/status/peers', 'unknown nomad path ' .. call.path)
+      return { value = { 1, 2, 3 } }
     end,
     state = function() return signed end,
   }

@@ -25,6 +25,7 @@ in {
       "arn:aws:kms:us-east-2:210987654321:key/0a1b2c3d";
     s3Bucket = "old-ops";
     terraformOrganization = "old-organisation";
+    autoscalingGroups.client.modules = [ (self.inputs.bitte + /profiles/zfs-runtime.nix) ];
     instances = {
       core-1 = { privateIP = "172.16.0.10"; ami = "ami-0a1a1a1a1a1a1a1a1"; };
       core-2 = { privateIP = "172.16.1.10"; ami = "ami-0a1a1a1a1a1a1a1a1"; };
@@ -67,6 +68,18 @@ function M.certificate(call)
   return read(at(call, 'infra-ops/encrypted/cert.json')).full
 end
 
+-- Like bitte's default, this rebuilds the machine from a channel that its nix can no longer evaluate.
+local USER_DATA = '### https://nixos.org/channels/nixpkgs-unstable nixos\n{ environment.etc.ready.text = "true"; }'
+
+--- Whether the servers have user data that writes /etc/ready.
+function M.has_working_user_data(call)
+  local function user_data_in(file)
+    return read(at(call, 'infra-ops/' .. file)).resource.aws_instance['core-1'].user_data
+  end
+  local user_data = user_data_in 'runbook_override.tf.json' or user_data_in 'config.tf.json'
+  return user_data ~= USER_DATA and user_data:find 'ready' ~= nil
+end
+
 --- What generate-secrets does, with the faults of the real one: it looks for the CA only in secrets/, and makes the key
 --- of consul each time.
 local function generate(folder, count)
@@ -105,6 +118,7 @@ function M.facts(folder, name)
   local text = fs.read(('%s/clusters/%s/default.nix'):format(folder, (name:gsub('%-', '/', 1))))
   local found = skeleton.facts(text)
   found.adminNames, found.machines, found.clients = {}, {}, 2
+  found.s3Cache, found.groups = ('s3://%s/infra/binary-cache/?region=eu-central-1'):format(found.s3Bucket), { 'client' }
   for admin in text:match('adminNames = %[(.-)%]'):gmatch '"(.-)"' do
     found.adminNames[#found.adminNames + 1] = admin
   end
@@ -115,12 +129,15 @@ function M.facts(folder, name)
 end
 
 --- The configuration of a workspace, as much of it as recipes look at.
-local function configuration_of(folder, workspace)
+local function configuration_of(folder, workspace, user_data)
   local resources = {}
   if workspace == 'core' then
     resources.aws_instance, resources.aws_subnet = {}, {}
     for name in pairs(M.facts(folder, 'infra-production').machines) do
-      resources.aws_instance[name] = { ami = 'ami-1', instance_type = 't3a.xlarge' }
+      resources.aws_instance[name] = {
+        ami = 'ami-1', instance_type = 't3a.xlarge', user_data = user_data or USER_DATA,
+        provisioner = { { ['local-exec'] = { interpreter = { 'bitte', ('${aws_eip.%s.public_ip}'):format(name) } } } },
+      }
     end
     for number = 1, 3 do
       resources.aws_subnet['core-' .. number] = { cidr_block = ('172.16.%d.0/24'):format(number - 1) }
@@ -141,7 +158,7 @@ end
 
 --- The repository's nix, sops and git. `state` counts key pairs.
 --- @param told? table workspaces, backend: those of the skeleton; tracked: what git has of secrets/; pages: true if its
----   machines want a login of Google
+---   machines want a login of Google; user_data: that of the servers, instead of bitte's default
 function M.repository(told)
   local made, count, tracked = { pairs = 0 }, 0, nil
   told = told or {}
@@ -180,7 +197,7 @@ function M.repository(told)
     ['nix.build'] = evaluated(function(call)
       local workspace = call.attribute:match '%.tf%.(%w+)%.output$'
       if workspace then
-        write(at(call, call.link), configuration_of(at(call, call.folder), workspace))
+        write(at(call, call.link), configuration_of(at(call, call.folder), workspace, told.user_data))
       end
       local certificate = fs.read(at(call, call.folder .. '/encrypted/cert.json'))
       return '/nix/store/' .. crypto.sha256(call.attribute .. certificate):sub(1, 8)
@@ -201,6 +218,8 @@ function M.repository(told)
         tracked = names(at(call, call.folder))
       elseif call.list[1] == 'ls-files' then
         return { text = told.tracked or '' }
+      elseif call.list[1] ~= 'init' and call.list[1] ~= 'write-tree' and call.list[1] ~= 'diff' then
+        error('unknown git command ' .. call.list[1])
       end
       return { text = 'what is changed' }
     end,
@@ -217,8 +236,9 @@ function M.repository(told)
         end
         fs.copy(from, to, { parents = true })
         fs.remove(from, { recursive = true })
-      elseif words[1] == 'nix' and not fs.exists(here(call.env.NIX_SSHOPTS:match '%-F (%S+)')) then
-        return { code = 1 }
+      elseif words[1] == 'nix' and words[2] == 'copy' then
+        local needed_file = words[4]:match 'secret%-key=(.+)' or call.env.NIX_SSHOPTS:match '%-F (%S+)'
+        return { code = fs.exists(here(needed_file)) and 0 or 1 }
       elseif words[1] == 'sh' and words[3]:find 'nix%-store' then
         made.pairs = made.pairs + 1
         for _, half in ipairs { 'public', 'secret' } do
@@ -235,6 +255,8 @@ function M.repository(told)
         write(here(words[4]), cert)
       elseif words[1] == 'ssh-keyscan' then
         return { text = words[4] .. ' ssh-ed25519 AAAA' }
+      elseif words[1] ~= 'chmod' then
+        error('unknown command ' .. table.concat(words, ' '))
       end
       return { value = {} }
     end,

@@ -1,0 +1,55 @@
+-- What the Nomad clients need in order to install themselves at their first boot. Call these functions in a step.
+
+local nix = require 'nix'
+local process = require 'process'
+local repository = require 'repository'
+
+local clients = {}
+
+--- Whether an AMI has a separate boot disk, like the ZFS image of nixpkgs that the prepare recipe builds.
+--- @param account aws.Account
+--- @param image string
+--- @return boolean
+function clients.has_boot_disk(account, image)
+  local found = account:call({
+    'ec2', 'describe-images', input = { ImageIds = { image } }, reads = true,
+    missing = { 'InvalidAMIID.NotFound', 'InvalidAMIID.Unavailable' },
+  }).value
+  if not found or not found.Images[1] then
+    log(("warning: the client image %s was not found in %s, so the clients keep the skeleton's file systems")
+      :format(image, account.region))
+    return false
+  end
+  local disks = 0
+  for _, device in ipairs(found.Images[1].BlockDeviceMappings or {}) do
+    if device.Ebs then
+      disks = disks + 1
+    end
+  end
+  return disks == 2
+end
+
+local CACHE_AND_GROUPS = [[cluster: {
+  inherit (cluster) s3Cache;
+  groups = builtins.attrNames cluster.autoscalingGroups;
+}]]
+
+--- Builds the system of each auto scaling group, and uploads it to the cluster's binary cache. Otherwise each client
+--- would compile nix, Nomad and Consul.
+--- @param c bitte.Cluster
+function clients.cache_systems(c)
+  local settings = repository.eval(c, 'proto.config.cluster', CACHE_AND_GROUPS)
+  local separator = settings.s3Cache:find('?', 1, true) and '&' or '?'
+  local cache = settings.s3Cache .. separator .. 'secret-key=secrets/nix-secret-key-file'
+  for _, name in ipairs(settings.groups) do
+    local system = nix.build(('nixosConfigurations.%s-%s.config.system.build.toplevel'):format(c.name, name), {
+      folder = c.folder, link = ('%s/.terraform/runbook/%s'):format(c.folder, name),
+    })
+    process.run {
+      'nix', 'copy', '--to', cache, system, '--extra-experimental-features', 'nix-command',
+      cwd = c.folder, env = c.env(), idempotent = true,
+    }
+  end
+end
+
+return clients
