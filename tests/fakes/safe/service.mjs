@@ -43,6 +43,7 @@ export class TransactionService {
     if (headers.authorization !== `Bearer ${this.key}`) return [401, { detail: `Invalid token: ${headers.authorization}` }];
     const { pathname, searchParams } = new URL(url, this.origin);
     const stored = this.transactions.get(/^\/api\/v2\/multisig-transactions\/(\w+)\/$/.exec(pathname)?.[1]);
+    if (method !== 'GET' && (stored || method !== 'POST')) return [405, { detail: `Method "${method}" not allowed.` }];
     if (stored) return [200, stored];
     const address = /^\/api\/v2\/safes\/(\w+)\/multisig-transactions\/$/.exec(pathname)?.[1];
     if (!address) return [404, { detail: 'Not found.' }];
