@@ -3,7 +3,7 @@
 --- @class minikube
 local M, handles = ...
 M.preview = {}
-local json, process, service = require 'json', require 'process', require 'service'
+local data, json, process, service = require 'data', require 'json', require 'process', require 'service'
 local joined = handles.joined
 
 -- As handles.explained takes them. What is not here is told in minikube's own sentence.
@@ -19,8 +19,6 @@ local MEANINGS = {
   { 'due to drv_as_root', 'this driver cannot be used as root', 'run as a non-root user in the docker group' },
   { 'due to drv_not_detected', 'no usable driver was found', 'install docker; to list the other drivers, run: minikube '
     .. 'start --help' },
-  { 'due to guest_image_load', 'the image was not found locally or in its registry',
-    'check the image name with docker image ls, or fetch the image with docker pull' },
   { 'due to inet_', 'a required download failed', "check this machine's internet connection", true },
   { 'host is not running: state=', 'the cluster is stopped', 'minikube start; then runbook resume' },
   { 'control plane node must be running', 'the cluster is stopped', 'minikube start; then runbook resume' },
@@ -32,28 +30,69 @@ local MEANINGS = {
 --- @field profile? string cluster name; default: "minikube"
 --- @field timeout? duration timeout for each command
 
---- Runs minikube in the words of process.run.
-local function minikube(options, call)
-  local words = joined({ 'minikube', '--profile=' .. (options.profile or 'minikube') }, call)
-  local ended, result = pcall(process.run, handles.over(handles.over({ timeout = options.timeout }, call), words))
-  if ended then
-    return result
-  end
-  local problem = handles.explained(result, 'minikube ' .. call[1], MEANINGS, call.reads or call.idempotent)
-  local said = table.concat((result.detail or {}).lines or {}, '\n')
-  local sentence = said:match 'Exiting due to [%u%d_]+: ([^\n]+)'
-  if problem == result and sentence then
-    problem.message = ('minikube %s: %s'):format(call[1], sentence)
-    problem.hint = said:match 'Suggestion: ([^\n]+)' or problem.hint
+local CAUSE = 'Exiting due to [%u%d_]+: ([^\n]+)'
+
+--- Raises the error of a command, with the message from MEANINGS or else minikube's own.
+local function raise(failure, command, may_repeat)
+  local problem = handles.explained(failure, 'minikube ' .. command, MEANINGS, may_repeat)
+  local output = table.concat((failure.detail or {}).lines or {}, '\n')
+  local cause = output:match(CAUSE)
+  if problem == failure and cause then
+    problem.message = ('minikube %s: %s'):format(command, cause)
+    problem.hint = output:match 'Suggestion: ([^\n]+)' or problem.hint
   end
   error(problem, 0)
 end
 
+local function command_line(options, arguments)
+  return joined({ 'minikube', '--profile=' .. (options.profile or 'minikube') }, arguments)
+end
+
+--- Runs minikube in the words of process.run.
+local function minikube(options, call)
+  local words = command_line(options, call)
+  local ended, result = pcall(process.run, handles.over(handles.over({ timeout = options.timeout }, call), words))
+  if ended then
+    return result
+  end
+  raise(result, call[1], call.reads or call.idempotent)
+end
+
+local LINES_IN_ERROR = 20
+
+--- Runs `start` or `addons enable`. They can print so much after the cause of a failure that the error of process.run
+--- would omit it.
+local function provision(options, arguments)
+  local result = minikube(options, joined({ idempotent = true, check = false }, arguments))
+  if result.code == 0 then
+    return
+  end
+  local output, lines = {}, data.array {}
+  for line in (result.stdout .. '\n' .. result.stderr):gmatch '[^\n]+' do
+    table.insert(output, line)
+  end
+  for index, line in ipairs(output) do
+    if index > #output - LINES_IN_ERROR or line:find(CAUSE) then
+      table.insert(lines, line)
+    end
+  end
+  local command = handles.shell_line(command_line(options, arguments))
+  raise({
+    code = 'RB0612', message = ('%s exited with status %d'):format(command, result.code),
+    detail = { command = command, exit = result.code, lines = lines },
+  }, arguments[1], true)
+end
+
+local NO_PROFILE = 85 -- exit status
+
+local function status_of(options)
+  return minikube(options, { 'status', '--output=json', reads = true, quiet = true, check = false })
+end
+
 --- Whether all of the cluster runs. Of one whose start was cut off minikube says null, with status 0; or, if that was
 --- near its end, that all runs and the kubeconfig does not know it.
-local function is_running(options)
-  local said = minikube(options, { 'status', '--output=json', reads = true, quiet = true, check = false }).stdout
-  local is_json, found = pcall(json.decode, said)
+local function is_running(status)
+  local is_json, found = pcall(json.decode, status.stdout)
   if not is_json or type(found) ~= 'table' then
     return false
   end
@@ -79,8 +118,20 @@ end
 --- @class minikube.Cluster
 --- @field context string kubeconfig context, for kubectl.cluster
 
-local SIZES = { { 'cpus', 'cpus' }, { 'memory', 'memory' }, { 'disk', 'disk-size' }, { 'driver', 'driver' },
-  { 'kubernetes', 'kubernetes-version' } }
+-- Pairs of option and flag. For an existing cluster, minikube ignores the sizes but still validates them.
+local SIZES = { { 'cpus', 'cpus' }, { 'memory', 'memory' }, { 'disk', 'disk-size' } }
+local SETTINGS = { { 'driver', 'driver' }, { 'kubernetes', 'kubernetes-version' } }
+
+local function flags_of(options, names)
+  local flags = {}
+  for _, pair in ipairs(names) do
+    local value = options[pair[1]]
+    if value then
+      table.insert(flags, ('--%s=%s'):format(pair[2], tostring(value)))
+    end
+  end
+  return flags
+end
 
 --- Starts a cluster, creating it if it does not exist. A running cluster is not restarted, and a stopped cluster keeps
 --- the size it was created with.
@@ -89,22 +140,20 @@ local SIZES = { { 'cpus', 'cpus' }, { 'memory', 'memory' }, { 'disk', 'disk-size
 --- @param options? minikube.start.Options
 --- @return minikube.Cluster
 function M.start(options)
-  if not is_running(options) then
-    local words = { 'start', idempotent = true }
-    for _, size in ipairs(SIZES) do
-      joined(words, options[size[1]] and { ('--%s=%s'):format(size[2], tostring(options[size[1]])) })
-    end
-    minikube(options, joined(words, options.flags))
+  local status = status_of(options)
+  if not is_running(status) then
+    local sizes = status.code == NO_PROFILE and flags_of(options, SIZES) or {}
+    provision(options, joined({ 'start' }, sizes, flags_of(options, SETTINGS), options.flags))
   end
   for _, addon in ipairs(options.addons or {}) do
-    minikube(options, { 'addons', 'enable', addon, idempotent = true })
+    provision(options, { 'addons', 'enable', addon })
   end
   return { context = options.profile or 'minikube' }
 end
 
 function M.preview.start(options)
   local result = { context = options.profile or 'minikube' }
-  if not is_running(options) then
+  if not is_running(status_of(options)) then
     return { changes = true, note = 'starts the cluster, and creates it if it does not exist', result = result }
   elseif #(options.addons or {}) > 0 then
     return { unknown = 'the cluster is running; its addons are not compared', result = result }
@@ -140,7 +189,11 @@ end
 function M.images(names, options)
   local missing = missing_of(names, options)
   for _, name in ipairs(missing) do
-    minikube(options, { 'image', 'load', name, idempotent = true })
+    local result = minikube(options, { 'image', 'load', name, idempotent = true })
+    if result.stderr:find('was not found; unable to add it to cache', 1, true) then -- the exit status is 0
+      handles.refuse('RB1404', 'minikube image load: the image was not found locally or in its registry: ' .. name,
+        ('build the image, or run: docker pull %s; then runbook resume'):format(name))
+    end
   end
   -- It ends with 0 also where the cluster is stopped, or could not take the image.
   for _, name in ipairs(missing[1] and missing_of(missing, options) or {}) do
@@ -168,11 +221,14 @@ end
 --- @param options minikube.mount.Options
 --- @return minikube.Mount
 function M.mount(folder, options)
-  local started = service.start {
+  local is_started, started = pcall(service.start, {
     'minikube', '--profile=' .. (options.profile or 'minikube'), 'mount', folder .. ':' .. options.to,
     name = options.name or 'minikube-mount', restart = 'always',
     ready = { log = 'Successfully mounted', timeout = options.timeout },
-  }
+  })
+  if not is_started then
+    raise(started, 'mount')
+  end
   return { name = started.name, log = started.log }
 end
 

@@ -37,6 +37,7 @@ for verb in status ip stop 'ssh -- true'; do
 done
 expect 0 '{"invalid":[],"valid":[]}' minikube profile list -o json
 expect 14 '' minikube profile list
+expect 97 '' minikube profile other -o json
 expect 0 '' minikube delete
 expect 14 '' minikube config get cpus
 expect 0 '"ingress":{"Profile":"minikube","Status":"disabled"}' minikube addons list -o json
@@ -65,7 +66,7 @@ expect 0 '"Host":"Running","Kubelet":"Running","APIServer":"Running"' minikube s
 
 # "skip if minikube image ls has it; else minikube image load IMG"
 echo test/racecourse:latest >local_images
-expect 80 GUEST_IMAGE_LOAD minikube image load absent:1
+expect 0 'unable to add it to cache' minikube image load absent:1
 expect 0 '' minikube image load test/racecourse:latest
 expect 0 docker.io/test/racecourse:latest minikube image ls
 
@@ -105,6 +106,7 @@ expect 0 '' minikube stop
 expect 7 '{"Name":"minikube","Host":"Stopped","Kubelet":"Stopped","APIServer":"Stopped"' minikube status -o json
 expect 83 'host is not running: state=Stopped' minikube ssh -- true
 expect 0 '' minikube image load web
+expect 97 '' minikube image build .
 expect 0 '' minikube start
 expect 0 key minikube ssh -- cat /data/qdata_0/nodekey
 expect 0 'Removed all traces' minikube delete
