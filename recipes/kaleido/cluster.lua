@@ -2,6 +2,7 @@
 --
 --   runbook run recipes/kaleido/cluster -p racecourse=../racecourse
 
+local existing = require 'existing'
 local given = require 'given'
 local kubectl = require 'kubectl'
 local minikube = require 'minikube'
@@ -56,6 +57,7 @@ local made = step('start minikube', { timeout = '30m' }, function()
   }
 end)
 local cluster = kubectl.cluster { context = made.context, namespace = 'default' }
+step('check for another chain', function() existing.check(cluster, p) end)
 step('bring the images', { timeout = '30m' }, function()
   minikube.images(chain.IMAGES, { profile = p.profile })
 end)
@@ -65,10 +67,11 @@ local range = step('find the addresses of Services', function()
   return cluster:get('service/kubernetes').spec.clusterIP:match '^.*%.'
 end)
 local names, connect_to = chain.up(cluster, p, range)
-output { block = proof.of(cluster, names), connect_to = connect_to }
+local block = proof.of(cluster, names)
+output { block = block, connect_to = connect_to }
 
 if p.racecourse then
-  webapp.up(cluster, p)
+  webapp.up(cluster, p, { url = connect_to, block = block })
 end
 if has_pages then
   output { web = webapp.url(p.profile) }

@@ -36,12 +36,27 @@ test('a chain comes up through crashes, and sends its transaction once', functio
   test.equal(node.spec.clusterIP, '10.96.0.105')
 end)
 
-test('typed again it finds the chain', function()
-  local options, cluster = world()
+test('a rerun changes nothing, and sends no transaction', function()
+  local options, cluster, nodes = world()
   local run = test.run('cluster.lua', options)
   local before = cluster.state()
   test.equal(test.run('cluster.lua', { after = run }).status, 'ok')
-  test.equal(cluster.state(), before)
+  test.equal({ cluster.state(), nodes.state().sent }, { before, 1 })
+end)
+
+test('a rerun fails if the nodes have blocks, but no leader', function()
+  local options, _, nodes = world()
+  local ask, has_leader = nodes['jsonrpc.call'], true
+  nodes['jsonrpc.call'] = function(call)
+    if call.method == 'raft_leader' and not has_leader then
+      return test.failure('RB0711', 'no leader is currently elected')
+    end
+    return ask(call)
+  end
+  local run = test.run('cluster.lua', options)
+  has_leader = false
+  run = test.run('cluster.lua', { after = run })
+  assert(run.error.message:find('node-1 has no raft leader', 1, true), run.error.message)
 end)
 
 test('keys that are missing are made, and others stay', function()
@@ -160,13 +175,25 @@ test('an image that cannot be had is named', function()
   assert(run.error.message:find('quorumengineering/quorum:21.4.2', 1, true), run.error.message)
 end)
 
-test('the web application is built, brought in and waited for', function()
+local function with_web_application()
   local options, cluster = world()
   options.params = { racecourse = 'racecourse' }
   options.calls['docker.build'] = 'sha256:' .. ('ab'):rep(32)
   options.calls['docker.command'] = {}
-  options.calls['minikube.run'] = { text = '192.168.49.2' }
+  table.insert(options.calls, kaleido.machine())
   options.calls['http.get'] = test.in_order({ status = 503 }, { status = 200 })
+  return options, cluster
+end
+
+test('a web application that reaches another chain fails the run', function()
+  local options = with_web_application()
+  options.calls['kubectl.exec'] = { stdout = 'the node does not have the block\n' }
+  local run = test.run('cluster.lua', options)
+  assert(run.error.message:find('http://node-1:8545: the node does not have the block', 1, true), run.error.message)
+end)
+
+test('the web application is built, brought in and waited for', function()
+  local options, cluster = with_web_application()
   local run = test.run('cluster.lua', options)
   test.equal({ run.status, run.outputs.web }, { 'ok', 'http://192.168.49.2' })
   local deployment = cluster.state()['default/deployment.apps/racecourse']
@@ -183,4 +210,32 @@ test('down asks first, and deletes the cluster', function()
   test.equal(test.run('down.lua', { calls = calls, answers = { ['delete the cluster'] = true } }).status, 'ok')
   test.equal(deleted, 1)
   test.equal(test.run('down.lua', { calls = calls, params = { profile = '' } }).exit, 2)
+end)
+
+test("the preload script addresses racecourse's empty transaction, and repeats it for a late filter", function()
+  local options, cluster = with_web_application()
+  options.files['node_modules/web3.js'] = [[
+    exports.providers = { HttpProvider: class {
+      send({ params }) { console.error(params ? `to ${params[0].to}` : 'filter'); }
+      sendAsync(request, callback) { this.send(request); callback(null, {}); }
+    } };]]
+  local run = test.run('cluster.lua', options)
+  local pod = cluster.state()['default/deployment.apps/racecourse'].spec.template.spec
+  local container = pod.containers[1]
+  for name, text in pairs(cluster.state()['default/configmap/' .. pod.volumes[1].configMap.name].data) do
+    fs.write(('%s%s/%s'):format(run.folder, container.volumeMounts[1].mountPath, name), text, { parents = true })
+  end
+  local requests = process.run {
+    'node', '--eval', [[
+      const provider = new (require('web3').providers.HttpProvider)();
+      const send = (transaction) => provider.send({ method: 'eth_sendTransaction', params: [transaction] });
+      const watch = () => provider.sendAsync({ method: 'eth_newBlockFilter' }, () => {});
+      send({ from: 'a', data: '0x60' });
+      send({ from: 'a', to: 'b' });
+      watch();
+      send({ from: 'a' });
+      watch();]],
+    env = { [container.env[1].name] = container.env[1].value:gsub(' /', ' ./') }, cwd = run.folder, reads = true,
+  }
+  test.equal(requests.stderr, 'to undefined\nto b\nfilter\nto a\nfilter\nto a\n')
 end)

@@ -129,36 +129,28 @@ end
 --- @param ... table what the cluster has before
 local function bring_up(without, manifests, ...)
   local cluster = kaleido.cluster({ 'wrong:latest' }, ...)
-  local seen = {} -- of the files, by the cluster's machine
+  local machine = kaleido.machine()
   local all = files()
   all['project/more.yaml'] = manifests
   local run = test.run('cluster.lua', {
     params = { manifests = 'project', files = 'tmp', without = without },
     files = all,
     calls = {
-      cluster, kaleido.nodes(4),
+      cluster, machine, kaleido.nodes(4),
       ['minikube.start'] = { context = 'minikube' },
       ['minikube.images'] = {},
-      ['minikube.mount'] = function(call)
-        for _, name in ipairs { 'qdata_5/ethereum/static-nodes.json', 'qdata_5/constellation/tm.conf' } do
-          seen[name] = fs.read(call.folder .. '/' .. name)
-        end
-        return { name = 'minikube-mount' }
-      end,
-      ['minikube.run'] = { text = '192.168.49.2' },
       ['http.get'] = {},
     },
   })
-  return run, cluster.state(), seen
+  return run, cluster.state(), machine.state()
 end
 
 test('their manifests are corrected, and the files get the addresses of Services', function()
   local run, objects, seen = bring_up()
   test.equal({ run.status, run.outputs.web }, { 'ok', 'http://192.168.49.2' })
-  test.equal(seen, {
-    ['qdata_5/ethereum/static-nodes.json'] = '["enode://ab@10.96.0.101:30303","enode://cd@10.96.0.105:30303"]',
-    ['qdata_5/constellation/tm.conf'] = 'url = "http://10.96.0.105:9000/"\n',
-  })
+  test.equal(seen['qdata_5/ethereum/static-nodes.json'],
+    '["enode://ab@10.96.0.101:30303","enode://cd@10.96.0.105:30303"]')
+  test.equal(seen['qdata_5/constellation/tm.conf'], 'url = "http://10.96.0.105:9000/"\n')
   local own = objects['default/service/node-5'].spec
   test.equal({ own.clusterIP, own.selector['statefulset.kubernetes.io/pod-name'] }, { '10.96.0.105', 'node-set-5-0' })
   for _, name in ipairs { 'node-set-3', 'node-set-5' } do
@@ -213,4 +205,27 @@ test('their other objects are applied, and volumes of others stay', function()
   test.equal(objects['default/configmap/notes'].data.a, 'b')
   test.equal(objects['persistentvolume/qdata-1'].spec.claimRef, nil)
   test.equal(objects['persistentvolume/shop'].spec.claimRef.name, 'gone')
+end)
+
+test('the manifests are not applied beside the built-in chain', function()
+  local node = set('node-1', 'quorum', 'node-1', 'data', { { name = 'quorum', image = 'quorum:1' } })
+  node.metadata.labels = { app = 'quorum' }
+  local run, objects, seen = bring_up(nil, nil, node)
+  test.equal({ run.exit, run.error.path }, { 12, 'check for another chain' })
+  test.equal({ seen, objects['default/service/node-1'] }, { {} })
+end)
+
+test('the built-in chain is not started beside that of the manifests', function()
+  local run = test.run('cluster.lua', { after = bring_up(), params = {} })
+  test.equal({ run.exit, run.error.path }, { 12, 'check for another chain' })
+  test.equal(fs.exists(run.folder .. '/keys'), false)
+end)
+
+test('a rerun accepts the keys of the running chain, and no others', function()
+  local params = { manifests = 'project', files = 'tmp' }
+  local run, _, seen = bring_up()
+  run = test.run('cluster.lua', { after = run, params = params })
+  test.equal(run.status, 'ok')
+  run = test.run('cluster.lua', { after = run, params = params, files = { ['tmp/qdata_0/nodekey'] = ('6'):rep(64) } })
+  test.equal({ run.exit, seen['qdata_0/nodekey'] }, { 12, KEY })
 end)

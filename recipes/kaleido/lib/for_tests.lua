@@ -1,6 +1,8 @@
 -- For the tests of these recipes alone: the cluster that minikube starts, and the nodes in it.
 
+local crypto = require 'crypto'
 local eth = require 'eth'
+local fs = require 'fs'
 local test = require 'test'
 
 local M = {
@@ -14,6 +16,10 @@ local M = {
 function M.cluster(broken, ...)
   return test.cluster {
     broken = broken,
+    exec = function(call) -- the web application's request for a block
+      assert(call.argv[1] == 'node', 'unknown command in a container: ' .. call.argv[1])
+      return call.argv[#call.argv]
+    end,
     objects = {
       {
         apiVersion = 'v1', kind = 'Service', metadata = { name = 'kubernetes' },
@@ -44,6 +50,9 @@ function M.nodes(most)
     raft_role = function()
       return 'verifier'
     end,
+    raft_leader = function()
+      return ('96'):rep(64)
+    end,
     eth_accounts = function()
       return { M.ACCOUNT }
     end,
@@ -64,15 +73,73 @@ function M.nodes(most)
         is_late = false
         return nil
       end
-      return { number = ('0x%x'):format(sent), hash = ('0x%064x'):format(sent) }
+      return { number = ('0x%x'):format(sent), hash = ('0xb1%062x'):format(sent) }
     end,
   }
   return {
     ['jsonrpc.call'] = function(call)
-      return methods[call.method](unpack(call.params or {}))
+      local method = assert(methods[call.method], 'unknown method ' .. call.method)
+      return method(unpack(call.params or {}))
     end,
     state = function()
       return { sent = sent }
+    end,
+  }
+end
+
+--- Mocks tar, and minikube's machine, whose kernel lacks 9p. `state()` has the files in /data, by relative path.
+--- @return table
+function M.machine()
+  local packed, uploaded, files = nil, nil, {}
+  local function ssh(command)
+    local directory = command:match '^sudo tar .* (qdata_%d+)$'
+    if directory then
+      for path, text in pairs(assert(uploaded, 'the archive is missing')) do
+        if path:match '^[^/]+' == directory then
+          files[path] = text
+        end
+      end
+    elseif command:find '^sudo rm ' then
+      uploaded = nil
+    elseif command:find '^sudo find .* sha256sum' then
+      local lines = {}
+      for path, text in pairs(files) do
+        if path:find '/nodekey$' then
+          table.insert(lines, ('%s  /data/%s\r\n'):format(crypto.sha256(text), path))
+        end
+      end
+      return { stdout = table.concat(lines) }
+    else
+      error('unknown command on the machine: ' .. command)
+    end
+    return {}
+  end
+  return {
+    ['process.run'] = function(call)
+      assert(call.argv[1] == 'tar', 'unknown command ' .. call.argv[1])
+      local root = call.folder .. '/.runbook/kaleido-files'
+      packed = {}
+      for _, path in ipairs(fs.glob('**/*', { root = root })) do
+        if fs.stat(root .. '/' .. path).type == 'file' then
+          packed[path] = fs.read(root .. '/' .. path)
+        end
+      end
+      return {}
+    end,
+    ['minikube.mount'] = test.failure('RB0903', 'minikube mount: The host does not support filesystem 9p.'),
+    ['minikube.run'] = function(call)
+      local command = call.list[1]
+      if command == 'ip' then
+        return { text = '192.168.49.2' }
+      elseif command == 'cp' then
+        uploaded = packed
+        return {}
+      end
+      assert(command == 'ssh', 'unknown minikube command ' .. command)
+      return ssh(call.list[3])
+    end,
+    state = function()
+      return files
     end,
   }
 end

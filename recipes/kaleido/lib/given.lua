@@ -7,6 +7,7 @@ local eth = require 'eth'
 local fs = require 'fs'
 local json = require 'json'
 local minikube = require 'minikube'
+local process = require 'process'
 local service = require 'service'
 local webapp = require 'webapp'
 local yaml = require 'yaml'
@@ -120,14 +121,10 @@ local function objects_of(folder, facts, left_out)
 end
 
 local FOLDER = '.runbook/kaleido-files'
-local SEEN_AS = '/tmp/hostpath_pv' -- in the cluster's machine
-
--- Inside the cluster's machine: FROM and TO are folders.
-local COPY = "sudo sh -c 'mkdir -p TO && cp -r FROM/. TO && cd FROM && find . -type f -exec sha256sum {} + >/tmp/sums "
-  .. "&& cd TO && sha256sum --quiet --check /tmp/sums'"
+local ARCHIVE = '/data/kaleido-files.tar' -- on the cluster's machine
 
 local function take_files_back()
-  service.stop 'minikube-mount'
+  service.stop 'minikube-mount' -- only runs of older versions have it
   fs.remove(FOLDER, { recursive = true })
 end
 
@@ -151,19 +148,30 @@ local function bring_files(p, count, range)
       end
     end
   end)
-  step('show them to the cluster', function()
-    minikube.mount(FOLDER, { to = SEEN_AS, profile = p.profile })
-  end)
   local folders = {}
   for number = 0, count do
     folders[number + 1] = 'qdata_' .. number
   end
-  -- A resume starts the mount again, and does not wait for it.
+  local function upload()
+    process.run { cwd = FOLDER, idempotent = true, 'tar', '-cf', 'files.tar', unpack(folders) }
+    minikube.run { 'cp', FOLDER .. '/files.tar', ARCHIVE, profile = p.profile, idempotent = true }
+    return true
+  end
+  local function on_machine(command)
+    minikube.run { 'ssh', '--', command, profile = p.profile, idempotent = true }
+  end
+  -- In older versions, this step mounted the directory and had no result.
+  local is_uploaded = step('show them to the cluster', upload)
   each('copy', folders, { retry = 5 }, function(folder)
-    local line = COPY:gsub('FROM', SEEN_AS .. '/' .. folder):gsub('TO', '/data/' .. folder)
-    minikube.run { 'ssh', '--', line, profile = p.profile, idempotent = true }
+    if not is_uploaded then
+      upload()
+    end
+    on_machine(('sudo tar -xof %s -C /data %s'):format(ARCHIVE, folder))
   end)
-  step('take them back', take_files_back)
+  step('take them back', function()
+    on_machine('sudo rm -f ' .. ARCHIVE)
+    take_files_back()
+  end)
 end
 
 --- Brings the chain up.
@@ -200,7 +208,7 @@ function given.up(cluster, p, range)
     for _, object in ipairs(objects) do
       local name = 'persistentvolume/' .. object.metadata.name
       local volume = object.kind == 'PersistentVolume' and cluster:get(name)
-      if volume and volume.status.phase == 'Released' then -- it waits for a claim that is deleted
+      if volume and (volume.status or {}).phase == 'Released' then -- it waits for a claim that is deleted
         cluster:patch(name, { spec = { claimRef = data.null } })
       end
     end

@@ -1,6 +1,7 @@
 -- Our chain in a cluster, of one public image. Keys come as Secrets, and all else that nodes read as a ConfigMap, so no
 -- file has to be copied into the cluster's machine.
 
+local existing = require 'existing'
 local fs = require 'fs'
 local json = require 'json'
 local network = require 'network'
@@ -75,13 +76,6 @@ function ours.objects(nodes)
   return objects
 end
 
---- What a person types to delete the chain: without its name another cluster would go. This run holds the lock that
---- `down` needs, so it must be cancelled first.
-local function deletion_of(p)
-  return ('To delete the chain instead, run: runbook cancel @last; runbook run recipes/kaleido/down -p profile=%s')
-    :format(p.profile)
-end
-
 --- Fails if the chain has another number of nodes, be it one that is there or the one that this run has begun.
 --- @return string? the list of nodes of the chain that is there
 local function see_chain(cluster, p)
@@ -94,7 +88,7 @@ local function see_chain(cluster, p)
     fail {
       ('the chain has %d nodes, and this recipe cannot add or remove nodes'):format(chain.count),
       hint = ('to continue with the existing chain, run: runbook resume -p nodes=%d. '
-        .. '%s'):format(chain.count, deletion_of(p)),
+        .. '%s'):format(chain.count, existing.deletion_hint(p.profile)),
       exit = 12,
     }
   end
@@ -117,7 +111,7 @@ function ours.up(cluster, p, range)
     fail {
       'the existing chain was created with different keys than those in ' .. p.keys,
       hint = "run: runbook cancel @last, then start a new run with the chain's keys: -p keys=FOLDER. "
-        .. deletion_of(p),
+        .. existing.deletion_hint(p.profile),
       exit = 12,
     }
   end

@@ -1,5 +1,5 @@
--- Whether the nodes are one chain: each hears the others, and all have the block of one transaction. Nodes of 2018 know
--- all methods that they are asked here.
+-- The final check of the chain: all nodes are connected, follow one leader and have the newest block. A chain without
+-- blocks gets a test transaction. All methods used here exist in Quorum 2.1.1.
 
 local jsonrpc = require 'jsonrpc'
 local service = require 'service'
@@ -37,17 +37,38 @@ local function wait_for_all(name, timeout, urls, names, complaint)
   end)
 end
 
---- Has a node send a transaction that moves nothing, once. One that the web application sends meanwhile is as good.
---- @param url string
---- @return { number: string, hash: string } the block that has it, or one behind that
-local function send(url)
+--- The highest block of any node, or nil if they have only the genesis block.
+--- @param urls table<string, string>
+--- @param names string[]
+--- @return { number: string, hash: string }?
+local function newest_block(urls, names)
+  local newest, height = nil, 0
+  for _, name in ipairs(names) do
+    local block = ask(urls[name], 'eth_getBlockByNumber', 'latest', false)
+    if tonumber(block.number) > height then
+      newest, height = { number = block.number, hash = block.hash }, tonumber(block.number)
+    end
+  end
+  return newest
+end
+
+--- Returns the newest block. If there is none, the first node sends one empty transaction, unless the web application
+--- has sent one meanwhile.
+--- @param urls table<string, string>
+--- @param names string[]
+--- @return { number: string, hash: string }
+local function find_or_create_block(urls, names)
+  local url = urls[names[1]]
   local function sent_by(account, block)
     return tonumber(ask(url, 'eth_getTransactionCount', account, block))
   end
   local own = step('find an account', function()
     local account = ask(url, 'eth_accounts')[1]
-    return { account = account, sent = sent_by(account, 'pending') }
+    return { account = account, sent = sent_by(account, 'pending'), block = newest_block(urls, names) }
   end)
+  if own.block then
+    return own.block
+  end
   local function is_sent()
     return sent_by(own.account, 'pending') > own.sent
   end
@@ -73,7 +94,7 @@ local function send(url)
   end)
 end
 
---- Waits until the nodes agree, and has one of them send a transaction.
+--- Waits until the nodes agree on a leader and on the newest block.
 --- @param cluster kubectl.Cluster
 --- @param names string[] of the nodes' StatefulSets
 --- @return string hash of a block that all nodes have
@@ -91,9 +112,15 @@ function proof.of(cluster, names)
     if heard < #names then
       return ('is connected to %d of %d nodes'):format(heard, #names)
     end
-    return ask(url, 'raft_role') == '' and 'has no raft leader' or nil
+    -- raft_role is no evidence: Quorum 2.1.1 reports "verifier" without a leader too.
+    local has_leader, leader = pcall(ask, url, 'raft_leader')
+    if not has_leader then
+      return 'has no raft leader: ' .. leader.message
+    elseif leader ~= ask(urls[names[1]], 'raft_leader') then
+      return 'follows a different raft leader than ' .. names[1]
+    end
   end)
-  local block = send(urls[names[1]])
+  local block = find_or_create_block(urls, names)
   wait_for_all('all nodes have this block', '1m', urls, names, function(url)
     local theirs = ask(url, 'eth_getBlockByNumber', block.number, false)
     return not theirs and 'does not have the block'

@@ -10,6 +10,61 @@ local PORT = 3000
 local LABELS = { app = 'racecourse' }
 local BACKEND = { service = { name = 'racecourse', port = { number = PORT } } }
 
+-- Node.js loads this script before racecourse. It does not load web3 itself, because web3 starts another Node.js
+-- process for each synchronous request.
+local PRELOAD = [[
+// One second after it deploys its contract, racecourse forces a new block with an empty transaction.
+const Module = require('module');
+const originalRequire = Module.prototype.require;
+const patched = new Set();
+
+function patch(provider) {
+  const { send, sendAsync } = provider;
+
+  // The transaction has no recipient. Quorum 21 rejects that, and racecourse would crash.
+  provider.send = function (request, ...rest) {
+    const [transaction] = request.params || [];
+    if (request.method === 'eth_sendTransaction' && !transaction.to && !transaction.data) {
+      transaction.to = transaction.from;
+      this.emptyTransaction = request;
+    }
+    return send.call(this, request, ...rest);
+  };
+
+  // On a slow machine, web3 starts to watch for blocks only afterwards. The login would hang without another block.
+  provider.sendAsync = function (request, callback) {
+    return sendAsync.call(this, request, (error, response) => {
+      if (request.method === 'eth_newBlockFilter' && this.emptyTransaction) {
+        sendAsync.call(this, this.emptyTransaction, (failure, sent) => console.log('New block:', failure || sent));
+      }
+      callback(error, response);
+    });
+  };
+}
+
+Module.prototype.require = function (name) {
+  const loaded = originalRequire.call(this, name);
+  if (name === 'web3' && loaded.providers && !patched.has(loaded)) {
+    patched.add(loaded);
+    patch(loaded.providers.HttpProvider.prototype);
+  }
+  return loaded;
+};
+]]
+
+-- Takes a node's URL and a block hash. Prints the hash if the node has that block, and otherwise the problem.
+local FIND_BLOCK = [[
+const [url, hash] = process.argv.slice(1);
+const options = { ...require('url').parse(url), method: 'POST', headers: { 'Content-Type': 'application/json' } };
+const request = require('http').request(options, (response) => {
+  let body = '';
+  response.on('data', (chunk) => (body += chunk));
+  response.on('end', () => console.log(body.includes(`"hash":"${hash}"`) ? hash : `no block ${hash} in ${body}`));
+});
+request.on('error', (error) => console.log(error.message));
+request.end(JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'eth_getBlockByHash', params: [hash, false] }));
+]]
+
 --- What it consists of, in the cluster.
 --- @param image string
 --- @return table[] manifests
@@ -23,15 +78,27 @@ function webapp.objects(image)
       apiVersion = 'apps/v1', kind = 'Deployment', metadata = { name = 'racecourse', labels = LABELS },
       spec = {
         selector = { matchLabels = LABELS },
-        template = { metadata = { labels = LABELS }, spec = { containers = { {
-          name = 'racecourse', image = image, ports = { { containerPort = PORT } },
-          readinessProbe = { httpGet = { path = '/', port = PORT } },
-        } } } },
+        template = {
+          metadata = { labels = LABELS },
+          spec = {
+            containers = { {
+              name = 'racecourse', image = image, ports = { { containerPort = PORT } },
+              env = { { name = 'NODE_OPTIONS', value = '--require /preload/login.js' } },
+              volumeMounts = { { name = 'preload', mountPath = '/preload' } },
+              readinessProbe = { httpGet = { path = '/', port = PORT } },
+            } },
+            volumes = { { name = 'preload', configMap = { name = 'racecourse-preload' } } },
+          },
+        },
       },
     },
     {
       apiVersion = 'networking.k8s.io/v1', kind = 'Ingress', metadata = { name = 'racecourse', labels = LABELS },
       spec = { rules = { { http = { paths = { { path = '/', pathType = 'Prefix', backend = BACKEND } } } } } },
+    },
+    {
+      apiVersion = 'v1', kind = 'ConfigMap', metadata = { name = 'racecourse-preload', labels = LABELS },
+      data = { ['login.js'] = PRELOAD },
     },
   }
 end
@@ -59,10 +126,30 @@ function webapp.url(profile)
   return url
 end
 
+--- @class kaleido.Chain
+--- @field url string the node address that users enter at the login
+--- @field block string hash of a block that the node has
+
+--- Waits until the web application's pod can read the chain. A login would deploy a contract, so it is not tried.
+--- @param cluster kubectl.Cluster
+--- @param chain kaleido.Chain
+local function wait_for_chain(cluster, chain)
+  local reason
+  wait_until('the web application reaches the chain', { timeout = '2m', why = function() return reason end }, function()
+    local output = cluster:exec({
+      'node', '--eval', FIND_BLOCK, chain.url, chain.block,
+      object = 'deployment/racecourse', timeout = '30s', reads = true,
+    }).text
+    reason = ('%s: %s'):format(chain.url, output)
+    return output == chain.block
+  end)
+end
+
 --- Builds it, and brings it up.
 --- @param cluster kubectl.Cluster
 --- @param p table parameters racecourse, profile
-function webapp.up(cluster, p)
+--- @param chain? kaleido.Chain the chain that it must reach
+function webapp.up(cluster, p, chain)
   -- Named by its content: another one replaces the pods of the last.
   local image = step('build the web application', { timeout = '20m' }, function()
     local id = docker.build(p.racecourse, { tag = 'test/racecourse' })
@@ -80,6 +167,9 @@ function webapp.up(cluster, p)
   step('wait for the web application', function()
     cluster:rollout_status { 'deployment/racecourse', timeout = '10m' }
   end)
+  if chain then
+    wait_for_chain(cluster, chain)
+  end
 end
 
 return webapp

@@ -133,6 +133,8 @@ const methods = {
   eth_blockNumber: async (node) => `0x${(isIn(node) ? await height() : node.height).toString(16)}`,
   eth_sendTransaction: async (node, transaction) => {
     if (!node.accounts.includes(transaction.from.toLowerCase())) throw failure('unknown account');
+    if (Number(transaction.gasPrice ?? 0) !== 0) throw failure('Gas price not 0');
+    if (!transaction.to && !transaction.data) throw failure('contract creation without any data provided');
     await ask('anvil_impersonateAccount', transaction.from);
     return ask('eth_sendTransaction', transaction);
   },
@@ -193,8 +195,12 @@ async function keep(node) {
 }
 
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(0));
-if (web)
-  createServer((request, response) => response.end('<!doctype html><title>Race</title>\n')).listen(web, '127.0.0.1');
+if (web) {
+  createServer(({ method, url }, response) => {
+    if (method === 'GET' && url === '/') response.end('<!doctype html><title>Race</title>\n');
+    else response.writeHead(404).end();
+  }).listen(web, '127.0.0.1');
+}
 for (; ; await pause()) {
   for (const node of nodes) await keep(node);
   await elect();

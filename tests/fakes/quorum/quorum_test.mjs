@@ -102,6 +102,9 @@ test(
       cluster.ask(1, 'eth_sendTransaction', { from: `0x${cluster.accounts[1]}` }),
       /unknown account/,
     );
+    const from = `0x${cluster.accounts[0]}`;
+    await assert.rejects(cluster.ask(1, 'eth_sendTransaction', { from }), /contract creation without any data/);
+    await assert.rejects(cluster.ask(1, 'eth_sendTransaction', { from, to: from, gasPrice: '0x1' }), /Gas price not 0/);
   },
 );
 

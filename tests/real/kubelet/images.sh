@@ -8,19 +8,7 @@ work=$(mktemp -d "${RUNBOOK_TEST_CLUSTER:?}/image-XXXXXX")
 root=$work/root
 umask 022
 
-# load NAME: the root directory, in the format of `docker save`.
-load() {
-  tar -C "$root" -cf "$work/layer.tar" .
-  cat >"$work/config.json" <<EOF
-{"architecture": "$(dpkg --print-architecture)", "os": "linux",
- "config": {"Env": ["PATH=/usr/bin:/bin"], "Cmd": ["sleep", "2147483647"]},
- "rootfs": {"type": "layers", "diff_ids": ["sha256:$(sha256sum <"$work/layer.tar" | cut -d ' ' -f 1)"]}}
-EOF
-  printf '[{"Config": "config.json", "RepoTags": ["%s"], "Layers": ["layer.tar"]}]' "$1" >"$work/manifest.json"
-  for socket in "$RUNBOOK_TEST_CLUSTER"/node-*/containerd.sock; do
-    tar -C "$work" -c layer.tar config.json manifest.json | ctr --address "$socket" -n k8s.io images import - >/dev/null
-  done
-}
+load() { sh "$(dirname -- "$0")/load_image.sh" "$1" "$root"; }
 
 install -D "$busybox" "$root/bin/sleep"
 load localhost/pause:1

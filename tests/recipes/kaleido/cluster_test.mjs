@@ -1,6 +1,7 @@
 // The recipe kaleido on a real control plane (the second tier): our manifests, and those of a user.
 import { strict as assert } from 'node:assert';
 import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
@@ -61,6 +62,7 @@ test('five nodes share a block', async (t) => {
 test("a user's manifests are corrected, and their nodes share a block", async (t) => {
   const project = await new Project().begin(t);
   const bootnode = writeKaleidoProject(project.folder);
+  writeFileSync(join(project.folder, 'bin/no_9p'), '');
   // What the ingress of minikube brings.
   project.kubectl('create', 'namespace', 'ingress-nginx');
   project.kubectl('--namespace=ingress-nginx', 'create', 'serviceaccount', 'default');
@@ -75,4 +77,13 @@ test("a user's manifests are corrected, and their nodes share a block", async (t
   assert.equal(outputs.web, `http://127.0.0.1:${project.web}`);
   const [container] = project.object('statefulset/node-set-1').spec.template.spec.containers;
   assert.ok(container.args[1].includes(`enode://${bootnode}@10.96.0.100:30301`));
+
+  const again = await project.bringUp(['manifests=project', 'files=tmp']);
+  assert.equal(again.code, 0, again.said);
+  await shareBlock(project, outputs);
+
+  writeKaleidoProject(project.folder); // with new keys
+  const rejected = await project.bringUp(['manifests=project', 'files=tmp']);
+  assert.equal(rejected.code, 12, rejected.said);
+  assert.match(rejected.said, /created with different keys/);
 });

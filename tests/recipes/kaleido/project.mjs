@@ -1,14 +1,11 @@
 // A project for the recipe kaleido: its `minikube` leads to a real control plane, and its nodes are played.
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 
+import { cache, runbook, top } from '../../conformance/project.mjs';
 import { eventually, freePort } from '../../fakes/coophive/programs.mjs';
-
-const top = join(dirname(fileURLToPath(import.meta.url)), '../../..');
-const cache = process.env.RUNBOOK_REAL_CACHE ?? join(homedir(), '.cache/runbook-real');
 
 export const numbers = [1, 2, 3, 4, 5];
 
@@ -31,7 +28,7 @@ export class Project {
     mkdirSync(join(this.folder, 'bin'));
     copyFileSync(join(top, 'tests/fakes/minikube/minikube'), join(this.folder, 'bin/minikube'));
     writeFileSync(join(this.folder, 'bin/ip'), `127.0.0.1:${this.web}\n`);
-    symlinkSync(join(top, 'build/runbook'), join(this.folder, 'bin/runbook'));
+    symlinkSync(runbook, join(this.folder, 'bin/runbook'));
     symlinkSync(join(top, 'recipes'), join(this.folder, 'recipes'));
     const env = { ...process.env, HOME: this.folder, RUNBOOK_REAL_CACHE: cache };
     env.PATH = `${this.folder}/bin:${cache}/bin:${env.PATH}`;
