@@ -133,6 +133,7 @@ runbook_command_test("recipes: GitHub clients"
   ${CMAKE_COMMAND} -E env RUNBOOK=$<TARGET_FILE:runbook> node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/github/clients_test.mjs)
 runbook_extended_test("stand-ins: hashicorp_cloud"
   node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/hashicorp_cloud/hashicorp_cloud_test.mjs)
+runbook_command_test("modules/minikube/failures" node ${CMAKE_CURRENT_SOURCE_DIR}/modules/minikube/failures_test.mjs)
 runbook_command_test("stand-ins: minikube" bash ${CMAKE_CURRENT_SOURCE_DIR}/fakes/minikube/minikube_test.sh)
 runbook_extended_test("stand-ins: quorum" node --test ${CMAKE_CURRENT_SOURCE_DIR}/fakes/quorum/quorum_test.mjs)
 runbook_command_test("stand-ins: systemctl" bash ${CMAKE_CURRENT_SOURCE_DIR}/modules/systemd/stand_in_test.sh)
