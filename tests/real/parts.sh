@@ -243,6 +243,14 @@ prove_teranode_real_node() {
   sh tests/recipes/teranode/real_node.sh
 }
 
+prove_kaleido_real_nodes() {
+  if [ -z "${RUNBOOK_QUORUM:-}" ]; then
+    echo 'RUNBOOK_QUORUM is not set; see tests/recipes/README.md'
+    return 77
+  fi
+  sh tests/real/kubelet/cluster.sh node tests/recipes/kaleido/real_test.mjs
+}
+
 prove_crib_upstream() {
   if [ -z "${RUNBOOK_CRIB_DATA:-}" ]; then
     echo 'RUNBOOK_CRIB_DATA is not set; see tests/recipes/crib/README.md'

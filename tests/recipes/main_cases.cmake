@@ -11,6 +11,7 @@ foreach(name bitte/bootstrap bitte/jobs bitte/prepare coophive/boot coophive/run
     teranode/release teranode/single_node)
   main_cases(${name} "through crashes")
 endforeach()
+main_cases(bitte/first_boot "servers start")
 main_cases(bitte/repository "password")
 main_cases(coophive/node "a hint to boot again")
 main_cases(coophive/production "through crashes" "where one host is dead")
