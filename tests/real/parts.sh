@@ -113,6 +113,13 @@ prove_coophive() { node --test tests/fakes/coophive/services_test.mjs && node --
 prove_kaleido() { node --test tests/recipes/kaleido/cluster_test.mjs; }
 prove_coophive_stack() { node --test tests/recipes/coophive/stack_test.mjs; }
 prove_coophive_daily_loop() { node --test tests/recipes/coophive/daily_loop_test.mjs; }
+prove_coophive_real_programs() {
+  if [ -z "${RUNBOOK_COOPHIVE:-}" ] || [ -z "${RUNBOOK_COOPHIVE_CHECKOUT:-}" ] || [ -z "${RUNBOOK_BACALHAU:-}" ]; then
+    echo 'RUNBOOK_COOPHIVE, RUNBOOK_COOPHIVE_CHECKOUT or RUNBOOK_BACALHAU is not set; see tests/recipes/coophive/README.md'
+    return 77
+  fi
+  node --test tests/recipes/coophive/real_programs_test.mjs
+}
 prove_crib_published_contracts() { node --test tests/recipes/crib/published_contracts_test.mjs tests/recipes/crib/plan_test.mjs; }
 prove_hardhat_node() { program modules/test_chains '[.hardhat]'; }
 prove_hardhat() { program modules/test_modules_hardhat '[.hardhat]'; }
@@ -134,6 +141,7 @@ prove_kubernetes_jobs() {
 prove_kubernetes_setup() { on_kubelets kubernetes_setup; }
 prove_kubernetes_campaign() { on_kubelets kubernetes_campaign; }
 prove_ansible() { offline node tests/modules/ssh/ansible_test.mjs; }
+prove_systemd() { node --test tests/modules/systemd/real_test.mjs; }
 prove_ssh() {
   program modules/ssh/test_modules_ssh '[.ssh]' && program modules/systemd/test_modules_systemd '[.systemd]' &&
     node --test tests/modules/ssh/plan_test.mjs tests/modules/systemd/plan_test.mjs
