@@ -161,7 +161,8 @@ return function(repositories, options)
       looks = 0
       return answer(201, pulls[name])
     end
-    assert(call.method == 'GET' and path == 'pulls/7', ('no mock for the request: %s %s'):format(call.method, path))
+    local reads_pull = call.method == 'GET' and path:find '^pulls/[^/]+$'
+    assert(reads_pull, ('no mock for the request: %s %s'):format(call.method, path))
     pull.state = options.closed and 'closed' or 'open'
     return answer(200, pull)
   end
