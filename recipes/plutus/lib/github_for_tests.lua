@@ -163,6 +163,9 @@ return function(repositories, options)
     end
     local reads_pull = call.method == 'GET' and path:find '^pulls/[^/]+$'
     assert(reads_pull, ('no mock for the request: %s %s'):format(call.method, path))
+    if not pull then
+      return answer(404, { message = 'Not Found' })
+    end
     pull.state = options.closed and 'closed' or 'open'
     return answer(200, pull)
   end
