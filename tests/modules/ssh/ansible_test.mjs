@@ -59,7 +59,11 @@ test('a playbook as a recipe', async (t) => {
     assert.ok(await waitUntil(() => project.exists('home/moved')), session.output);
     session.child.kill('SIGKILL');
     await session.ended;
+    // The write outlives its connection, and the reload must not overtake it.
+    const [, pid] = /still runs: process (\d+)/.exec(await project.exits(1, 'resume', '--no-input'));
+    assert.equal(reloadsWith(3), 0);
     await project.sh('rm bin/mv home/moved');
+    assert.ok(await waitUntil(async () => !(await project.sh(`grep -sv ') Z ' /proc/${pid}/stat || :`))));
     await resume();
     assert.equal(reloadsWith(3), 1);
   });
