@@ -276,7 +276,7 @@ test('the error of a failed step names the finished changes that a resume would 
 
 test('the error of a failed script says that a resume runs all of it again', async (t) => {
   const project = create(t, { body: `process.sh 'echo charged >>ledger\\ntest -e online'` });
-  assert.match((await failAndRepair(project)).report, /whole script|first line/);
+  assert.match((await failAndRepair(project)).report, /again from its start; any changes that it has already made remain/);
   await exits(project, 0, 'resume');
   assertFiles(project, { ledger: 'charged charged' });
 });

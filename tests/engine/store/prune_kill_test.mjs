@@ -58,11 +58,16 @@ test(`a prune of ${RUNS} runs is killed again and again, and the last one finish
   const { project, assertWhole, assertPruned } = await filled(t, RUNS);
   const calls = [['pwrite64', RUNS / 5], ['unlinkat', RUNS / 2], ['fdatasync', 2 + RUNS / 250], ['ftruncate', RUNS / 4]];
   const left = [];
+  await project.sh('cp -a .runbook original');
   for (let round = 0; round < 12; round++) {
     const [call, limit] = calls[round % calls.length];
     const n = random(Math.ceil(limit));
-    if (!(await pruneUntil(project, call, n))) break;
-    left.push(assertWhole(`after a kill at ${call} ${n}`));
+    if (await pruneUntil(project, call, n)) {
+      left.push(assertWhole(`after a kill at ${call} ${n}`));
+    } else {
+      await assertPruned(`after a prune that finished before ${call} ${n}`);
+      await project.sh('rm -r .runbook; cp -a original .runbook');
+    }
   }
   t.diagnostic(`runs left after each kill: ${left.join(' ')}`);
   assert.ok(left.length >= 4);
